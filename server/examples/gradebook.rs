@@ -15,9 +15,11 @@ use std::error::Error;
 use std::io::{self, Write as _};
 use std::time::{Duration, Instant};
 
-use lectern_lms::keys::{key1, key2};
+use lectern_lms::prelude::*;
 use lectern_lms::testing::{World, token};
-use lectern_lms::{ALL_TABLES, Actor, Change, Order, Store, Table, View, encode, gradebook, grades, home, statistics};
+use lectern_lms::{
+    ALL_TABLES, Actor, Change, Order, Store, Table, View, encode, gradebook, grades, home, statistics, tables,
+};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::{
     AssignmentGroupRecord, AssignmentRecord, EnrollmentRecord, GradebookRowRecord, UserRecord,
@@ -46,7 +48,14 @@ fn main() -> Result<(), Box<dyn Error>> {
         let students = (from..from + 500).flat_map(|index| student_rows(&mut world, &course_id, index)).collect();
         write(&db, students)?;
     }
-    write(&db, vec![put(Table::GradebookRows, key2(&course_id, &student), encode(&scores(7)))])?;
+    write(
+        &db,
+        vec![put(
+            Table::GradebookRows,
+            tables::GradebookRows.key((CourseId::new(&course_id), UserId::new(&student))),
+            encode(&scores(7)),
+        )],
+    )?;
     db.sync()?;
 
     let read = db.read();
@@ -140,7 +149,11 @@ fn course_rows(world: &mut World, course_id: &str) -> Vec<Change> {
         let slug = format!("group-{index}");
         let group = v1::AssignmentGroup { group_id: group_id.clone(), slug, settings: Some(settings), revision: 1 };
         let record = AssignmentGroupRecord { course_id: course_id.into(), group: Some(group) };
-        changes.push(put(Table::AssignmentGroups, key2(course_id, &group_id), encode(&record)));
+        changes.push(put(
+            Table::AssignmentGroups,
+            tables::AssignmentGroups.key((CourseId::new(course_id), &group_id)),
+            encode(&record),
+        ));
         groups.push(group_id);
     }
     for number in 1..=ASSIGNMENTS {
@@ -165,8 +178,16 @@ fn course_rows(world: &mut World, course_id: &str) -> Vec<Change> {
             number,
             ..Default::default()
         };
-        changes.push(put(Table::Assignments, key2(course_id, &assignment_id), encode(&record)));
-        changes.push(put(Table::AssignmentsBySlug, key2(course_id, &slug), assignment_id.into_bytes()));
+        changes.push(put(
+            Table::Assignments,
+            tables::Assignments.key((record.course_id(), record.id())),
+            encode(&record),
+        ));
+        changes.push(put(
+            Table::AssignmentsBySlug,
+            tables::AssignmentsBySlug.key((CourseId::new(course_id), &slug)),
+            assignment_id.into_bytes(),
+        ));
     }
     changes
 }
@@ -193,9 +214,17 @@ fn student_rows(world: &mut World, course_id: &str, index: u32) -> Vec<Change> {
         ..Default::default()
     };
     vec![
-        put(Table::Users, key1(&user_id), encode(&account)),
-        put(Table::Enrollments, key2(course_id, &user_id), encode(&enrollment)),
-        put(Table::GradebookRows, key2(course_id, &user_id), encode(&scores(index))),
+        put(Table::Users, tables::Users.key(enrollment.user_id()), encode(&account)),
+        put(
+            Table::Enrollments,
+            tables::Enrollments.key((enrollment.course_id(), enrollment.user_id())),
+            encode(&enrollment),
+        ),
+        put(
+            Table::GradebookRows,
+            tables::GradebookRows.key((enrollment.course_id(), enrollment.user_id())),
+            encode(&scores(index)),
+        ),
     ]
 }
 

@@ -12,7 +12,7 @@ use crate::store::{StoreResult, encode, levels, lookup, tables};
 /// Stores the cluster time. Called after applying a command that changed the time.
 pub(crate) fn record_time(store: &mut Overlay<'_>, now_ms: i64) -> StoreResult<()> {
     let cluster = ClusterRecord { now_ms, ..lookup::cluster(store)? };
-    store.put(tables::Cluster, lookup::CLUSTER_KEY.to_vec(), encode(&cluster));
+    store.put(tables::Cluster, tables::Cluster.key(lookup::CLUSTER_KEY), encode(&cluster));
     Ok(())
 }
 
@@ -36,6 +36,6 @@ pub(crate) fn raise_feature_level(tx: &mut Tx<'_, '_>, command: &RaiseFeatureLev
         grade_review::begin(tx)?;
     }
     cluster.feature_level = cluster.feature_level.max(command.level);
-    tx.put(tables::Cluster, lookup::CLUSTER_KEY.to_vec(), &cluster);
+    tx.put(tables::Cluster, lookup::CLUSTER_KEY, &cluster);
     Ok(())
 }

@@ -16,10 +16,10 @@ use prost::Message;
 
 use crate::records::gradebook_rows::Row;
 use crate::records::policy;
-use crate::store::keys::{key1, key2, key3};
 use crate::store::overlay::Change;
+use crate::store::prelude::*;
 use crate::store::tables::Table;
-use crate::store::{Order, StoreExt, encode, lookup};
+use crate::store::{Order, StoreExt, encode, lookup, tables};
 use crate::testing::World;
 
 pub(crate) const HOUR_MS: i64 = 3_600_000;
@@ -63,11 +63,15 @@ impl Class {
         self.world.store.commit(vec![Change { table, key, value: Some(value) }]);
     }
 
+    pub(crate) fn course_id(&self) -> &CourseId {
+        CourseId::new(&self.course_id)
+    }
+
     pub(crate) fn set_course_state(&mut self, state: CourseState) {
-        let key = key1(&self.course_id);
-        let mut course: CourseRecord = self.world.store.record(Table::Courses, &key).unwrap().unwrap();
+        let key = CourseId::new(&self.course_id);
+        let mut course: CourseRecord = self.world.store.get(tables::Courses, key).unwrap().unwrap();
         course.set_state(state);
-        self.put(Table::Courses, key, &course);
+        self.put(Table::Courses, tables::Courses.key(key), &course);
     }
 
     /// Creates a published assignment worth `points` and returns its id. The assignment is due in an hour and its
@@ -100,9 +104,13 @@ impl Class {
             number: self.assignment_count,
             ..AssignmentRecord::default()
         };
-        self.put(Table::Assignments, key2(&self.course_id, &assignment_id), &record);
-        let key = key2(&self.course_id, slug);
-        self.put_raw(Table::AssignmentsBySlug, key, assignment_id.clone().into_bytes());
+        self.put(
+            Table::Assignments,
+            tables::Assignments.key((CourseId::new(&self.course_id), AssignmentId::new(&assignment_id))),
+            &record,
+        );
+        let key = (CourseId::new(&self.course_id), slug);
+        self.put_raw(Table::AssignmentsBySlug, tables::AssignmentsBySlug.key(key), assignment_id.clone().into_bytes());
         assignment_id
     }
 
@@ -119,20 +127,29 @@ impl Class {
 
     /// Creates a team assignment whose grades are posted automatically. Ada then submits work for herself and bob.
     pub(crate) fn submit_as_team(&mut self, slug: &str) {
-        let sets = self.world.store.prefix(Table::TeamSets, &key1(&self.course_id), None, Order::Ascending, 1).unwrap();
+        let sets = self
+            .world
+            .store
+            .prefix(tables::TeamSets, CourseId::new(&self.course_id), None, Order::Ascending, 1)
+            .unwrap();
         let set_id = String::from_utf8(sets[0].0[self.course_id.len()..].to_vec()).unwrap();
         let assignment_id = self.assignment(slug, 10, |settings| {
             (settings.team_set, settings.post_manually) = (set_id.clone(), false);
         });
-        self.put_raw(Table::TeamAssignments, key1(&assignment_id), set_id.into_bytes());
+        self.put_raw(
+            Table::TeamAssignments,
+            tables::TeamAssignments.key(AssignmentId::new(&assignment_id)),
+            set_id.into_bytes(),
+        );
         self.submit("ada", slug, "our words", "").unwrap();
     }
 
     /// Changes an assignment's settings directly in the table, without the side effects of a real update.
     pub(crate) fn change_settings(&mut self, slug_or_id: &str, change: impl FnOnce(&mut AssignmentSettings)) {
-        let mut record = lookup::assignment(&self.world.store, &self.course_id, slug_or_id).unwrap().unwrap();
+        let mut record =
+            lookup::assignment(&self.world.store, CourseId::new(&self.course_id), slug_or_id).unwrap().unwrap();
         change(record.settings.as_mut().unwrap());
-        self.put(Table::Assignments, key2(&self.course_id, &record.assignment_id), &record);
+        self.put(Table::Assignments, tables::Assignments.key((CourseId::new(&self.course_id), record.id())), &record);
     }
 
     /// Sets an assignment's due date directly in the table, without side effects.
@@ -163,10 +180,10 @@ impl Class {
     /// As the instructor, gives a student different dates for an assignment, or excuses them from it.
     pub(crate) fn set_override(&mut self, slug: &str, user: &str, settings: OverrideSettings) {
         let store = &self.world.store;
-        let assignment = lookup::assignment(store, &self.course_id, slug).unwrap().unwrap();
+        let assignment = lookup::assignment(store, CourseId::new(&self.course_id), slug).unwrap().unwrap();
         let student = lookup::user(store, user).unwrap().unwrap().user.unwrap();
-        let key = key2(&assignment.assignment_id, &student.user_id);
-        let before: Option<OverrideRecord> = store.record(Table::Overrides, &key).unwrap();
+        let key = (assignment.id(), &*student.user_id);
+        let before: Option<OverrideRecord> = store.get(tables::Overrides, key).unwrap();
         let request = v1::SetOverrideRequest {
             course: "cs101".into(),
             assignment: slug.into(),
@@ -237,7 +254,7 @@ impl Class {
         let request = v1::UpdateGradingPolicyRequest {
             course: "cs101".into(),
             policy: Some(policy),
-            revision: policy::read(&self.world.store, &self.course_id).unwrap().revision,
+            revision: policy::read(&self.world.store, CourseId::new(&self.course_id)).unwrap().revision,
             ..v1::UpdateGradingPolicyRequest::default()
         };
         self.world.run("ines", Body::UpdateGradingPolicy(request))
@@ -245,8 +262,12 @@ impl Class {
 
     /// Writes an ungraded attempt for a student directly to the tables. A late attempt is 90 seconds late.
     pub(crate) fn submission(&mut self, assignment_id: &str, user_id: &str, attempt: u32, late: bool) {
-        let assignment: AssignmentRecord =
-            self.world.store.record(Table::Assignments, &key2(&self.course_id, assignment_id)).unwrap().unwrap();
+        let assignment: AssignmentRecord = self
+            .world
+            .store
+            .get(tables::Assignments, (CourseId::new(&self.course_id), AssignmentId::new(assignment_id)))
+            .unwrap()
+            .unwrap();
         let due_at_ms = assignment.settings.as_ref().and_then(|settings| settings.due_at_ms).filter(|_| late);
         let record = SubmissionRecord {
             submission_id: self.world.id(),
@@ -261,12 +282,24 @@ impl Class {
             text: "my work".into(),
             ..SubmissionRecord::default()
         };
-        self.put(Table::Submissions, key3(assignment_id, user_id, attempt), &record);
-        self.put_raw(Table::NeedsGrading, key2(assignment_id, user_id), Vec::new());
-        let row = Row::read(&self.world.store, &self.course_id, user_id).unwrap();
+        self.put(
+            Table::Submissions,
+            tables::Submissions.key((AssignmentId::new(assignment_id), UserId::new(user_id), attempt)),
+            &record,
+        );
+        self.put_raw(
+            Table::NeedsGrading,
+            tables::NeedsGrading.key((AssignmentId::new(assignment_id), UserId::new(user_id))),
+            Vec::new(),
+        );
+        let row = Row::read(&self.world.store, CourseId::new(&self.course_id), UserId::new(user_id)).unwrap();
         let row = row.with_updated_cell(assignment.number, |cell| {
             (cell.attempts, cell.late, cell.needs_grading) = (attempt, late, true);
         });
-        self.put(Table::GradebookRows, key2(&self.course_id, user_id), &row);
+        self.put(
+            Table::GradebookRows,
+            tables::GradebookRows.key((CourseId::new(&self.course_id), UserId::new(user_id))),
+            &row,
+        );
     }
 }

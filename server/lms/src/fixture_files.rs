@@ -1,13 +1,14 @@
 //! Test helpers that upload files and submit work the way a client does.
 
 use lectern_proto::CHUNK_BYTES;
-use lectern_proto::internal::v1::{Advance, CourseRecord, command::Body};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{Advance, CourseRecord};
 use lectern_proto::v1::{self, FileDeclaration};
 
 use crate::fixture::Class;
-use crate::store::StoreExt;
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::tables::Table;
+use crate::store::{StoreExt, tables};
 
 /// Returns `length` pseudorandom bytes, determined by `seed`.
 pub(crate) fn bytes(seed: u8, length: usize) -> Vec<u8> {
@@ -141,10 +142,10 @@ impl Class {
     }
 
     pub(crate) fn change_course(&mut self, change: impl FnOnce(&mut CourseRecord)) {
-        let key = key1(&self.course_id);
-        let mut course: CourseRecord = self.world.store.record(Table::Courses, &key).unwrap().unwrap();
+        let key = CourseId::new(&self.course_id);
+        let mut course: CourseRecord = self.world.store.get(tables::Courses, key).unwrap().unwrap();
         change(&mut course);
-        self.put(Table::Courses, key, &course);
+        self.put(Table::Courses, tables::Courses.key(key), &course);
     }
 }
 

@@ -7,6 +7,7 @@ use lectern_proto::v1;
 use crate::fixture::Class;
 use crate::records::policy;
 use crate::requests::coursework::assignments;
+use crate::store::prelude::*;
 
 /// Returns a late rule that spends late days, with `options` applied to it.
 pub(crate) fn rule(options: &[(&str, &str)]) -> v1::LateRule {
@@ -23,7 +24,8 @@ impl Class {
         &mut self,
         change: impl FnOnce(&mut v1::GradingPolicy),
     ) -> Result<v1::GradingPolicy, String> {
-        let mut policy = policy::read(&self.world.store, &self.course_id).unwrap().policy.unwrap_or_default();
+        let mut policy =
+            policy::read(&self.world.store, CourseId::new(&self.course_id)).unwrap().policy.unwrap_or_default();
         change(&mut policy);
         self.set_policy(policy).map(|response| response.policy.unwrap())
     }

@@ -6,6 +6,7 @@ use lectern_proto::v1::{self, AssignmentSettings, SubmissionType};
 
 use crate::fixture::Class;
 use crate::store::lookup;
+use crate::store::prelude::*;
 
 impl Class {
     pub(crate) fn create_group(&mut self, slug: &str, weight: u32) {
@@ -45,7 +46,7 @@ impl Class {
         slug: &str,
         change: impl FnOnce(&mut AssignmentSettings),
     ) -> Result<(), String> {
-        let mut record = lookup::assignment(&self.world.store, &self.course_id, slug).unwrap().unwrap();
+        let mut record = lookup::assignment(&self.world.store, CourseId::new(&self.course_id), slug).unwrap().unwrap();
         change(record.settings.as_mut().unwrap());
         let request = v1::UpdateAssignmentRequest {
             course: "cs101".into(),

@@ -21,7 +21,7 @@ use crate::rules::quizzes::closing;
 use crate::rules::rubrics::rescoring;
 use crate::rules::schedule::{self, LOW_PRIORITY};
 use crate::rules::{deadline_sweep, stored_files};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode};
@@ -42,7 +42,8 @@ pub fn next_due(store: &dyn Store) -> StoreResult<Option<i64>> {
 
 /// Runs the jobs that are due, followed by background jobs, up to a shared work limit.
 pub(crate) fn run_due(tx: &mut Tx<'_, '_>) -> Result<()> {
-    let (from, until) = (key1(LOW_PRIORITY + 1), key1(tx.now_ms().saturating_add(1)));
+    let from = tables::Schedule.prefix(LOW_PRIORITY + 1);
+    let until = tables::Schedule.prefix(tx.now_ms().saturating_add(1));
     let mut due = tx.store.range(Table::Schedule, &from, Some(&until), Order::Ascending, ENTRIES_PER_ADVANCE)?;
     let remaining = ENTRIES_PER_ADVANCE - due.len();
     due.extend(tx.store.range(Table::Schedule, &[], Some(&from), Order::Ascending, remaining)?);
@@ -52,7 +53,7 @@ pub(crate) fn run_due(tx: &mut Tx<'_, '_>) -> Result<()> {
             break;
         }
         let entry: ScheduleRecord = decode(Table::Schedule, &bytes)?;
-        tx.delete(tables::Schedule, key.clone());
+        tx.delete_row(tables::Schedule, key.clone());
         work += 1 + run(tx, time_of(&key), entry)?;
     }
     Ok(())
@@ -91,7 +92,7 @@ fn run(tx: &mut Tx<'_, '_>, time_ms: i64, entry: ScheduleRecord) -> Result<usize
 }
 
 fn expire_upload(tx: &mut Tx<'_, '_>, upload_id: &str) -> Result<usize> {
-    let Some(session) = tx.store.record(tables::Uploads, &key1(upload_id))? else {
+    let Some(session) = tx.store.get(tables::Uploads, upload_id)? else {
         return Ok(0);
     };
     let end_ms = dates::after_outages(tx.store, session.expires_at_ms)?;
@@ -107,7 +108,7 @@ fn expire_upload(tx: &mut Tx<'_, '_>, upload_id: &str) -> Result<usize> {
 }
 
 fn expire_token(tx: &mut Tx<'_, '_>, token_id: &[u8]) -> Result<()> {
-    let token = tx.store.record(tables::Tokens, &key1(token_id))?;
+    let token = tx.store.get(tables::Tokens, token_id)?;
     if let Some(token) = token.filter(|token| token.expires_at_ms <= tx.now_ms()) {
         auth::drop_token(tx, &token);
     }
@@ -115,20 +116,20 @@ fn expire_token(tx: &mut Tx<'_, '_>, token_id: &[u8]) -> Result<()> {
 }
 
 fn announce_release(tx: &mut Tx<'_, '_>, time_ms: i64, release: &ScheduledRelease) -> Result<()> {
-    let ScheduledRelease { course_id, id } = release;
-    let key = key2(course_id, id);
-    if let Some(material) = tx.store.record(tables::Materials, &key)? {
+    let (course_id, id) = (release.course_id(), &release.id);
+    let key = (course_id, AssignmentId::new(&id));
+    if let Some(material) = tx.store.get(tables::Materials, key)? {
         if material.release_at_ms == Some(time_ms) {
             let audience = crate::requests::course::materials::audience(tx, &material)?;
             tx.event(EventKind::Material, course_id, id, audience);
         }
-    } else if let Some(assignment) = tx.store.record(tables::Assignments, &key)? {
+    } else if let Some(assignment) = tx.store.get(tables::Assignments, key)? {
         // The job may have been scheduled for an extension's date, so don't compare the job's time with the
         // assignment's dates. A spurious event only makes clients read the assignment again.
         if is_published(&assignment) {
             tx.event(EventKind::Assignment, course_id, id, Audience::Course);
         }
-    } else if let Some(module) = tx.store.record(tables::Modules, &key)?
+    } else if let Some(module) = tx.store.get(tables::Modules, key)?
         && module.module.is_some_and(|module| module.release_at_ms == Some(time_ms))
     {
         tx.event(EventKind::Module, course_id, id, Audience::Course);

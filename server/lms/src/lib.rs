@@ -36,7 +36,7 @@
 //!
 //! # Tables
 //!
-//! [`Table`] lists the tables and their keys. Each value is a format byte followed by a protobuf record
+//! [`tables`] lists the tables and their typed keys, and [`prelude`] has the typed ids. Each value is a format byte followed by a protobuf record
 //! (`lectern.internal.v1`, `records.proto`).
 
 // Handlers and queries take all requests by reference, even empty ones.
@@ -90,5 +90,5 @@ pub use store::refusal::{Failure, Reason, Refusal, Result, refuse};
 pub use store::tables::{ALL_TABLES, Table};
 pub use store::{
     Order, Rows, Store, StoreError, StoreExt, decode, encode, ids, keys, levels, limits, lookup, memo, memory, phrases,
-    prefix_end, record_body, shapes, validate,
+    prefix_end, prelude, record_body, shapes, tables, validate,
 };

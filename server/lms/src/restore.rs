@@ -17,10 +17,10 @@
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord};
 
-use crate::store::keys::{NO_ID, key2};
 use crate::store::lookup::{self, CLUSTER_KEY};
 use crate::store::overlay::Overlay;
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreError, StoreExt, decode, encode, phrases};
 
@@ -66,12 +66,12 @@ pub fn start_new_cluster(store: &mut Overlay<'_>, params: RestoreParams<'_>) -> 
         index: params.index,
         ..AuditRecord::default()
     };
-    store.put(tables::Audit, key2(NO_ID, params.audit_id), encode(&audit));
+    store.put(tables::Audit, tables::Audit.key((CourseId::NONE, params.audit_id)), encode(&audit));
     // Store the old cluster id in a separate row. A new field wouldn't survive, because older releases drop unknown
     // fields when they rewrite the cluster record.
     store.put(tables::Cluster, cluster.cluster_id.clone().into_bytes(), encode(&cluster));
     cluster.cluster_id = params.cluster_id.into();
-    store.put(tables::Cluster, CLUSTER_KEY.to_vec(), encode(&cluster));
+    store.put(tables::Cluster, CLUSTER_KEY.into(), encode(&cluster));
     let tokens = store.range(Table::Tokens, &[], None, Order::Ascending, usize::MAX)?;
     for (key, _) in &tokens {
         store.delete(tables::Tokens, key.clone());
@@ -81,7 +81,7 @@ pub fn start_new_cluster(store: &mut Overlay<'_>, params: RestoreParams<'_>) -> 
             store.delete(table, key);
         }
     }
-    for (key, value) in store.prefix(tables::Schedule, &[], None, Order::Ascending, usize::MAX)? {
+    for (key, value) in store.prefix(tables::Schedule, (), None, Order::Ascending, usize::MAX)? {
         let entry: ScheduleRecord = decode(Table::Schedule, &value)?;
         if matches!(entry.what, Some(What::TokenId(_))) {
             store.delete(tables::Schedule, key);
@@ -114,7 +114,7 @@ mod tests {
     fn all_previous_cluster_ids_are_recorded_on_restore() {
         let mut world = World::new();
         let cluster = ClusterRecord { cluster_id: "A".into(), ..lookup::cluster(&world.store).unwrap() };
-        let record = Change { table: Table::Cluster, key: CLUSTER_KEY.to_vec(), value: Some(encode(&cluster)) };
+        let record = Change { table: Table::Cluster, key: CLUSTER_KEY.into(), value: Some(encode(&cluster)) };
         world.store.commit(vec![record]);
         assert_eq!(lookup::predecessors(&world.store).unwrap(), [""; 0]);
         for cluster_id in ["B", "C"] {
@@ -145,8 +145,8 @@ mod tests {
         assert_eq!(tables.map(|table| world.store.len(table)), [0, 0, 0]);
         assert_eq!(world.store.len(Table::Users), users);
         assert_eq!(lookup::cluster(&world.store).unwrap().cluster_id, "NEW");
-        assert!(world.store.get(Table::Tokens, &token("root")).unwrap().is_none());
-        let audit: AuditRecord = world.store.record(Table::Audit, &key2(NO_ID, &id)).unwrap().unwrap();
+        assert!(world.store.value(Table::Tokens, &token("root")).unwrap().is_none());
+        let audit: AuditRecord = world.store.get(tables::Audit, (CourseId::NONE, &id)).unwrap().unwrap();
         let after = phrases::render_stored(audit.after, audit.after_words.as_ref());
         assert_eq!((audit.action.as_str(), &*after), ("cluster.restore", "cluster NEW"));
     }

@@ -12,11 +12,12 @@ use prost::Message;
 
 use crate::access::actor::Actor;
 use crate::access::context::{Event, View};
-use crate::store::keys::{key1, key2};
+use crate::store::keys::Parts as _;
 use crate::store::memory::MemoryStore;
 use crate::store::overlay::{Change, Overlay};
-use crate::store::tables::Table;
-use crate::store::{StoreExt, encode, levels, limits, lookup, phrases, refusal};
+use crate::store::prelude::*;
+use crate::store::tables::{Key, Keyed};
+use crate::store::{StoreExt, encode, levels, limits, lookup, phrases, refusal, tables};
 
 /// An in-memory state machine with a clock and a log index that tests control.
 pub struct World {
@@ -64,7 +65,7 @@ impl World {
     pub fn set_feature_level(&mut self, feature_level: u32) {
         let mut cluster = lookup::cluster(&self.store).expect("the store is readable");
         cluster.feature_level = feature_level;
-        self.put(Table::Cluster, lookup::CLUSTER_KEY.to_vec(), encode(&cluster));
+        self.put(tables::Cluster, lookup::CLUSTER_KEY, encode(&cluster));
     }
 
     /// Raises the feature level with a command, as happens once all nodes are upgraded.
@@ -107,11 +108,11 @@ impl World {
             sign_in: true,
             ..TokenRecord::default()
         };
-        self.put(Table::Users, key1(&user_id), encode(&record));
-        self.put(Table::UsersByName, key1(username), user_id.clone().into_bytes());
-        self.put(Table::UsersBySis, key1(&format!("sis-{username}")), user_id.clone().into_bytes());
-        self.put(Table::Tokens, token_id.clone(), encode(&token_record));
-        self.put(Table::TokensByUser, key2(&user_id, &*token_id), Vec::new());
+        self.put(tables::Users, UserId::new(&user_id), encode(&record));
+        self.put(tables::UsersByName, username, user_id.clone().into_bytes());
+        self.put(tables::UsersBySis, &format!("sis-{username}"), user_id.clone().into_bytes());
+        self.put(tables::Tokens, &token_id, encode(&token_record));
+        self.put(tables::TokensByUser, (UserId::new(&user_id), &token_id), Vec::new());
         user_id
     }
 
@@ -132,8 +133,8 @@ impl World {
             default_section_id: self.id(),
             ..CourseRecord::default()
         };
-        self.put(Table::Courses, key1(&course_id), encode(&course));
-        self.put(Table::CoursesBySlug, key1(slug), course_id.clone().into_bytes());
+        self.put(tables::Courses, CourseId::new(&course_id), encode(&course));
+        self.put(tables::CoursesBySlug, slug, course_id.clone().into_bytes());
         course_id
     }
 
@@ -141,7 +142,7 @@ impl World {
     pub fn enroll(&mut self, course_id: &str, user_id: &str, kind: EnrollmentType) {
         let mut course: CourseRecord = self
             .store
-            .record(Table::Courses, &key1(course_id))
+            .get(tables::Courses, CourseId::new(course_id))
             .expect("the store is readable")
             .expect("the course exists");
         let enrollment = EnrollmentRecord {
@@ -156,9 +157,9 @@ impl World {
         if kind == EnrollmentType::Student {
             course.student_count += 1;
         }
-        self.put(Table::Courses, key1(course_id), encode(&course));
-        self.put(Table::Enrollments, key2(course_id, user_id), encode(&enrollment));
-        self.put(Table::EnrollmentsByUser, key2(user_id, course_id), Vec::new());
+        self.put(tables::Courses, CourseId::new(course_id), encode(&course));
+        self.put(tables::Enrollments, (CourseId::new(course_id), UserId::new(user_id)), encode(&enrollment));
+        self.put(tables::EnrollmentsByUser, (UserId::new(user_id), CourseId::new(course_id)), Vec::new());
     }
 
     /// Applies a command as `username` with the idempotency key `key`. An empty username sends no token, and an empty
@@ -228,8 +229,8 @@ impl World {
         query(&View { store: &self.store, actor: &actor, now_ms: self.now_ms, recorder: None })
     }
 
-    pub(crate) fn put(&mut self, table: Table, key: Vec<u8>, value: Vec<u8>) {
-        self.store.commit(vec![Change { table, key, value: Some(value) }]);
+    pub(crate) fn put<T: Keyed>(&mut self, table: T, key: Key<'_, T>, value: Vec<u8>) {
+        self.store.commit(vec![Change { table: table.into(), key: key.encode(), value: Some(value) }]);
     }
 }
 

@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use lectern_lms::tables;
+
 /// The layers, from top to bottom. The files directly in `src/` are above all of them.
 const LAYERS: [&str; 5] = ["requests", "rules", "records", "access", "store"];
 
@@ -112,11 +114,38 @@ fn only_settle_writes_grades() {
         let source: String = fs::read_to_string(&file).expect("the source is text").split_whitespace().collect();
         let has_call =
             |call: &str| ["tables", "Table"].iter().any(|path| source.contains(&format!("{call}({path}::Grades,")));
-        if ["put", "put_raw", "delete"].into_iter().any(has_call) && !name.contains("test") && !name.contains("level9/")
+        if ["put", "put_raw", "delete", "delete_row", "delete_prefix"].into_iter().any(has_call)
+            && !name.contains("test")
+            && !name.contains("level9/")
         {
             writers.push(name);
         }
     }
     writers.sort();
     assert_eq!(writers, ["rules/deletion/rows.rs", "rules/settle/write.rs"]);
+}
+
+/// `Table::Grades` accepts any bytes as a key, so the compiler can't check the key's parts.
+#[test]
+fn only_deletion_names_a_table_with_untyped_keys() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let mut files = Vec::new();
+    collect_files(&root, &mut files);
+    for file in files {
+        let name = file.strip_prefix(&root).expect("below the root").display().to_string();
+        if ["test", "fixture"].iter().any(|word| name.contains(word)) || Path::new(&name).starts_with("rules/deletion")
+        {
+            continue;
+        }
+        let source = fs::read_to_string(&file).expect("the source is text");
+        let code: String = source.split("mod tests {").next().unwrap_or_default().split_whitespace().collect();
+        for call in
+            ["get", "get_raw", "value", "contains", "scan", "keys", "records", "prefix", "put", "put_raw", "delete"]
+        {
+            assert!(
+                !code.contains(&format!(".{call}(Table::")),
+                "{name} calls `{call}` with `Table::`: use `tables::`"
+            );
+        }
+    }
 }

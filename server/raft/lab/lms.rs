@@ -6,10 +6,10 @@ use std::{
     sync::{Arc, LazyLock},
 };
 
+use lectern_lms::prelude::*;
+use lectern_lms::tables;
 use lectern_lms::{
-    ALL_TABLES, Order, Overlay, Rows, Store, StoreError, StoreExt, Table, jobs,
-    keys::key2,
-    lookup,
+    ALL_TABLES, Order, Overlay, Rows, Store, StoreError, StoreExt, Table, jobs, lookup,
     testing::{World, token},
 };
 use lectern_proto::COMMAND_VERSION;
@@ -39,7 +39,7 @@ type Shared = BTreeMap<Bytes, Bytes>;
 struct Tables(Vec<Arc<Shared>>);
 
 impl Store for Tables {
-    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         Ok(self.0[table as usize].get(key).map(|value| value.to_vec()))
     }
 
@@ -303,9 +303,10 @@ fn request_number(key: &str) -> u64 {
 
 /// Returns the idempotency record stored for a request, if any.
 fn idempotency_record(store: &dyn Store, username: &str, request: u64) -> Option<IdempotencyRecord> {
-    let user = store.get(Table::UsersByName, username.as_bytes()).expect("in-memory reads cannot fail")?;
-    let user = String::from_utf8(user).expect("ids are UTF-8");
-    store.record(Table::Idempotency, &key2(&user, &idempotency_key(request))).expect("in-memory reads cannot fail")
+    let user = store.value(Table::UsersByName, username.as_bytes()).expect("in-memory reads cannot fail")?;
+    store
+        .get(tables::Idempotency, (UserId::decode(&user), idempotency_key(request).as_bytes()))
+        .expect("in-memory reads cannot fail")
 }
 
 fn is_refused(outcome: &Outcome) -> bool {
@@ -382,7 +383,7 @@ impl Machine for Lms {
         let gained = |table: Table| self.tables.count(table) - GENESIS.count(table);
         let rows: Vec<(_, GradeRecord)> = self
             .tables
-            .records(Table::Grades, &[], None, Order::Ascending, usize::MAX)
+            .records(tables::Grades, (), None, Order::Ascending, usize::MAX)
             .map_err(|problem| problem.to_string())?;
         let graded = rows.iter().map(|(_, grade)| usize::try_from(grade.revision).unwrap_or(0)).sum();
         let expected = [

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use lectern_lms::prelude::*;
 use lectern_lms::search::{self, DocumentId, DocumentMeta, Text, Touched, VisibleTo};
 use lectern_lms::{Event, Store};
 use lectern_search::catalogue::{self, Catalogue, Change, Item, Stamps};
@@ -196,7 +197,7 @@ impl<S: State> Feeder<'_, S> {
             let wanted = key.clone();
             let known = self.with_catalogue(move |catalogue| catalogue.stamps_of(&wanted)).await?;
             let course_id = course.clone();
-            match self.state.read(move |store| search::document_meta(store, &course_id, &thing)).await? {
+            match self.state.read(move |store| search::document_meta(store, CourseId::new(&course_id), &thing)).await? {
                 Some(head) => self.put(&mut batch, &course, head, known.as_ref()).await?,
                 None if known.is_some() => batch.changes.push(Change::Remove(key)),
                 None => {}
@@ -250,11 +251,11 @@ impl<S: State> Feeder<'_, S> {
         let mut known: BTreeMap<String, Stamps> =
             self.with_catalogue(move |catalogue| catalogue.stamps(&course_id)).await?;
         let course_id = course.to_owned();
-        let things = self.state.read(move |store| search::documents(store, &course_id)).await?;
+        let things = self.state.read(move |store| search::documents(store, CourseId::new(&course_id))).await?;
         for chunk in things.chunks(DOCUMENTS_PER_READ) {
             let (course_id, chunk) = (course.to_owned(), chunk.to_vec());
             let heads = self.state.read(move |store| {
-                let heads = chunk.iter().map(|thing| search::document_meta(store, &course_id, thing));
+                let heads = chunk.iter().map(|thing| search::document_meta(store, CourseId::new(&course_id), thing));
                 heads.filter_map(Result::transpose).collect::<lectern_lms::Result<Vec<DocumentMeta>>>()
             });
             for head in heads.await? {
@@ -351,8 +352,8 @@ impl<S: State> Feeder<'_, S> {
         // pair the new text with the old stamp. If the edit were then undone, the stamp would match again, and the
         // wrong text would stay in the index.
         let text_and_stamp = self.state.read(move |store| {
-            let stamp = search::document_meta(store, &course_id, &document)?.map(|head| head.text_stamp);
-            Ok((search::text(store, &course_id, &document)?, stamp.unwrap_or_default()))
+            let stamp = search::document_meta(store, CourseId::new(&course_id), &document)?.map(|head| head.text_stamp);
+            Ok((search::text(store, CourseId::new(&course_id), &document)?, stamp.unwrap_or_default()))
         });
         let (text, stamp) = text_and_stamp.await?;
         let pages = match text {

@@ -2,11 +2,12 @@
 
 use std::sync::atomic::AtomicU64;
 
-use lectern_lms::keys::{key1, key2};
+use lectern_lms::prelude::*;
 use lectern_lms::search::{self, Hits};
 use lectern_lms::testing::World;
-use lectern_lms::{Audience, Change, Table, encode};
-use lectern_proto::internal::v1::{FileRecord, MaterialRecord, command::Body};
+use lectern_lms::{Audience, Change, Table, encode, tables};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{FileRecord, MaterialRecord};
 use lectern_proto::v1::{AccountRights, EnrollmentType, EventKind, MaterialKind, ThreadVisibility};
 use tokio::sync::{Semaphore, broadcast};
 
@@ -88,7 +89,8 @@ impl FakeNode {
         let mut world = self.world.lock().unwrap();
         let (course_id, material_id, file_id) = (world.course(slug), world.id(), world.id());
         let file = FileRecord { file_id: file_id.clone(), ..FileRecord::default() };
-        let (material_key, file_key) = (key2(&*course_id, &*material_id), key1(&*file_id));
+        let material_key = tables::Materials.key((CourseId::new(&course_id), &material_id));
+        let file_key = tables::Files.key(&file_id);
         let kind = MaterialKind::Text.into();
         let material = MaterialRecord { material_id, course_id, file_id, kind, ..MaterialRecord::default() };
         let row = |table, key, value| Change { table, key, value: Some(value) };

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use lectern_lms::{StoreExt as _, Table, keys::key1};
+use lectern_lms::{StoreExt as _, Table, tables};
 use lectern_proto::internal::v1::{Command, TokenRecord};
 use lectern_raft::eraftpb::{ConfChangeSingle, Entry, EntryType};
 use lectern_raft::{configuration_change, inspect_entries};
@@ -118,7 +118,7 @@ impl Actors<'_> {
     fn name(&mut self, token_id: &[u8]) -> Result<Value, CliError> {
         let Some(state) = self.state.filter(|_| !token_id.is_empty()) else { return Ok(Value::Null) };
         if !self.cache.contains_key(token_id) {
-            let token: Option<TokenRecord> = state.newest().record(Table::Tokens, &key1(token_id))?;
+            let token: Option<TokenRecord> = state.newest().get(tables::Tokens, token_id)?;
             self.cache.insert(token_id.to_vec(), token.map(|token| token.user_id));
         }
         Ok(self.cache[token_id].clone().map_or(Value::Null, Value::from))

@@ -109,7 +109,7 @@ impl Api {
     pub(crate) async fn account_of(&self, token_id: &[u8]) -> Result<String, Status> {
         let caller = Caller::with_token(token_id.to_vec());
         caller.require_token()?;
-        let account = |view: &View<'_>| Ok(view.actor.user_id().to_owned());
+        let account = |view: &View<'_>| Ok(view.actor.user_id().to_string());
         // Look up the token in the local state first. If the lookup fails, this node may be behind, so retry with a
         // linearizable read.
         if let Ok(account) = self.query_local(token_id, account).await {

@@ -14,8 +14,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lectern_lms::mail::{self, Email, MailTask};
+use lectern_lms::prelude::*;
 use lectern_lms::{Store, levels};
-use lectern_proto::internal::v1::{DoneMailMark, NoteMail, SentMail, command::Body};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{DoneMailMark, NoteMail, SentMail};
 use tokio::time::Instant;
 
 use crate::node::{Node, NodeError};
@@ -150,7 +152,7 @@ impl Mailer {
                     continue;
                 }
                 let MailTask { course_id, subject, last_index } = task;
-                let done = vec![DoneMailMark { course_id, subject, last_index }];
+                let done = vec![DoneMailMark { course_id: course_id.into(), subject, last_index }];
                 self.note(NoteMail { done, ..NoteMail::default() }).await?;
             }
             after = Some(last);
@@ -190,7 +192,8 @@ impl Mailer {
         let mut after = String::new();
         loop {
             let last = after.clone();
-            let (tasks, next) = self.query(move |store, now_ms| mail::reminders(store, now_ms, &last)).await?;
+            let (tasks, next) =
+                self.query(move |store, now_ms| mail::reminders(store, now_ms, CourseId::new(&last))).await?;
             for task in tasks {
                 self.run_task(&task).await?;
             }
@@ -206,7 +209,8 @@ impl Mailer {
         let (mut after, mut retry_at) = (String::new(), None::<Instant>);
         loop {
             let (wanted, last) = (task.clone(), after.clone());
-            let (emails, next) = self.query(move |store, now_ms| mail::emails(store, now_ms, &wanted, &last)).await?;
+            let (emails, next) =
+                self.query(move |store, now_ms| mail::emails(store, now_ms, &wanted, UserId::new(&last))).await?;
             for email in &emails {
                 if let Some(next) = self.send(email).await? {
                     retry_at = Some(retry_at.map_or(next, |retry_at| retry_at.min(next)));

@@ -95,7 +95,7 @@ impl Api {
             files::open_file(view, &file_id)?;
             let chunk = view
                 .store
-                .get(Table::Chunks, &digest)
+                .value(Table::Chunks, &digest)
                 .map_err(|error| StoreError::Damaged { table: Table::Chunks, problem: error.to_string() })?
                 .ok_or_else(|| Refusal::new(Reason::NotFound, "the file was deleted while it was being read"))?;
             verify_digest(chunk, &digest)

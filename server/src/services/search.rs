@@ -158,7 +158,7 @@ impl LocalState {
             let node = node.clone();
             async move {
                 let wanted = digest.clone();
-                let read = node.read_stale(move |store: &dyn Store, _| store.get(Table::Chunks, &wanted)).await;
+                let read = node.read_stale(move |store: &dyn Store, _| store.value(Table::Chunks, &wanted)).await;
                 let chunk =
                     read.map_err(|error| errors::from_node(&error))?.map_err(|error| errors::from_store(&error))?;
                 let chunk = chunk.ok_or_else(|| Status::not_found("the file was deleted in the meantime"))?;

@@ -5,7 +5,8 @@ use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 
 use lectern_lms::{StoreExt as _, Table};
-use lectern_proto::internal::v1::{TokenRecord, TouchToken, command::Body};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{TokenRecord, TouchToken};
 
 use super::Api;
 use super::metadata::Caller;
@@ -70,7 +71,7 @@ impl Api {
     async fn touch(&self, token_id: Vec<u8>) {
         let key = token_id.clone();
         let fresh = self.node.read_stale(move |store, now_ms| {
-            let token: Option<TokenRecord> = store.record(Table::Tokens, &key).unwrap_or(None);
+            let token: Option<TokenRecord> = store.get(Table::Tokens, &key).unwrap_or(None);
             token.is_none_or(|token| token.last_used_at_ms.is_some_and(|at| at + HOUR_MS > now_ms))
         });
         if fresh.await.unwrap_or(true) {

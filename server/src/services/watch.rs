@@ -13,6 +13,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_lms::actor::CourseAccess;
+use lectern_lms::prelude::*;
 use lectern_lms::watch::Topic;
 use lectern_lms::{Event, View, watch};
 use lectern_proto::v1::{EventKind, WatchEvent, WatchRequest};
@@ -177,7 +178,7 @@ impl Watcher {
             let mut visible = Vec::new();
             for event in batch {
                 if matches_courses(&courses, &event)
-                    && !view.actor.is_course_hidden(&event.course_id)
+                    && !view.actor.is_course_hidden(event.course_id())
                     && watch::may_see(view.store, view.actor.user_id(), view.actor.rights().admin, &event)?
                 {
                     visible.push(to_proto(&event));

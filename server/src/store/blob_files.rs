@@ -166,7 +166,7 @@ mod tests {
         state.tune_blob_gc(Some(1 << 30));
         assert_eq!(blob_file_count(&state), 1);
         for number in 100..108 {
-            assert_eq!(state.newest().get(Table::Chunks, &[number]).unwrap(), Some(chunk(number)));
+            assert_eq!(state.newest().value(Table::Chunks, &[number]).unwrap(), Some(chunk(number)));
         }
     }
 

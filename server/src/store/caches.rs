@@ -243,7 +243,7 @@ mod tests {
         let before = caches.statistics.get_ticker_count(ticker);
         for read in 0..READS {
             let key = key(2 * (read * 1_009 % ROWS) + u64::from(!exist));
-            assert_eq!(state.newest().get(Table::Users, &key).unwrap().is_some(), exist);
+            assert_eq!(state.newest().value(Table::Users, &key).unwrap().is_some(), exist);
         }
         (caches.statistics.get_ticker_count(ticker) - before) / READS
     }
@@ -298,7 +298,7 @@ mod tests {
             state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
             for earlier in 0..round {
                 let key = [earlier.to_be_bytes(), 7_u64.to_be_bytes()].concat();
-                assert!(state.newest().get(Table::Users, &key).unwrap().is_some());
+                assert!(state.newest().value(Table::Users, &key).unwrap().is_some());
             }
             // Wait for flushes, since data stays in memory until it has been flushed. Allow some extra memory, since
             // memtables allocate memory in blocks.

@@ -377,7 +377,7 @@ impl StateRead<'_> {
 }
 
 impl Store for StateRead<'_> {
-    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         match self.state.record_cache.value(table, key, self.applied) {
             Some(value) => Ok(value.map(|value| value.to_vec())),
             None => self.read(table, key),
@@ -518,8 +518,8 @@ mod tests {
         let state = StateDb::open(temp.path(), &caches()).unwrap();
         assert_eq!(state.meta().unwrap(), meta(12));
         assert_eq!(state.members().unwrap().as_deref(), Some(&b"us"[..]));
-        assert_eq!(state.newest().get(Table::Users, b"b").unwrap().as_deref(), Some(&b"2"[..]));
-        assert_eq!(state.newest().get(Table::Chunks, b"digest").unwrap(), Some(vec![9; 10_000]));
+        assert_eq!(state.newest().value(Table::Users, b"b").unwrap().as_deref(), Some(&b"2"[..]));
+        assert_eq!(state.newest().value(Table::Chunks, b"digest").unwrap(), Some(vec![9; 10_000]));
     }
 
     #[test]
@@ -568,8 +568,8 @@ mod tests {
         state
             .write(&StateWrite { changes: vec![put(Table::Users, b"d", b"4")], meta: meta(13), members: None })
             .unwrap();
-        assert_eq!(read.get(Table::Users, b"d").unwrap(), None);
-        assert_eq!(state.newest().get(Table::Users, b"d").unwrap().as_deref(), Some(&b"4"[..]));
+        assert_eq!(read.value(Table::Users, b"d").unwrap(), None);
+        assert_eq!(state.newest().value(Table::Users, b"d").unwrap().as_deref(), Some(&b"4"[..]));
     }
 
     #[test]
@@ -583,8 +583,8 @@ mod tests {
             .unwrap();
         assert_eq!(StateDb::checkpoint_meta(&copy, &caches()).unwrap(), meta(12));
         let opened = StateDb::open(&copy, &caches()).unwrap();
-        assert_eq!(opened.newest().get(Table::Users, b"d").unwrap(), None);
-        assert_eq!(opened.newest().get(Table::Chunks, b"digest").unwrap(), Some(vec![9; 10_000]));
+        assert_eq!(opened.newest().value(Table::Users, b"d").unwrap(), None);
+        assert_eq!(opened.newest().value(Table::Chunks, b"digest").unwrap(), Some(vec![9; 10_000]));
         assert_eq!(opened.members().unwrap().as_deref(), Some(&b"us"[..]), "the unchanged membership is kept");
     }
 
@@ -610,7 +610,7 @@ mod tests {
         drop(state);
         let state = StateDb::open_read_only(temp.path(), &caches()).unwrap();
         for chunk in 0..50 {
-            assert_eq!(state.newest().get(Table::Chunks, &[chunk]).unwrap(), Some(vec![chunk; 5_000]));
+            assert_eq!(state.newest().value(Table::Chunks, &[chunk]).unwrap(), Some(vec![chunk; 5_000]));
         }
         let links = std::fs::read_dir("/proc/self/fd").unwrap().flatten();
         let open = links.filter_map(|link| std::fs::read_link(link.path()).ok());

@@ -2,9 +2,12 @@
 
 use std::rc::Rc;
 
-use lectern_lms::{Store as _, Table, keys::key2};
-use lectern_proto::internal::v1::{CountedRecord, GradeRecord, QuizAttemptRecord, command::Body};
-use lectern_proto::v1::{self, change_grades_request::What};
+use lectern_lms::prelude::*;
+use lectern_lms::{Store as _, Table, tables};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{CountedRecord, GradeRecord, QuizAttemptRecord};
+use lectern_proto::v1;
+use lectern_proto::v1::change_grades_request::What;
 use prost::Message as _;
 
 use crate::book::Cell;
@@ -176,8 +179,11 @@ pub(crate) fn counted(term: &Term, cell: Cell) -> u32 {
 /// Returns the name by which graders know a student: the anonymous number, or else the username.
 pub(crate) fn alias(term: &Term, cell: Cell) -> String {
     let number = || {
-        let key = key2(&term.book().assignments[cell.assignment].assignment_id, &term.ids.users[cell.user]);
-        Some(u32::from_be_bytes(term.tables.get(Table::AnonymousNumbers, &key).ok()??.try_into().ok()?))
+        let key = tables::AnonymousNumbers.key((
+            AssignmentId::new(&term.book().assignments[cell.assignment].assignment_id),
+            UserId::new(&term.ids.users[cell.user]),
+        ));
+        Some(u32::from_be_bytes(term.tables.value(Table::AnonymousNumbers, &key).ok()??.try_into().ok()?))
     };
     term.is_anonymous(cell.assignment)
         .then(number)

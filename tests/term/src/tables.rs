@@ -59,7 +59,7 @@ impl Tables {
 }
 
 impl Store for Tables {
-    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         Ok(self.maps[table as usize].get(key).map(|value| value.to_vec()))
     }
 

@@ -6,8 +6,8 @@ use lectern_proto::v1::{AccountRights, CourseState, EnrollmentState, EnrollmentT
 use crate::access::delegation::Delegation;
 use crate::access::enrollment;
 use crate::access::gate::Guest;
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Reason, Result, refuse};
 use crate::store::{Store, StoreExt, lookup, tables};
 
@@ -37,14 +37,14 @@ impl Actor {
     /// Authenticates a user by `token_id`. Refuses if the token is unknown, revoked or expired at `now_ms`, or if the
     /// account is not active.
     pub fn by_token(store: &dyn Store, token_id: &[u8], now_ms: i64) -> Result<Self> {
-        let token: TokenRecord = match store.record(tables::Tokens, &key1(token_id))? {
+        let token: TokenRecord = match store.get(tables::Tokens, token_id)? {
             Some(token) => token,
             None => return refuse(because::token_unknown()),
         };
         if token.expires_at_ms <= now_ms {
             return refuse(because::token_expired());
         }
-        let record = store.record(tables::Users, &key1(&token.user_id))?;
+        let record = store.get(tables::Users, token.user_id())?;
         let user = record.and_then(|record| record.user).unwrap_or_default();
         match user.state() {
             UserState::Active => {
@@ -64,10 +64,10 @@ impl Actor {
     }
 
     /// Returns the user's id, or an empty string if the actor is not a user.
-    pub fn user_id(&self) -> &str {
+    pub fn user_id(&self) -> &UserId {
         match self {
-            Self::Person { user, .. } => &user.user_id,
-            Self::Operator(_) | Self::Nobody | Self::System => "",
+            Self::Person { user, .. } => user.id(),
+            Self::Operator(_) | Self::Nobody | Self::System => UserId::new(""),
         }
     }
 
@@ -138,7 +138,7 @@ impl CourseAccess {
         let user = actor.user()?;
         let not_found = || because::no_course_of_yours(&course);
         let course = Self::find(store, actor, course)?.ok_or_else(not_found)?;
-        let access = Self::from_record(store, &user.user_id, actor.rights().admin, course)?;
+        let access = Self::from_record(store, user.id(), actor.rights().admin, course)?;
         let visible = match access.course.state() {
             CourseState::Deleted => false,
             CourseState::Unpublished => access.is_staff(),
@@ -160,22 +160,26 @@ impl CourseAccess {
     }
 
     pub(crate) fn find(store: &dyn Store, actor: &Actor, slug_or_id: &str) -> Result<Option<CourseRecord>> {
-        let is_accessible = |id: &str| actor.delegation_allows_course(id) && !actor.is_course_hidden(id);
-        Ok(lookup::course(store, slug_or_id)?.filter(|course| is_accessible(&course.course_id)))
+        let is_accessible = |id: &CourseId| actor.delegation_allows_course(id) && !actor.is_course_hidden(id);
+        Ok(lookup::course(store, slug_or_id)?.filter(|course| is_accessible(course.id())))
     }
 
     /// For a student who has left the course, returns access that covers only the student's own work. Returns `None`
     /// for anyone else.
-    pub(crate) fn for_former_student(store: &dyn Store, user_id: &str, course: CourseRecord) -> Result<Option<Self>> {
+    pub(crate) fn for_former_student(
+        store: &dyn Store,
+        user_id: &UserId,
+        course: CourseRecord,
+    ) -> Result<Option<Self>> {
         let is_published = matches!(course.state(), CourseState::Available | CourseState::Completed);
-        let enrollment = enrollment::find(store, &course.course_id, user_id)?;
+        let enrollment = enrollment::find(store, course.id(), user_id)?;
         let left = enrollment.filter(|enrollment| is_published && enrollment::has_left(enrollment));
         Ok(left.map(|enrollment| Self { course, enrollment: Some(enrollment), admin: false }))
     }
 
     /// Returns the access of `user_id` to an already loaded course. Doesn't check whether the user may see the course.
-    pub fn from_record(store: &dyn Store, user_id: &str, admin: bool, course: CourseRecord) -> Result<Self> {
-        let enrollment = store.record(tables::Enrollments, &key2(&course.course_id, user_id))?;
+    pub fn from_record(store: &dyn Store, user_id: &UserId, admin: bool, course: CourseRecord) -> Result<Self> {
+        let enrollment = store.get(tables::Enrollments, (course.id(), user_id))?;
         let enrollment = enrollment.filter(enrollment::grants_access);
         Ok(Self { course, enrollment, admin })
     }

@@ -7,10 +7,12 @@ use prost::Message;
 use crate::access::actor::{Actor, CourseAccess, Role};
 use crate::access::read_recorder::ReadRecorder;
 use crate::store::ids::IdSource;
+use crate::store::keys::Parts as _;
 use crate::store::overlay::Overlay;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::tables::{Holds, Table};
-use crate::store::{Store, encode};
+use crate::store::tables::{Holds, Key, Keyed, Prefix};
+use crate::store::{Store, StoreExt, StoreResult, encode};
 
 /// The log position, time and feature level at which a command is applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,6 +73,12 @@ pub struct Event {
     pub audience: Audience,
 }
 
+impl HasCourseId for Event {
+    fn course_id(&self) -> &CourseId {
+        CourseId::new(&self.course_id)
+    }
+}
+
 /// The transaction of a command being applied. Holds the actor, the time, and the pending writes and events.
 pub struct Tx<'o, 'b> {
     /// The command's log index, term and time.
@@ -112,22 +120,37 @@ impl Tx<'_, '_> {
     }
 
     /// Encodes and stores a record.
-    pub fn put<M: Message>(&mut self, table: impl Holds<M>, key: Vec<u8>, record: &M) {
-        self.store.put(table, key, encode(record));
+    pub fn put<M: Message, T: Holds<M>>(&mut self, table: T, key: T::Key<'_>, record: &M) {
+        self.store.put(table, key.encode(), encode(record));
     }
 
     /// Stores bytes without encoding them. Used for indexes and file chunks.
-    pub fn put_raw(&mut self, table: impl Into<Table>, key: Vec<u8>, value: Vec<u8>) {
-        self.store.put(table, key, value);
+    pub fn put_raw<T: Keyed>(&mut self, table: T, key: T::Key<'_>, value: Vec<u8>) {
+        self.store.put(table, key.encode(), value);
     }
 
     /// Deletes a key.
-    pub fn delete(&mut self, table: impl Into<Table>, key: Vec<u8>) {
+    pub fn delete<T: Keyed>(&mut self, table: T, key: T::Key<'_>) {
+        self.store.delete(table, key.encode());
+    }
+
+    /// Deletes a row by the encoded key that a scan or an index returned.
+    pub fn delete_row(&mut self, table: impl Keyed, key: Vec<u8>) {
         self.store.delete(table, key);
     }
 
+    /// Deletes all rows under `prefix`, and returns their number.
+    pub fn delete_prefix<T: Keyed>(&mut self, table: T, prefix: impl Prefix<T>) -> StoreResult<usize> {
+        let keys = self.store.keys(table, prefix, usize::MAX)?;
+        let count = keys.len();
+        for key in keys {
+            self.delete_row(table, key);
+        }
+        Ok(count)
+    }
+
     /// Emits an event to the watchers in `audience`.
-    pub fn event(&mut self, kind: EventKind, course_id: &str, id: &str, audience: Audience) {
+    pub fn event(&mut self, kind: EventKind, course_id: &CourseId, id: &str, audience: Audience) {
         self.events.push(Event {
             index: self.context.index,
             kind,

@@ -2,6 +2,7 @@
 //! needs for one task.
 
 use crate::access::actor::Actor;
+use crate::store::prelude::*;
 
 /// A task that a tutor performs on behalf of a user.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +41,7 @@ impl Actor {
     }
 
     /// Returns true if the actor has no delegation, or the delegation is for this course.
-    pub(crate) fn delegation_allows_course(&self, course_id: &str) -> bool {
+    pub(crate) fn delegation_allows_course(&self, course_id: &CourseId) -> bool {
         self.delegation().is_none_or(|delegation| delegation.course_id == course_id)
     }
 

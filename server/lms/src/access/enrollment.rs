@@ -7,8 +7,8 @@ use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::store::keys::{ID_BYTES, key2};
 use crate::store::phrases::{because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::{Order, Store, StoreError, StoreExt, StoreResult, limits, lookup, tables};
 
@@ -60,24 +60,24 @@ pub(crate) fn graded_status_changed(before: &EnrollmentRecord, after: &Enrollmen
 /// Returns a user's enrolment in a course, regardless of its state.
 pub fn find(
     store: &dyn Store,
-    course_id: &str,
-    user_id: &str,
+    course_id: &CourseId,
+    user_id: &UserId,
 ) -> std::result::Result<Option<EnrollmentRecord>, StoreError> {
-    store.record(tables::Enrollments, &key2(course_id, user_id))
+    store.get(tables::Enrollments, (course_id, user_id))
 }
 
 /// Returns all enrolments in a course, regardless of state, ordered by user id.
-pub fn of_course(store: &dyn Store, course_id: &str) -> std::result::Result<Vec<EnrollmentRecord>, StoreError> {
-    let rows = store.records(tables::Enrollments, course_id.as_bytes(), None, Order::Ascending, usize::MAX)?;
-    Ok(rows.into_iter().map(|(_, enrollment)| enrollment).collect())
+pub fn of_course(store: &dyn Store, course_id: &CourseId) -> std::result::Result<Vec<EnrollmentRecord>, StoreError> {
+    Ok(store.scan(tables::Enrollments, course_id, usize::MAX)?)
 }
 
 /// Returns all of a user's enrolments, regardless of state, ordered by course id.
-pub fn of_user(store: &dyn Store, user_id: &str) -> std::result::Result<Vec<EnrollmentRecord>, StoreError> {
-    let rows = store.prefix(tables::EnrollmentsByUser, user_id.as_bytes(), None, Order::Ascending, usize::MAX)?;
+pub fn of_user(store: &dyn Store, user_id: &UserId) -> std::result::Result<Vec<EnrollmentRecord>, StoreError> {
+    let rows = store.prefix(tables::EnrollmentsByUser, user_id, None, Order::Ascending, usize::MAX)?;
     let mut enrollments = Vec::with_capacity(rows.len());
     for (key, _) in rows {
-        enrollments.extend(store.record(tables::Enrollments, &key2(&key[ID_BYTES..], user_id))?);
+        let (_, course_id) = tables::EnrollmentsByUser.parts(&key);
+        enrollments.extend(store.get(tables::Enrollments, (course_id, user_id))?);
     }
     Ok(enrollments)
 }
@@ -85,12 +85,12 @@ pub fn of_user(store: &dyn Store, user_id: &str) -> std::result::Result<Vec<Enro
 /// Returns the ids of the `limit` newest courses that the user is or was enrolled in, ordered oldest first.
 pub(crate) fn courses_of(
     store: &dyn Store,
-    user_id: &str,
+    user_id: &UserId,
     limit: usize,
-) -> std::result::Result<Vec<String>, StoreError> {
-    let rows = store.prefix(tables::EnrollmentsByUser, user_id.as_bytes(), None, Order::Descending, limit)?;
-    let ids = rows.into_iter().map(|(key, _)| String::from_utf8_lossy(&key[ID_BYTES..]).into_owned());
-    let mut courses: Vec<String> = ids.collect();
+) -> std::result::Result<Vec<CourseIdBuf>, StoreError> {
+    let rows = store.prefix(tables::EnrollmentsByUser, user_id, None, Order::Descending, limit)?;
+    let ids = rows.into_iter().map(|(key, _)| tables::EnrollmentsByUser.parts(&key).1.to_owned());
+    let mut courses: Vec<_> = ids.collect();
     courses.sort();
     Ok(courses)
 }
@@ -102,7 +102,7 @@ pub(crate) fn open_courses(view: &View<'_>, slug_or_id: &str, limit: usize) -> R
         return Ok(vec![CourseAccess::open(view.store, view.actor, slug_or_id)?]);
     }
     let mut open = Vec::new();
-    for course_id in courses_of(view.store, &view.actor.user()?.user_id, limit)? {
+    for course_id in courses_of(view.store, view.actor.user()?.id(), limit)? {
         match CourseAccess::open(view.store, view.actor, &course_id) {
             Ok(access) if access.enrollment.is_some() => open.push(access),
             Ok(_) | Err(Failure::Refused(_)) => {}
@@ -114,11 +114,10 @@ pub(crate) fn open_courses(view: &View<'_>, slug_or_id: &str, limit: usize) -> R
 
 /// Returns a map that finds a section's id by its name or SIS id.
 pub(crate) fn sections(store: &dyn Store, course: &CourseRecord) -> Result<BTreeMap<String, String>> {
-    let prefix = course.course_id.as_bytes();
-    let rows = store.records(tables::Sections, prefix, None, Order::Ascending, usize::MAX)?;
-    let named = rows.into_iter().flat_map(|(_, section)| {
-        [(section.sis_section_id, section.section_id.clone()), (section.name, section.section_id)]
-    });
+    let rows = store.scan(tables::Sections, course.id(), usize::MAX)?;
+    let named = rows
+        .into_iter()
+        .flat_map(|section| [(section.sis_section_id, section.section_id.clone()), (section.name, section.section_id)]);
     Ok(named.filter(|(name, _)| !name.is_empty()).collect())
 }
 
@@ -168,7 +167,7 @@ pub(crate) fn require_student(store: &dyn Store, access: &CourseAccess, name: &s
 /// can't see them.
 pub(crate) fn find_student(store: &dyn Store, access: &CourseAccess, name: &str) -> StoreResult<Option<v1::PersonRef>> {
     let Some(user) = lookup::user(store, name)?.and_then(|record| record.user) else { return Ok(None) };
-    let enrollment = find(store, &access.course.course_id, &user.user_id)?;
+    let enrollment = find(store, access.course.id(), user.id())?;
     let is_visible_student = enrollment.is_some_and(|it| is_graded_student(&it) && access.sees(&it));
     Ok(is_visible_student.then_some(v1::PersonRef { user_id: user.user_id, username: user.username, name: user.name }))
 }

@@ -13,6 +13,7 @@ use lectern_proto::v1::EnrollmentType;
 use crate::access::actor::Actor;
 use crate::access::enrollment;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreResult};
 
@@ -31,7 +32,7 @@ impl Guest {
         if token.gate.is_none() {
             return Ok(None);
         }
-        let enrollments = enrollment::of_user(store, &token.user_id)?.into_iter();
+        let enrollments = enrollment::of_user(store, token.user_id())?.into_iter();
         let others = enrollments.filter(|it| it.r#type() != EnrollmentType::Student);
         Ok(Some(Self { hidden_courses: others.map(|it| it.course_id).collect(), by_key: !token.ssh_key.is_empty() }))
     }
@@ -48,7 +49,7 @@ impl Actor {
     }
 
     /// Returns true if the course is hidden from this gate session, even though the user is enrolled in it.
-    pub fn is_course_hidden(&self, course_id: &str) -> bool {
+    pub fn is_course_hidden(&self, course_id: &CourseId) -> bool {
         self.guest().is_some_and(|guest| guest.hidden_courses.contains(course_id))
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
+use crate::store::prelude::*;
 
 /// Collects the reads of student work made by one query.
 #[derive(Debug, Default)]
@@ -33,7 +34,7 @@ impl ReadRecorder {
 impl View<'_> {
     /// Records that the response contains a student's work. Does nothing unless the reader is staff and the work is
     /// someone else's.
-    pub(crate) fn record_read(&self, access: &CourseAccess, assignment_id: &str, student_id: &str) {
+    pub(crate) fn record_read(&self, access: &CourseAccess, assignment_id: &AssignmentId, student_id: &UserId) {
         let reader_id = self.actor.user_id();
         if let Some(ReadRecorder(reads)) = self.recorder
             && access.is_staff()

@@ -4,7 +4,7 @@ use lectern_proto::v1::{CourseState, EnrollmentType, EventKind};
 
 use crate::access::context::{Audience, Event};
 use crate::access::{cases, enrollment, sections};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::{Store, StoreError, StoreExt, tables};
 
 /// A group of watchers. Topics rule out most events without reading the state, and [`may_see`] decides on the others.
@@ -24,17 +24,17 @@ pub enum Topic {
 
 impl Topic {
     /// Returns the topics that a user belongs to.
-    pub fn of_user(store: &dyn Store, user_id: &str, admin: bool) -> Result<Vec<Self>, StoreError> {
+    pub fn of_user(store: &dyn Store, user_id: &UserId, admin: bool) -> Result<Vec<Self>, StoreError> {
         if admin {
             return Ok(vec![Self::Everybody, Self::Admins]);
         }
         let mut topics = vec![Self::Everybody, Self::User(user_id.into())];
         for course_id in enrollment::courses_of(store, user_id, usize::MAX)? {
-            let enrollment = store.record(tables::Enrollments, &key2(&course_id, user_id))?.unwrap_or_default();
+            let enrollment = store.get(tables::Enrollments, (&course_id, user_id))?.unwrap_or_default();
             if matches!(enrollment.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor) {
-                topics.push(Self::Staff(course_id.clone()));
+                topics.push(Self::Staff(course_id.to_string()));
             }
-            topics.push(Self::Course(course_id));
+            topics.push(Self::Course(course_id.into()));
         }
         Ok(topics)
     }
@@ -75,11 +75,11 @@ impl Topic {
 /// A course's events only go to users who can open the course. Only staff can open an unpublished course, and only
 /// administrators can open a deleted one. As an exception, users always receive enrolment events addressed to them, so
 /// that the client learns when its user joins or leaves a course.
-pub fn may_see(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> Result<bool, StoreError> {
+pub fn may_see(store: &dyn Store, user_id: &UserId, admin: bool, event: &Event) -> Result<bool, StoreError> {
     let is_addressee = match &event.audience {
         Audience::Admins => return Ok(admin),
         Audience::Case { author, number } => {
-            let thread = store.record(tables::Threads, &key2(&event.course_id, *number))?.unwrap_or_default();
+            let thread = store.get(tables::Threads, (event.course_id(), *number))?.unwrap_or_default();
             let as_private = Event { audience: Audience::UserAndStaff(author.clone()), ..event.clone() };
             return Ok(cases::may_read(store, &thread, user_id, admin)? != Some(false)
                 && may_see(store, user_id, admin, &as_private)?);
@@ -107,12 +107,12 @@ pub fn may_see(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> 
 
 /// Returns `(staff, member)` for the event's course. `staff` is true if the user is staff and can see the student that
 /// the event is about. `member` is true if the user can open the course.
-fn membership(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> Result<(bool, bool), StoreError> {
+fn membership(store: &dyn Store, user_id: &UserId, admin: bool, event: &Event) -> Result<(bool, bool), StoreError> {
     if admin {
         return Ok((true, true));
     }
-    let course_id = &event.course_id;
-    let enrollment = store.record(tables::Enrollments, &key2(course_id, user_id))?;
+    let course_id = event.course_id();
+    let enrollment = store.get(tables::Enrollments, (course_id, user_id))?;
     let Some(enrollment) = enrollment else { return Ok((false, false)) };
     if !enrollment::grants_access(&enrollment) {
         return Ok((false, false));
@@ -120,13 +120,13 @@ fn membership(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> R
     let has_staff_role = matches!(enrollment.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor);
     let staff = match &event.audience {
         Audience::UserAndStaff(student) | Audience::StaffOf(student) => {
-            has_staff_role && sections::sees(store, &enrollment, student)?
+            has_staff_role && sections::sees(store, &enrollment, UserId::new(student))?
         }
         Audience::Course | Audience::Staff | Audience::User(_) | Audience::Admins | Audience::Case { .. } => {
             has_staff_role
         }
     };
-    let course = store.record(tables::Courses, &key1(course_id))?;
+    let course = store.get(tables::Courses, course_id)?;
     Ok(match course.unwrap_or_default().state() {
         CourseState::Available | CourseState::Completed => (staff, true),
         CourseState::Unpublished => (staff, has_staff_role),
@@ -139,10 +139,9 @@ mod tests {
     use lectern_proto::internal::v1::EnrollmentRecord;
     use lectern_proto::v1::EnrollmentState;
 
+    use super::*;
     use crate::fixture::Class;
     use crate::store::tables::Table;
-
-    use super::*;
 
     fn event(class: &Class, kind: EventKind, audience: Audience) -> Event {
         Event { index: 9, kind, course_id: class.course_id.clone(), id: "x".into(), at_ms: 0, audience }
@@ -191,10 +190,10 @@ mod tests {
     fn removed_student_gets_only_enrollment_event() {
         let mut class = Class::new();
         let (course_id, ada) = (class.course_id.clone(), class.ada.clone());
-        let key = key2(&course_id, &ada);
-        let mut enrollment: EnrollmentRecord = class.world.store.record(Table::Enrollments, &key).unwrap().unwrap();
+        let key = (CourseId::new(&course_id), UserId::new(&ada));
+        let mut enrollment: EnrollmentRecord = class.world.store.get(tables::Enrollments, key).unwrap().unwrap();
         enrollment.set_state(EnrollmentState::Deleted);
-        class.put(Table::Enrollments, key, &enrollment);
+        class.put(Table::Enrollments, tables::Enrollments.key(key), &enrollment);
         let ended = event(&class, EventKind::Enrollment, Audience::UserAndStaff(ada.clone()));
         assert_eq!(recipients(&class, &ended), ["ada", "tom", "ines", "root"]);
         let grade = event(&class, EventKind::Grade, Audience::UserAndStaff(ada));

@@ -90,7 +90,7 @@ fn newer_record_format_stops_the_node() {
     let value = Some(vec![2, 0]);
     store.commit(vec![crate::Change {
         table: crate::store::tables::Table::Cluster,
-        key: lookup::CLUSTER_KEY.to_vec(),
+        key: lookup::CLUSTER_KEY.into(),
         value,
     }]);
     let error = run(&mut store, &advance(1).encode_to_vec()).unwrap_err();

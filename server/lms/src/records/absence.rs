@@ -7,6 +7,7 @@ use lectern_proto::internal::v1::{AbsenceRecord, AssignmentRecord, EnrollmentRec
 
 use crate::access::enrollment;
 use crate::records::{account, dates, extension};
+use crate::store::prelude::*;
 use crate::store::{Store, StoreResult, levels, lookup};
 
 /// The number of absences that an enrolment keeps. Older ones are merged.
@@ -28,8 +29,8 @@ pub(crate) fn was_surely_away(student: &EnrollmentRecord, at_ms: i64) -> bool {
 }
 
 /// Returns true if somebody who has left the course, and may return, was still a student when the assignment was due.
-pub(crate) fn left_after_due(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
-    let member = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
+pub(crate) fn left_after_due(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<bool> {
+    let member = enrollment::find(store, assignment.course_id(), user_id)?.unwrap_or_default();
     if member.absences.last().is_none_or(|absence| absence.until_ms.is_some()) {
         return Ok(false);
     }

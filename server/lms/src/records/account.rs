@@ -5,9 +5,10 @@ use lectern_proto::v1::{AccountRights, EnrollmentState, EnrollmentType, User, Us
 
 use crate::access::enrollment;
 use crate::store::phrases::{because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::Table;
-use crate::store::{Store, StoreError, decode, limits, lookup, validate};
+use crate::store::tables::{Key, Keyed};
+use crate::store::{Store, StoreError, StoreExt, limits, lookup, tables, validate};
 
 /// Looks up an account by username or id. Refuses if it doesn't exist.
 pub(crate) fn existing(store: &dyn Store, name_or_id: &str) -> Result<UserRecord> {
@@ -17,12 +18,12 @@ pub(crate) fn existing(store: &dyn Store, name_or_id: &str) -> Result<UserRecord
 
 /// Looks up an account by username, ignoring case. Doesn't accept user ids.
 pub(crate) fn by_username(store: &dyn Store, username: &str) -> std::result::Result<Option<UserRecord>, StoreError> {
-    by_index(store, Table::UsersByName, &username.to_lowercase())
+    by_index(store, tables::UsersByName, &username.to_lowercase())
 }
 
 /// Looks up an account by its student information system (SIS) id.
 pub(crate) fn by_sis_id(store: &dyn Store, sis_user_id: &str) -> std::result::Result<Option<UserRecord>, StoreError> {
-    by_index(store, Table::UsersBySis, sis_user_id)
+    by_index(store, tables::UsersBySis, sis_user_id)
 }
 
 /// Returns true if the account has account-wide rights, or is an instructor or TA of any course.
@@ -31,12 +32,16 @@ pub(crate) fn is_staff(store: &dyn Store, user: &User) -> std::result::Result<bo
         enrollment.r#type() != EnrollmentType::Student && enrollment.state() != EnrollmentState::Deleted
     };
     Ok(user.rights.unwrap_or_default() != AccountRights::default()
-        || enrollment::of_user(store, &user.user_id)?.iter().any(teaches))
+        || enrollment::of_user(store, user.id())?.iter().any(teaches))
 }
 
-fn by_index(store: &dyn Store, index: Table, name: &str) -> std::result::Result<Option<UserRecord>, StoreError> {
-    let Some(user_id) = store.get(index, name.as_bytes())? else { return Ok(None) };
-    store.get(Table::Users, &user_id)?.map(|bytes| decode(Table::Users, &bytes)).transpose()
+fn by_index<T: Keyed>(
+    store: &dyn Store,
+    index: T,
+    name: Key<'_, T>,
+) -> std::result::Result<Option<UserRecord>, StoreError> {
+    let Some(user_id) = store.get_raw(index, name)? else { return Ok(None) };
+    store.get(tables::Users, UserId::decode(&user_id))
 }
 
 /// Validates a username and returns its stored form, which is trimmed and in lower case. A username may contain

@@ -10,6 +10,7 @@ use crate::records::course_totals::Ledger;
 use crate::records::{extension, grade};
 use crate::store::Store;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 
 /// Returns an assignment's prerequisite, or an empty string if it has none.
@@ -30,28 +31,28 @@ impl<'a> Admissions<'a> {
         if prerequisite(assignment).is_empty() {
             return Ok(None);
         }
-        let mut ledger = Ledger::open(store, &assignment.course_id)?;
+        let mut ledger = Ledger::open(store, assignment.course_id())?;
         let prerequisite = ledger.rules.prerequisite(&assignment.slug, prerequisite(assignment));
         Ok(Some(Self { assignment, ledger, prerequisite }))
     }
 
     /// Checks a student as staff may see it, without anonymous work.
-    pub(crate) fn of(&mut self, store: &dyn Store, user_id: &str) -> Result<Admission> {
-        let marks = grade::posted_marks(store, &self.ledger, &self.assignment.course_id, user_id)?;
+    pub(crate) fn of(&mut self, store: &dyn Store, user_id: &UserId) -> Result<Admission> {
+        let marks = grade::posted_marks(store, &self.ledger, self.assignment.course_id(), user_id)?;
         self.decide(store, user_id, &marks)
     }
 
     /// Checks the calling student, who knows which anonymous work they have submitted.
-    fn own(&mut self, store: &dyn Store, user_id: &str) -> Result<Admission> {
+    fn own(&mut self, store: &dyn Store, user_id: &UserId) -> Result<Admission> {
         if self.ledger.edition == Edition::Level10 {
             return self.of(store, user_id);
         }
-        let row = self.ledger.row(store, &self.assignment.course_id, user_id)?;
+        let row = self.ledger.row(store, self.assignment.course_id(), user_id)?;
         let marks: Vec<Mark> = self.ledger.assignments.iter().map(|it| row.cell(it.number).mark(true)).collect();
         self.decide(store, user_id, &marks)
     }
 
-    fn decide(&mut self, store: &dyn Store, user_id: &str, marks: &[Mark]) -> Result<Admission> {
+    fn decide(&mut self, store: &dyn Store, user_id: &UserId, marks: &[Mark]) -> Result<Admission> {
         let admission = self.ledger.admission(&self.prerequisite, marks);
         let waived = self.assignment.overrides > 0 && extension::of_student(store, self.assignment, user_id)?.admitted;
         Ok(Admission { admitted: admission.admitted || waived, waived, ..admission })
@@ -59,13 +60,13 @@ impl<'a> Admissions<'a> {
 }
 
 /// Checks the calling student against an assignment's prerequisite. Returns `None` if it has none.
-pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<Admission>> {
+pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> Result<Option<Admission>> {
     Admissions::open(store, assignment)?.map(|mut admissions| admissions.own(store, user_id)).transpose()
 }
 
 /// Refuses unless the student meets the assignment's prerequisite, or staff have waived it. In a team, only the student
 /// who submits is checked.
-pub(crate) fn require(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+pub(crate) fn require(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> Result<()> {
     let Some(admission) = of(store, assignment, user_id)?.filter(|admission| !admission.admitted) else {
         return Ok(());
     };

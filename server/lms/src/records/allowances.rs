@@ -10,57 +10,56 @@ use lectern_proto::internal::v1::{AssignmentRecord, StudentAllowancesRecord};
 use lectern_proto::v1::{AllowanceBalance, GradingPolicy};
 
 use crate::access::actor::CourseAccess;
-use crate::records::audience;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::{anonymous, assignment, dates, group};
-use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::records::{anonymous, assignment, audience, dates, group};
+use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
 /// Reads a student's allowance record: the extra units (such as late days) that staff granted, and the units spent on
 /// extensions.
-pub(crate) fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<StudentAllowancesRecord> {
-    Ok(store.record(tables::StudentAllowances, &key2(course_id, user_id))?.unwrap_or_default())
+pub(crate) fn read(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<StudentAllowancesRecord> {
+    Ok(store.get(tables::StudentAllowances, (course_id, user_id))?.unwrap_or_default())
 }
 
 /// Returns those of `students` who paid for an extension of the assignment. `None` stands for all students.
 pub(crate) fn payers(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    students: Option<&BTreeSet<String>>,
-) -> StoreResult<BTreeSet<String>> {
-    let course_id = &assignment.course_id;
-    let prefixes = match students {
-        Some(students) => students.iter().map(|user_id| key2(course_id, user_id)).collect(),
-        None => vec![key1(course_id)],
-    };
-    let mut payers = BTreeSet::new();
-    for prefix in prefixes {
-        let rows =
-            store.records(tables::StudentAllowances, &prefix, None, Order::Ascending, limits::STUDENTS_COUNTED)?;
-        for (key, record) in rows {
-            if record.payments.iter().any(|it| it.assignment_id == assignment.assignment_id) {
-                payers.insert(String::from_utf8_lossy(&key[ID_BYTES..]).into_owned());
+    students: Option<&BTreeSet<UserIdBuf>>,
+) -> StoreResult<BTreeSet<UserIdBuf>> {
+    let course_id = assignment.course_id();
+    let (table, limit) = (tables::StudentAllowances, limits::STUDENTS_COUNTED);
+    let mut rows = Vec::new();
+    match students {
+        Some(students) => {
+            for user_id in students {
+                rows.extend(store.records(table, (course_id, &**user_id), None, Order::Ascending, limit)?);
             }
+        }
+        None => rows = store.records(table, course_id, None, Order::Ascending, limit)?,
+    }
+    let mut payers = BTreeSet::new();
+    for (key, record) in rows {
+        if record.payments.iter().any(|it| it.assignment_id == assignment.assignment_id) {
+            payers.insert(table.parts(&key).1.to_owned());
         }
     }
     Ok(payers)
 }
 
 /// Returns a course's assignments, except the deleted ones.
-pub(crate) fn assignments(store: &dyn Store, course_id: &str) -> StoreResult<Vec<AssignmentRecord>> {
+pub(crate) fn assignments(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<AssignmentRecord>> {
     let limit = limits::ASSIGNMENTS_PER_COURSE;
-    let rows = store.records(tables::Assignments, &key1(course_id), None, Order::Ascending, limit)?;
-    Ok(rows.into_iter().map(|(_, assignment)| assignment).filter(|assignment| !assignment.deleted).collect())
+    let rows = store.scan(tables::Assignments, course_id, limit)?;
+    Ok(rows.into_iter().filter(|assignment| !assignment.deleted).collect())
 }
 
 /// Returns true if the caller may not see balances. During anonymous grading, a teaching assistant could work out who
 /// wrote a late submission by seeing who has spent late days.
 pub(crate) fn are_withheld(store: &dyn Store, access: &CourseAccess) -> StoreResult<bool> {
     let is_anonymous = |it: &AssignmentRecord| assignment::is_published(it) && anonymous::is_active(it);
-    Ok(access.is_staff()
-        && !access.is_instructor()
-        && assignments(store, &access.course.course_id)?.iter().any(is_anonymous))
+    Ok(access.is_staff() && !access.is_instructor() && assignments(store, access.course.id())?.iter().any(is_anonymous))
 }
 
 /// A course's allowances (budgets such as late days), and the assignments that students can spend them on.
@@ -76,7 +75,7 @@ pub(crate) struct Book {
 }
 
 impl Book {
-    pub(crate) fn open(store: &dyn Store, course_id: &str, policy: &GradingPolicy) -> StoreResult<Self> {
+    pub(crate) fn open(store: &dyn Store, course_id: &CourseId, policy: &GradingPolicy) -> StoreResult<Self> {
         let named = policy.allowances.iter().map(|allowance| (allowance.name.clone(), allowance.units));
         let sizes = [(LATE_DAYS.into(), policy.late_days)].into_iter().chain(named).collect();
         let mut book = Self {
@@ -117,16 +116,22 @@ impl Book {
 
     /// Returns how many units of each allowance a student has for all of their late work in the course, after
     /// subtracting retakes and extensions.
-    pub(crate) fn for_late_work(&self, store: &dyn Store, user_id: &str) -> StoreResult<BTreeMap<String, u32>> {
+    pub(crate) fn for_late_work(&self, store: &dyn Store, user_id: &UserId) -> StoreResult<BTreeMap<String, u32>> {
         Ok(self.account(store, user_id)?.balances.into_iter().map(|balance| (balance.name, balance.left)).collect())
     }
 
     /// Returns true if a student gets back what they paid to extend an assignment, because they are excused from it.
-    fn is_refunded(&self, store: &dyn Store, assignment_id: &str, user_id: &str, row: &Row) -> StoreResult<bool> {
+    fn is_refunded(
+        &self,
+        store: &dyn Store,
+        assignment_id: &AssignmentId,
+        user_id: &UserId,
+        row: &Row,
+    ) -> StoreResult<bool> {
         if store.feature_level()? < levels::TRUE_BALANCES {
             return Ok(false);
         }
-        let Some(extended) = store.record(tables::Assignments, &key2(&self.course_id, assignment_id))? else {
+        let Some(extended) = store.get(tables::Assignments, (CourseId::new(&self.course_id), assignment_id))? else {
             return Ok(false);
         };
         Ok(row.cell(extended.number).excused
@@ -134,11 +139,14 @@ impl Book {
     }
 
     /// Reads a student's allowances.
-    pub(crate) fn account(&self, store: &dyn Store, user_id: &str) -> StoreResult<Account> {
-        let (record, row) = (read(store, &self.course_id, user_id)?, Row::read(store, &self.course_id, user_id)?);
+    pub(crate) fn account(&self, store: &dyn Store, user_id: &UserId) -> StoreResult<Account> {
+        let (record, row) = (
+            read(store, CourseId::new(&self.course_id), user_id)?,
+            Row::read(store, CourseId::new(&self.course_id), user_id)?,
+        );
         let mut payments: Vec<(&str, u32)> = Vec::new();
         for payment in &record.payments {
-            if !self.is_refunded(store, &payment.assignment_id, user_id, &row)? {
+            if !self.is_refunded(store, payment.assignment_id(), user_id, &row)? {
                 payments.push((&payment.allowance, payment.units));
             }
         }
@@ -166,14 +174,13 @@ impl Book {
 
 /// Returns true if a student has begun a retake, and so must be charged for it. A retake that takes no submissions,
 /// such as a paper exam, counts as begun once it is graded.
-fn is_taken(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str, cell: Cell) -> StoreResult<bool> {
+fn is_taken(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId, cell: Cell) -> StoreResult<bool> {
     Ok(if cell.excused || audience::is_exempt(store, assignment, user_id)? {
         false
     } else if !assignment.settings.as_ref().is_some_and(dates::takes_submissions) {
         cell.score.is_some()
     } else {
-        cell.attempts > 0
-            || (quiz::is_quiz(assignment) && attempt::has_open_attempt(store, &assignment.assignment_id, user_id)?)
+        cell.attempts > 0 || (quiz::is_quiz(assignment) && attempt::has_open_attempt(store, assignment.id(), user_id)?)
     })
 }
 

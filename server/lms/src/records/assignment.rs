@@ -6,19 +6,18 @@ use lectern_proto::v1::SubmissionType;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{assignment_counts, audience, dates};
-use crate::store::keys::key1;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, paging};
+use crate::store::{Store, StoreExt, StoreResult, limits, lookup, paging, tables};
 
 /// The maximum number of assignments per course that lists and totals include.
 pub(crate) const MAX_ASSIGNMENTS: usize = 1_000;
 
 /// Returns a course's published assignments, oldest first. Descriptions are left out to keep copies cheap.
-pub(crate) fn published_assignments(store: &dyn Store, course_id: &str) -> Result<Vec<AssignmentRecord>> {
+pub(crate) fn published_assignments(store: &dyn Store, course_id: &CourseId) -> Result<Vec<AssignmentRecord>> {
     let mut published = Vec::new();
-    paging::each(store, tables::Assignments, &key1(course_id), MAX_ASSIGNMENTS, |mut assignment| {
+    paging::each(store, tables::Assignments, course_id, MAX_ASSIGNMENTS, |mut assignment| {
         if !assignment.deleted && is_published(&assignment) {
             assignment.settings.as_mut().expect("a published assignment has settings").description.clear();
             published.push(assignment);
@@ -64,7 +63,7 @@ pub(crate) fn find_visible(
     access: &CourseAccess,
     slug_or_id: &str,
 ) -> StoreResult<Option<AssignmentRecord>> {
-    match lookup::assignment(store, &access.course.course_id, slug_or_id)? {
+    match lookup::assignment(store, access.course.id(), slug_or_id)? {
         Some(assignment) if is_visible(store, access, &assignment)? => Ok(Some(assignment)),
         _ => Ok(None),
     }
@@ -72,7 +71,7 @@ pub(crate) fn find_visible(
 
 /// Returns the published assignments that the caller can see, oldest first and without their descriptions.
 pub(crate) fn visible_assignments(store: &dyn Store, access: &CourseAccess) -> Result<Vec<AssignmentRecord>> {
-    only_visible(store, access, published_assignments(store, &access.course.course_id)?)
+    only_visible(store, access, published_assignments(store, access.course.id())?)
 }
 
 /// Filters assignments down to those that the caller can see.
@@ -112,10 +111,10 @@ pub(crate) fn is_open_to(view: &View<'_>, access: &CourseAccess, assignment: &As
 }
 
 /// Returns true if any assignment in the course has student work or grades.
-pub(crate) fn course_has_work(store: &dyn Store, course_id: &str) -> StoreResult<bool> {
-    let (prefix, limit) = (key1(course_id), limits::ASSIGNMENTS_PER_COURSE);
-    let assignments = store.records(tables::Assignments, &prefix, None, Order::Ascending, limit)?;
-    for (_, assignment) in assignments {
+pub(crate) fn course_has_work(store: &dyn Store, course_id: &CourseId) -> StoreResult<bool> {
+    let (prefix, limit) = (course_id, limits::ASSIGNMENTS_PER_COURSE);
+    let assignments = store.scan(tables::Assignments, prefix, limit)?;
+    for assignment in assignments {
         if has_work(store, &assignment)? {
             return Ok(true);
         }
@@ -126,11 +125,11 @@ pub(crate) fn course_has_work(store: &dyn Store, course_id: &str) -> StoreResult
 /// Returns true if the assignment has any submissions or grades. Uploads in progress and late-work requests also count,
 /// since they may become submissions.
 pub(crate) fn has_work(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
-    let prefix = key1(&assignment.assignment_id);
-    for table in [Table::Submissions, Table::Pledges, Table::Grades, Table::Markings, Table::QuizAttempts] {
-        if !store.prefix(table, &prefix, None, Order::Ascending, 1)?.is_empty() {
-            return Ok(true);
-        }
-    }
-    Ok(assignment_counts::of(store, &assignment.assignment_id)?.extension_requests > 0)
+    let id = assignment.id();
+    Ok(store.contains_prefix(tables::Submissions, id)?
+        || store.contains_prefix(tables::Pledges, id)?
+        || store.contains_prefix(tables::Grades, id)?
+        || store.contains_prefix(tables::Markings, id)?
+        || store.contains_prefix(tables::QuizAttempts, id)?
+        || assignment_counts::of(store, id)?.extension_requests > 0)
 }

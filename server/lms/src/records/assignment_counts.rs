@@ -2,10 +2,10 @@
 
 use lectern_proto::internal::v1::AssignmentCountsRecord;
 
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns an assignment's counts, or zeros if none are stored.
-pub fn of(store: &dyn Store, assignment_id: &str) -> StoreResult<AssignmentCountsRecord> {
-    Ok(store.record(tables::AssignmentCounts, &key1(assignment_id))?.unwrap_or_default())
+pub fn of(store: &dyn Store, assignment_id: &AssignmentId) -> StoreResult<AssignmentCountsRecord> {
+    Ok(store.get(tables::AssignmentCounts, assignment_id)?.unwrap_or_default())
 }

@@ -13,7 +13,7 @@ use crate::records::gradebook_rows::Row;
 use crate::records::outline::StoredOutline;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, audience, dates, final_grade, lateness, make_ups, submission};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
@@ -33,7 +33,7 @@ pub(crate) struct Ledger {
 
 impl Ledger {
     /// Reads the course's published assignments, groups and grading policy.
-    pub(crate) fn open(store: &dyn Store, course_id: &str) -> Result<Self> {
+    pub(crate) fn open(store: &dyn Store, course_id: &CourseId) -> Result<Self> {
         Ok(Self::of(StoredOutline::read(store, course_id)?))
     }
 
@@ -49,7 +49,7 @@ impl Ledger {
 
     /// Reads a student's gradebook row. An assignment is marked as excused if it is for other sections, or if the
     /// student's section is excused from it.
-    pub(crate) fn row(&self, store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<Row> {
+    pub(crate) fn row(&self, store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<Row> {
         let mut row = audience::row(store, course_id, &self.assignments, user_id)?;
         if !self.rules.reads_done() || self.edition == Edition::Level10 {
             return Ok(row);
@@ -59,7 +59,7 @@ impl Ledger {
             if cell.attempts == 0 && cell.score.is_some() {
                 cell.context.not_done = is_not_done(store, assignment, user_id)?;
             } else if cell.attempts > 1 && !cell.posted && quiz::is_quiz(assignment) {
-                let latest = submission::latest(store, &assignment.assignment_id, user_id)?;
+                let latest = submission::latest(store, assignment.id(), user_id)?;
                 cell.context.latest_is_late = latest.as_ref().map(lateness::is_late);
             }
             row.set(assignment.number, cell);
@@ -122,8 +122,8 @@ impl Ledger {
 
 /// Returns true if the score of a student who submitted nothing stands for missing work or an absence. A 0 on paper
 /// doesn't, because the student may have earned it.
-fn is_not_done(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
-    let grade = store.record(tables::Grades, &key2(&assignment.assignment_id, user_id))?.unwrap_or_default();
+fn is_not_done(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<bool> {
+    let grade = store.get(tables::Grades, (assignment.id(), user_id))?.unwrap_or_default();
     let zero_is_missing = assignment.settings.as_ref().is_some_and(dates::takes_submissions)
         || (assignment::is_meeting(assignment) && points_possible(assignment) > 0);
     Ok(match grade.check_in {

@@ -11,7 +11,7 @@ use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{check, checker, has_ended, of_attempt, total};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, grade, submission};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, levels, tables};
 
@@ -50,7 +50,7 @@ struct AssignmentResult {
 
 impl Coursework {
     /// Reads a student's assignment results. Returns no results below feature level [`levels::ADAPTIVE_TUTOR`].
-    pub(crate) fn read(view: &View<'_>, course_id: &str, user_id: &str) -> Result<Self> {
+    pub(crate) fn read(view: &View<'_>, course_id: &CourseId, user_id: &UserId) -> Result<Self> {
         let mut results = Vec::new();
         if !levels::has_adaptive_tutor(view.store)? {
             return Ok(Self::default());
@@ -73,7 +73,7 @@ impl Coursework {
             }
         }
         results.reverse();
-        let learner = view.store.record(tables::Learners, &key2(course_id, user_id))?;
+        let learner = view.store.get(tables::Learners, (course_id, user_id))?;
         let struggles = learner.is_some_and(|learner| is_struggle(&learner.latest_results));
         Ok(Self { results, struggles, now_ms: view.now_ms })
     }
@@ -152,21 +152,21 @@ fn weighted_mean(estimates: impl Iterator<Item = (i64, i64)>) -> Option<i64> {
 
 /// Returns the posted grade as a percentage, before any late deduction. Returns `None` for grades that say nothing
 /// about the work's quality: automatic scores for missing work, and points given just for submitting.
-fn graded_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<u32>> {
+fn graded_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<Option<u32>> {
     if assignment.settings.as_ref().is_some_and(|settings| settings.points_for_submitting) {
         return Ok(None);
     }
-    let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
+    let grade = grade::grade(view.store, assignment.id(), user_id)?;
     let grade = grade.filter(|grade| grade.posted && !grade.automatic);
     Ok(grade.and_then(|grade| percent(grade.entered_score, assignment::points_possible(assignment))))
 }
 
 /// Returns the percentage that the student scored on the always-visible tests. Uses the latest attempt whose test
 /// result the student can see.
-fn tested_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<u32>> {
+fn tested_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<Option<u32>> {
     let Some(record) = checker::of(view.store, assignment)?.filter(|record| !record.stopped) else { return Ok(None) };
     let per_day = checker::settings(&checker::newest(view.store, &record)?).results_per_day;
-    let assignment_id = assignment.assignment_id.as_str();
+    let assignment_id = assignment.id();
     for attempt in (1..=submission::attempts_used(view.store, assignment_id, user_id)?).rev().take(MAX_ATTEMPTS) {
         let Some(row) = of_attempt(view.store, assignment_id, user_id, attempt)? else { continue };
         let Some(check) = check(view.store, &row.check_id)?.filter(has_ended) else { continue };
@@ -176,7 +176,7 @@ fn tested_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str)
         {
             continue;
         }
-        let report = view.store.record(tables::CheckReports, &key1(&check.check_id))?;
+        let report = view.store.get(tables::CheckReports, &check.check_id)?;
         let Some(mut report) = report.and_then(|report| report.report) else { continue };
         Reader { is_grader: false, is_closed: false, is_graded: false }.redact(&mut report, total::of_check(&check));
         return Ok(percent(report.score, report.max_score));

@@ -12,11 +12,11 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, OutageRecord};
 use lectern_proto::v1::{AssignmentSettings, OverriddenDate, OverrideSettings, SubmissionType};
 
 use crate::records::{extension, late_rules, retention};
-use crate::store::keys::key1;
 use crate::store::phrases::{Value, because};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Table;
-use crate::store::{Order, Store, StoreResult, decode, limits};
+use crate::store::{Order, Store, StoreResult, decode, limits, tables};
 
 /// Extra time after an outage ends, in milliseconds, so that students can notice that the cluster is back.
 pub const OUTAGE_CREDIT_MS: i64 = 60_000;
@@ -81,7 +81,7 @@ pub fn effective(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<EffectiveDates> {
     with_override(store, course, assignment, &extension::in_effect(store, assignment, user_id)?)
 }
@@ -139,7 +139,7 @@ pub(crate) fn unlock_at_ms(assignment: &AssignmentRecord, overrides: &OverrideSe
 /// falls in another outage. Other dates are returned unchanged.
 pub fn after_outages(store: &dyn Store, mut date_ms: i64) -> StoreResult<i64> {
     loop {
-        let until = key1(date_ms.saturating_add(1));
+        let until = tables::Outages.key(date_ms.saturating_add(1));
         let rows = store.range(Table::Outages, &[], Some(&until), Order::Descending, MAX_OUTAGES_CHECKED)?;
         let mut end = None;
         for (_, bytes) in rows {
@@ -160,7 +160,7 @@ pub fn after_outages(store: &dyn Store, mut date_ms: i64) -> StoreResult<i64> {
 pub(crate) fn extend_by_outages(store: &dyn Store, start_ms: i64, end_ms: i64) -> StoreResult<i64> {
     let mut current_end_ms = end_ms;
     loop {
-        let (from, until) = (key1(start_ms), key1(current_end_ms.saturating_add(1)));
+        let (from, until) = (tables::Outages.key(start_ms), tables::Outages.key(current_end_ms.saturating_add(1)));
         let rows = store.range(Table::Outages, &from, Some(&until), Order::Ascending, MAX_OUTAGES_CREDITED)?;
         let (mut lost_ms, mut counted_until_ms) = (0, start_ms);
         for (_, bytes) in rows {
@@ -247,7 +247,7 @@ mod tests {
 
     fn outage(store: &mut MemoryStore, started_at_ms: i64, ended_at_ms: i64) {
         let record = OutageRecord { started_at_ms, ended_at_ms };
-        let (table, key) = (Table::Outages, key1(started_at_ms));
+        let (table, key) = (Table::Outages, tables::Outages.key(started_at_ms));
         store.commit(vec![Change { table, key, value: Some(encode(&record)) }]);
     }
 
@@ -289,7 +289,7 @@ mod tests {
         let settings =
             AssignmentSettings { due_at_ms: Some(4_000), lock_at_ms: Some(6_000), ..AssignmentSettings::default() };
         let assignment = AssignmentRecord { settings: Some(settings), ..AssignmentRecord::default() };
-        let dates = effective(&store, &CourseRecord::default(), &assignment, "").unwrap();
+        let dates = effective(&store, &CourseRecord::default(), &assignment, UserId::new("")).unwrap();
         assert_eq!((dates.due_at_ms, dates.lock_at_ms), (Some(65_000), Some(65_000)));
     }
 

@@ -14,7 +14,6 @@ use lru::LruCache;
 
 use crate::access::actor::CourseAccess;
 use crate::records::file;
-use crate::store::keys::key1;
 use crate::store::tables::{self, Table};
 use crate::store::{Store, StoreError, StoreExt, StoreResult, levels};
 
@@ -40,7 +39,7 @@ pub(crate) fn text_for(access: &CourseAccess, markdown: &str) -> String {
 /// Returns the reference to a material's file, with the size and digest of what the caller would download.
 pub(crate) fn file_ref_for(store: &dyn Store, access: &CourseAccess, file_id: &str) -> StoreResult<v1::FileRef> {
     let mut reference = file::file_ref(store, file_id)?;
-    if let Some(file) = store.record(tables::Files, &key1(file_id))?
+    if let Some(file) = store.get(tables::Files, file_id)?
         && let Some((size, digest)) = redaction(store, access, &file)?
     {
         reference.size = size;
@@ -93,7 +92,7 @@ pub(crate) fn summary(store: &dyn Store, file: &FileRecord) -> StoreResult<Optio
 fn read(store: &dyn Store, file: &FileRecord) -> StoreResult<String> {
     let mut bytes = Vec::new();
     for digest in &file.chunk_digests {
-        let chunk = store.get(Table::Chunks, digest)?.filter(|chunk| blake3::hash(chunk) == digest[..]);
+        let chunk = store.get_raw(tables::Chunks, digest)?.filter(|chunk| blake3::hash(chunk) == digest[..]);
         bytes.extend(chunk.ok_or_else(|| StoreError::Damaged {
             table: Table::Chunks,
             problem: "a chunk does not match its digest".into(),

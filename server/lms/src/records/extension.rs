@@ -9,7 +9,7 @@ use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 use crate::access::sections;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{absence, audience, dates, team_dates};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
 
@@ -21,7 +21,7 @@ use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
 pub(crate) fn in_effect(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<OverrideSettings> {
     let overrides = match assignment.overrides {
         0 => OverrideSettings::default(),
@@ -45,11 +45,11 @@ fn combine_extra(store: &dyn Store, first: u32, second: u32) -> StoreResult<u32>
 
 /// Returns the extra seconds that a student gets in this quiz, based on the extra-time percentage in the student's
 /// enrolment.
-fn enrollment_extra_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
+fn enrollment_extra_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<u32> {
     if !quiz::is_quiz(assignment) {
         return Ok(0);
     }
-    let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
+    let enrollment = store.get(tables::Enrollments, (assignment.course_id(), user_id))?;
     let percent = enrollment.map_or(0, |enrollment| enrollment.extra_time_percent);
     if percent == 0 {
         return Ok(0);
@@ -64,7 +64,7 @@ fn enrollment_extra_seconds(store: &dyn Store, assignment: &AssignmentRecord, us
 pub(crate) fn of_student(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<OverrideSettings> {
     let own = read_settings(store, assignment, user_id)?;
     let (sections, section_ids) = inherited_from(store, assignment, user_id)?;
@@ -72,7 +72,7 @@ pub(crate) fn of_student(
     let mut settings = OverrideSettings { extra_seconds, ..merged(own, sections) };
     if (sections.due.is_some() || sections.lock.is_some())
         && levels::has_score_causes(store)?
-        && let Some(record) = store.record(tables::Overrides, &key2(&assignment.assignment_id, user_id))?
+        && let Some(record) = store.get(tables::Overrides, (assignment.id(), user_id))?
         && dates_set_at_ms(store, assignment, &section_ids)? > record.dates_moved_at_ms
     {
         // If the section got its dates afterwards, they overtake an extension that was meant to give more time.
@@ -91,7 +91,7 @@ pub(crate) fn of_student(
 pub(crate) fn inherited(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<OverrideSettings> {
     Ok(inherited_from(store, assignment, user_id)?.0)
 }
@@ -100,9 +100,9 @@ pub(crate) fn inherited(
 fn inherited_from(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<(OverrideSettings, Vec<String>)> {
-    let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
+    let enrollment = store.get(tables::Enrollments, (assignment.course_id(), user_id))?;
     let Some(enrollment) = enrollment else { return Ok((OverrideSettings::default(), Vec::new())) };
     let mut current = of_sections(store, assignment, sections::ids(&enrollment))?;
     let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
@@ -142,7 +142,7 @@ fn inherited_from(
 fn dates_set_at_ms(store: &dyn Store, assignment: &AssignmentRecord, ids: &[String]) -> StoreResult<Option<i64>> {
     let mut latest = None;
     for id in ids {
-        let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
+        let record = store.get(tables::Overrides, (assignment.id(), id))?;
         latest = latest.max(record.and_then(|record| record.dates_moved_at_ms));
     }
     Ok(latest)
@@ -200,12 +200,16 @@ fn deadline_ms(date: OverriddenDate) -> i64 {
 }
 
 fn read_settings(store: &dyn Store, assignment: &AssignmentRecord, id: &str) -> StoreResult<OverrideSettings> {
-    let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
+    let record = store.get(tables::Overrides, (assignment.id(), id))?;
     Ok(record.map(|record| applied(assignment, &record)).unwrap_or_default())
 }
 
 /// Returns the last time that the dates changed in a student's extension or in their sections' extensions.
-pub(crate) fn moved_at_ms(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Option<i64>> {
+pub(crate) fn moved_at_ms(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+) -> StoreResult<Option<i64>> {
     latest_time(store, assignment, user_id, |record| record.dates_moved_at_ms)
 }
 
@@ -213,17 +217,17 @@ pub(crate) fn moved_at_ms(store: &dyn Store, assignment: &AssignmentRecord, user
 pub(crate) fn latest_time(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     time: fn(&OverrideRecord) -> Option<i64>,
 ) -> StoreResult<Option<i64>> {
     if assignment.overrides == 0 {
         return Ok(None);
     }
     let read = |id: &str| -> StoreResult<Option<i64>> {
-        let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
+        let record = store.get(tables::Overrides, (assignment.id(), id))?;
         Ok(record.as_ref().and_then(time))
     };
-    let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
+    let enrollment = store.get(tables::Enrollments, (assignment.course_id(), user_id))?;
     let mut latest = read(user_id)?;
     for id in enrollment.iter().flat_map(sections::ids) {
         latest = latest.max(read(id)?);
@@ -238,8 +242,8 @@ pub(crate) fn of_assignment(
 ) -> Result<BTreeMap<String, OverrideSettings>> {
     let mut overrides = BTreeMap::new();
     if assignment.overrides > 0 {
-        let (prefix, limit) = (key1(&assignment.assignment_id), assignment.overrides as usize);
-        paging::each(store, tables::Overrides, &prefix, limit, |record| {
+        let (prefix, limit) = (assignment.id(), assignment.overrides as usize);
+        paging::each(store, tables::Overrides, prefix, limit, |record| {
             let settings = applied(assignment, &record);
             let id = if record.user_id.is_empty() { record.section_id } else { record.user_id };
             overrides.insert(id, settings);

@@ -5,13 +5,13 @@ use lectern_proto::internal::v1::FinalGradeRecord;
 use lectern_proto::v1::{CourseState, GradingLevel};
 
 use crate::access::actor::CourseAccess;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, paging, tables};
 
 /// Returns the final grade that the staff set for a student, if any.
-pub(crate) fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<Option<FinalGradeRecord>> {
-    store.record(tables::FinalGrades, &key2(course_id, user_id))
+pub(crate) fn read(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<Option<FinalGradeRecord>> {
+    store.get(tables::FinalGrades, (course_id, user_id))
 }
 
 /// Returns true unless the record only holds the revision of a removed grade.
@@ -52,9 +52,9 @@ fn own_level(levels: &[GradingLevel], standing: Option<Standing>, score: Option<
 }
 
 /// Returns whether any student in the course has a final grade that was set by hand.
-pub(crate) fn any_set(store: &dyn Store, course_id: &str) -> Result<bool> {
+pub(crate) fn any_set(store: &dyn Store, course_id: &CourseId) -> Result<bool> {
     let mut found = false;
-    paging::each(store, tables::FinalGrades, &key1(course_id), usize::MAX, |record| {
+    paging::each(store, tables::FinalGrades, course_id, usize::MAX, |record| {
         found |= is_set(&record);
         Ok(())
     })?;
@@ -66,11 +66,11 @@ pub(crate) fn any_set(store: &dyn Store, course_id: &str) -> Result<bool> {
 pub(crate) fn visible(
     store: &dyn Store,
     access: &CourseAccess,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<Option<FinalGradeRecord>> {
     if access.course.state() != CourseState::Completed {
         return Ok(None);
     }
-    let record = read(store, &access.course.course_id, user_id)?;
+    let record = read(store, access.course.id(), user_id)?;
     Ok(record.map(|record| FinalGradeRecord { revision: 0, ..record }))
 }

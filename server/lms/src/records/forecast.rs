@@ -12,6 +12,7 @@ use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, dates, effective_attempt, late_rules, late_terms, lateness};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Prices a student's work on the assignments at `indexes` in the ledger. Overdue work counts as if it were submitted
@@ -20,12 +21,12 @@ pub(crate) fn open_work(
     view: &View<'_>,
     access: &CourseAccess,
     ledger: &Ledger,
-    user_id: &str,
+    user_id: &UserId,
     indexes: &[usize],
 ) -> Result<Vec<OpenWork>> {
     let course = &access.course;
-    let row = Row::read(view.store, &course.course_id, user_id)?;
-    let book = Book::open(view.store, &course.course_id, &ledger.policy)?;
+    let row = Row::read(view.store, course.id(), user_id)?;
+    let book = Book::open(view.store, course.id(), &ledger.policy)?;
     // The units that the overdue work so far would spend, by allowance and student.
     let mut spent: BTreeMap<(String, String), u32> = BTreeMap::new();
     let mut open = Vec::new();
@@ -60,7 +61,7 @@ pub(crate) fn open_work(
         if submission.is_none() || thaws || (cell.late_waived && !cell.posted) {
             let user_ids = late_terms::submitters(view.store, assignment, user_id)?;
             let mut payers = late_terms::payers(view.store, &book, assignment, &rule.settings, &user_ids)?;
-            let key = |user_id: &String| (rule.settings.allowance.clone(), user_id.clone());
+            let key = |user_id: &UserId| (rule.settings.allowance.clone(), user_id.to_string());
             for (payer, user_id) in payers.iter_mut().zip(&user_ids) {
                 payer.units =
                     payer.units.map(|left| left.saturating_sub(spent.get(&key(user_id)).copied().unwrap_or(0)));

@@ -8,7 +8,7 @@ use lectern_proto::internal::v1::{AssignmentCountsRecord, MaterialRecord};
 use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
 use crate::records::gradebook_rows::Row;
-use crate::store::keys::{key1, key3};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
 
@@ -26,10 +26,10 @@ impl FormerStudents {
     pub(crate) fn for_caller(store: &dyn Store, access: &CourseAccess) -> Result<Self> {
         let mut people = Vec::new();
         if access.is_staff() && !access.is_limited() && store.feature_level()? >= levels::FORMER_STUDENTS {
-            let course_id = &access.course.course_id;
-            paging::each(store, tables::Enrollments, &key1(course_id), usize::MAX, |member| {
+            let course_id = access.course.id();
+            paging::each(store, tables::Enrollments, course_id, usize::MAX, |member| {
                 if !enrollment::is_graded_student(&member) {
-                    people.push((member.user_id.clone(), Row::read(store, course_id, &member.user_id)?));
+                    people.push((member.user_id.clone(), Row::read(store, course_id, member.user_id())?));
                 }
                 Ok(())
             })?;
@@ -38,8 +38,8 @@ impl FormerStudents {
     }
 
     /// Returns the user ids.
-    pub(crate) fn user_ids(&self) -> impl Iterator<Item = &str> {
-        self.people.iter().map(|(user_id, _)| &**user_id)
+    pub(crate) fn user_ids(&self) -> impl Iterator<Item = &UserId> {
+        self.people.iter().map(|(user_id, _)| UserId::new(user_id))
     }
 
     /// Subtracts the former students' work from the stored counts of the assignment with this number.
@@ -57,14 +57,14 @@ impl FormerStudents {
     pub(crate) fn others_opened(&self, store: &dyn Store, material: &MaterialRecord) -> StoreResult<u32> {
         let mut opened = material.opened_count;
         for user_id in self.user_ids() {
-            let key = key3(&material.course_id, &material.material_id, user_id);
-            opened = opened.saturating_sub(u32::from(store.contains(tables::MaterialsOpened, &key)?));
+            let key = (material.course_id(), &*material.material_id, user_id);
+            opened = opened.saturating_sub(u32::from(store.contains(tables::MaterialsOpened, key)?));
         }
         Ok(opened)
     }
 }
 
 /// Returns true unless the user is currently enrolled in the course as a student who gets grades.
-pub(crate) fn is_former(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn is_former(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<bool> {
     Ok(!enrollment::find(store, course_id, user_id)?.as_ref().is_some_and(enrollment::is_graded_student))
 }

@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::{FileRecord, GitRecord, SubmissionRecord};
 use lectern_proto::v1;
 
 use crate::records::{file, submission, team};
-use crate::store::keys::{key2, key3};
+use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
 /// The maximum length of a chain of git packs. Each pack builds on the earlier ones, so restoring a commit needs them
@@ -17,10 +17,14 @@ const MAX_CHAIN: usize = 20;
 const BATCH: usize = 50;
 
 /// Returns the latest attempt of the student's team. If there is none, returns the student's own latest attempt.
-pub(crate) fn head(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Option<SubmissionRecord>> {
+pub(crate) fn head(
+    store: &dyn Store,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+) -> StoreResult<Option<SubmissionRecord>> {
     let mut attempts = Vec::new();
     if let Some(team) = team::team_for_assignment(store, assignment_id, user_id)? {
-        for member in &team.member_user_ids {
+        for member in team.member_user_ids() {
             attempts.extend(submission::latest(store, assignment_id, member)?.filter(|it| it.team_id == team.team_id));
         }
     }
@@ -33,17 +37,17 @@ pub(crate) fn head(store: &dyn Store, assignment_id: &str, user_id: &str) -> Sto
 /// Returns the attempt before `attempt`. Each team member has their own copy of a team's attempt, and all copies give
 /// the same result.
 pub(crate) fn previous(store: &dyn Store, attempt: &SubmissionRecord) -> StoreResult<Option<SubmissionRecord>> {
-    let previous_of = |user_id: &str| -> StoreResult<Option<SubmissionRecord>> {
-        let id = &attempt.assignment_id;
-        let (prefix, key) = (key2(id, user_id), key3(id, user_id, attempt.attempt));
-        let rows = store.records(tables::Submissions, &prefix, Some(&key), Order::Descending, 1)?;
+    let previous_of = |user_id: &UserId| -> StoreResult<Option<SubmissionRecord>> {
+        let id = attempt.assignment_id();
+        let key = tables::Submissions.key((id, user_id, attempt.attempt));
+        let rows = store.records(tables::Submissions, (id, user_id), Some(&key), Order::Descending, 1)?;
         Ok(rows.into_iter().next().map(|(_, record)| record))
     };
     if attempt.team_id.is_empty() {
         return previous_of(submission::user_of(attempt.submitter.as_ref()));
     }
     let mut attempts = Vec::new();
-    for member in &attempt.member_user_ids {
+    for member in attempt.member_user_ids() {
         attempts.extend(previous_of(member)?.filter(|it| it.team_id == attempt.team_id));
     }
     Ok(attempts.into_iter().max_by_key(|it| it.attempt))
@@ -67,9 +71,9 @@ pub(crate) fn own_pack(git: Option<&GitRecord>) -> &[String] {
 ///
 /// Packs that build on each other must belong to the same student or the same team members. That way, whoever can read
 /// the last pack can read the others, and erasing a person never deletes a pack that somebody else needs.
-pub(crate) fn is_extendable(store: &dyn Store, attempt: &SubmissionRecord, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn is_extendable(store: &dyn Store, attempt: &SubmissionRecord, user_id: &UserId) -> StoreResult<bool> {
     let length = attempt.git.as_ref().map_or(0, |git| pack_ids(git).len());
-    let mut team = team::team_for_assignment(store, &attempt.assignment_id, user_id)?.unwrap_or_default();
+    let mut team = team::team_for_assignment(store, attempt.assignment_id(), user_id)?.unwrap_or_default();
     team.member_user_ids.sort();
     Ok((1..MAX_CHAIN).contains(&length)
         && attempt.team_id == team.team_id
@@ -77,14 +81,16 @@ pub(crate) fn is_extendable(store: &dyn Store, attempt: &SubmissionRecord, user_
 }
 
 /// Returns true if the user's current team submitted the file. A new member needs such files to clone the team's work.
-pub(crate) fn is_team_file(store: &dyn Store, file: &FileRecord, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn is_team_file(store: &dyn Store, file: &FileRecord, user_id: &UserId) -> StoreResult<bool> {
     if store.feature_level()? < levels::GIT_HISTORY {
         return Ok(false);
     }
-    let Some(team) = team::team_for_assignment(store, &file.used_by_id, user_id)? else { return Ok(false) };
-    let (prefix, mut after) = (key2(&file.used_by_id, &file.owner_user_id), None::<Vec<u8>>);
+    let Some(team) = team::team_for_assignment(store, AssignmentId::new(&file.used_by_id), user_id)? else {
+        return Ok(false);
+    };
+    let (prefix, mut after) = ((AssignmentId::new(&file.used_by_id), file.owner_user_id()), None::<Vec<u8>>);
     loop {
-        let mut rows = store.records(tables::Submissions, &prefix, after.as_deref(), Order::Descending, BATCH)?;
+        let mut rows = store.records(tables::Submissions, prefix, after.as_deref(), Order::Descending, BATCH)?;
         let has_file =
             |it: &SubmissionRecord| it.file_ids.iter().chain(own_pack(it.git.as_ref())).any(|id| *id == file.file_id);
         if let Some((_, attempt)) = rows.iter().find(|(_, attempt)| has_file(attempt)) {

@@ -11,15 +11,14 @@ use crate::records::course_totals::Ledger;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{anonymous, audience, dates, effective_attempt, extension, file, lateness, marking, submission};
-use crate::store::keys::{key2, key3};
 use crate::store::phrases::{Value, because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreExt, StoreResult, levels, limits, lookup, validate};
+use crate::store::{Store, StoreExt, StoreResult, levels, limits, lookup, tables, validate};
 
 /// Returns a student's grade, whether or not it is posted.
-pub(crate) fn grade(store: &dyn Store, assignment_id: &str, user_id: &str) -> Result<Option<GradeRecord>> {
-    Ok(store.record(tables::Grades, &key2(assignment_id, user_id))?)
+pub(crate) fn grade(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> Result<Option<GradeRecord>> {
+    Ok(store.get(tables::Grades, (assignment_id, user_id))?)
 }
 
 /// Returns whether the work of a student who has submitted nothing counts as missing. Overdue work isn't missing while
@@ -28,13 +27,13 @@ pub(crate) fn is_missing(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<bool> {
     let Some(settings) = &assignment.settings else { return Ok(false) };
     let dates = dates::effective(view.store, course, assignment, user_id)?;
     Ok(dates.is_missing(settings, view.now_ms)
-        && !attempt::has_open_attempt(view.store, &assignment.assignment_id, user_id)?
-        && !submission::is_uploading(view, &assignment.assignment_id, user_id)?)
+        && !attempt::has_open_attempt(view.store, assignment.id(), user_id)?
+        && !submission::is_uploading(view, assignment.id(), user_id)?)
 }
 
 /// Returns a student's grade if the caller may see it.
@@ -45,18 +44,18 @@ pub fn visible_grade(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<Option<v1::Grade>> {
     let own = access.enrollment.is_some() && view.actor.user_id() == user_id;
     let oversees = access.oversees(view.store, user_id)?;
     let may_see = |record: &GradeRecord| oversees || (own && record.posted && assignment::is_published(assignment));
-    let record = grade(view.store, &assignment.assignment_id, user_id)?;
+    let record = grade(view.store, assignment.id(), user_id)?;
     record.filter(may_see).map(|record| to_proto(view.store, assignment, &record)).transpose()
 }
 
 /// Converts a grade to its full API message. Doesn't check whether the caller may see it.
 pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: &GradeRecord) -> Result<v1::Grade> {
-    let counted = effective_attempt::attempt(store, &assignment.assignment_id, &record.user_id)?;
+    let counted = effective_attempt::attempt(store, assignment.id(), record.user_id())?;
     Ok(v1::Grade {
         score: score(record),
         entered_score: record.entered_score,
@@ -64,7 +63,7 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         feedback: record.feedback.clone(),
         grader: match &*record.grader_user_id {
             "" => None,
-            user_id => Some(lookup::person(store, user_id)?),
+            user_id => Some(lookup::person(store, UserId::new(user_id))?),
         },
         graded_at_ms: record.graded_at_ms,
         posted: record.posted,
@@ -78,7 +77,7 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         by_checker: is_by_checker(record),
         late_waived: record.late_waived,
         own: record.own,
-        excused: is_excused(store, assignment, &record.user_id)?,
+        excused: is_excused(store, assignment, record.user_id())?,
         frozen: record.frozen.is_some(),
         feedback_files: file::file_refs(store, &record.feedback_file_ids)?,
         ..marking::of_grade(store, assignment, record)?
@@ -87,7 +86,7 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
 
 /// Returns true if a grader must be told that a score doesn't count, because the student or their section is excused.
 /// That would identify anonymous work, so it is false there.
-pub(crate) fn is_excused(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn is_excused(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<bool> {
     Ok(assignment.overrides > 0
         && !anonymous::is_active(assignment)
         && levels::has_score_causes(store)?
@@ -179,14 +178,14 @@ pub(crate) fn posting_state(
 /// a client that saw the removed grade can't overwrite the new grade.
 pub(crate) fn next_revision(
     store: &dyn Store,
-    assignment_id: &str,
-    user_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
     before: Option<&GradeRecord>,
 ) -> StoreResult<u64> {
     if let Some(before) = before {
         return Ok(before.revision + 1);
     }
-    let removed = store.get(Table::RemovedGrades, &key2(assignment_id, user_id))?;
+    let removed = store.get_raw(tables::RemovedGrades, (assignment_id, user_id))?;
     Ok(removed.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?))).unwrap_or(0) + 1)
 }
 
@@ -194,13 +193,13 @@ pub(crate) fn next_revision(
 pub(crate) fn late_deduction(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
     waive_late: bool,
     entered: i64,
 ) -> Result<i64> {
-    let key = key3(&assignment.assignment_id, user_id, attempt);
-    let submission = store.record(tables::Submissions, &key)?;
+    let key = (assignment.id(), user_id, attempt);
+    let submission = store.get(tables::Submissions, key)?;
     Ok(match submission.filter(|_| !waive_late) {
         Some(submission) => lateness::deduction(store, assignment, &submission, entered)?,
         None => 0,
@@ -210,8 +209,8 @@ pub(crate) fn late_deduction(
 /// Returns a published assignment by slug or id.
 pub(crate) fn gradable_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
     let course = &access.course;
-    let assignment = lookup::assignment(store, &course.course_id, name)?
-        .ok_or_else(|| because::no_assignment(&name, &course.slug))?;
+    let assignment =
+        lookup::assignment(store, course.id(), name)?.ok_or_else(|| because::no_assignment(&name, &course.slug))?;
     if !assignment::is_published(&assignment) {
         return refuse(because::grading_unpublished(&course.slug, &assignment.slug));
     }
@@ -273,7 +272,7 @@ pub(crate) fn check_revision(store: &dyn Store, base_revision: u64, current: Opt
         }
         Some(grade) if is_by_checker(grade) => because::checker_graded(&describe(grade)),
         Some(grade) => {
-            let grader = lookup::person(store, changed_by(grade))?;
+            let grader = lookup::person(store, UserId::new(changed_by(grade)))?;
             because::graded_by(&grader.name, &grader.username, &describe(grade), &revision)
                 .with("changed_by", grader.username)
                 .with("changed_at_ms", grade.graded_at_ms)
@@ -296,7 +295,12 @@ pub(crate) fn describe(grade: &GradeRecord) -> Words {
 
 /// Returns a student's score for each assignment in `ledger`, as the student sees it. Scores that aren't posted are
 /// `None`.
-pub(crate) fn posted_marks(store: &dyn Store, ledger: &Ledger, course_id: &str, user_id: &str) -> Result<Vec<Mark>> {
+pub(crate) fn posted_marks(
+    store: &dyn Store,
+    ledger: &Ledger,
+    course_id: &CourseId,
+    user_id: &UserId,
+) -> Result<Vec<Mark>> {
     Ok(ledger.marks(&ledger.row(store, course_id, user_id)?, true))
 }
 
@@ -311,7 +315,7 @@ pub(crate) fn names_for_audit<'u>(
 ) -> Result<Words> {
     let (count, mut names) = (user_ids.len(), Vec::new());
     for user_id in user_ids.take(MAX_AUDITED_NAMES) {
-        names.push(lookup::person(store, user_id)?.username);
+        names.push(lookup::person(store, UserId::new(user_id))?.username);
     }
     let more = count - names.len();
     let names = names.join(", ");

@@ -3,22 +3,21 @@
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::AssignmentGroup;
 
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 /// Returns a course's assignment groups, oldest first.
-pub(crate) fn list(store: &dyn Store, course_id: &str) -> StoreResult<Vec<AssignmentGroup>> {
-    let rows =
-        store.records(tables::AssignmentGroups, &key1(course_id), None, Order::Ascending, limits::GROUPS_PER_COURSE)?;
-    Ok(rows.into_iter().filter_map(|(_, record)| record.group).collect())
+pub(crate) fn list(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<AssignmentGroup>> {
+    let rows = store.scan(tables::AssignmentGroups, course_id, limits::GROUPS_PER_COURSE)?;
+    Ok(rows.into_iter().filter_map(|record| record.group).collect())
 }
 
 /// Returns true if the assignment is in a bonus group.
 pub(crate) fn is_bonus(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
     let Some(own) = assignment.settings.as_ref().filter(|own| !own.group.is_empty()) else { return Ok(false) };
-    let record = store.record(tables::AssignmentGroups, &key2(&assignment.course_id, &own.group))?;
+    let record = store.get(tables::AssignmentGroups, (assignment.course_id(), &own.group))?;
     Ok(record.and_then(|record| record.group?.settings).is_some_and(|settings| settings.bonus))
 }
 
@@ -36,7 +35,7 @@ pub(crate) fn without_unpublished(
 }
 
 /// Resolves a group's slug or id to its id. An empty input means no group, and returns an empty id.
-pub(crate) fn resolve_id(store: &dyn Store, course_id: &str, slug_or_id: &str) -> Result<String> {
+pub(crate) fn resolve_id(store: &dyn Store, course_id: &CourseId, slug_or_id: &str) -> Result<String> {
     if slug_or_id.is_empty() {
         return Ok(String::new());
     }

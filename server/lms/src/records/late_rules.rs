@@ -6,7 +6,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{GradingPolicy, LateRule};
 
 use crate::records::{policy, time_zone};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns a course's calendar. This parses the time zone, so reuse the result for several assignments.
@@ -22,7 +22,7 @@ pub(crate) fn settings(
 ) -> StoreResult<LateRule> {
     let own = assignment.settings.as_ref();
     let group = match own.filter(|own| own.late_rule.is_none() && !own.group.is_empty()) {
-        Some(own) => store.record(tables::AssignmentGroups, &key2(&assignment.course_id, &own.group))?,
+        Some(own) => store.get(tables::AssignmentGroups, (assignment.course_id(), &own.group))?,
         None => None,
     };
     let group = group.and_then(|record| record.group?.settings);
@@ -47,7 +47,7 @@ pub(crate) fn closes_at_ms(
     assignment: &AssignmentRecord,
     due_ms: i64,
 ) -> StoreResult<Option<i64>> {
-    let policy = policy::read(store, &assignment.course_id)?.policy.unwrap_or_default();
+    let policy = policy::read(store, assignment.course_id())?.policy.unwrap_or_default();
     let settings = settings(store, &policy, assignment)?;
     if settings.closes_after_seconds.is_none() {
         return Ok(None);

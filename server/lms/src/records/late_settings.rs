@@ -10,6 +10,7 @@ use lectern_proto::v1::{AssignmentSettings, DaysOff, DeductionBasis, GradingPoli
 
 use crate::records::{allowances, group, policy};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, validate};
 
@@ -29,7 +30,7 @@ pub(crate) const MAX_UNITS: u32 = 10_000;
 /// twice, in the simple `late` field and in `late_rule`, so this also keeps the two consistent.
 pub(crate) fn check_policy(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     before: Option<&GradingPolicy>,
     mut policy: GradingPolicy,
 ) -> Result<GradingPolicy> {
@@ -65,12 +66,12 @@ pub(crate) fn check_policy(
 }
 
 /// Validates the late rule of an assignment group.
-pub(crate) fn check_group(store: &dyn Store, course_id: &str, rule: Option<&LateRule>) -> Result<()> {
+pub(crate) fn check_group(store: &dyn Store, course_id: &CourseId, rule: Option<&LateRule>) -> Result<()> {
     check_rule(&policy::read(store, course_id)?.policy.unwrap_or_default(), rule)
 }
 
 /// Validates an assignment's late rule and, if the assignment is a retake, its cost in allowance units.
-pub(crate) fn check_assignment(store: &dyn Store, course_id: &str, settings: &AssignmentSettings) -> Result<()> {
+pub(crate) fn check_assignment(store: &dyn Store, course_id: &CourseId, settings: &AssignmentSettings) -> Result<()> {
     let policy = policy::read(store, course_id)?.policy.unwrap_or_default();
     check_rule(&policy, settings.late_rule.as_ref())?;
     match &settings.retake {
@@ -150,7 +151,7 @@ fn allowances_of(rule: &LateRule) -> impl Iterator<Item = &str> {
     of_extensions.chain([&*rule.allowance]).filter(|name| !name.is_empty())
 }
 
-fn require_unused(store: &dyn Store, course_id: &str, policy: &GradingPolicy, name: &str) -> Result<()> {
+fn require_unused(store: &dyn Store, course_id: &CourseId, policy: &GradingPolicy, name: &str) -> Result<()> {
     let spends = |rule: Option<&LateRule>| rule.into_iter().flat_map(allowances_of).any(|it| it == name);
     if spends(policy.late_rule.as_ref()) {
         let course = crate::store::lookup::course(store, course_id)?.unwrap_or_default();

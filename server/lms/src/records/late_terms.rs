@@ -9,14 +9,20 @@ use crate::access::enrollment;
 use crate::records::allowances::Book;
 use crate::records::{dates, policy, team};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreResult, levels, lookup};
 
 /// Returns `user_id`, followed by the ids of their teammates who are still students in the course.
-pub(crate) fn submitters(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<String>> {
+pub(crate) fn submitters(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+) -> StoreResult<Vec<UserIdBuf>> {
     let mut ids = vec![user_id.to_owned()];
-    for id in team::member_ids(store, &assignment.assignment_id, user_id)? {
-        if id != user_id && team::enrollment_matches(store, &assignment.course_id, &id, enrollment::is_current_student)?
+    for id in team::member_ids(store, assignment.id(), user_id)? {
+        if id != user_id
+            && team::enrollment_matches(store, assignment.course_id(), &id, enrollment::is_current_student)?
         {
             ids.push(id);
         }
@@ -30,9 +36,9 @@ pub(crate) fn payers(
     book: &Book,
     assignment: &AssignmentRecord,
     rule: &LateRule,
-    user_ids: &[String],
+    user_ids: &[UserIdBuf],
 ) -> StoreResult<Vec<LatePayer>> {
-    let payer = |user_id: &String| {
+    let payer = |user_id: &UserId| {
         let account = book.account(store, user_id)?;
         let units = if store.feature_level()? >= levels::TRUE_BALANCES {
             account.left_for(assignment, &rule.allowance)
@@ -41,24 +47,24 @@ pub(crate) fn payers(
         };
         Ok(LatePayer { student: Some(lookup::person(store, user_id)?), units })
     };
-    user_ids.iter().map(payer).collect()
+    user_ids.iter().map(|user_id| payer(user_id)).collect()
 }
 
 /// Refuses an attempt at a retake if the student or a teammate has too few allowance units left for it.
-pub(crate) fn require_retake_paid(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+pub(crate) fn require_retake_paid(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> Result<()> {
     if retake(assignment).is_none() {
         return Ok(());
     }
     let ids = submitters(store, assignment, user_id)?;
-    require_paid(store, &assignment.course_id, ids.iter().map(|id| (assignment, id.as_str())).collect())
+    require_paid(store, assignment.course_id(), ids.iter().map(|id| (assignment, &**id)).collect())
 }
 
 /// Refuses to grade a retake if the student has too few units left for it. Only checks retakes that take no
 /// submissions, such as paper exams. Other retakes are charged when the student submits.
 pub(crate) fn require_graded_retakes_paid<'a>(
     store: &dyn Store,
-    course_id: &str,
-    grades: impl Iterator<Item = (&'a AssignmentRecord, &'a str)>,
+    course_id: &CourseId,
+    grades: impl Iterator<Item = (&'a AssignmentRecord, &'a UserId)>,
 ) -> Result<()> {
     let is_paid_by_grade =
         |it: &AssignmentRecord| retake(it).is_some() && !it.settings.as_ref().is_some_and(dates::takes_submissions);
@@ -67,12 +73,12 @@ pub(crate) fn require_graded_retakes_paid<'a>(
 
 /// Refuses unless each student has enough allowance units for all of their retakes in `taken`, which lists
 /// `(retake, user id)` pairs.
-fn require_paid(store: &dyn Store, course_id: &str, taken: Vec<(&AssignmentRecord, &str)>) -> Result<()> {
+fn require_paid(store: &dyn Store, course_id: &CourseId, taken: Vec<(&AssignmentRecord, &UserId)>) -> Result<()> {
     if taken.is_empty() {
         return Ok(());
     }
     let book = Book::open(store, course_id, &policy::read(store, course_id)?.policy.unwrap_or_default())?;
-    let mut spent: BTreeMap<(&str, &str), u32> = BTreeMap::new();
+    let mut spent: BTreeMap<(&UserId, &str), u32> = BTreeMap::new();
     for (assignment, user_id) in taken {
         let account = book.account(store, user_id)?;
         let Some(retake) = retake(assignment).filter(|_| !account.has_taken(assignment)) else { continue };

@@ -6,21 +6,20 @@ use lectern_proto::v1;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{assignment, grade, team};
-use crate::store::keys::{ID_BYTES, key3};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables};
 
-/// Returns the key prefix of an attempt's comments. Comments on a team submission are stored once, under the member
-/// with the lowest user id.
-pub(crate) fn key_prefix(
+/// Returns the user under whom an attempt's comments are stored. Comments on a team submission are stored once, under
+/// the member with the lowest user id.
+pub(crate) fn holder(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
-) -> StoreResult<Vec<u8>> {
-    let others = team::co_submitters(store, &assignment.assignment_id, user_id, attempt)?;
-    let first = others.iter().map(String::as_str).chain([user_id]).min().unwrap_or(user_id);
-    Ok(key3(&assignment.assignment_id, first, attempt))
+) -> StoreResult<UserIdBuf> {
+    let others = team::co_submitters(store, assignment.id(), user_id, attempt)?;
+    Ok(others.into_iter().fold(user_id.to_owned(), Ord::min))
 }
 
 /// Returns whether the student can see the comments on an attempt. The assignment must be published, and the grade for
@@ -28,10 +27,10 @@ pub(crate) fn key_prefix(
 pub(crate) fn is_visible_to_student(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> Result<bool> {
-    let grade = grade::grade(store, &assignment.assignment_id, user_id)?;
+    let grade = grade::grade(store, assignment.id(), user_id)?;
     Ok(assignment::is_published(assignment) && grade.is_some_and(|grade| grade.posted && grade.attempt == attempt))
 }
 
@@ -40,27 +39,28 @@ pub(crate) fn visible(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> Result<Vec<v1::LineComment>> {
     let own = view.actor.user_id() == user_id;
     if access.is_staff() || (own && is_visible_to_student(view.store, assignment, user_id, attempt)?) {
-        return Ok(all(view.store, &key_prefix(view.store, assignment, user_id, attempt)?)?);
+        let holder = holder(view.store, assignment, user_id, attempt)?;
+        return Ok(all(view.store, (assignment.id(), &holder, attempt))?);
     }
     Ok(Vec::new())
 }
 
-pub(crate) fn all(store: &dyn Store, prefix: &[u8]) -> StoreResult<Vec<v1::LineComment>> {
+pub(crate) fn all(store: &dyn Store, prefix: (&AssignmentId, &UserId, u32)) -> StoreResult<Vec<v1::LineComment>> {
     let rows = store.records(tables::LineComments, prefix, None, Order::Ascending, limits::LINE_COMMENTS)?;
     let mut comments = Vec::new();
     for (key, record) in rows {
         comments.push(v1::LineComment {
-            comment_id: String::from_utf8_lossy(&key[key.len() - ID_BYTES..]).into_owned(),
+            comment_id: tables::LineComments.parts(&key).3.into(),
+            author: Some(lookup::person(store, record.author_user_id())?),
             file_id: record.file_id,
             cell: record.cell,
             line: record.line,
             text: record.text,
-            author: Some(lookup::person(store, &record.author_user_id)?),
             written_at_ms: record.written_at_ms,
         });
     }

@@ -8,9 +8,10 @@ use lectern_proto::internal::v1::{Identity, UserRecord};
 use lectern_proto::v1::{AccountLink, LinkState, PersonRef};
 
 use crate::records::account;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::tables::Table;
-use crate::store::{Store, limits, validate};
+use crate::store::tables::{Key, Keyed, Table};
+use crate::store::{Store, StoreExt, limits, tables, validate};
 
 /// Returns the table and key under which an identity link is indexed, or `None` if it has neither subject nor username.
 pub(crate) fn index_row(link: &Identity) -> Option<(Table, Vec<u8>)> {
@@ -29,16 +30,16 @@ fn key(provider: &str, name: &str) -> Vec<u8> {
 
 /// Returns the account that is linked to `subject`, the identity provider's permanent id for a user.
 pub(crate) fn by_subject(store: &dyn Store, provider: &str, subject: &str) -> Result<Option<UserRecord>> {
-    by_index(store, Table::UsersByIdentity, &key(provider, subject))
+    by_index(store, tables::UsersByIdentity, &key(provider, subject))
 }
 
 /// Returns the account that is waiting to be linked to the identity provider's user with this username.
 pub(crate) fn by_pending_username(store: &dyn Store, provider: &str, username: &str) -> Result<Option<UserRecord>> {
-    by_index(store, Table::PendingLinks, &key(provider, username))
+    by_index(store, tables::PendingLinks, &key(provider, username))
 }
 
-fn by_index(store: &dyn Store, table: Table, key: &[u8]) -> Result<Option<UserRecord>> {
-    store.get(table, key)?.map(|user_id| account::existing(store, &String::from_utf8_lossy(&user_id))).transpose()
+fn by_index<T: Keyed>(store: &dyn Store, table: T, key: Key<'_, T>) -> Result<Option<UserRecord>> {
+    store.get_raw(table, key)?.map(|user_id| account::existing(store, UserId::decode(&user_id))).transpose()
 }
 
 /// Normalises the username that a person has at a provider. Returns an empty string if the username is too long or has

@@ -3,11 +3,11 @@
 use lectern_proto::internal::v1::{MailPersonRecord, UserRecord};
 use lectern_proto::v1::{MailKind, User, UserState};
 
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The key of the only record in [`tables::Mailing`].
-pub(crate) const MAILING: &[u8] = b"mailing";
+pub(crate) const MAILING: &str = "mailing";
 
 /// All kinds of mail.
 pub(crate) const KINDS: [MailKind; 8] = [
@@ -32,18 +32,18 @@ pub(crate) fn is_off(person: &MailPersonRecord, kind: MailKind) -> bool {
 
 /// Returns when mail was turned on for the cluster, or `None` if it is off.
 pub(crate) fn since_ms(store: &dyn Store) -> StoreResult<Option<i64>> {
-    Ok(store.record(tables::Mailing, MAILING)?.map(|mailing| mailing.since_ms))
+    Ok(store.get(tables::Mailing, MAILING)?.map(|mailing| mailing.since_ms))
 }
 
 /// Returns a user's mail preferences and delivery status.
-pub(crate) fn person(store: &dyn Store, user_id: &str) -> StoreResult<MailPersonRecord> {
-    Ok(store.record(tables::MailPeople, &key1(user_id))?.unwrap_or_default())
+pub(crate) fn person(store: &dyn Store, user_id: &UserId) -> StoreResult<MailPersonRecord> {
+    Ok(store.get(tables::MailPeople, user_id)?.unwrap_or_default())
 }
 
 /// Returns the user if they should receive this kind of mail. The user must be active and have a working address, and
 /// must not have turned off this kind of mail.
-pub(crate) fn recipient(store: &dyn Store, user_id: &str, kind: MailKind) -> StoreResult<Option<User>> {
-    let record: Option<UserRecord> = store.record(tables::Users, &key1(user_id))?;
+pub(crate) fn recipient(store: &dyn Store, user_id: &UserId, kind: MailKind) -> StoreResult<Option<User>> {
+    let record: Option<UserRecord> = store.get(tables::Users, user_id)?;
     let user = record.and_then(|record| record.user).unwrap_or_default();
     if user.state() != UserState::Active || user.email.is_empty() {
         return Ok(None);

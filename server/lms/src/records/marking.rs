@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, Criterion};
 
 use crate::records::quizzes::written;
 use crate::records::rubric;
-use crate::store::keys::key3;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
@@ -13,7 +13,7 @@ use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 /// feedback and late waiver.
 pub(crate) fn new_marking(
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
     grade: Option<&GradeRecord>,
 ) -> MarkingRecord {
@@ -33,7 +33,7 @@ pub(crate) fn new_marking(
 pub(crate) fn marked_criteria(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Vec<String>> {
     if !assignment.rubric {
@@ -47,7 +47,7 @@ pub(crate) fn marked_criteria(
 /// score.
 pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<v1::Grade> {
     if let Some(answers) =
-        written::attempt(store, assignment, &grade.user_id, grade.attempt)?.filter(|_| grade.automatic)
+        written::attempt(store, assignment, grade.user_id(), grade.attempt)?.filter(|_| grade.automatic)
     {
         let marking = written::marking(store, &answers)?;
         let marks = in_rubric_order(store, &written::criteria(store, &answers)?, &marking, false)?;
@@ -57,7 +57,7 @@ pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: 
         return Ok(v1::Grade::default());
     }
     let rubric = rubric::record(store, assignment)?;
-    let marking = read(store, assignment, &grade.user_id, grade.attempt)?.unwrap_or_default();
+    let marking = read(store, assignment, grade.user_id(), grade.attempt)?.unwrap_or_default();
     let marks = in_rubric_order(store, &rubric, &marking, false)?;
     Ok(v1::Grade { marks, adjustment: marking.adjustment, ..v1::Grade::default() })
 }
@@ -65,10 +65,10 @@ pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: 
 pub(crate) fn read(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Option<MarkingRecord>> {
-    store.record(tables::Markings, &key3(&assignment.assignment_id, user_id, attempt))
+    store.get(tables::Markings, (assignment.id(), user_id, attempt))
 }
 
 /// Returns the marks in rubric order. Cleared marks are left out unless `include_cleared` is true.
@@ -93,7 +93,7 @@ fn mark_to_proto(store: &dyn Store, criterion: &Criterion, mark: &MarkRecord) ->
         by_hand: mark.by_hand,
         comment: mark.comment.clone(),
         // Marks from the checker have no grader.
-        grader: (!mark.grader_user_id.is_empty()).then(|| lookup::person(store, &mark.grader_user_id)).transpose()?,
+        grader: (!mark.grader_user_id.is_empty()).then(|| lookup::person(store, mark.grader_user_id())).transpose()?,
         marked_at_ms: mark.marked_at_ms,
         revision: mark.revision,
         cleared: mark.cleared,

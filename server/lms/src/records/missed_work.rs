@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use crate::access::{enrollment, sections};
 use crate::records::gradebook_rows::Row;
 use crate::records::{absence, assignment, audience, dates, extension, grade, submission, team};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreResult, paging, tables};
 
@@ -20,9 +20,9 @@ pub(crate) fn team_submitted_without(
     if student.absences.is_empty() {
         return Ok(false);
     }
-    let team = team::team_for_assignment(store, &assignment.assignment_id, &student.user_id)?.unwrap_or_default();
-    for member in &team.member_user_ids {
-        let latest = submission::latest(store, &assignment.assignment_id, member)?;
+    let team = team::team_for_assignment(store, assignment.id(), student.user_id())?.unwrap_or_default();
+    for member in team.member_user_ids() {
+        let latest = submission::latest(store, assignment.id(), member)?;
         if latest.is_some_and(|it| it.team_id == team.team_id && absence::was_away(student, it.stamped_at_ms)) {
             return Ok(true);
         }
@@ -42,7 +42,7 @@ pub(crate) fn skipped_by_move(
     let mut slugs = Vec::new();
     let lacks = |it: &AssignmentRecord| row.cell(it.number).context.not_assigned;
     for lost in assignments.iter().filter(|it| audience::has_left(it, student) && lacks(it)) {
-        let stored = Row::read(store, &student.course_id, &student.user_id)?;
+        let stored = Row::read(store, student.course_id(), student.user_id())?;
         let is_alike = |it: &&AssignmentRecord| {
             !audience::section_ids(it).is_empty() && assignment::group_id(it) == assignment::group_id(lost)
         };
@@ -67,21 +67,15 @@ impl MeetingTimes {
             let first = times.entry(section_id.clone()).or_insert(at_ms);
             *first = at_ms.min(*first);
         };
-        paging::each(
-            store,
-            tables::RoomCodes,
-            &key2(&meeting.course_id, &meeting.assignment_id),
-            usize::MAX,
-            |code| {
-                add(&code.section_id, code.opened_at_ms);
-                Ok(())
-            },
-        )?;
-        paging::each(store, tables::Grades, &key1(&meeting.assignment_id), usize::MAX, |given| {
+        paging::each(store, tables::RoomCodes, (meeting.course_id(), meeting.id()), usize::MAX, |code| {
+            add(&code.section_id, code.opened_at_ms);
+            Ok(())
+        })?;
+        paging::each(store, tables::Grades, meeting.id(), usize::MAX, |given| {
             let at_ms = grade::given_at_ms(&given);
             match &given.check_in {
                 Some(mark) if mark.section_id.is_empty() => {
-                    let student = enrollment::find(store, &meeting.course_id, &given.user_id)?.unwrap_or_default();
+                    let student = enrollment::find(store, meeting.course_id(), given.user_id())?.unwrap_or_default();
                     for section_id in sections_at(&student, at_ms) {
                         add(section_id, at_ms);
                     }
@@ -102,7 +96,7 @@ impl MeetingTimes {
         student: &EnrollmentRecord,
     ) -> StoreResult<bool> {
         let (due_ms, _) =
-            dates::configured_due_and_lock(meeting, &extension::in_effect(store, meeting, &student.user_id)?);
+            dates::configured_due_and_lock(meeting, &extension::in_effect(store, meeting, student.user_id())?);
         let was_expected = |(id, at_ms): (&String, &i64)| {
             !absence::was_surely_away(student, *at_ms) && (id.is_empty() || sections_at(student, *at_ms).contains(&id))
         };

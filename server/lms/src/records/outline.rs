@@ -8,7 +8,7 @@ use lectern_proto::v1::{AssignmentGroup, GradingPolicy};
 
 use crate::records::assignment::{self, MAX_ASSIGNMENTS};
 use crate::records::{admission, group, policy};
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, levels, paging, tables};
 
@@ -24,9 +24,9 @@ pub(crate) struct StoredOutline {
 }
 
 impl StoredOutline {
-    pub(crate) fn read(store: &dyn Store, course_id: &str) -> Result<Self> {
+    pub(crate) fn read(store: &dyn Store, course_id: &CourseId) -> Result<Self> {
         let mut assignments = Vec::new();
-        paging::each(store, tables::Assignments, &key1(course_id), MAX_ASSIGNMENTS, |mut assignment| {
+        paging::each(store, tables::Assignments, course_id, MAX_ASSIGNMENTS, |mut assignment| {
             if let Some(settings) = assignment.settings.as_mut().filter(|_| !assignment.deleted) {
                 settings.description = String::new();
                 assignments.push(assignment);

@@ -2,10 +2,10 @@
 
 use lectern_proto::internal::v1::GradingPolicyRecord;
 
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns a course's grading policy, or the default policy if none was set.
-pub(crate) fn read(store: &dyn Store, course_id: &str) -> StoreResult<GradingPolicyRecord> {
-    Ok(store.record(tables::GradingPolicies, &key1(course_id))?.unwrap_or_default())
+pub(crate) fn read(store: &dyn Store, course_id: &CourseId) -> StoreResult<GradingPolicyRecord> {
+    Ok(store.get(tables::GradingPolicies, course_id)?.unwrap_or_default())
 }

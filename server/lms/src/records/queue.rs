@@ -9,8 +9,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{anonymous, assignment, submission, team};
 use crate::store::hex::to_hex;
-use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::paging::{self, PAGE_BYTES, PageRequest};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, tables};
 
@@ -24,12 +24,11 @@ pub(crate) fn of_assignment(
     if anonymous::is_active(assignment) {
         return anonymous::submissions(view, access, assignment, true, page);
     }
-    let prefix = key1(&assignment.assignment_id);
-    paging::collect(view.store, tables::NeedsGrading, &prefix, Order::Ascending, page, |key, _| {
-        let user_id = key.get(ID_BYTES..).unwrap_or_default();
-        let enrollment = view.store.record(tables::Enrollments, &key2(&access.course.course_id, user_id))?;
+    paging::collect(view.store, tables::NeedsGrading, assignment.id(), Order::Ascending, page, |key, _| {
+        let (_, user_id) = tables::NeedsGrading.parts(key);
+        let enrollment = view.store.get(tables::Enrollments, (access.course.id(), user_id))?;
         match enrollment {
-            Some(enrollment) if team::is_represented_by_teammate(view, access, assignment, &enrollment.user_id)? => {
+            Some(enrollment) if team::is_represented_by_teammate(view, access, assignment, enrollment.user_id())? => {
                 Ok(None)
             }
             Some(enrollment) => submission::summary(view, access, assignment, &enrollment),
@@ -45,17 +44,17 @@ pub(crate) fn of_course(
     page: &PageRequest,
 ) -> Result<(Vec<SubmissionSummary>, String)> {
     let (mut waiting, mut bytes): (Vec<SubmissionSummary>, usize) = (Vec::new(), 0);
-    for assignment in assignment::published_assignments(view.store, &access.course.course_id)? {
-        let prefix = key1(&assignment.assignment_id);
+    for assignment in assignment::published_assignments(view.store, access.course.id())? {
+        let prefix = assignment.id();
         // A page token is a table key, which starts with the assignment id.
-        let after = page.after.as_ref().filter(|after| **after >= prefix);
-        if after.is_some_and(|after| !after.starts_with(&prefix)) {
+        let after = page.after.as_ref().filter(|after| after.as_slice() >= prefix.as_bytes());
+        if after.is_some_and(|after| !after.starts_with(prefix.as_bytes())) {
             continue;
         }
         if let Some(last) = waiting.last()
             && (waiting.len() >= page.rows || bytes >= PAGE_BYTES)
         {
-            let more = view.store.prefix(tables::NeedsGrading, &prefix, None, Order::Ascending, 1)?;
+            let more = view.store.prefix(tables::NeedsGrading, prefix, None, Order::Ascending, 1)?;
             if more.is_empty() {
                 continue;
             }

@@ -1,9 +1,10 @@
 //! Checks whether a course's grades are still being recalculated.
 
-use lectern_proto::internal::v1::{ScheduleRecord, schedule_record::What};
+use lectern_proto::internal::v1::ScheduleRecord;
+use lectern_proto::internal::v1::schedule_record::What;
 
 use crate::records::checks;
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode};
 
@@ -11,8 +12,8 @@ use crate::store::{Order, Store, StoreExt, StoreResult, decode};
 const MAX_JOBS: usize = 5_000;
 
 /// Returns true if background jobs that change the course's grades are still waiting to run.
-pub(crate) fn is_pending(store: &dyn Store, course_id: &str, now_ms: i64) -> StoreResult<bool> {
-    if !store.prefix(tables::Recalculations, &key1(course_id), None, Order::Ascending, 1)?.is_empty() {
+pub(crate) fn is_pending(store: &dyn Store, course_id: &CourseId, now_ms: i64) -> StoreResult<bool> {
+    if store.contains_prefix(tables::Recalculations, course_id)? {
         return Ok(true);
     }
     Ok(next_job(store, course_id, now_ms, Order::Descending)?.is_some())
@@ -21,11 +22,11 @@ pub(crate) fn is_pending(store: &dyn Store, course_id: &str, now_ms: i64) -> Sto
 /// Returns the first job in `order` that is due and changes the course's grades, with its key in the schedule.
 pub(crate) fn next_job(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     now_ms: i64,
     order: Order,
 ) -> StoreResult<Option<(Vec<u8>, ScheduleRecord)>> {
-    let until = key1(now_ms.saturating_add(1));
+    let until = tables::Schedule.prefix(now_ms.saturating_add(1));
     for (key, bytes) in store.range(Table::Schedule, &[], Some(&until), order, MAX_JOBS)? {
         let record: ScheduleRecord = decode(Table::Schedule, &bytes)?;
         let of_job = match record.what.clone() {

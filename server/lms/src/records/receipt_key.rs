@@ -10,5 +10,5 @@ pub fn current_key(store: &dyn Store) -> StoreResult<Option<ReceiptKeyRecord>> {
 }
 
 pub(crate) fn last(store: &dyn Store) -> StoreResult<Option<(Vec<u8>, ReceiptKeyRecord)>> {
-    Ok(store.records(tables::ReceiptKeys, &[], None, Order::Descending, 1)?.into_iter().next())
+    Ok(store.records(tables::ReceiptKeys, (), None, Order::Descending, 1)?.into_iter().next())
 }

@@ -8,14 +8,14 @@ use crate::records::dates;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The key of the only record in [`tables::Retention`].
-pub(crate) const RULE: &[u8] = b"rule";
+pub(crate) const RULE: &str = "rule";
 /// The notice period of four weeks. Instructors are warned this long before a course's work is deleted. After a rule
 /// changes, no work is deleted until this period has passed.
 pub(crate) const NOTICE_MS: i64 = 28 * 24 * 60 * 60 * 1000;
 
 /// Returns the cluster-wide retention rule. By default, work is kept forever.
 pub(crate) fn rule(store: &dyn Store) -> StoreResult<RetentionRecord> {
-    Ok(store.record(tables::Retention, RULE)?.unwrap_or_default())
+    Ok(store.get(tables::Retention, RULE)?.unwrap_or_default())
 }
 
 /// Returns when a course's work will be deleted. Returns `None` if the course isn't completed, its work is kept

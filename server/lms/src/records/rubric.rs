@@ -7,8 +7,8 @@ use lectern_proto::v1::{self, AssignmentSettings, SubmissionType};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::{self, points_possible};
-use crate::store::keys::key1;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
@@ -26,7 +26,7 @@ pub(crate) fn of_assignment(
 
 /// Returns an assignment's stored rubric, or an empty rubric if it has none.
 pub(crate) fn record(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<RubricRecord> {
-    Ok(store.record(tables::Rubrics, &key1(&assignment.assignment_id))?.unwrap_or_default())
+    Ok(store.get(tables::Rubrics, assignment.id())?.unwrap_or_default())
 }
 
 /// Refuses new settings that conflict with the assignment's rubric. If an assignment has a rubric, it can't become a

@@ -7,13 +7,13 @@ use lectern_proto::internal::v1::{AssignmentCountsRecord, AssignmentRecord, Mate
 use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
 use crate::records::gradebook_rows::Row;
-use crate::store::keys::{key1, key3};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, paging, tables};
 
 /// The students that a section-limited TA can see, with counts of their work.
 pub(crate) struct SectionView {
-    user_ids: Vec<String>,
+    user_ids: Vec<UserIdBuf>,
     /// The number of enrolled students, excluding those who have completed the course.
     students: u32,
     /// Submission and grade counts, keyed by assignment number.
@@ -27,13 +27,13 @@ impl SectionView {
         if !access.is_limited() {
             return Ok(None);
         }
-        let course_id = &access.course.course_id;
+        let course_id = access.course.id();
         let mut section_view = Self { user_ids: Vec::new(), students: 0, counts: BTreeMap::new() };
-        paging::each(store, tables::Enrollments, &key1(course_id), usize::MAX, |member| {
+        paging::each(store, tables::Enrollments, course_id, usize::MAX, |member| {
             if enrollment::is_graded_student(&member) && access.sees(&member) {
                 section_view.students += u32::from(enrollment::is_current_student(&member));
-                section_view.add_row(&Row::read(store, course_id, &member.user_id)?);
-                section_view.user_ids.push(member.user_id);
+                section_view.add_row(&Row::read(store, course_id, member.user_id())?);
+                section_view.user_ids.push(member.user_id().to_owned());
             }
             Ok(())
         })?;
@@ -51,7 +51,7 @@ impl SectionView {
     }
 
     /// Returns the ids of the visible students.
-    pub(crate) fn user_ids(&self) -> &[String] {
+    pub(crate) fn user_ids(&self) -> &[UserIdBuf] {
         &self.user_ids
     }
 
@@ -75,8 +75,8 @@ impl SectionView {
     pub(crate) fn opened(&self, store: &dyn Store, material: &MaterialRecord) -> StoreResult<u32> {
         let mut opened = 0;
         for user_id in &self.user_ids {
-            let key = key3(&material.course_id, &material.material_id, user_id);
-            opened += u32::from(store.contains(tables::MaterialsOpened, &key)?);
+            let key = (material.course_id(), &*material.material_id, &**user_id);
+            opened += u32::from(store.contains(tables::MaterialsOpened, key)?);
         }
         Ok(opened)
     }

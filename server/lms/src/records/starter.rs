@@ -11,19 +11,22 @@ use lectern_proto::v1::{self, SubmissionType};
 
 use crate::records::assignment_settings::accepts_type;
 use crate::records::file;
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The maximum number of old versions of its starter files that an assignment keeps.
 pub(crate) const MAX_REPLACED: usize = 30;
 
 /// Returns the old versions of an assignment's starter files with their table keys, oldest first.
-pub(crate) fn replaced(store: &dyn Store, assignment_id: &str) -> StoreResult<Vec<(Vec<u8>, StarterVersionRecord)>> {
-    store.records(tables::StarterVersions, &key1(assignment_id), None, Order::Ascending, MAX_REPLACED)
+pub(crate) fn replaced(
+    store: &dyn Store,
+    assignment_id: &AssignmentId,
+) -> StoreResult<Vec<(Vec<u8>, StarterVersionRecord)>> {
+    store.records(tables::StarterVersions, assignment_id, None, Order::Ascending, MAX_REPLACED)
 }
 
 /// Returns the file ids in all old versions of the starter files. An id can occur more than once.
-pub(crate) fn replaced_file_ids(store: &dyn Store, assignment_id: &str) -> StoreResult<Vec<String>> {
+pub(crate) fn replaced_file_ids(store: &dyn Store, assignment_id: &AssignmentId) -> StoreResult<Vec<String>> {
     Ok(replaced(store, assignment_id)?.into_iter().flat_map(|(_, version)| version.file_ids).collect())
 }
 
@@ -62,7 +65,7 @@ pub(crate) fn is_same(store: &dyn Store, a: &StarterVersionRecord, b: &StarterVe
 
 /// Returns all versions of an assignment's starter files as API messages, oldest first.
 pub(crate) fn versions(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Vec<v1::StarterVersion>> {
-    let mut records: Vec<_> = replaced(store, &assignment.assignment_id)?.into_iter().map(|(_, it)| it).collect();
+    let mut records: Vec<_> = replaced(store, assignment.id())?.into_iter().map(|(_, it)| it).collect();
     let latest = current(assignment);
     if let Some(last) = records.last()
         && is_same(store, last, &latest)?

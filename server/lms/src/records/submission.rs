@@ -16,31 +16,35 @@ use crate::records::quizzes::{attempt, quiz};
 use crate::records::{
     anonymous, assigned_grader, audience, dates, grade, lateness, line_comments, marking, team, upload,
 };
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, paging, tables};
 
 /// Returns a student's latest attempt.
-pub fn latest(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Option<SubmissionRecord>> {
-    let prefix = key2(assignment_id, user_id);
-    let rows = store.records(tables::Submissions, &prefix, None, Order::Descending, 1)?;
+pub fn latest(
+    store: &dyn Store,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+) -> StoreResult<Option<SubmissionRecord>> {
+    let prefix = (assignment_id, user_id);
+    let rows = store.records(tables::Submissions, prefix, None, Order::Descending, 1)?;
     Ok(rows.into_iter().next().map(|(_, record)| record))
 }
 
 /// Returns how many attempts a student has made. Reads the number from the end of the latest attempt's key.
-pub fn attempts_used(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<u32> {
-    let prefix = key2(assignment_id, user_id);
-    let rows = store.prefix(tables::Submissions, &prefix, None, Order::Descending, 1)?;
+pub fn attempts_used(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<u32> {
+    let prefix = (assignment_id, user_id);
+    let rows = store.prefix(tables::Submissions, prefix, None, Order::Descending, 1)?;
     Ok(rows.first().and_then(|(key, _)| key.last_chunk()).map_or(0, |number| u32::from_be_bytes(*number)))
 }
 
 /// Returns a student's unexpired pledges, oldest first.
-pub fn open_pledges(view: &View<'_>, assignment_id: &str, user_id: &str) -> StoreResult<Vec<PledgeRecord>> {
-    let prefix = key2(assignment_id, user_id);
-    let rows = view.store.records(tables::Pledges, &prefix, None, Order::Ascending, limits::OPEN_UPLOADS)?;
+pub fn open_pledges(view: &View<'_>, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<Vec<PledgeRecord>> {
+    let prefix = (assignment_id, user_id);
+    let rows = view.store.scan(tables::Pledges, prefix, limits::OPEN_UPLOADS)?;
     let mut open = Vec::new();
-    for (_, pledge) in rows {
+    for pledge in rows {
         if dates::after_outages(view.store, pledge.expires_at_ms)? >= view.now_ms {
             open.push(pledge);
         }
@@ -49,7 +53,7 @@ pub fn open_pledges(view: &View<'_>, assignment_id: &str, user_id: &str) -> Stor
 }
 
 /// Returns whether the student or anyone in their team is still uploading a pledged submission.
-pub(crate) fn is_uploading(view: &View<'_>, assignment_id: &str, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn is_uploading(view: &View<'_>, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<bool> {
     for member in team::member_ids(view.store, assignment_id, user_id)? {
         if !open_pledges(view, assignment_id, &member)?.is_empty() {
             return Ok(true);
@@ -60,25 +64,25 @@ pub(crate) fn is_uploading(view: &View<'_>, assignment_id: &str, user_id: &str) 
 
 /// Returns the ids of all students with an unexpired pledge or a quiz attempt in progress for the assignment. A pledge
 /// covers the student's whole team.
-pub(crate) fn users_in_progress(view: &View<'_>, assignment_id: &str) -> Result<BTreeSet<String>> {
+pub(crate) fn users_in_progress(view: &View<'_>, assignment_id: &AssignmentId) -> Result<BTreeSet<UserIdBuf>> {
     let mut users = BTreeSet::new();
     let limit = limits::STUDENTS_COUNTED;
-    paging::each(view.store, tables::Pledges, &key1(assignment_id), limit, |pledge| {
+    paging::each(view.store, tables::Pledges, assignment_id, limit, |pledge| {
         if dates::after_outages(view.store, pledge.expires_at_ms)? >= view.now_ms {
             users.extend(team::member_ids(view.store, assignment_id, user_of(pledge.submitter.as_ref()))?);
         }
         Ok(())
     })?;
-    users.extend(attempt::users_with_open_attempt(view.store, assignment_id, "", limit)?);
+    users.extend(attempt::users_with_open_attempt(view.store, assignment_id, UserId::new(""), limit)?);
     Ok(users)
 }
 
 /// Returns the submitter's user id, or an empty string if the submitter is a team.
-pub fn user_of(submitter: Option<&Submitter>) -> &str {
-    match submitter.and_then(|submitter| submitter.kind.as_ref()) {
+pub fn user_of(submitter: Option<&Submitter>) -> &UserId {
+    UserId::new(match submitter.and_then(|submitter| submitter.kind.as_ref()) {
         Some(submitter::Kind::UserId(user_id)) => user_id,
         Some(submitter::Kind::TeamId(_)) | None => "",
-    }
+    })
 }
 
 /// Converts a submission to its API message. Includes the grade if the caller may see it.
@@ -91,13 +95,13 @@ pub fn to_proto(
     let record = team::with_text(view.store, record)?;
     let user_id = user_of(record.submitter.as_ref());
     let (due_at_ms, late) = (anonymous::due_at_ms(view, assignment, &record), lateness::is_late(&record));
-    view.record_read(access, &assignment.assignment_id, user_id);
+    view.record_read(access, assignment.id(), user_id);
     // During anonymous grading, hide that staff submitted on the student's behalf. The reason that they gave would
     // identify the student.
     let is_anonymous = access.is_staff() && anonymous::is_active(assignment);
     let by_staff = match record.by_staff.as_ref().filter(|_| !is_anonymous) {
         Some(it) => Some(v1::StaffSubmission {
-            staff: Some(lookup::person(view.store, &it.user_id)?),
+            staff: Some(lookup::person(view.store, it.user_id())?),
             reason: it.reason.clone(),
         }),
         None => None,
@@ -152,12 +156,12 @@ fn late_days_used(
     if counted.is_none_or(|counted| counted.attempt != record.attempt) {
         return Ok(0);
     }
-    Ok(Row::read(view.store, &assignment.course_id, user_id)?.cell(assignment.number).late_days)
+    Ok(Row::read(view.store, assignment.course_id(), user_id)?.cell(assignment.number).late_days)
 }
 
 /// Converts a pledge to its API message, including the state of its upload.
 pub(crate) fn pledge_to_proto(store: &dyn Store, pledge: &PledgeRecord) -> StoreResult<v1::Pledge> {
-    let session = store.record(tables::Uploads, &key1(&pledge.upload_id))?;
+    let session = store.get(tables::Uploads, &pledge.upload_id)?;
     Ok(v1::Pledge {
         pledge_id: pledge.pledge_id.clone(),
         pledged_at_ms: pledge.pledged_at_ms,
@@ -174,7 +178,7 @@ pub(crate) fn resolve_user_for_assignment(
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     user: &str,
-) -> Result<String> {
+) -> Result<UserIdBuf> {
     if access.is_staff()
         && let Some(user_id) = anonymous::resolve_username(view.store, assignment, user)?
         && access.oversees(view.store, &user_id)?
@@ -190,18 +194,18 @@ pub(crate) fn resolve_user_for_assignment(
 
 /// Resolves `user` to the id of the user whose work is requested. An empty `user` means the caller. Only staff may
 /// request someone else's work, and only for a course member that they oversee.
-pub(crate) fn resolve_user(view: &View<'_>, access: &CourseAccess, user: &str) -> Result<String> {
+pub(crate) fn resolve_user(view: &View<'_>, access: &CourseAccess, user: &str) -> Result<UserIdBuf> {
     let me = view.actor.user()?;
     if user.is_empty() || user == me.user_id || user.to_lowercase() == me.username {
-        return Ok(me.user_id.clone());
+        return Ok(me.id().to_owned());
     }
     access.require_staff()?;
     let found = lookup::user(view.store, user)?.and_then(|record| record.user);
     if let Some(found) = found
-        && view.store.contains(tables::Enrollments, &key2(&access.course.course_id, &found.user_id))?
-        && access.oversees(view.store, &found.user_id)?
+        && view.store.contains(tables::Enrollments, (access.course.id(), found.id()))?
+        && access.oversees(view.store, found.id())?
     {
-        return Ok(found.user_id);
+        return Ok(found.id().to_owned());
     }
     Err(because::nobody_called(&user, &access.course.slug).into())
 }
@@ -217,14 +221,14 @@ pub(crate) fn summary(
     if !enrollment::is_graded_student(enrollment) || !access.sees(enrollment) {
         return Ok(None);
     }
-    let user_id = &enrollment.user_id;
+    let user_id = enrollment.user_id();
     if !audience::includes(view.store, assignment, user_id)? {
         return Ok(None);
     }
     let EffectiveAttempt { submission, counted, attempts } =
-        effective_attempt::of(view.store, &assignment.assignment_id, user_id)?;
+        effective_attempt::of(view.store, assignment.id(), user_id)?;
     let grade = grade::visible_grade(view, access, assignment, user_id)?;
-    let needs_grading = view.store.contains(tables::NeedsGrading, &key2(&assignment.assignment_id, user_id))?;
+    let needs_grading = view.store.contains(tables::NeedsGrading, (assignment.id(), user_id))?;
     let state = match (&submission, &grade) {
         (_, Some(_)) if !needs_grading => WorkflowState::Graded,
         (Some(_), _) => WorkflowState::Submitted,
@@ -232,8 +236,8 @@ pub(crate) fn summary(
     };
     let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
     let settings = assignment.settings.clone().unwrap_or_default();
-    let uploading = is_uploading(view, &assignment.assignment_id, user_id)?;
-    let taking_quiz = attempt::has_open_attempt(view.store, &assignment.assignment_id, user_id)?;
+    let uploading = is_uploading(view, assignment.id(), user_id)?;
+    let taking_quiz = attempt::has_open_attempt(view.store, assignment.id(), user_id)?;
     Ok(Some(v1::SubmissionSummary {
         assignment_id: assignment.assignment_id.clone(),
         assignment_slug: assignment.slug.clone(),
@@ -254,7 +258,7 @@ pub(crate) fn summary(
 }
 
 /// Creates a `Submitter` for an individual user.
-pub(crate) fn by_user(user_id: &str) -> Submitter {
+pub(crate) fn by_user(user_id: &UserId) -> Submitter {
     Submitter { kind: Some(submitter::Kind::UserId(user_id.into())) }
 }
 

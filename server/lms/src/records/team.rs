@@ -11,22 +11,20 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::{absence, anonymous, effective_attempt, grade, submission};
-use crate::store::keys::{key1, key2, key3};
 use crate::store::phrases::{Value, because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, tables};
 
 /// Returns a course's team sets, oldest first.
-pub(crate) fn sets(store: &dyn Store, course_id: &str) -> StoreResult<Vec<TeamSetRecord>> {
+pub(crate) fn sets(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<TeamSetRecord>> {
     let limit = limits::TEAM_SETS;
-    let rows = store.records(tables::TeamSets, &key1(course_id), None, Order::Ascending, limit)?;
-    Ok(rows.into_iter().map(|(_, set)| set).collect())
+    Ok(store.scan(tables::TeamSets, course_id, limit)?)
 }
 
 /// Looks up a team set by name or id.
 pub(crate) fn find_set(store: &dyn Store, course: &CourseRecord, name: &str) -> Result<TeamSetRecord> {
-    let sets = sets(store, &course.course_id)?;
+    let sets = sets(store, course.id())?;
     let names: Vec<String> = sets.iter().map(|set| set.name.clone()).collect();
     sets.into_iter().find(|set| set.name == name || set.set_id == name).ok_or_else(|| {
         let known = if names.is_empty() { names::none_yet() } else { names.join(", ").to_words() };
@@ -40,17 +38,17 @@ pub(crate) fn set_id(store: &dyn Store, course: &CourseRecord, name: &str) -> Re
 }
 
 /// Returns the id of an assignment's team set, or `None` if it isn't a team assignment.
-pub(crate) fn set_of(store: &dyn Store, assignment_id: &str) -> StoreResult<Option<String>> {
-    let set_id = store.get(Table::TeamAssignments, &key1(assignment_id))?;
+pub(crate) fn set_of(store: &dyn Store, assignment_id: &AssignmentId) -> StoreResult<Option<String>> {
+    let set_id = store.get_raw(tables::TeamAssignments, assignment_id)?;
     Ok(set_id.map(|id| String::from_utf8_lossy(&id).into_owned()))
 }
 
 pub(crate) fn team(store: &dyn Store, set_id: &str, team_id: &str) -> StoreResult<Option<TeamRecord>> {
-    store.record(tables::Teams, &key2(set_id, team_id))
+    store.get(tables::Teams, (set_id, team_id))
 }
 
-pub(crate) fn team_in_set(store: &dyn Store, set_id: &str, user_id: &str) -> StoreResult<Option<TeamRecord>> {
-    match store.get(Table::TeamsByMember, &key2(set_id, user_id))? {
+pub(crate) fn team_in_set(store: &dyn Store, set_id: &str, user_id: &UserId) -> StoreResult<Option<TeamRecord>> {
+    match store.get_raw(tables::TeamsByMember, (set_id, user_id))? {
         Some(team_id) => team(store, set_id, &String::from_utf8_lossy(&team_id)),
         None => Ok(None),
     }
@@ -59,8 +57,8 @@ pub(crate) fn team_in_set(store: &dyn Store, set_id: &str, user_id: &str) -> Sto
 /// Returns a student's team for an assignment, if they have one.
 pub(crate) fn team_for_assignment(
     store: &dyn Store,
-    assignment_id: &str,
-    user_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
 ) -> StoreResult<Option<TeamRecord>> {
     match set_of(store, assignment_id)? {
         Some(set_id) => team_in_set(store, &set_id, user_id),
@@ -70,9 +68,13 @@ pub(crate) fn team_for_assignment(
 
 /// Returns the ids of a student's team members for an assignment, including the student. Without a team, returns only
 /// the student.
-pub(crate) fn member_ids(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<BTreeSet<String>> {
-    let mut members: BTreeSet<String> = match team_for_assignment(store, assignment_id, user_id)? {
-        Some(team) => team.member_user_ids.into_iter().collect(),
+pub(crate) fn member_ids(
+    store: &dyn Store,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+) -> StoreResult<BTreeSet<UserIdBuf>> {
+    let mut members: BTreeSet<UserIdBuf> = match team_for_assignment(store, assignment_id, user_id)? {
+        Some(team) => team.member_user_ids().map(UserId::to_owned).collect(),
         None => BTreeSet::new(),
     };
     members.insert(user_id.to_owned());
@@ -80,14 +82,15 @@ pub(crate) fn member_ids(store: &dyn Store, assignment_id: &str, user_id: &str) 
 }
 
 /// Returns the id that a student's draft is stored under: the team id, or the user id if they have no team.
-pub(crate) fn draft_owner(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<String> {
-    Ok(team_for_assignment(store, assignment_id, user_id)?.map_or_else(|| user_id.to_owned(), |team| team.team_id))
+pub(crate) fn draft_owner(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<UserIdBuf> {
+    Ok(team_for_assignment(store, assignment_id, user_id)?
+        .map_or_else(|| user_id.to_owned(), |team| UserIdBuf::new(team.team_id)))
 }
 
 /// Converts a team to its API message, listing only the members that the caller may see.
 pub(crate) fn to_proto(store: &dyn Store, access: &CourseAccess, team: &TeamRecord) -> StoreResult<v1::Team> {
     let mut members = Vec::with_capacity(team.member_user_ids.len());
-    for user_id in &team.member_user_ids {
+    for user_id in team.member_user_ids() {
         if access.sees_user(store, user_id)? {
             members.push(lookup::person(store, user_id)?);
         }
@@ -99,18 +102,18 @@ pub(crate) fn to_proto(store: &dyn Store, access: &CourseAccess, team: &TeamReco
 pub(crate) fn visible_team(
     store: &dyn Store,
     access: &CourseAccess,
-    assignment_id: &str,
-    user_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
 ) -> StoreResult<Option<v1::Team>> {
     team_for_assignment(store, assignment_id, user_id)?.map(|team| to_proto(store, access, &team)).transpose()
 }
 
 /// Returns a team set's name, or an empty string if there is no such set.
-pub(crate) fn set_name(store: &dyn Store, course_id: &str, set_id: &str) -> StoreResult<String> {
+pub(crate) fn set_name(store: &dyn Store, course_id: &CourseId, set_id: &str) -> StoreResult<String> {
     if set_id.is_empty() {
         return Ok(String::new());
     }
-    let set = store.record(tables::TeamSets, &key2(course_id, set_id))?;
+    let set = store.get(tables::TeamSets, (course_id, set_id))?;
     Ok(set.unwrap_or_default().name)
 }
 
@@ -120,7 +123,7 @@ pub(crate) fn check_set(store: &dyn Store, before: &AssignmentRecord, set_id: &s
     if old == set_id {
         return Ok(());
     }
-    let drafts = store.prefix(tables::Drafts, &key1(&before.assignment_id), None, Order::Ascending, 1)?;
+    let drafts = store.prefix(tables::Drafts, before.id(), None, Order::Ascending, 1)?;
     if !has_work && drafts.is_empty() {
         return Ok(());
     }
@@ -130,8 +133,8 @@ pub(crate) fn check_set(store: &dyn Store, before: &AssignmentRecord, set_id: &s
 /// Returns whether the user has an enrolment in the course that satisfies `predicate`.
 pub(crate) fn enrollment_matches(
     store: &dyn Store,
-    course_id: &str,
-    user_id: &str,
+    course_id: &CourseId,
+    user_id: &UserId,
     predicate: impl Fn(&EnrollmentRecord) -> bool,
 ) -> StoreResult<bool> {
     Ok(enrollment::find(store, course_id, user_id)?.is_some_and(|enrollment| predicate(&enrollment)))
@@ -139,14 +142,14 @@ pub(crate) fn enrollment_matches(
 
 /// Returns how many attempts a student's team has used. This is the highest number that any one member has used, so
 /// adding a member gives the team no extra attempts.
-pub(crate) fn attempts_used(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<u32> {
+pub(crate) fn attempts_used(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<u32> {
     max_attempts_used(store, assignment_id, &member_ids(store, assignment_id, user_id)?)
 }
 
 pub(crate) fn max_attempts_used(
     store: &dyn Store,
-    assignment_id: &str,
-    members: &BTreeSet<String>,
+    assignment_id: &AssignmentId,
+    members: &BTreeSet<UserIdBuf>,
 ) -> StoreResult<u32> {
     let mut max = 0;
     for member in members {
@@ -161,8 +164,8 @@ pub(crate) fn with_text(store: &dyn Store, mut record: SubmissionRecord) -> Stor
         return Ok(record);
     }
     remove_reason(store, &mut record)?;
-    let key = key3(&record.assignment_id, &record.words_of_user_id, record.attempt);
-    let written: SubmissionRecord = store.record(tables::Submissions, &key)?.unwrap_or_default();
+    let key = (record.assignment_id(), record.words_of_user_id(), record.attempt);
+    let written: SubmissionRecord = store.get(tables::Submissions, key)?.unwrap_or_default();
     Ok(SubmissionRecord { text: written.text, comment: written.comment, ..record })
 }
 
@@ -183,7 +186,7 @@ pub(crate) fn of_submission(
     if record.team_id.is_empty() {
         return Ok(None);
     }
-    let Some(set_id) = set_of(store, &record.assignment_id)? else { return Ok(None) };
+    let Some(set_id) = set_of(store, record.assignment_id())? else { return Ok(None) };
     let name = team(store, &set_id, &record.team_id)?.unwrap_or_default().name;
     let team_at_submission = TeamRecord {
         team_id: record.team_id.clone(),
@@ -198,10 +201,10 @@ pub(crate) fn of_submission(
 /// members who have submitted nothing, of the team that was graded or else of the current team.
 pub(crate) fn co_submitters(
     store: &dyn Store,
-    assignment_id: &str,
-    user_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
     attempt: u32,
-) -> StoreResult<Vec<String>> {
+) -> StoreResult<Vec<UserIdBuf>> {
     if set_of(store, assignment_id)?.is_none() {
         return Ok(Vec::new());
     }
@@ -216,12 +219,12 @@ pub(crate) fn co_submitters(
         }
         return Ok(others);
     }
-    let read = |user_id: &str| store.record(tables::Submissions, &key3(assignment_id, user_id, attempt));
+    let read = |user_id: &UserId| store.get(tables::Submissions, (assignment_id, user_id, attempt));
     let own: SubmissionRecord = read(user_id)?.unwrap_or_default();
-    for other in own.member_user_ids.iter().filter(|other| *other != user_id) {
+    for other in own.member_user_ids().filter(|other| *other != user_id) {
         let theirs: SubmissionRecord = read(other)?.unwrap_or_default();
         if theirs.submission_id == own.submission_id {
-            others.push(other.clone());
+            others.push(other.to_owned());
         }
     }
     Ok(others)
@@ -229,17 +232,17 @@ pub(crate) fn co_submitters(
 
 /// Returns the team that a student's work without a submission belongs to. Once it has a grade or a rubric score, new
 /// teams don't change it.
-fn graded_team(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Vec<String>> {
+fn graded_team(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<Vec<UserIdBuf>> {
     match stored_team(store, assignment_id, user_id)? {
-        Some(members) => Ok(members),
+        Some(members) => Ok(members.into_iter().map(UserIdBuf::new).collect()),
         None => Ok(member_ids(store, assignment_id, user_id)?.into_iter().collect()),
     }
 }
 
-fn stored_team(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Option<Vec<String>>> {
-    let mut members = store.record(tables::Grades, &key2(assignment_id, user_id))?.unwrap_or_default().member_user_ids;
+fn stored_team(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<Option<Vec<String>>> {
+    let mut members = store.get(tables::Grades, (assignment_id, user_id))?.unwrap_or_default().member_user_ids;
     if members.is_empty() {
-        let marking = store.record(tables::Markings, &key3(assignment_id, user_id, 0_u32))?;
+        let marking = store.get(tables::Markings, (assignment_id, user_id, 0))?;
         members = marking.unwrap_or_default().member_user_ids;
     }
     Ok((!members.is_empty()).then_some(members))
@@ -249,9 +252,9 @@ fn stored_team(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreRe
 /// scored without a submission.
 pub(crate) fn has_work_without(
     store: &dyn Store,
-    assignment_id: &str,
-    user_id: &str,
-    other_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+    other_id: &UserId,
 ) -> StoreResult<bool> {
     let authors = match effective_attempt::of(store, assignment_id, user_id)?.submission {
         Some(submission) => Some(submission.member_user_ids),
@@ -264,24 +267,28 @@ pub(crate) fn has_work_without(
 /// itself.
 pub(crate) fn members_for_grade(
     store: &dyn Store,
-    assignment_id: &str,
-    user_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Vec<String>> {
     if attempt > 0 || set_of(store, assignment_id)?.is_none() || !levels::has_score_causes(store)? {
         return Ok(Vec::new());
     }
-    graded_team(store, assignment_id, user_id)
+    Ok(graded_team(store, assignment_id, user_id)?.into_iter().map(String::from).collect())
 }
 
 /// Returns the members of all teams that this student has submitted the assignment with.
-pub(crate) fn co_authors(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<BTreeSet<String>> {
+pub(crate) fn co_authors(
+    store: &dyn Store,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+) -> StoreResult<BTreeSet<UserIdBuf>> {
     if set_of(store, assignment_id)?.is_none() {
         return Ok(BTreeSet::new());
     }
-    let prefix = key2(assignment_id, user_id);
-    let attempts = store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
-    Ok(attempts.into_iter().flat_map(|(_, attempt)| attempt.member_user_ids).collect())
+    let prefix = (assignment_id, user_id);
+    let attempts = store.records(tables::Submissions, prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
+    Ok(attempts.into_iter().flat_map(|(_, attempt)| attempt.member_user_ids).map(UserIdBuf::new).collect())
 }
 
 /// Returns the other team members who get the same grade when this student's attempt is graded.
@@ -295,17 +302,17 @@ pub(crate) fn graded_with(
     store: &dyn Store,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
-) -> Result<Vec<String>> {
-    let (assignment_id, mut members) = (&*assignment.assignment_id, Vec::new());
+) -> Result<Vec<UserIdBuf>> {
+    let (assignment_id, mut members) = (assignment.id(), Vec::new());
     for other in co_submitters(store, assignment_id, user_id, attempt)? {
         let theirs = grade::grade(store, assignment_id, &other)?;
         let has_own = theirs.as_ref().is_some_and(|grade| grade.own);
         let is_for_attempt = theirs.is_some_and(|grade| grade.attempt == attempt);
         let graded = ((attempt > 0 || is_for_attempt) && levels::has_score_causes(store)?)
             || absence::left_after_due(store, assignment, &other)?
-            || enrollment_matches(store, &assignment.course_id, &other, enrollment::is_graded_student)?;
+            || enrollment_matches(store, assignment.course_id(), &other, enrollment::is_graded_student)?;
         if !has_own
             && graded
             && (is_for_attempt || same_submission_counts(store, assignment_id, user_id, &other)?)
@@ -321,11 +328,11 @@ pub(crate) fn graded_with(
 /// one student leaves the team and either of them submits again.
 pub(crate) fn same_submission_counts(
     store: &dyn Store,
-    assignment_id: &str,
-    user_id: &str,
-    other_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+    other_id: &UserId,
 ) -> StoreResult<bool> {
-    let counts = |user_id: &str| -> StoreResult<Option<String>> {
+    let counts = |user_id: &UserId| -> StoreResult<Option<String>> {
         Ok(effective_attempt::of(store, assignment_id, user_id)?.submission.map(|submission| submission.submission_id))
     };
     Ok(counts(user_id)? == counts(other_id)?)
@@ -338,8 +345,8 @@ pub(crate) fn shared_grades(store: &dyn Store, grade: &GradeRecord) -> Result<Ve
     if grade.own {
         return Ok(grades);
     }
-    for other in co_submitters(store, &grade.assignment_id, &grade.user_id, grade.attempt)? {
-        let theirs = grade::grade(store, &grade.assignment_id, &other)?;
+    for other in co_submitters(store, grade.assignment_id(), grade.user_id(), grade.attempt)? {
+        let theirs = grade::grade(store, grade.assignment_id(), &other)?;
         grades.extend(theirs.filter(|theirs| !theirs.own && theirs.attempt == grade.attempt));
     }
     Ok(grades)
@@ -351,18 +358,18 @@ pub(crate) fn is_represented_by_teammate(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<bool> {
-    let assignment_id = &*assignment.assignment_id;
+    let assignment_id = assignment.id();
     if set_of(view.store, assignment_id)?.is_none() {
         return Ok(false);
     }
     let attempt = effective_attempt::attempt(view.store, assignment_id, user_id)?;
     for other in co_submitters(view.store, assignment_id, user_id, attempt)? {
         // Students who left the course aren't in the queue, so they can't represent their team.
-        let enrollment = enrollment::find(view.store, &assignment.course_id, &other)?;
+        let enrollment = enrollment::find(view.store, assignment.course_id(), &other)?;
         let is_listed = enrollment.is_some_and(|it| enrollment::is_graded_student(&it) && access.sees(&it));
-        let needs_grading = view.store.contains(tables::NeedsGrading, &key2(assignment_id, &other))?;
+        let needs_grading = view.store.contains(tables::NeedsGrading, (assignment_id, &other))?;
         if is_listed
             && needs_grading
             && anonymous::comes_before(view.store, assignment, &other, user_id)?

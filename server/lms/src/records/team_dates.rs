@@ -6,6 +6,7 @@ use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
 use crate::records::team::{self, member_ids, team_for_assignment};
+use crate::store::prelude::*;
 use crate::store::{Store, StoreResult, levels};
 
 /// A student's dates with and without their team members' extensions.
@@ -23,10 +24,10 @@ impl Dates {
         store: &dyn Store,
         course: &CourseRecord,
         assignment: &AssignmentRecord,
-        user_id: &str,
+        user_id: &UserId,
     ) -> StoreResult<Self> {
         let of_team = dates::effective(store, course, assignment, user_id)?;
-        let Some(team) = team_for_assignment(store, &assignment.assignment_id, user_id)? else {
+        let Some(team) = team_for_assignment(store, assignment.id(), user_id)? else {
             return Ok(Self { team_id: String::new(), of_team, own: of_team });
         };
         Ok(Self { team_id: team.team_id, of_team, own: own_dates(store, course, assignment, user_id)? })
@@ -52,7 +53,7 @@ impl Dates {
         }
         let mut dates = self.own;
         for author_id in author_ids {
-            let theirs = own_dates(store, course, assignment, author_id)?;
+            let theirs = own_dates(store, course, assignment, UserId::new(author_id))?;
             dates.due_at_ms = dates.due_at_ms.zip(theirs.due_at_ms).map(|(one, other)| one.max(other));
         }
         Ok(dates)
@@ -64,7 +65,7 @@ fn own_dates(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<EffectiveDates> {
     dates::with_override(store, course, assignment, &extension::of_student(store, assignment, user_id)?)
 }
@@ -77,15 +78,15 @@ pub(crate) fn without_finished(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    sender_id: &str,
-    member_ids: Vec<String>,
+    sender_id: &UserId,
+    member_ids: Vec<UserIdBuf>,
     at_ms: i64,
-) -> StoreResult<Vec<String>> {
+) -> StoreResult<Vec<UserIdBuf>> {
     if member_ids.len() < 2 || !levels::has_score_causes(store)? {
         return Ok(member_ids);
     }
-    let joined_at_ms = |user_id: &str| -> StoreResult<Option<i64>> {
-        let joins = team_for_assignment(store, &assignment.assignment_id, user_id)?.unwrap_or_default().joins;
+    let joined_at_ms = |user_id: &UserId| -> StoreResult<Option<i64>> {
+        let joins = team_for_assignment(store, assignment.id(), user_id)?.unwrap_or_default().joins;
         Ok(joins.iter().find(|join| join.user_id == user_id).map(|join| join.at_ms))
     };
     let mut kept = Vec::new();
@@ -94,7 +95,7 @@ pub(crate) fn without_finished(
         let together_ms = joined_at_ms(&user_id)?.max(joined_at_ms(sender_id)?);
         let is_finished = user_id != sender_id
             && together_ms.is_some_and(|together_ms| dates.is_late(together_ms.min(at_ms)))
-            && team::has_work_without(store, &assignment.assignment_id, &user_id, sender_id)?;
+            && team::has_work_without(store, assignment.id(), &user_id, sender_id)?;
         kept.extend((!is_finished).then_some(user_id));
     }
     Ok(kept)
@@ -105,12 +106,12 @@ pub(crate) fn without_finished(
 pub(crate) fn most_generous(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     own: OverrideSettings,
 ) -> StoreResult<OverrideSettings> {
     let mut merged = own;
     let settings = assignment.settings.clone().unwrap_or_default();
-    for other in member_ids(store, &assignment.assignment_id, user_id)?.into_iter().filter(|other| other != user_id) {
+    for other in member_ids(store, assignment.id(), user_id)?.into_iter().filter(|other| other != user_id) {
         let theirs = extension::of_student(store, assignment, &other)?;
         merged = OverrideSettings {
             // An unset opening date counts as the earliest, and an unset due or closing date as the latest.

@@ -2,20 +2,18 @@
 
 use lectern_proto::v1;
 
-use crate::store::keys::key1;
 use crate::store::phrases::because;
 use crate::store::refusal::{Refusal, Result};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits};
+use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
-pub(crate) fn name_key(name: &str) -> Vec<u8> {
-    name.to_lowercase().into_bytes()
+pub(crate) fn name_key(name: &str) -> String {
+    name.to_lowercase()
 }
 
 /// Looks up a term by its current name, a former name or its id.
 pub(crate) fn find(store: &dyn Store, name_or_id: &str) -> StoreResult<Option<v1::Term>> {
-    let id = store.get(Table::TermsByName, &name_key(name_or_id))?.unwrap_or_else(|| key1(name_or_id));
-    let record = store.record(tables::Terms, &id)?;
+    let id = store.get_raw(tables::TermsByName, &name_key(name_or_id))?;
+    let record = store.get(tables::Terms, &id.as_deref().map_or(name_or_id.into(), String::from_utf8_lossy))?;
     Ok(record.and_then(|record| record.term))
 }
 
@@ -25,8 +23,8 @@ pub(crate) fn unknown(name: &str, known: &[v1::Term]) -> Refusal {
 }
 
 pub(crate) fn all(store: &dyn Store) -> StoreResult<Vec<v1::Term>> {
-    let rows = store.records(tables::Terms, &[], None, Order::Ascending, limits::TERMS)?;
-    Ok(rows.into_iter().filter_map(|(_, record)| record.term).collect())
+    let rows = store.scan(tables::Terms, (), limits::TERMS)?;
+    Ok(rows.into_iter().filter_map(|record| record.term).collect())
 }
 
 /// Refuses a term name that doesn't match a known term. Any name is accepted if no terms are defined.

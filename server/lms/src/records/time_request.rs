@@ -3,21 +3,22 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, TimeRequestRecord};
 use lectern_proto::v1;
 
-use crate::store::keys::key3;
+use crate::store::prelude::*;
+use crate::store::tables::Key;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// Returns the key of a student's extension request in both `TimeRequests` and `PendingTimeRequests`.
-pub(crate) fn key(assignment: &AssignmentRecord, user_id: &str) -> Vec<u8> {
-    key3(&assignment.course_id, user_id, &assignment.assignment_id)
+pub(crate) fn key<'a>(assignment: &'a AssignmentRecord, user_id: &'a UserId) -> Key<'a, tables::TimeRequests> {
+    (assignment.course_id(), user_id, assignment.id())
 }
 
 /// Returns a student's latest request for an extension on this assignment.
 pub(crate) fn read(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<Option<TimeRequestRecord>> {
-    store.record(tables::TimeRequests, &key(assignment, user_id))
+    store.get(tables::TimeRequests, key(assignment, user_id))
 }
 
 pub(crate) fn to_proto(
@@ -30,8 +31,8 @@ pub(crate) fn to_proto(
     Ok(v1::TimeRequest {
         course_slug: course.slug.clone(),
         assignment_slug: assignment.slug.clone(),
-        student: Some(lookup::person(store, &record.user_id)?),
-        decided_by: decider.map(|id| lookup::person(store, id)).transpose()?,
+        student: Some(lookup::person(store, record.user_id())?),
+        decided_by: decider.map(|id| lookup::person(store, UserId::new(id))).transpose()?,
         state: record.state,
         requested_at_ms: record.requested_at_ms,
         seconds: record.seconds,

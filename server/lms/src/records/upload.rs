@@ -4,13 +4,12 @@ use lectern_proto::internal::v1::{UploadChunkRecord, UploadRecord};
 use lectern_proto::v1;
 
 use crate::records::file_tree;
-use crate::store::keys::key2;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
 /// Returns the chunks stored for an upload session, ordered by file and chunk index.
 pub(crate) fn chunks(store: &dyn Store, session: &UploadRecord) -> StoreResult<Vec<(Vec<u8>, UploadChunkRecord)>> {
     let count: usize = session.stored_chunks.iter().map(|count| *count as usize).sum();
-    store.records(tables::UploadChunks, session.upload_id.as_bytes(), None, Order::Ascending, count)
+    store.records(tables::UploadChunks, &*session.upload_id, None, Order::Ascending, count)
 }
 
 /// Converts an upload session to its API message, listing each file's missing chunks.
@@ -24,11 +23,11 @@ pub(crate) fn to_proto(store: &dyn Store, session: &UploadRecord) -> StoreResult
         })
         .collect();
     for (file, (index, stored)) in files.iter_mut().zip((0_u32..).zip(&session.stored_chunks)) {
-        let prefix = key2(&session.upload_id, index);
-        let rows = store.prefix(tables::UploadChunks, &prefix, None, Order::Ascending, *stored as usize)?;
+        let prefix = (&*session.upload_id, index);
+        let rows = store.prefix(tables::UploadChunks, prefix, None, Order::Ascending, *stored as usize)?;
         // The keys are sorted by chunk index, so one pass removes all stored chunks from the list.
-        let mut present = rows.iter().map(|(key, _)| &key[prefix.len()..]).peekable();
-        file.missing.retain(|chunk| present.next_if_eq(&&chunk.to_be_bytes()[..]).is_none());
+        let mut present = rows.iter().map(|(key, _)| tables::UploadChunks.parts(key).2).peekable();
+        file.missing.retain(|chunk| present.next_if_eq(chunk).is_none());
     }
     let accepts_more = store.feature_level()? >= levels::PACKED_CHUNKS;
     Ok(v1::Upload { upload_id: session.upload_id.clone(), expires_at_ms: session.expires_at_ms, files, accepts_more })

@@ -8,24 +8,24 @@ use crate::access::context::{Audience, Tx};
 use crate::records::anonymous::{self, BATCH, SHORT_TRIES};
 use crate::records::submission;
 use crate::rules::{audit, schedule};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::{Order, StoreExt, StoreResult, phrases, tables};
 
 /// Assigns an anonymous number to a submitter who doesn't have one yet. Does nothing unless the assignment is graded
 /// anonymously.
-pub(crate) fn assign_number(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
-    let assignment_id = &*assignment.assignment_id;
+pub(crate) fn assign_number(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<()> {
+    let assignment_id = assignment.id();
     if !anonymous::is_active(assignment) || anonymous::number(&*tx.store, assignment_id, user_id)?.is_some() {
         return Ok(());
     }
     let number = draw_unused_number(tx, assignment_id)?;
-    tx.put_raw(tables::AnonymousNumbers, key2(assignment_id, user_id), number.to_be_bytes().into());
-    tx.put_raw(tables::AnonymousPeople, key2(assignment_id, number), user_id.as_bytes().into());
+    tx.put_raw(tables::AnonymousNumbers, (assignment_id, user_id), number.to_be_bytes().into());
+    tx.put_raw(tables::AnonymousPeople, (assignment_id, number), user_id.as_bytes().into());
     Ok(())
 }
 
 /// Draws a pseudorandom number that isn't yet used in this assignment.
-fn draw_unused_number(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<u32> {
+fn draw_unused_number(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> StoreResult<u32> {
     let secret = anonymous::secret_hasher(&*tx.store, "lectern 2026 numbers of anonymous grading")?;
     let id = tx.ids.next_id();
     for attempt in 0_u32.. {
@@ -34,7 +34,7 @@ fn draw_unused_number(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<u
         let bytes = hasher.finalize();
         let drawn = u32::from_le_bytes(bytes.as_bytes()[..4].try_into().expect("a digest has 32 bytes"));
         let number = if attempt < SHORT_TRIES { 1_000 + drawn % 9_000 } else { 10_000 + drawn % 9_990_000 };
-        if !tx.store.contains(tables::AnonymousPeople, &key2(assignment_id, number))? {
+        if !tx.store.contains(tables::AnonymousPeople, (assignment_id, number))? {
             return Ok(number);
         }
     }
@@ -50,16 +50,15 @@ pub(crate) fn start_numbering(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord
 
 /// Runs a scheduled job that numbers the next batch of submitters. Returns the number of attempts visited.
 pub(crate) fn continue_numbering(tx: &mut Tx<'_, '_>, entry: &ScheduledNumbering) -> StoreResult<usize> {
-    let key = key2(&entry.course_id, &entry.assignment_id);
-    let Some(assignment) = tx.store.record(tables::Assignments, &key)? else { return Ok(0) };
-    tx.event(EventKind::Assignment, &entry.course_id, &entry.assignment_id, Audience::Staff);
+    let key = (entry.course_id(), entry.assignment_id());
+    let Some(assignment) = tx.store.get(tables::Assignments, key)? else { return Ok(0) };
+    tx.event(EventKind::Assignment, entry.course_id(), &entry.assignment_id, Audience::Staff);
     number_batch(tx, &assignment, &entry.after_key)
 }
 
 fn number_batch(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, after_key: &[u8]) -> StoreResult<usize> {
     let after = Some(after_key).filter(|key| !key.is_empty());
-    let prefix = key1(&assignment.assignment_id);
-    let rows = tx.store.records(tables::Submissions, &prefix, after, Order::Ascending, BATCH)?;
+    let rows = tx.store.records(tables::Submissions, assignment.id(), after, Order::Ascending, BATCH)?;
     for (_, submission) in &rows {
         assign_number(tx, assignment, submission::user_of(submission.submitter.as_ref()))?;
     }
@@ -78,8 +77,8 @@ fn number_batch(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, after_key: &
 /// Reveals the students' names. Called once all grades are posted.
 pub(crate) fn show_names(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) {
     let shown = AssignmentRecord { names_shown_at_ms: Some(tx.now_ms()), ..assignment.clone() };
-    tx.put(tables::Assignments, key2(&shown.course_id, &shown.assignment_id), &shown);
-    tx.event(EventKind::Assignment, &shown.course_id, &shown.assignment_id, Audience::Staff);
+    tx.put(tables::Assignments, (shown.course_id(), shown.id()), &shown);
+    tx.event(EventKind::Assignment, shown.course_id(), &shown.assignment_id, Audience::Staff);
 }
 
 /// Writes an audit entry about one student's work. The entry's subject must end with the username.
@@ -89,21 +88,16 @@ pub(crate) fn show_names(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) {
 pub(crate) fn write_audit(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     entry: audit::Entry<'_>,
 ) -> StoreResult<()> {
     if !anonymous::is_active(assignment) {
         audit::write(tx, entry);
         return Ok(());
     }
-    let number = anonymous::by_number(anonymous::number(&*tx.store, &assignment.assignment_id, user_id)?).username;
+    let number = anonymous::by_number(anonymous::number(&*tx.store, assignment.id(), user_id)?).username;
     let named = phrases::render(&entry.subject.to_words());
     let subject = format!("{} {number}", named.rsplit_once(' ').map_or(&*named, |(before, _)| before));
-    audit::write_with_hidden_student(
-        tx,
-        audit::Entry { subject: &subject, ..entry },
-        &assignment.assignment_id,
-        user_id,
-    );
+    audit::write_with_hidden_student(tx, audit::Entry { subject: &subject, ..entry }, assignment.id(), user_id);
     Ok(())
 }

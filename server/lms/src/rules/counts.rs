@@ -15,17 +15,17 @@ use crate::access::enrollment;
 use crate::records::gradebook_rows::{self, Row};
 use crate::records::{assignment, assignment_counts};
 use crate::rules::gradebook_cells;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Counts a student's first submission for an assignment.
-pub(crate) fn first_attempt(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<()> {
+pub(crate) fn first_attempt(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> StoreResult<()> {
     change(tx, assignment_id, |counts| counts.submitted += 1)
 }
 
 /// Counts a new late-work request.
-pub(crate) fn extension_request(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<()> {
+pub(crate) fn extension_request(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> StoreResult<()> {
     change(tx, assignment_id, |counts| counts.extension_requests += 1)
 }
 
@@ -35,10 +35,10 @@ pub(crate) fn extension_request(tx: &mut Tx<'_, '_>, assignment_id: &str) -> Sto
 pub(crate) fn set_needs_grading(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     needs: bool,
 ) -> StoreResult<()> {
-    let AssignmentRecord { assignment_id, course_id, .. } = assignment;
+    let (course_id, assignment_id) = (assignment.course_id(), assignment.id());
     // The submitter must be enrolled, but their teammates may have left the course.
     let is_queued = needs && (user_id == tx.actor.user_id() || is_graded_student(&*tx.store, course_id, user_id)?);
     let changed = set_queued(tx, assignment_id, user_id, is_queued)?;
@@ -49,14 +49,19 @@ pub(crate) fn set_needs_grading(
 }
 
 /// Returns true if the user is a student who is enrolled in the course or has completed it.
-fn is_graded_student(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<bool> {
+fn is_graded_student(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<bool> {
     Ok(enrollment::find(store, course_id, user_id)?.as_ref().is_some_and(enrollment::is_graded_student))
 }
 
 /// Adds a student's work to the grading queue, or removes it. Returns true if the queue changed.
-fn set_queued(tx: &mut Tx<'_, '_>, assignment_id: &str, user_id: &str, is_queued: bool) -> StoreResult<bool> {
-    let key = key2(assignment_id, user_id);
-    if tx.store.contains(tables::NeedsGrading, &key)? == is_queued {
+fn set_queued(
+    tx: &mut Tx<'_, '_>,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+    is_queued: bool,
+) -> StoreResult<bool> {
+    let key = (assignment_id, user_id);
+    if tx.store.contains(tables::NeedsGrading, key)? == is_queued {
         return Ok(false);
     }
     if is_queued {
@@ -72,9 +77,13 @@ fn set_queued(tx: &mut Tx<'_, '_>, assignment_id: &str, user_id: &str, is_queued
 ///
 /// A student's work is only queued while the student is in the course. While the student is away, their gradebook row
 /// records which work needs grading.
-pub(crate) fn sync_grading_queue(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
+pub(crate) fn sync_grading_queue(
+    tx: &mut Tx<'_, '_>,
+    course_id: &CourseId,
+    students: &BTreeSet<UserIdBuf>,
+) -> Result<()> {
     // Keyed by assignment number.
-    let mut waiting: BTreeMap<u32, Vec<(&String, bool)>> = BTreeMap::new();
+    let mut waiting: BTreeMap<u32, Vec<(&UserId, bool)>> = BTreeMap::new();
     for user_id in students {
         let is_enrolled = is_graded_student(&*tx.store, course_id, user_id)?;
         let row = Row::read(&*tx.store, course_id, user_id)?;
@@ -87,7 +96,7 @@ pub(crate) fn sync_grading_queue(tx: &mut Tx<'_, '_>, course_id: &str, students:
     }
     for assignment in assignment::published_assignments(&*tx.store, course_id)? {
         for (user_id, is_enrolled) in waiting.remove(&assignment.number).unwrap_or_default() {
-            set_queued(tx, &assignment.assignment_id, user_id, is_enrolled)?;
+            set_queued(tx, assignment.id(), user_id, is_enrolled)?;
         }
     }
     Ok(())
@@ -100,8 +109,8 @@ pub(crate) fn grade_changed(
     before: Option<&GradeRecord>,
     after: &GradeRecord,
 ) -> StoreResult<()> {
-    gradebook_cells::change(tx, assignment, &after.user_id, |cell| cell.set_grade(after))?;
-    change(tx, &assignment.assignment_id, |counts| {
+    gradebook_cells::change(tx, assignment, after.user_id(), |cell| cell.set_grade(after))?;
+    change(tx, assignment.id(), |counts| {
         adjust(&mut counts.graded, before.is_some(), true);
         adjust(&mut counts.posted, before.is_some_and(|grade| grade.posted), after.posted);
     })
@@ -111,11 +120,11 @@ pub(crate) fn grade_changed(
 pub(crate) fn grade_removed(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     before: Option<&GradeRecord>,
 ) -> StoreResult<()> {
     gradebook_cells::change(tx, assignment, user_id, gradebook_rows::Cell::clear_grade)?;
-    change(tx, &assignment.assignment_id, |counts| {
+    change(tx, assignment.id(), |counts| {
         adjust(&mut counts.graded, before.is_some(), false);
         adjust(&mut counts.posted, before.is_some_and(|grade| grade.posted), false);
     })
@@ -123,14 +132,14 @@ pub(crate) fn grade_removed(
 
 fn change(
     tx: &mut Tx<'_, '_>,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     update: impl FnOnce(&mut AssignmentCountsRecord),
 ) -> StoreResult<()> {
     let before = assignment_counts::of(tx.store, assignment_id)?;
     let mut counts = before;
     update(&mut counts);
     if counts != before {
-        tx.put(tables::AssignmentCounts, key1(assignment_id), &counts);
+        tx.put(tables::AssignmentCounts, assignment_id, &counts);
     }
     Ok(())
 }

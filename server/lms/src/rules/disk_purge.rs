@@ -4,16 +4,16 @@
 //! so all deletions within an hour share one purge. The state only records the log index of the latest purge. Each node
 //! compares that index with the index of its own last purge, so a node that was down catches up by itself.
 
-use lectern_proto::internal::v1::{DiskPurgeRecord, ScheduleRecord, ScheduledDiskPurge, schedule_record::What};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{DiskPurgeRecord, ScheduleRecord, ScheduledDiskPurge};
 
 use crate::access::context::Tx;
 use crate::rules::schedule;
-use crate::store::keys::key1;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels};
 
 /// The key of the one record in [`tables::DiskPurge`].
-const KEY: &[u8] = b"purge";
+const KEY: &str = "purge";
 /// The id of a purge in the schedule. Purges scheduled for the same time share one entry.
 const SCHEDULE_ID: &[u8] = b"disk purge";
 /// After a deletion, a purge starts at the next multiple of this interval.
@@ -24,7 +24,7 @@ const DUE_ENTRIES: usize = 4;
 /// Returns the log index of the latest purge, or 0 if there was none. Data deleted before that index must be removed
 /// from all files.
 pub fn requested_index(store: &dyn Store) -> StoreResult<u64> {
-    Ok(store.record(tables::DiskPurge, KEY)?.map_or(0, |record| record.index))
+    Ok(store.get(tables::DiskPurge, KEY)?.map_or(0, |record| record.index))
 }
 
 /// Schedules a purge for the next full hour.
@@ -36,7 +36,7 @@ pub(crate) fn schedule_next(tx: &mut Tx<'_, '_>) {
 
 /// Starts a purge, or postpones it if other jobs are due, because those jobs may still be deleting rows and chunks.
 pub(crate) fn run(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
-    let until = key1(tx.now_ms().saturating_add(1));
+    let until = tables::Schedule.prefix(tx.now_ms().saturating_add(1));
     for (_, bytes) in tx.store.range(Table::Schedule, &[], Some(&until), Order::Ascending, DUE_ENTRIES)? {
         let entry: ScheduleRecord = decode(Table::Schedule, &bytes)?;
         if !matches!(entry.what, Some(What::DiskPurge(_))) {
@@ -45,7 +45,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
         }
     }
     let index = tx.context.index;
-    tx.put(tables::DiskPurge, KEY.to_vec(), &DiskPurgeRecord { index });
+    tx.put(tables::DiskPurge, KEY, &DiskPurgeRecord { index });
     Ok(())
 }
 

@@ -11,6 +11,7 @@ use crate::rules::settle::{self, Cause};
 use crate::rules::{grading, usage};
 use crate::store::levels;
 use crate::store::phrases::Value;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Returns true if `request` repeats the stored score only because `SetGrade` can't send feedback without one.
@@ -36,7 +37,7 @@ pub(crate) struct Feedback<'a> {
 impl Feedback<'_> {
     /// Stores the feedback with the grade, and with the rubric scores or written answers of the graded attempt.
     pub(crate) fn save(&self, tx: &mut Tx<'_, '_>, before: &GradeRecord) -> Result<GradeRecord> {
-        let GradeRecord { user_id, attempt, .. } = before;
+        let (user_id, attempt) = (before.user_id(), &before.attempt);
         let stored = marking::read(&*tx.store, self.assignment, user_id, *attempt)?;
         if stored.is_some() || written::attempt(&*tx.store, self.assignment, user_id, *attempt)?.is_some() {
             let mut marking = stored
@@ -63,8 +64,8 @@ impl Feedback<'_> {
             restored_revision: before.restored_revision.or(before.given_revision).or(Some(before.revision)),
             ..before.clone()
         };
-        usage::free_text(tx, &self.course.course_id, None, before.feedback.len())?;
-        usage::add_text(tx, &self.course.course_id, None, after.feedback.len())?;
+        usage::free_text(tx, self.course.id(), None, before.feedback.len())?;
+        usage::add_text(tx, self.course.id(), None, after.feedback.len())?;
         settle::put_grade(tx, self.assignment, Some(before), &after, Cause::Details)?;
         let report = grading::Report { student: self.student, action: "grade.set", reason: self.reason };
         report.write(tx, self.course, self.assignment, Some(before), &after)?;

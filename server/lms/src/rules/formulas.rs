@@ -19,8 +19,8 @@ use crate::access::context::{Audience, Tx};
 use crate::records::outline::StoredOutline;
 use crate::records::{admission, policy};
 use crate::rules::audit;
-use crate::store::keys::key1;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, levels, tables, validate};
 
@@ -31,7 +31,7 @@ const MAX_FORMULA_BYTES: usize = 4 * formula::MAX_LENGTH;
 /// names, labels and formulas in `after`.
 pub(crate) fn check_policy(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     before: &GradingPolicy,
     after: &mut GradingPolicy,
 ) -> Result<()> {
@@ -91,7 +91,7 @@ pub(crate) fn check_prerequisite(
         return Ok(());
     }
     access.require_instructor()?;
-    let mut course = StoredOutline::read(store, &access.course.course_id)?;
+    let mut course = StoredOutline::read(store, access.course.id())?;
     let changed =
         AssignmentRecord { slug: slug.into(), settings: Some(settings.clone()), ..AssignmentRecord::default() };
     match course.assignments.iter_mut().find(|assignment| assignment.slug == slug) {
@@ -103,7 +103,7 @@ pub(crate) fn check_prerequisite(
 }
 
 /// Refuses to delete the assignment or group with the given id if a formula names it.
-pub(crate) fn check_deletion(store: &dyn Store, course_id: &str, id: &str) -> Result<()> {
+pub(crate) fn check_deletion(store: &dyn Store, course_id: &CourseId, id: &str) -> Result<()> {
     if store.feature_level()? < levels::FORMULAS {
         return Ok(());
     }
@@ -115,12 +115,12 @@ pub(crate) fn check_deletion(store: &dyn Store, course_id: &str, id: &str) -> Re
 }
 
 /// Stores what a course's formulas refer to, after a formula or an assignment has changed.
-pub(crate) fn bind(tx: &mut Tx<'_, '_>, course_id: &str, occasion: Occasion) -> Result<()> {
+pub(crate) fn bind(tx: &mut Tx<'_, '_>, course_id: &CourseId, occasion: Occasion) -> Result<()> {
     let mut course = StoredOutline::read(&*tx.store, course_id)?;
     course.bind(occasion);
     let record = policy::read(&*tx.store, course_id)?;
     if record.bindings != course.bindings {
-        tx.put(tables::GradingPolicies, key1(course_id), &GradingPolicyRecord { bindings: course.bindings, ..record });
+        tx.put(tables::GradingPolicies, course_id, &GradingPolicyRecord { bindings: course.bindings, ..record });
     }
     Ok(())
 }
@@ -131,8 +131,8 @@ pub(crate) fn bind_like(tx: &mut Tx<'_, '_>, access: &CourseAccess, original: &s
     access.require_open()?;
     let original = CourseAccess::open(&*tx.store, &tx.actor, original)?;
     original.require_staff()?;
-    let original = StoredOutline::read(&*tx.store, &original.course.course_id)?;
-    let course_id = &access.course.course_id;
+    let original = StoredOutline::read(&*tx.store, original.course.id())?;
+    let course_id = access.course.id();
     let copy = StoredOutline::read(&*tx.store, course_id)?;
     let is_same = original.policy.columns == copy.policy.columns && original.policy.results == copy.policy.results;
     let Some(bound) = original.bindings.as_ref().filter(|_| is_same) else { return Ok(()) };
@@ -153,7 +153,7 @@ pub(crate) fn bind_like(tx: &mut Tx<'_, '_>, access: &CourseAccess, original: &s
         places: bound.places.iter().filter_map(places).collect(),
     });
     let record = policy::read(&*tx.store, course_id)?;
-    tx.put(tables::GradingPolicies, key1(course_id), &GradingPolicyRecord { bindings, ..record });
+    tx.put(tables::GradingPolicies, course_id, &GradingPolicyRecord { bindings, ..record });
     tx.event(EventKind::Grading, course_id, course_id, Audience::Course);
     bind(tx, course_id, Occasion::OtherChange)
 }
@@ -170,7 +170,7 @@ pub(crate) fn audit_changes(
     let mut write = |action: &str, subject: String, describe: &dyn Fn(&GradingPolicy) -> String| {
         let (before, after) = (describe(before), describe(after));
         if before != after {
-            let (course_id, subject) = (&*course.course_id, &subject);
+            let (course_id, subject) = (course.id(), &subject);
             audit::write(
                 tx,
                 audit::Entry { course_id, action, subject, before: &before, after: &after, reason: &reason },

@@ -4,18 +4,18 @@ use lectern_proto::internal::v1::AssignmentRecord;
 
 use crate::access::context::Tx;
 use crate::records::gradebook_rows::{Cell, Row};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::{StoreResult, tables};
 
 /// Applies `update` to a student's gradebook cell for an assignment.
 pub(crate) fn change(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     update: impl FnOnce(&mut Cell),
 ) -> StoreResult<()> {
-    let row = Row::read(&*tx.store, &assignment.course_id, user_id)?;
+    let row = Row::read(&*tx.store, assignment.course_id(), user_id)?;
     let record = row.with_updated_cell(assignment.number, update);
-    tx.put(tables::GradebookRows, key2(&assignment.course_id, user_id), &record);
+    tx.put(tables::GradebookRows, (assignment.course_id(), user_id), &record);
     Ok(())
 }

@@ -11,6 +11,7 @@ use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, counts, level9, settle, usage};
 use crate::store::phrases::Value;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{levels, limits, validate};
 
@@ -26,21 +27,21 @@ pub(crate) fn set_one_grade(
     grade::check_score(assignment, request.score)?;
     validate::body("feedback", &request.feedback, limits::BODY_BYTES)?;
     let given_reason = validate::optional_line("reason", &request.reason)?;
-    let effective = effective_attempt::of(tx.store, &assignment.assignment_id, &student.user_id)?;
+    let effective = effective_attempt::of(tx.store, assignment.id(), student.user_id())?;
     let attempt = grade::graded_attempt(request.attempt, effective.attempts, student)?;
-    let before = grade::grade(tx.store, &assignment.assignment_id, &student.user_id)?;
+    let before = grade::grade(tx.store, assignment.id(), student.user_id())?;
     grade::check_revision(tx.store, request.base_revision, before.as_ref())?;
     let reason: &dyn Value = reason.map_or(&given_reason, |reason| reason);
     if let Some(before) = before.as_ref().filter(|before| feedback::is_alone(tx, before, request)) {
         let feedback = Feedback { course: &access.course, assignment, student, text: &request.feedback, reason };
-        counts::set_needs_grading(tx, assignment, &student.user_id, attempt != effective.counted.attempt)?;
+        counts::set_needs_grading(tx, assignment, student.user_id(), attempt != effective.counted.attempt)?;
         let from_file = before.from_file && before.own == request.only_this_student;
         return feedback.save(tx, &GradeRecord { own: request.only_this_student, from_file, ..before.clone() });
     }
     if before.as_ref().is_some_and(|it| it.own) && !request.only_this_student {
-        marking::rejoin_team(tx, assignment, &student.user_id, attempt)?;
+        marking::rejoin_team(tx, assignment, student.user_id(), attempt)?;
     }
-    let by_rubric = marking::apply_total_score(tx, assignment, &student.user_id, attempt, request)?;
+    let by_rubric = marking::apply_total_score(tx, assignment, student.user_id(), attempt, request)?;
     let given = NewGrade {
         score: request.score,
         feedback: request.feedback.clone(),
@@ -61,7 +62,7 @@ pub(crate) fn set_one_grade(
         settle::put_grade(tx, assignment, Some(&record), &typed, Cause::Grader)?;
         record = typed;
     }
-    counts::set_needs_grading(tx, assignment, &student.user_id, attempt != effective.counted.attempt)?;
+    counts::set_needs_grading(tx, assignment, student.user_id(), attempt != effective.counted.attempt)?;
     Ok(record)
 }
 
@@ -102,12 +103,12 @@ pub(crate) fn enter(
 ) -> Result<GradeRecord> {
     let NewGrade { action, reason, cause, .. } = new_grade;
     if before.is_none() && cause.is_person() && tx.context.feature_level >= levels::SCORE_CAUSES {
-        let graded = [(assignment, student.user_id.as_str())];
-        late_terms::require_graded_retakes_paid(&*tx.store, &assignment.course_id, graded.into_iter())?;
+        let graded = [(assignment, student.user_id())];
+        late_terms::require_graded_retakes_paid(&*tx.store, assignment.course_id(), graded.into_iter())?;
     }
     let record = build_record(tx, assignment, student, new_grade, before)?;
-    usage::free_text(tx, &assignment.course_id, None, before.map_or(0, |grade| grade.feedback.len()))?;
-    usage::add_text(tx, &assignment.course_id, None, record.feedback.len())?;
+    usage::free_text(tx, assignment.course_id(), None, before.map_or(0, |grade| grade.feedback.len()))?;
+    usage::add_text(tx, assignment.course_id(), None, record.feedback.len())?;
     let counted_bytes = record.feedback.len();
     let record = if settle::is_active(&*tx.store)? {
         settle::enter(tx, course, assignment, record, cause)?
@@ -116,8 +117,8 @@ pub(crate) fn enter(
     };
     if record.feedback.len() != counted_bytes {
         // The stored grade was kept, with its feedback.
-        usage::free_text(tx, &assignment.course_id, None, counted_bytes)?;
-        usage::add_text(tx, &assignment.course_id, None, record.feedback.len())?;
+        usage::free_text(tx, assignment.course_id(), None, counted_bytes)?;
+        usage::add_text(tx, assignment.course_id(), None, record.feedback.len())?;
     }
     if before != Some(&record) {
         Report { student, action, reason }.write(tx, course, assignment, before, &record)?;
@@ -143,18 +144,18 @@ impl Report<'_> {
         after: &GradeRecord,
     ) -> Result<()> {
         let entry = audit::Entry {
-            course_id: &course.course_id,
+            course_id: course.id(),
             action: self.action,
             subject: &format!("{}/{} {}", course.slug, assignment.slug, self.student.username),
             before: &before.map(grade::describe).unwrap_or_default(),
             after: &grade::describe(after),
             reason: self.reason,
         };
-        anonymity::write_audit(tx, assignment, &self.student.user_id, entry)?;
+        anonymity::write_audit(tx, assignment, self.student.user_id(), entry)?;
         // A student must not learn that an unposted grade exists, so notify only the staff.
         let student_id = self.student.user_id.clone();
         let audience = if after.posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
-        tx.event(EventKind::Grade, &course.course_id, &assignment.assignment_id, audience);
+        tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
         Ok(())
     }
 }
@@ -185,7 +186,7 @@ fn build_record(
         posted,
         posted_at_ms,
         attempt: new_grade.attempt,
-        revision: grade::next_revision(&*tx.store, &assignment.assignment_id, &student.user_id, before)?,
+        revision: grade::next_revision(&*tx.store, assignment.id(), student.user_id(), before)?,
         late_waived: new_grade.waive_late,
         adjusted_by_user_id: new_grade.adjusted_by_user_id,
         given_revision: original.map(|before| before.given_revision.unwrap_or(before.revision)),
@@ -196,12 +197,7 @@ fn build_record(
             && before.is_some_and(|it| it.typed_total && it.attempt == new_grade.attempt),
         own: new_grade.is_individual,
         from_file: original.is_some_and(|before| before.from_file),
-        member_user_ids: team::members_for_grade(
-            &*tx.store,
-            &assignment.assignment_id,
-            &student.user_id,
-            new_grade.attempt,
-        )?,
+        member_user_ids: team::members_for_grade(&*tx.store, assignment.id(), student.user_id(), new_grade.attempt)?,
         feedback_file_ids: before.map(|grade| grade.feedback_file_ids.clone()).unwrap_or_default(),
         ..GradeRecord::default()
     })

@@ -15,6 +15,7 @@ use crate::records::late_terms::{payers, submitters};
 use crate::records::{late_rules, policy, team_dates, time_request};
 use crate::rules::settle;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreResult, levels, lookup};
 
@@ -27,7 +28,7 @@ fn correct_units(
 ) -> Result<()> {
     for payer in payers {
         if let (Some(student), Some(units)) = (&payer.student, &mut payer.units) {
-            *units = settle::units_for_new_attempt(view, course, assignment, &student.user_id)?.unwrap_or(*units);
+            *units = settle::units_for_new_attempt(view, course, assignment, student.user_id())?.unwrap_or(*units);
         }
     }
     Ok(())
@@ -39,13 +40,13 @@ pub(crate) fn unpaid_allowance(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     dates: &EffectiveDates,
     at_ms: i64,
 ) -> Result<Option<String>> {
     let Some(due_ms) = dates.due_at_ms.filter(|_| dates.is_late(at_ms)) else { return Ok(None) };
     let store = view.store;
-    let policy = policy::read(store, &course.course_id)?.policy.unwrap_or_default();
+    let policy = policy::read(store, course.id())?.policy.unwrap_or_default();
     let settings = late_rules::settings(store, &policy, assignment)?;
     if !settings.refuse_unpaid {
         return Ok(None);
@@ -56,7 +57,7 @@ pub(crate) fn unpaid_allowance(
     if dates.excused && (user_ids.len() == 1 || !levels::has_score_causes(store)?) {
         return Ok(None);
     }
-    let book = Book::open(store, &course.course_id, &policy)?;
+    let book = Book::open(store, course.id(), &policy)?;
     let mut payers = payers(store, &book, assignment, &settings, &user_ids)?;
     correct_units(view, course, assignment, &mut payers)?;
     let rule = Rule { settings, calendar: late_rules::calendar(course, &policy) };
@@ -70,7 +71,7 @@ pub(crate) fn require_lateness_paid(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     at_ms: i64,
 ) -> Result<()> {
     let dates = dates::effective(view.store, course, assignment, user_id)?;
@@ -94,8 +95,8 @@ impl Terms {
         if access.is_staff() || view.store.feature_level()? < levels::LATE_RULES {
             return Ok(None);
         }
-        let policy = policy::read(view.store, &access.course.course_id)?.policy.unwrap_or_default();
-        let book = Book::open(view.store, &access.course.course_id, &policy)?.for_students();
+        let policy = policy::read(view.store, access.course.id())?.policy.unwrap_or_default();
+        let book = Book::open(view.store, access.course.id(), &policy)?.for_students();
         let account = book.account(view.store, view.actor.user_id())?;
         Ok(Some(Self { policy, book, account }))
     }

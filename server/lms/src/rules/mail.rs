@@ -11,7 +11,7 @@ use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Event, Tx};
 use crate::records::mail;
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::{StoreExt, StoreResult, levels, tables};
 
 /// Marks everything that the current command changed, if the cluster sends email.
@@ -22,8 +22,8 @@ pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
         return Ok(());
     }
     for (course_id, subject) in changed {
-        let key = key2(&course_id, &subject);
-        let before = tx.store.record(tables::MailMarks, &key)?;
+        let key = (CourseId::new(&course_id), &*subject);
+        let before = tx.store.get(tables::MailMarks, key)?;
         let first_at_ms = before.map_or(tx.now_ms(), |before| before.first_at_ms);
         tx.put(tables::MailMarks, key, &MailMarkRecord { first_at_ms, last_index: tx.context.index });
     }

@@ -9,7 +9,7 @@ use crate::records::quizzes::quiz;
 use crate::records::{lateness, submission};
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, checks, counts, gradebook_cells, settle, what_counts};
-use crate::store::keys::key3;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, tables};
 
@@ -39,7 +39,7 @@ pub(crate) fn add_attempt(
     mut submission: SubmissionRecord,
 ) -> Result<(SubmissionRecord, Counted)> {
     let user_id = submission::user_of(submission.submitter.as_ref()).to_owned();
-    let assignment_id = submission.assignment_id.clone();
+    let assignment_id = submission.assignment_id().to_owned();
     anonymity::assign_number(tx, assignment, &user_id)?;
     submission.attempt = submission.attempt.max(before.attempts + 1);
     submission.index = tx.context.index;
@@ -54,7 +54,7 @@ pub(crate) fn add_attempt(
     if is_counted && !is_derived {
         submission.late_days = lateness::days_spent(&*tx.store, assignment, &user_id, &submission)?;
     }
-    tx.put(tables::Submissions, key3(&assignment_id, &user_id, submission.attempt), &submission);
+    tx.put(tables::Submissions, (&assignment_id, &user_id, submission.attempt), &submission);
     if before.attempts == 0 {
         counts::first_attempt(tx, &assignment_id)?;
     }
@@ -76,12 +76,10 @@ pub(crate) fn add_attempt(
         settle::work_changed(tx, assignment, &user_id, Cause::Attempt)?;
         let settled = effective_attempt::of(&*tx.store, &assignment_id, &user_id)?.counted;
         counted = Counted { locked: counted.locked, ..settled };
-        submission = tx
-            .store
-            .record(tables::Submissions, &key3(&assignment_id, &user_id, submission.attempt))?
-            .unwrap_or(submission);
+        submission =
+            tx.store.get(tables::Submissions, (&assignment_id, &user_id, submission.attempt))?.unwrap_or(submission);
     }
-    tx.event(EventKind::Submission, &submission.course_id, &assignment_id, Audience::UserAndStaff(user_id));
+    tx.event(EventKind::Submission, submission.course_id(), &assignment_id, Audience::UserAndStaff(user_id.into()));
     Ok((submission, counted))
 }
 

@@ -4,7 +4,6 @@ use lectern_proto::internal::v1::OutageRecord;
 
 use crate::access::context::Tx;
 use crate::rules::quizzes::closing;
-use crate::store::keys::key1;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// The maximum number of recent outages to examine after a time correction.
@@ -14,7 +13,7 @@ const MAX_CORRECTED_OUTAGES: usize = 100;
 pub(crate) fn record(tx: &mut Tx<'_, '_>, since_ms: Option<i64>) -> StoreResult<()> {
     let now_ms = tx.now_ms();
     if let Some(started_at_ms) = since_ms.filter(|since_ms| *since_ms < now_ms) {
-        tx.put(tables::Outages, key1(started_at_ms), &OutageRecord { started_at_ms, ended_at_ms: now_ms });
+        tx.put(tables::Outages, started_at_ms, &OutageRecord { started_at_ms, ended_at_ms: now_ms });
         closing::notify_of_outage(tx)?;
     }
     Ok(())
@@ -24,12 +23,12 @@ pub(crate) fn record(tx: &mut Tx<'_, '_>, since_ms: Option<i64>) -> StoreResult<
 /// that end in the future.
 pub(crate) fn truncate_to_now(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     let now_ms = tx.now_ms();
-    let latest = tx.store.records(tables::Outages, &[], None, Order::Descending, MAX_CORRECTED_OUTAGES)?;
+    let latest = tx.store.records(tables::Outages, (), None, Order::Descending, MAX_CORRECTED_OUTAGES)?;
     for (key, outage) in latest.into_iter().filter(|(_, outage)| outage.ended_at_ms > now_ms) {
         if outage.started_at_ms < now_ms {
-            tx.put(tables::Outages, key, &OutageRecord { ended_at_ms: now_ms, ..outage });
+            tx.put(tables::Outages, tables::Outages.parts(&key), &OutageRecord { ended_at_ms: now_ms, ..outage });
         } else {
-            tx.delete(tables::Outages, key);
+            tx.delete_row(tables::Outages, key);
         }
     }
     Ok(())

@@ -8,8 +8,8 @@ use crate::access::context::{Context, Tx, View};
 use crate::records::{anonymous, grade};
 use crate::rules::settle::batches;
 use crate::store::ids::IdSource;
-use crate::store::keys::ID_BYTES;
 use crate::store::overlay::Overlay;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
@@ -43,7 +43,7 @@ pub(crate) fn run<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> R
 /// Runs the recalculations that the previewed command has queued, without consent.
 pub(crate) fn recalculate(tx: &mut Tx<'_, '_>) -> Result<()> {
     for job in batches::take(tx, false)? {
-        let students = batches::next_students(&*tx.store, &job.course_id, &job.user_ids, "", usize::MAX)?;
+        let students = batches::next_students(&*tx.store, job.course_id(), &job.user_ids, UserId::new(""), usize::MAX)?;
         batches::settle_students(tx, &job, &students, usize::MAX)?;
     }
     Ok(())
@@ -63,9 +63,8 @@ pub(crate) fn other_changes(
         if listed.binary_search(&key.to_vec()).is_ok() {
             continue;
         }
-        let ids = String::from_utf8_lossy(key);
-        let (assignment_id, user_id) = ids.split_at(ID_BYTES);
-        let Some(assignment) = lookup::assignment(view.store, &access.course.course_id, assignment_id)? else {
+        let (assignment_id, user_id) = tables::Grades.parts(key);
+        let Some(assignment) = lookup::assignment(view.store, access.course.id(), assignment_id)? else {
             continue;
         };
         let before = score(view.store, key)?;
@@ -81,5 +80,5 @@ pub(crate) fn other_changes(
 
 /// Returns the score of the grade with this key.
 pub(crate) fn score(store: &dyn Store, key: &[u8]) -> StoreResult<Option<i64>> {
-    Ok(store.record(tables::Grades, key)?.as_ref().map(grade::score))
+    Ok(store.get(tables::Grades, tables::Grades.parts(key))?.as_ref().map(grade::score))
 }

@@ -10,8 +10,8 @@ use lectern_proto::v1::{FileDeclaration, GitPush};
 use crate::access::context::Tx;
 use crate::records::git_history;
 use crate::rules::usage;
-use crate::store::keys::{key1, key3};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreExt, StoreResult, levels, limits, tables};
 
@@ -49,7 +49,7 @@ pub(crate) fn add(
         if let Some(base_file_ids) = base_packs(tx, &session, push.base_attempt)?
             && pack.size <= limits::FILE_BYTES
             && push.commit.len() == SHA1_DIGITS
-            && usage::try_reserve(tx, course, &session.user_id, pack.size, COMMENT_BYTES)?
+            && usage::try_reserve(tx, course, session.user_id(), pack.size, COMMENT_BYTES)?
         {
             session.files.push(FileDeclaration { name: PACK_NAME.into(), executable: false, ..pack.clone() });
             session.stored_chunks.push(0);
@@ -58,7 +58,7 @@ pub(crate) fn add(
     }
     session.push = Some(PushRecord { git: Some(git), follows: push.follows.clone(), has_pack });
     require_latest(tx, Some(&session))?;
-    tx.put(tables::Uploads, key1(&session.upload_id), &session);
+    tx.put(tables::Uploads, &session.upload_id, &session);
     Ok(session)
 }
 
@@ -68,8 +68,8 @@ fn base_packs(tx: &Tx<'_, '_>, session: &UploadRecord, attempt: u32) -> StoreRes
     if attempt == 0 {
         return Ok(Some(Vec::new()));
     }
-    match tx.store.record(tables::Submissions, &key3(&session.assignment_id, &session.user_id, attempt))? {
-        Some(base) if git_history::is_extendable(&*tx.store, &base, &session.user_id)? => {
+    match tx.store.get(tables::Submissions, (session.assignment_id(), session.user_id(), attempt))? {
+        Some(base) if git_history::is_extendable(&*tx.store, &base, session.user_id())? => {
             Ok(base.git.as_ref().map(git_history::pack_ids))
         }
         _ => Ok(None),
@@ -79,7 +79,8 @@ fn base_packs(tx: &Tx<'_, '_>, session: &UploadRecord, attempt: u32) -> StoreRes
 /// Refuses a push if the student or a teammate has submitted since the sender read the history.
 pub(crate) fn require_latest(tx: &Tx<'_, '_>, session: Option<&UploadRecord>) -> Result<()> {
     let Some(UploadRecord { push: Some(push), assignment_id, user_id, .. }) = session else { return Ok(()) };
-    let head = git_history::head(&*tx.store, assignment_id, user_id)?.unwrap_or_default();
+    let head =
+        git_history::head(&*tx.store, AssignmentId::new(assignment_id), UserId::new(user_id))?.unwrap_or_default();
     if head.submission_id == push.follows { Ok(()) } else { refuse(because::push_is_behind()) }
 }
 
@@ -93,9 +94,9 @@ pub(crate) fn take_pack(
     let Some(push) = session.and_then(|session| session.push.as_ref()) else { return Ok(None) };
     let mut git = push.git.clone().unwrap_or_default();
     if let Some(file_id) = file_ids.pop_if(|_| push.has_pack) {
-        let mut file = tx.store.record(tables::Files, &key1(&file_id))?.unwrap_or_default();
+        let mut file = tx.store.get(tables::Files, &file_id)?.unwrap_or_default();
         file.git_pack = true;
-        tx.put(tables::Files, key1(&file_id), &file);
+        tx.put(tables::Files, &file_id, &file);
         git.pack_file_id = file_id;
     }
     Ok(Some(git))

@@ -11,8 +11,8 @@ use crate::access::context::{Audience, Tx};
 use crate::records::retention;
 use crate::rules::audit::{self, Entry};
 use crate::rules::{deletion, schedule};
-use crate::store::keys::key1;
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// The number of courses to reschedule per batch after the cluster-wide retention rule changes.
@@ -44,7 +44,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, entry: &ScheduledRetention) -> StoreResul
     if entry.all_after {
         return reschedule_batch(tx, &entry.course_id);
     }
-    let Some(course) = tx.store.record(tables::Courses, &key1(&entry.course_id))? else { return Ok(0) };
+    let Some(course) = tx.store.get(tables::Courses, entry.course_id())? else { return Ok(0) };
     match retention::deletes_at_ms(&*tx.store, &course)? {
         Some(at_ms) if at_ms <= tx.now_ms() => delete(tx, course),
         // The deletion was postponed. An entry for the new time already exists, unless the rule has only just changed.
@@ -56,7 +56,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, entry: &ScheduledRetention) -> StoreResul
 
 fn reschedule_batch(tx: &mut Tx<'_, '_>, after: &str) -> StoreResult<usize> {
     let after = Some(after.as_bytes()).filter(|after| !after.is_empty());
-    let courses = tx.store.records(tables::Courses, &[], after, Order::Ascending, BATCH)?;
+    let courses = tx.store.records(tables::Courses, (), after, Order::Ascending, BATCH)?;
     for (_, course) in &courses {
         schedule_deletion(tx, course)?;
     }
@@ -69,15 +69,15 @@ fn reschedule_batch(tx: &mut Tx<'_, '_>, after: &str) -> StoreResult<usize> {
 fn delete(tx: &mut Tx<'_, '_>, mut course: CourseRecord) {
     let deleted_at_ms = Some(tx.now_ms());
     course.retention = Some(CourseRetentionRecord { deleted_at_ms, ..course.retention.unwrap_or_default() });
-    tx.put(tables::Courses, key1(&course.course_id), &course);
-    tx.event(EventKind::Course, &course.course_id, &course.course_id, Audience::Course);
+    tx.put(tables::Courses, course.id(), &course);
+    tx.event(EventKind::Course, course.id(), &course.course_id, Audience::Course);
     let entry = Entry {
-        course_id: &course.course_id,
+        course_id: course.id(),
         action: "course.work",
         subject: &course.slug,
         after: &trail::work_begins_to_go(),
         ..Entry::default()
     };
     audit::write(tx, entry);
-    deletion::begin(tx, &deletion::Scope::Everybody { course_id: &course.course_id, with_grades: false });
+    deletion::begin(tx, &deletion::Scope::Everybody { course_id: course.id(), with_grades: false });
 }

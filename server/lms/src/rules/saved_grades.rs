@@ -5,14 +5,15 @@ use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, GradeRecord
 use crate::access::context::Tx;
 use crate::records::grade;
 use crate::rules::gradebook_cells;
-use crate::store::keys::key3;
+use crate::store::prelude::*;
+use crate::store::tables::Key;
 use crate::store::{StoreExt, StoreResult, levels, tables};
 
 /// Returns the record that saves `before`. The caller adds the revision that replaces it. Feedback is omitted, because
 /// an undo keeps the current feedback.
 pub(crate) fn save(tx: &Tx<'_, '_>, before: Option<&GradeRecord>) -> StoreResult<BulkGradeRecord> {
     let late_days = match before.filter(|_| tx.context.feature_level >= levels::SCORE_CAUSES) {
-        Some(grade) => tx.store.record(tables::Submissions, &attempt_key(grade))?.map_or(0, |it| it.late_days),
+        Some(grade) => tx.store.get(tables::Submissions, attempt_key(grade))?.map_or(0, |it| it.late_days),
         None => 0,
     };
     let before = before.map(|grade| GradeRecord { feedback: String::new(), ..grade.clone() });
@@ -46,14 +47,14 @@ pub(crate) fn restore_late_days(
     late_days: u32,
 ) -> StoreResult<()> {
     let key = attempt_key(restored);
-    let attempt = tx.store.record(tables::Submissions, &key)?;
+    let attempt = tx.store.get(tables::Submissions, key)?;
     let Some(attempt) = attempt.filter(|it| restored.frozen.is_some() && it.late_days < late_days) else {
         return Ok(());
     };
     tx.put(tables::Submissions, key, &SubmissionRecord { late_days, ..attempt });
-    gradebook_cells::change(tx, assignment, &restored.user_id, |cell| cell.late_days = cell.late_days.max(late_days))
+    gradebook_cells::change(tx, assignment, restored.user_id(), |cell| cell.late_days = cell.late_days.max(late_days))
 }
 
-fn attempt_key(grade: &GradeRecord) -> Vec<u8> {
-    key3(&grade.assignment_id, &grade.user_id, grade.attempt)
+fn attempt_key(grade: &GradeRecord) -> Key<'_, tables::Submissions> {
+    (grade.assignment_id(), grade.user_id(), grade.attempt)
 }

@@ -1,9 +1,10 @@
 //! Adds jobs to the schedule. `jobs.rs` runs them when they are due.
 
-use lectern_proto::internal::v1::{ScheduleRecord, ScheduledRelease, schedule_record::What};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{ScheduleRecord, ScheduledRelease};
 
 use crate::access::context::Tx;
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::tables;
 
 /// A special time for low-priority entries, which run only after all due entries.
@@ -13,13 +14,13 @@ pub(crate) const LOW_PRIORITY: i64 = 0;
 ///
 /// `id` distinguishes entries with the same time. Scheduling the same time and id again replaces the entry.
 pub(crate) fn at(tx: &mut Tx<'_, '_>, time_ms: i64, id: &[u8], entry: ScheduleRecord) {
-    tx.put(tables::Schedule, key2(time_ms, id), &entry);
+    tx.put(tables::Schedule, (time_ms, id), &entry);
 }
 
 /// Schedules an event that notifies watchers when a material or module is released or an assignment opens.
 ///
 /// Does nothing unless `release_at_ms` is in the future.
-pub(crate) fn release(tx: &mut Tx<'_, '_>, release_at_ms: Option<i64>, course_id: &str, id: &str) {
+pub(crate) fn release(tx: &mut Tx<'_, '_>, release_at_ms: Option<i64>, course_id: &CourseId, id: &str) {
     if let Some(time_ms) = release_at_ms.filter(|time| *time > tx.now_ms()) {
         let release = ScheduledRelease { course_id: course_id.into(), id: id.into() };
         at(tx, time_ms, id.as_bytes(), ScheduleRecord { what: Some(What::Release(release)) });

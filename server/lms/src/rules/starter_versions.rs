@@ -8,8 +8,8 @@ use lectern_proto::internal::v1::{AssignmentRecord, StarterVersionRecord};
 use crate::access::context::Tx;
 use crate::records::{assignment, starter};
 use crate::rules::stored_files;
-use crate::store::keys::{key1, key2};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
+use crate::store::prelude::*;
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// Updates the history of starter files when an assignment is edited. Saves the previous version if students could see
 /// it, and deletes files that no version uses any more. If `forget` is set, deletes all earlier versions instead.
@@ -27,14 +27,14 @@ pub(crate) fn update(
             after.starter_changed_at_ms = Some(tx.now_ms());
         }
         if forget {
-            unused.extend(delete_rows(tx, &before.assignment_id)?);
+            unused.extend(delete_rows(tx, before.assignment_id())?);
         } else if was_open && !(starter::is_same(&*tx.store, &old, &new)? && is_open(&*tx.store, after, tx.now_ms())?) {
             // The old starter files are also saved if this update only hides the assignment. Once it is hidden, a later
             // update couldn't tell whether students ever saw them.
-            save(tx, &before.assignment_id, old)?;
+            save(tx, before.assignment_id(), old)?;
         }
     }
-    let mut used: BTreeSet<_> = starter::replaced_file_ids(&*tx.store, &before.assignment_id)?.into_iter().collect();
+    let mut used: BTreeSet<_> = starter::replaced_file_ids(&*tx.store, before.assignment_id())?.into_iter().collect();
     used.extend(after.attachment_file_ids.iter().cloned());
     for file_id in unused.iter().filter(|id| !used.contains(*id)) {
         stored_files::delete_file(tx, file_id)?;
@@ -43,7 +43,7 @@ pub(crate) fn update(
 }
 
 /// Saves an old version of the starter files. If it equals the last saved version, only updates `replaced_at_ms`.
-fn save(tx: &mut Tx<'_, '_>, assignment_id: &str, version: StarterVersionRecord) -> StoreResult<()> {
+fn save(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, version: StarterVersionRecord) -> StoreResult<()> {
     let mut rows = starter::replaced(&*tx.store, assignment_id)?;
     let count = rows.len();
     let (index, version) = match rows.pop() {
@@ -53,14 +53,14 @@ fn save(tx: &mut Tx<'_, '_>, assignment_id: &str, version: StarterVersionRecord)
     // Save at most `MAX_REPLACED` versions. A clone of an unsaved version still shares the earlier commits with the new
     // git history.
     if index < starter::MAX_REPLACED {
-        let key = key2(assignment_id, u32::try_from(index).unwrap_or(u32::MAX));
+        let key = (assignment_id, u32::try_from(index).unwrap_or(u32::MAX));
         tx.put(tables::StarterVersions, key, &StarterVersionRecord { replaced_at_ms: tx.now_ms(), ..version });
     }
     Ok(())
 }
 
 /// Deletes all old versions of an assignment's starter files. Returns the number of chunks in the deleted files.
-pub(crate) fn delete(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<usize> {
+pub(crate) fn delete(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> StoreResult<usize> {
     let mut chunks = 0;
     for file_id in delete_rows(tx, assignment_id)? {
         chunks += stored_files::delete_file(tx, &file_id)?;
@@ -69,10 +69,10 @@ pub(crate) fn delete(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<us
 }
 
 /// Deletes the records of an assignment's old starter versions, but not their files. Returns the ids of those files.
-fn delete_rows(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<Vec<String>> {
+fn delete_rows(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> StoreResult<Vec<String>> {
     let mut file_ids = Vec::new();
     for (key, version) in starter::replaced(&*tx.store, assignment_id)? {
-        tx.delete(tables::StarterVersions, key);
+        tx.delete_row(tables::StarterVersions, key);
         file_ids.extend(version.file_ids);
     }
     Ok(file_ids)
@@ -87,8 +87,7 @@ fn is_open(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) -> Sto
     if has_passed(assignment.settings.as_ref().and_then(|settings| settings.unlock_at_ms)) {
         return Ok(true);
     }
-    let prefix = key1(&assignment.assignment_id);
-    let extensions = store.records(tables::Overrides, &prefix, None, Order::Ascending, usize::MAX)?;
-    let mut dates = extensions.into_iter().filter_map(|(_, extension)| extension.settings?.unlock);
+    let extensions = store.scan(tables::Overrides, assignment.id(), usize::MAX)?;
+    let mut dates = extensions.into_iter().filter_map(|extension| extension.settings?.unlock);
     Ok(dates.any(|date| has_passed(date.at_ms)))
 }

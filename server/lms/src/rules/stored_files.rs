@@ -16,11 +16,11 @@ use crate::access::context::Tx;
 use crate::records::file_tree::{chunk_count, merge};
 use crate::records::upload;
 use crate::rules::{schedule, usage};
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreError, StoreExt, StoreResult};
+use crate::store::{Store, StoreError, StoreExt, StoreResult};
 
 /// Ends an upload session and turns it into stored files that belong to `used_by_id`.
 ///
@@ -60,34 +60,34 @@ pub(crate) fn finish_upload(
             ..FileRecord::default()
         };
         for digest in &file.chunk_digests {
-            tx.put_raw(tables::ChunkHolds, key2(&**digest, &file.file_id), Vec::new());
+            tx.put_raw(tables::ChunkHolds, (digest, &file.file_id), Vec::new());
         }
-        tx.put(tables::Files, key1(&file.file_id), &file);
+        tx.put(tables::Files, &file.file_id, &file);
         finished.push(file);
     }
     for (key, chunk) in &chunks {
-        tx.delete(tables::ChunkHolds, key2(&*chunk.digest, &session.upload_id));
-        tx.delete(tables::UploadChunks, key.clone());
+        tx.delete(tables::ChunkHolds, (&chunk.digest, &session.upload_id));
+        tx.delete_row(tables::UploadChunks, key.clone());
     }
-    tx.delete(tables::Uploads, key1(&session.upload_id));
+    tx.delete(tables::Uploads, &session.upload_id);
     usage::close_session(tx, session, true)?;
     Ok(finished)
 }
 
 /// Makes a student the owner of a file that the staff uploaded. The file then counts towards the student's usage.
-pub(crate) fn give_to_student(tx: &mut Tx<'_, '_>, file: FileRecord, user_id: &str) -> StoreResult<()> {
+pub(crate) fn give_to_student(tx: &mut Tx<'_, '_>, file: FileRecord, user_id: &UserId) -> StoreResult<()> {
     let file = FileRecord { owner_user_id: user_id.into(), ..file };
-    tx.put(tables::Files, key1(&file.file_id), &file);
+    tx.put(tables::Files, &file.file_id, &file);
     usage::add_owned_file(tx, &file)
 }
 
 /// Lets all team members read the files that one member submitted.
-pub(crate) fn share(tx: &mut Tx<'_, '_>, file_ids: &[String], members: &BTreeSet<String>) -> StoreResult<()> {
+pub(crate) fn share(tx: &mut Tx<'_, '_>, file_ids: &[String], members: &BTreeSet<UserIdBuf>) -> StoreResult<()> {
     for id in file_ids {
-        if let Some(mut file) = tx.store.record(tables::Files, &key1(id))? {
+        if let Some(mut file) = tx.store.get(tables::Files, id)? {
             let others = members.iter().filter(|member| **member != file.owner_user_id);
-            file.shared_with_user_ids = others.cloned().collect();
-            tx.put(tables::Files, key1(id), &file);
+            file.shared_with_user_ids = others.map(UserIdBuf::to_string).collect();
+            tx.put(tables::Files, id, &file);
         }
     }
     Ok(())
@@ -95,13 +95,13 @@ pub(crate) fn share(tx: &mut Tx<'_, '_>, file_ids: &[String], members: &BTreeSet
 
 /// Deletes a file and returns its number of chunks. Chunks without other holds are deleted later.
 pub(crate) fn delete_file(tx: &mut Tx<'_, '_>, file_id: &str) -> StoreResult<usize> {
-    let Some(file) = tx.store.record(tables::Files, &key1(file_id))? else {
+    let Some(file) = tx.store.get(tables::Files, file_id)? else {
         return Ok(0);
     };
     for digest in &file.chunk_digests {
         drop_hold(tx, digest, file_id)?;
     }
-    tx.delete(tables::Files, key1(file_id));
+    tx.delete(tables::Files, file_id);
     usage::delete_file(tx, &file)?;
     Ok(file.chunk_digests.len())
 }
@@ -114,10 +114,10 @@ pub(crate) fn reassign(
     used_by_id: &str,
 ) -> StoreResult<()> {
     for id in file_ids {
-        if let Some(mut file) = tx.store.record(tables::Files, &key1(id))? {
+        if let Some(mut file) = tx.store.get(tables::Files, id)? {
             file.set_use(file_use);
             file.used_by_id = used_by_id.into();
-            tx.put(tables::Files, key1(id), &file);
+            tx.put(tables::Files, id, &file);
         }
     }
     Ok(())
@@ -125,7 +125,7 @@ pub(crate) fn reassign(
 
 /// Releases a file's or upload's hold on a chunk. If that was the last hold, schedules the chunk for deletion.
 pub(crate) fn drop_hold(tx: &mut Tx<'_, '_>, digest: &[u8], holder_id: &str) -> StoreResult<()> {
-    tx.delete(tables::ChunkHolds, key2(digest, holder_id));
+    tx.delete(tables::ChunkHolds, (digest, holder_id));
     if !is_held(&*tx.store, digest)? {
         schedule::at(
             tx,
@@ -146,7 +146,7 @@ pub(crate) fn collect_chunk(tx: &mut Tx<'_, '_>, digest: &[u8]) -> StoreResult<(
 }
 
 fn is_held(store: &dyn Store, digest: &[u8]) -> StoreResult<bool> {
-    Ok(!store.prefix(tables::ChunkHolds, digest, None, Order::Ascending, 1)?.is_empty())
+    Ok(store.contains_prefix(tables::ChunkHolds, digest)?)
 }
 
 fn check_digest(declaration: &FileDeclaration, chunks: &[(Vec<u8>, UploadChunkRecord)]) -> Result<()> {

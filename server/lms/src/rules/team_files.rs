@@ -10,6 +10,7 @@ use crate::records::origin::Origin;
 use crate::records::{former_students, grade, team};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{self, Cause};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreResult, levels};
 
@@ -24,7 +25,7 @@ pub(crate) fn follows_team(
 }
 
 fn applies(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
-    Ok(levels::has_score_causes(store)? && team::set_of(store, &assignment.assignment_id)?.is_some())
+    Ok(levels::has_score_causes(store)? && team::set_of(store, assignment.id())?.is_some())
 }
 
 /// Applies the rule to a student's team, after a file or an undo has changed or removed the student's score. Members
@@ -32,13 +33,13 @@ fn applies(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool
 pub(crate) fn regroup(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
-    is_restored: impl Fn(&str) -> bool,
+    user_id: &UserId,
+    is_restored: impl Fn(&UserId) -> bool,
 ) -> Result<()> {
     if !applies(&*tx.store, assignment)? {
         return Ok(());
     }
-    let assignment_id = &assignment.assignment_id;
+    let assignment_id = assignment.id();
     let mut members = team::co_authors(&*tx.store, assignment_id, user_id)?;
     members.extend(team::co_submitters(&*tx.store, assignment_id, user_id, 0)?);
     members.insert(user_id.into());
@@ -59,13 +60,13 @@ pub(crate) fn regroup(
 }
 
 fn differs_from_team(store: &dyn Store, given: &GradeRecord) -> Result<bool> {
-    for other in team::co_submitters(store, &given.assignment_id, &given.user_id, given.attempt)? {
-        if let Some(theirs) = grade::grade(store, &given.assignment_id, &other)?
+    for other in team::co_submitters(store, given.assignment_id(), given.user_id(), given.attempt)? {
+        if let Some(theirs) = grade::grade(store, given.assignment_id(), &other)?
             && (theirs.from_file || !theirs.own)
             && Origin::of(&theirs) != Origin::Missing
             && theirs.attempt == given.attempt
             && theirs.entered_score != given.entered_score
-            && !former_students::is_former(store, &given.course_id, &other)?
+            && !former_students::is_former(store, given.course_id(), &other)?
         {
             return Ok(true);
         }

@@ -12,6 +12,7 @@ use crate::records::{anonymous, grade, team};
 use crate::rules::settle::Cause;
 use crate::rules::{feedback, grading, settle};
 use crate::store::levels;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// A grade for a student and, unless the request says otherwise, for their team.
@@ -29,7 +30,7 @@ impl TeamGrade<'_> {
     /// Stores the grades. Returns the student's grade and those of the teammates whom the grader may see.
     pub(crate) fn set(&self, tx: &mut Tx<'_, '_>, student: &v1::PersonRef) -> Result<(GradeRecord, Vec<GradeRecord>)> {
         let Self { access, assignment, request, reason, .. } = *self;
-        let before = grade::grade(&*tx.store, &assignment.assignment_id, &student.user_id)?;
+        let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
         let record = grading::set_one_grade(tx, access, assignment, student, request, reason)?;
         let mut others = Vec::new();
         if request.only_this_student {
@@ -37,7 +38,7 @@ impl TeamGrade<'_> {
         }
         let shared = before
             .filter(|it| !it.own && it.attempt == request.attempt && tx.context.feature_level >= levels::SCORE_CAUSES);
-        for user_id in team::graded_with(&*tx.store, access, assignment, &student.user_id, record.attempt)? {
+        for user_id in team::graded_with(&*tx.store, access, assignment, student.user_id(), record.attempt)? {
             if let Some(request) = self.request_for(tx, &user_id, shared.as_ref())? {
                 let teammate = teammate(&tx.view(), assignment, &user_id)?;
                 let theirs = grading::set_one_grade(tx, access, assignment, &teammate, &request, reason)?;
@@ -52,10 +53,10 @@ impl TeamGrade<'_> {
     fn request_for(
         &self,
         tx: &Tx<'_, '_>,
-        user_id: &str,
+        user_id: &UserId,
         shared: Option<&GradeRecord>,
     ) -> Result<Option<v1::SetGradeRequest>> {
-        let theirs = grade::grade(&*tx.store, &self.assignment.assignment_id, user_id)?;
+        let theirs = grade::grade(&*tx.store, self.assignment.id(), user_id)?;
         let base_revision = theirs.as_ref().map_or(0, |it| it.revision);
         let mut request = v1::SetGradeRequest { base_revision, ..self.request.clone() };
         // A lower score with a new waiver is a raise too, if more of it remains.
@@ -104,7 +105,7 @@ impl TeamGrade<'_> {
 }
 
 /// Returns enough of the grade that `request` would give a teammate to calculate its late deduction.
-fn probe(tx: &Tx<'_, '_>, user_id: &str, request: &v1::SetGradeRequest) -> GradeRecord {
+fn probe(tx: &Tx<'_, '_>, user_id: &UserId, request: &v1::SetGradeRequest) -> GradeRecord {
     GradeRecord {
         user_id: user_id.into(),
         grader_user_id: tx.actor.user_id().into(),
@@ -116,6 +117,6 @@ fn probe(tx: &Tx<'_, '_>, user_id: &str, request: &v1::SetGradeRequest) -> Grade
 }
 
 /// Returns a teammate's real id, with the name that the caller may see. The teammate may have left the course.
-pub(crate) fn teammate(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> Result<v1::PersonRef> {
+pub(crate) fn teammate(view: &View<'_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<v1::PersonRef> {
     Ok(v1::PersonRef { user_id: user_id.into(), ..anonymous::person(view, assignment, user_id)? })
 }

@@ -10,7 +10,7 @@ use crate::access::enrollment;
 use crate::records::team::{self, member_ids, set_of, team_for_assignment};
 use crate::records::{effective_attempt, git_history, submission, team_dates};
 use crate::rules::{new_attempt, stored_files};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, StoreResult, tables};
 
@@ -35,15 +35,15 @@ pub(crate) fn submit_for_recorded_team(
     assignment: &AssignmentRecord,
     submission: SubmissionRecord,
 ) -> Result<(SubmissionRecord, Counted)> {
-    let (id, submitter_id) = (&assignment.assignment_id, submission::user_of(submission.submitter.as_ref()).to_owned());
+    let (id, submitter_id) = (assignment.id(), submission::user_of(submission.submitter.as_ref()).to_owned());
     if submission.team_id.is_empty() {
         let before = effective_attempt::of(&*tx.store, id, &submitter_id)?;
         return new_attempt::add_attempt(tx, assignment, &before, submission);
     }
     let mut members = BTreeSet::from([submitter_id.clone()]);
-    for user_id in &submission.member_user_ids {
-        if team::enrollment_matches(&*tx.store, &assignment.course_id, user_id, enrollment::is_current_student)? {
-            members.insert(user_id.clone());
+    for user_id in submission.member_user_ids() {
+        if team::enrollment_matches(&*tx.store, assignment.course_id(), user_id, enrollment::is_current_student)? {
+            members.insert(user_id.to_owned());
         }
     }
     stored_files::share(tx, &submission.file_ids, &members)?;
@@ -52,7 +52,7 @@ pub(crate) fn submit_for_recorded_team(
     recorded_and_current_members.extend(members.iter().cloned());
     let shared = SubmissionRecord {
         attempt: team::max_attempts_used(&*tx.store, id, &recorded_and_current_members)? + 1,
-        member_user_ids: members.iter().cloned().collect(),
+        member_user_ids: members.iter().map(UserIdBuf::to_string).collect(),
         ..submission
     };
     let mut submitter_result = None;
@@ -61,7 +61,7 @@ pub(crate) fn submit_for_recorded_team(
         let mut copy = SubmissionRecord { submitter: Some(submission::by_user(user_id)), ..shared.clone() };
         if *user_id != submitter_id {
             // Only the submitter's copy stores the text and comment.
-            (copy.text, copy.comment, copy.words_of_user_id) = (String::new(), String::new(), submitter_id.clone());
+            (copy.text, copy.comment, copy.words_of_user_id) = (String::new(), String::new(), submitter_id.to_string());
             team::remove_reason(&*tx.store, &mut copy)?;
         }
         let added = new_attempt::add_attempt(tx, assignment, &before, copy)?;
@@ -78,30 +78,31 @@ pub(crate) fn submit_for_recorded_team(
 pub(crate) fn start_team_of(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     at_ms: i64,
 ) -> StoreResult<(String, Vec<String>)> {
-    let Some(team) = team_for_assignment(&*tx.store, &assignment.assignment_id, user_id)? else {
+    let Some(team) = team_for_assignment(&*tx.store, assignment.id(), user_id)? else {
         return Ok((String::new(), Vec::new()));
     };
-    mark_started(tx, &assignment.assignment_id, &team, false)?;
-    let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
-    let members = team_dates::without_finished(&*tx.store, &course, assignment, user_id, team.member_user_ids, at_ms)?;
-    Ok((team.team_id, members))
+    mark_started(tx, assignment.id(), &team, false)?;
+    let course = tx.store.get(tables::Courses, assignment.course_id())?.unwrap_or_default();
+    let members = team.member_user_ids().map(UserId::to_owned).collect();
+    let members = team_dates::without_finished(&*tx.store, &course, assignment, user_id, members, at_ms)?;
+    Ok((team.team_id, members.into_iter().map(String::from).collect()))
 }
 
 /// Marks a team as having started work. After that, students can't leave the team on their own. They can still join it
 /// while `only_drafts` holds.
 pub(crate) fn mark_started(
     tx: &mut Tx<'_, '_>,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     team: &TeamRecord,
     only_drafts: bool,
 ) -> StoreResult<()> {
     if (!team.began || (team.only_drafts && !only_drafts))
         && let Some(set_id) = set_of(&*tx.store, assignment_id)?
     {
-        tx.put(tables::Teams, key2(&set_id, &team.team_id), &TeamRecord { began: true, only_drafts, ..team.clone() });
+        tx.put(tables::Teams, (&set_id, &team.team_id), &TeamRecord { began: true, only_drafts, ..team.clone() });
     }
     Ok(())
 }

@@ -9,8 +9,9 @@ use crate::records::attempt_lock;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::rules::settle::Cause;
 use crate::rules::{checks, counts, level9, settle};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
+use crate::store::tables::Key;
 use crate::store::{StoreExt, StoreResult, tables};
 
 /// Checks whether the counted attempt has a posted grade that the `new` attempt must not replace. If so, the graded
@@ -20,7 +21,7 @@ use crate::store::{StoreExt, StoreResult, tables};
 pub(crate) fn hold_new(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     before: &EffectiveAttempt,
     new: &SubmissionRecord,
 ) -> StoreResult<Option<Counted>> {
@@ -36,7 +37,7 @@ pub(crate) fn hold_new(
     }
     let (attempt, chosen_at_ms, chosen_by) = (counted.attempt, Some(tx.now_ms()), ChosenBy::Posting.into());
     let record = CountedRecord { attempt, chosen_at_ms, chosen_by, kept: false };
-    tx.put(tables::Counted, key2(&new.assignment_id, user_id), &record);
+    tx.put(tables::Counted, (new.assignment_id(), user_id), &record);
     Ok(Some(Counted { attempt, because: CountsBecause::Chosen.into(), chosen_at_ms, chosen_by, locked: true }))
 }
 
@@ -50,7 +51,7 @@ pub(crate) fn chosen_at_ms(counted: &Counted) -> Option<i64> {
 /// Call this before storing the new attempt.
 pub(crate) fn decide_for_new_attempt(
     tx: &mut Tx<'_, '_>,
-    user_id: &str,
+    user_id: &UserId,
     before: &EffectiveAttempt,
     new: &SubmissionRecord,
 ) -> Counted {
@@ -59,7 +60,7 @@ pub(crate) fn decide_for_new_attempt(
         Some(chosen_at_ms) => new.late || new.submitted_at_ms < chosen_at_ms,
         None => effective_attempt::rank(counted) > effective_attempt::rank(new),
     };
-    let key = key2(&new.assignment_id, user_id);
+    let key = (new.assignment_id(), user_id);
     let Some(counted) = before.submission.as_ref().filter(stays) else {
         clear_counted(tx, key, before);
         return latest;
@@ -73,7 +74,7 @@ pub(crate) fn decide_for_new_attempt(
 
 /// Deletes the record of which attempt counts, if `before` has such a record. Without a record, the latest attempt
 /// counts.
-pub(crate) fn clear_counted(tx: &mut Tx<'_, '_>, key: Vec<u8>, before: &EffectiveAttempt) {
+pub(crate) fn clear_counted(tx: &mut Tx<'_, '_>, key: Key<'_, tables::Counted>, before: &EffectiveAttempt) {
     if effective_attempt::is_stored(before) {
         tx.delete(tables::Counted, key);
     }
@@ -83,23 +84,23 @@ pub(crate) fn clear_counted(tx: &mut Tx<'_, '_>, key: Vec<u8>, before: &Effectiv
 pub(crate) fn choose(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     record: Option<CountedRecord>,
 ) -> Result<(EffectiveAttempt, EffectiveAttempt)> {
     if !settle::is_active(&*tx.store)? {
         return Ok(level9::what_counts::set_counted(tx, assignment, user_id, record)?);
     }
-    let key = key2(&assignment.assignment_id, user_id);
-    let before = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+    let key = (assignment.id(), user_id);
+    let before = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
     // If the choice is being cleared, the current attempt keeps counting until `settle` selects another.
     let unchosen = CountedRecord { attempt: before.counted.attempt, ..CountedRecord::default() };
     let record = record.filter(|record| record.chosen_at_ms.is_some()).unwrap_or(unchosen);
-    tx.put(tables::Counted, key.clone(), &record);
+    tx.put(tables::Counted, key, &record);
     if record.attempt != before.counted.attempt {
-        let is_graded = tx.store.record(tables::Grades, &key)?.is_some_and(|grade| grade.attempt == record.attempt);
+        let is_graded = tx.store.get(tables::Grades, key)?.is_some_and(|grade| grade.attempt == record.attempt);
         counts::set_needs_grading(tx, assignment, user_id, !is_graded)?;
         checks::outcome::redeliver(tx, assignment, user_id, record.attempt)?;
     }
     settle::work_changed(tx, assignment, user_id, Cause::Attempt)?;
-    Ok((before, effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?))
+    Ok((before, effective_attempt::of(&*tx.store, assignment.id(), user_id)?))
 }

@@ -16,6 +16,7 @@ use crate::records::{effective_attempt, final_grade, forecast, grade};
 use crate::rules::preview;
 use crate::rules::settle::{self, Cause};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
 
@@ -29,7 +30,7 @@ pub(crate) fn project(
     ledger: &mut Ledger,
     scores: &[v1::WhatIfScore],
 ) -> Result<v1::GradeProjection> {
-    let row = ledger.row(view.store, &access.course.course_id, view.actor.user_id())?;
+    let row = ledger.row(view.store, access.course.id(), view.actor.user_id())?;
     let marks = ledger.marks(&row, true);
     let mut tried = Tried::new();
     for v1::WhatIfScore { assignment_slug: slug, score } in scores {
@@ -58,8 +59,8 @@ fn replace_posted(
     score: i64,
 ) -> Result<bool> {
     let user_id = tx.actor.user_id();
-    let counted = effective_attempt::attempt(&*tx.store, &assignment.assignment_id, user_id)?;
-    let stored = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
+    let stored = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let Some(posted) = stored.filter(|it| it.posted && it.points_possible.is_some() && counted > 0) else {
         return Ok(false);
     };
@@ -85,7 +86,7 @@ fn totals(
     entered: &[usize],
 ) -> Result<v1::GradeProjection> {
     let user_id = view.actor.user_id();
-    let row = ledger.row(view.store, &access.course.course_id, user_id)?;
+    let row = ledger.row(view.store, access.course.id(), user_id)?;
     let mut marks = ledger.marks(&row, true);
     let mut scores = BTreeMap::new();
     for (&index, &score) in tried {

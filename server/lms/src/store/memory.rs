@@ -35,7 +35,7 @@ impl MemoryStore {
 }
 
 impl Store for MemoryStore {
-    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         #[cfg(test)]
         self.probe.count(1);
         Ok(self.rows.get(&(table, key.to_vec())).cloned())

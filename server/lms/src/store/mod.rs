@@ -1,6 +1,7 @@
 //! The `Store` trait, which holds the state as ordered key/value tables. Also provides typed access to the records in
 //! those tables.
 
+pub mod accessors;
 pub(crate) mod consent;
 pub(crate) mod hex;
 pub mod ids;
@@ -15,14 +16,22 @@ pub(crate) mod paging;
 pub mod phrases;
 pub(crate) mod refusal;
 pub mod shapes;
-pub(crate) mod tables;
+pub mod tables;
 #[cfg(test)]
 mod test_probe;
+mod typed_ids;
 pub mod validate;
+
+/// The typed ids, and the traits that read them from records.
+pub mod prelude {
+    pub use super::accessors::*;
+    pub use super::typed_ids::{AssignmentId, AssignmentIdBuf, CourseId, CourseIdBuf, UserId, UserIdBuf};
+}
 
 use prost::Message;
 
-use crate::store::tables::{Holds, Table};
+use crate::store::keys::Parts as _;
+use crate::store::tables::{Holds, Keyed, Prefix, Table};
 
 /// The format byte that precedes every stored record.
 pub const RECORD_FORMAT: u8 = 1;
@@ -78,12 +87,12 @@ pub type Rows = Vec<(Vec<u8>, Vec<u8>)>;
 /// Implemented by RocksDB snapshots, by the overlay of a running command, and by an in-memory map for tests.
 pub trait Store {
     /// Returns the value of `key`.
-    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError>;
+    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError>;
 
     /// Calls `visit` with the value of `key`, if it exists. Implementations can override this to avoid copying the
     /// value.
     fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
-        if let Some(value) = self.get(table, key)? {
+        if let Some(value) = self.value(table, key)? {
             visit(&value);
         }
         Ok(())
@@ -126,30 +135,57 @@ pub trait Store {
 /// Typed reads and prefix scans, available on every [`Store`].
 pub trait StoreExt: Store {
     /// Returns the decoded record at `key`.
-    fn record<M: Message + Default>(&self, table: impl Holds<M>, key: &[u8]) -> Result<Option<M>, StoreError> {
+    fn get<M: Message + Default, T: Holds<M>>(&self, table: T, key: T::Key<'_>) -> Result<Option<M>, StoreError> {
         let table: Table = table.into();
         let mut record = None;
-        self.visit_value(table, key, &mut |bytes| record = Some(decode(table, bytes)))?;
+        self.visit_value(table, &key.encode(), &mut |bytes| record = Some(decode(table, bytes)))?;
         record.transpose()
     }
 
+    /// Returns the undecoded value at `key`. Used for indexes and file chunks.
+    fn get_raw<T: Keyed>(&self, table: T, key: T::Key<'_>) -> Result<Option<Vec<u8>>, StoreError> {
+        self.value(table.into(), &key.encode())
+    }
+
     /// Returns whether `key` exists.
-    fn contains(&self, table: impl Into<Table>, key: &[u8]) -> Result<bool, StoreError> {
-        self.has_key(table.into(), key)
+    fn contains<T: Keyed>(&self, table: T, key: T::Key<'_>) -> Result<bool, StoreError> {
+        self.has_key(table.into(), &key.encode())
+    }
+
+    /// Returns whether any key starts with `prefix`.
+    fn contains_prefix<T: Keyed>(&self, table: T, prefix: impl Prefix<T>) -> Result<bool, StoreError> {
+        Ok(!self.prefix(table, prefix, None, Order::Ascending, 1)?.is_empty())
+    }
+
+    /// Returns the first `limit` records under `prefix`, in ascending key order.
+    fn scan<M: Message + Default, T: Holds<M>>(
+        &self,
+        table: T,
+        prefix: impl Prefix<T>,
+        limit: usize,
+    ) -> Result<Vec<M>, StoreError> {
+        let rows = self.prefix(table, prefix, None, Order::Ascending, limit)?;
+        rows.into_iter().map(|(_, bytes)| decode(table.into(), &bytes)).collect()
+    }
+
+    /// Returns the first `limit` keys under `prefix`, in ascending order.
+    fn keys<T: Keyed>(&self, table: T, prefix: impl Prefix<T>, limit: usize) -> Result<Vec<Vec<u8>>, StoreError> {
+        Ok(self.prefix(table, prefix, None, Order::Ascending, limit)?.into_iter().map(|(key, _)| key).collect())
     }
 
     /// Returns up to `limit` rows whose keys start with `prefix`, in `order`, resuming after the key `after` if given.
     ///
     /// `after` may come from a page token, so it can be arbitrary bytes. Rows outside `prefix` are never read.
-    fn prefix(
+    fn prefix<T: Keyed>(
         &self,
-        table: impl Into<Table>,
-        prefix: &[u8],
+        table: T,
+        prefix: impl Prefix<T>,
         after: Option<&[u8]>,
         order: Order,
         limit: usize,
     ) -> Result<Rows, StoreError> {
         let table: Table = table.into();
+        let prefix = &*prefix.into_bytes();
         let end = prefix_end(prefix);
         match (after, order) {
             (None, _) => self.range(table, prefix, end.as_deref(), order, limit),
@@ -166,18 +202,17 @@ pub trait StoreExt: Store {
     }
 
     /// Returns the decoded records under `prefix`, with their keys.
-    fn records<M: Message + Default>(
+    fn records<M: Message + Default, T: Holds<M>>(
         &self,
-        table: impl Holds<M>,
-        prefix: &[u8],
+        table: T,
+        prefix: impl Prefix<T>,
         after: Option<&[u8]>,
         order: Order,
         limit: usize,
     ) -> Result<Vec<(Vec<u8>, M)>, StoreError> {
-        let table: Table = table.into();
         self.prefix(table, prefix, after, order, limit)?
             .into_iter()
-            .map(|(key, bytes)| Ok((key, decode(table, &bytes)?)))
+            .map(|(key, bytes)| Ok((key, decode(table.into(), &bytes)?)))
             .collect()
     }
 }

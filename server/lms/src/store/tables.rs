@@ -1,7 +1,24 @@
 //! The schema: all tables, with their key parts and value types.
 //!
-//! Each table has two names. The marker type `tables::Grades` only accepts grade records. The enum variant
-//! [`Table::Grades`] is untyped and identifies the table in the key space.
+//! Each table has two names. The marker type `tables::Grades` only accepts grade records, and keys that consist of an
+//! assignment's id and a user's id. The enum variant [`Table::Grades`] identifies the table in the key space. It accepts
+//! any record and any bytes as a key, and is for code that handles many tables alike, such as deletion and inspection.
+//!
+//! ```
+//! # use lectern_lms::{Store, StoreExt, prelude::*, tables};
+//! fn is_graded(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> bool {
+//!     matches!(store.get(tables::Grades, (assignment_id, user_id)), Ok(Some(_)))
+//! }
+//! ```
+//!
+//! Swapped ids don't compile:
+//!
+//! ```compile_fail,E0308
+//! # use lectern_lms::{Store, StoreExt, prelude::*, tables};
+//! fn is_graded(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> bool {
+//!     matches!(store.get(tables::Grades, (user_id, assignment_id)), Ok(Some(_)))
+//! }
+//! ```
 //!
 //! Key parts that are secrets, or hashes of secrets, are marked here. Secret record fields are marked in the `.proto`
 //! files with `(lectern.v1.secret)`.
@@ -11,15 +28,79 @@
 
 use lectern_proto::internal::v1 as records;
 
-use crate::store::shapes::KeyPart::{self, Digest, Id, Secret, Subject, Text, Time, U32, U64};
+use crate::store::keys::Parts;
+use crate::store::shapes::KeyPart::{self, Digest, Id, Id as User, Secret, Subject, Text, Time, U32, U64};
 use crate::store::shapes::{Shape, ValueShape};
+use crate::store::typed_ids::{AssignmentId, CourseId, UserId};
+
+/// A table, with the type of its keys.
+pub trait Keyed: Into<Table> + Copy {
+    /// The parts of a key: a tuple, or the only part.
+    type Key<'a>: Parts<'a>;
+}
+
+/// The parts of a key of table `T`.
+pub type Key<'a, T> = <T as Keyed>::Key<'a>;
+
+/// The leading parts of a key of table `T`. `()` selects the whole table.
+pub trait Prefix<T> {
+    /// Encodes the parts.
+    fn into_bytes(self) -> Vec<u8>;
+}
 
 /// Marks a table as storing records of type `M`.
 ///
 /// [`Table`] implements this for every type, so callers that pass a `Table` must specify the record type themselves.
-pub trait Holds<M>: Into<Table> {}
+pub trait Holds<M>: Keyed {}
+
+impl<T> Prefix<T> for () {
+    fn into_bytes(self) -> Vec<u8> {
+        Vec::new()
+    }
+}
+
+impl Keyed for Table {
+    type Key<'a> = &'a [u8];
+}
+
+impl<B: AsRef<[u8]> + ?Sized> Prefix<Table> for &B {
+    fn into_bytes(self) -> Vec<u8> {
+        self.as_ref().to_vec()
+    }
+}
 
 impl<M> Holds<M> for Table {}
+
+/// The Rust type of a key part, or of a tuple of parts.
+macro_rules! parts {
+    ($a:lifetime COURSE) => { &$a CourseId };
+    ($a:lifetime ASSIGNMENT) => { &$a AssignmentId };
+    ($a:lifetime USER) => { &$a UserId };
+    ($a:lifetime User) => { &$a UserId };
+    ($a:lifetime Id) => { &$a str };
+    ($a:lifetime Text) => { &$a str };
+    ($a:lifetime U32) => { u32 };
+    ($a:lifetime U64) => { u64 };
+    ($a:lifetime Time) => { i64 };
+    ($a:lifetime Digest) => { &$a [u8] };
+    ($a:lifetime Secret) => { &$a [u8] };
+    ($a:lifetime Subject) => { &$a [u8] };
+    ($a:lifetime $($part:ident)+) => { ($(parts!($a $part)),+) };
+}
+
+/// Implements [`Prefix`] for the first part of a table's key, for the first two parts, and so on.
+macro_rules! prefixes {
+    ($name:ident [$($all:ident)+]) => {};
+    ($name:ident [$($first:ident)*] $next:ident $($rest:ident)*) => {
+        impl Prefix<$name> for parts!('_ $($first)* $next) {
+            fn into_bytes(self) -> Vec<u8> {
+                self.encode()
+            }
+        }
+
+        prefixes!($name [$($first)* $next] $($rest)*);
+    };
+}
 
 macro_rules! value {
     (Raw $value:ident) => {
@@ -41,13 +122,16 @@ macro_rules! holds {
 }
 
 macro_rules! tables {
-    ($($(#[doc = $doc:literal])* $name:ident = $tag:literal: [$($part:expr),+] => $value:ident $(($($raw:ident)+))?,)*) => {
+    ($(
+        $(#[doc = $doc:literal])*
+        $name:ident = $tag:literal: [$($part:ident $(($label:literal))?),+] => $value:ident $(($($raw:ident)+))?,
+    )*) => {
         /// A table in the replicated state. Its number identifies it in the key space and must never be reused.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[repr(u8)]
         pub enum Table {
             $(
-                #[doc = concat!("`", stringify!($value), "` by ", stringify!($($part),+), ".")]
+                #[doc = concat!("`", stringify!($value), "` by ", stringify!($($part $(($label))?),+), ".")]
                 $(#[doc = $doc])*
                 $name = $tag,
             )*
@@ -60,7 +144,7 @@ macro_rules! tables {
             /// Returns the layout of the table's keys and values.
             pub fn shape(self) -> Shape {
                 match self {
-                    $(Self::$name => Shape { key: &[$($part),+], value: value!($value $($($raw)+)?) },)*
+                    $(Self::$name => Shape { key: &[$($part $(($label))?),+], value: value!($value $($($raw)+)?) },)*
                 }
             }
         }
@@ -76,6 +160,28 @@ macro_rules! tables {
                 }
             }
 
+            impl Keyed for $name {
+                type Key<'a> = parts!('a $($part)+);
+            }
+
+            impl $name {
+                /// Encodes a key, e.g. to store it in an index.
+                pub fn key(self, parts: Key<'_, Self>) -> Vec<u8> {
+                    parts.encode()
+                }
+
+                /// Encodes the leading parts of a key, e.g. as the bound of a range.
+                pub fn prefix(self, parts: impl Prefix<Self>) -> Vec<u8> {
+                    parts.into_bytes()
+                }
+
+                /// Decodes a key that a scan returned.
+                pub fn parts(self, key: &[u8]) -> Key<'_, Self> {
+                    Parts::split(key, Table::$name.shape().key)
+                }
+            }
+
+            prefixes!($name [] $($part)+);
             holds!($name $value $($($raw)+)?);
         )*
     };
@@ -115,7 +221,7 @@ tables! {
     Files = 22: [Id("file_id")] => FileRecord,
     Pledges = 23: [ASSIGNMENT, USER, Id("pledge_id")] => PledgeRecord,
     PledgesById = 24: [Id("pledge_id")] => Raw(Key Pledges),
-    Submissions = 25: [ASSIGNMENT, Id("submitter_id"), U32("attempt")] => SubmissionRecord,
+    Submissions = 25: [ASSIGNMENT, User("submitter_id"), U32("attempt")] => SubmissionRecord,
     Drafts = 26: [ASSIGNMENT, USER] => DraftHeadRecord,
     DraftRevisions = 27: [ASSIGNMENT, USER, U64("revision")] => DraftRevisionRecord,
     Grades = 28: [ASSIGNMENT, USER] => GradeRecord,
@@ -198,7 +304,7 @@ tables! {
     OpenRegrades = 175: [COURSE, U64("number")] => OpenRegradeRecord,
     /// The user id identifies the student whose grade the request concerns.
     RegradesByStudent = 176: [ASSIGNMENT, USER, U64("number")] => Raw(Nothing),
-    GraderShares = 177: [COURSE, Id("grader_id"), ASSIGNMENT] => GraderShareRecord,
+    GraderShares = 177: [COURSE, User("grader_id"), ASSIGNMENT] => GraderShareRecord,
     /// A single record, under the key `round`.
     OutcomeRounds = 178: [Text("key")] => OutcomeRoundRecord,
     /// An extension for all students uses `NO_ID` as the user or section id.
@@ -207,14 +313,14 @@ tables! {
     NotificationReads = 121: [USER, Text("notification_id")] => Raw(Time),
     Rubrics = 144: [ASSIGNMENT] => RubricRecord,
     Markings = 145: [ASSIGNMENT, USER, U32("attempt")] => MarkingRecord,
-    GradingHolds = 146: [ASSIGNMENT, Id("grader_id")] => GradingHoldRecord,
+    GradingHolds = 146: [ASSIGNMENT, User("grader_id")] => GradingHoldRecord,
     GradersOf = 147: [ASSIGNMENT, USER] => Raw(Text),
     /// The merge base for syncing a course with its folder.
     CourseBase = 106: [COURSE, Text("name")] => CourseBaseRecord,
     /// Comments shared by all graders use `NO_ID` as the grader id.
-    SavedComments = 148: [COURSE, Id("grader_id"), Id("comment_id")] => SavedCommentRecord,
+    SavedComments = 148: [COURSE, User("grader_id"), Id("comment_id")] => SavedCommentRecord,
     LineComments = 149: [ASSIGNMENT, USER, U32("attempt"), Id("comment_id")] => LineCommentRecord,
-    Accesses = 155: [COURSE, Time("day"), Id("reader_id"), Id("student_id"), ASSIGNMENT] => AccessRecord,
+    Accesses = 155: [COURSE, Time("day"), User("reader_id"), User("student_id"), ASSIGNMENT] => AccessRecord,
     Learners = 160: [COURSE, USER] => LearnerRecord,
     Skills = 161: [COURSE, USER, Text("topic")] => SkillRecord,
     Topics = 162: [COURSE, Text("topic")] => TopicRecord,
@@ -262,6 +368,37 @@ tables! {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const COURSE_ID: &CourseId = CourseId::new("01ARZ3NDEKTSV4RRFFQ69G5FAC");
+    const ASSIGNMENT_ID: &AssignmentId = AssignmentId::new("01ARZ3NDEKTSV4RRFFQ69G5FAA");
+    const USER_ID: &UserId = UserId::new("01ARZ3NDEKTSV4RRFFQ69G5FAV");
+
+    /// Every release stores these bytes, and they feed the hash chain.
+    #[test]
+    fn keys_encode_to_released_bytes() {
+        assert_eq!(Users.key(USER_ID), b"01ARZ3NDEKTSV4RRFFQ69G5FAV");
+        assert_eq!(Grades.key((ASSIGNMENT_ID, USER_ID)), b"01ARZ3NDEKTSV4RRFFQ69G5FAA01ARZ3NDEKTSV4RRFFQ69G5FAV");
+        assert_eq!(
+            Submissions.key((ASSIGNMENT_ID, USER_ID, 258)),
+            b"01ARZ3NDEKTSV4RRFFQ69G5FAA01ARZ3NDEKTSV4RRFFQ69G5FAV\0\0\x01\x02"
+        );
+        assert_eq!(Threads.key((COURSE_ID, 258)), b"01ARZ3NDEKTSV4RRFFQ69G5FAC\0\0\0\0\0\0\x01\x02");
+        assert_eq!(Topics.key((COURSE_ID, "é")), b"01ARZ3NDEKTSV4RRFFQ69G5FAC\xc3\xa9");
+        assert_eq!(Schedule.key((258, b"\xff")), b"\0\0\0\0\0\0\x01\x02\xff");
+        assert_eq!(Outages.key(-1), [0; 8]);
+        assert_eq!(Usage.key((COURSE_ID, UserId::NONE)), b"01ARZ3NDEKTSV4RRFFQ69G5FAC00000000000000000000000000");
+        assert_eq!(CheckQueue.prefix((1, COURSE_ID)), b"\0\0\0\x0101ARZ3NDEKTSV4RRFFQ69G5FAC");
+        assert_eq!(Grades.prefix(()), b"");
+    }
+
+    #[test]
+    fn keys_decode_to_their_parts() {
+        let access = (COURSE_ID, 86_400_000, USER_ID, UserId::NONE, ASSIGNMENT_ID);
+        assert_eq!(Accesses.parts(&Accesses.key(access)), access);
+        let skill = (COURSE_ID, USER_ID, "a topic with a name that is longer than an id");
+        assert_eq!(Skills.parts(&Skills.key(skill)), skill);
+        assert_eq!(Submissions.parts(ASSIGNMENT_ID.as_bytes()), (ASSIGNMENT_ID, UserId::new(""), 0));
+    }
 
     #[test]
     fn only_last_key_part_has_variable_length() {

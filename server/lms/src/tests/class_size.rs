@@ -10,6 +10,7 @@ use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_files::{declare, submit_body};
 use crate::jobs;
 use crate::store::lookup;
+use crate::store::prelude::*;
 use crate::store::tables::Table;
 
 /// The commands that still grow. Each changes the whole class in one step, or answers with a count over the class.
@@ -56,7 +57,7 @@ fn class_of(students: usize) -> Class {
 }
 
 fn update_assignment(class: &Class, slug: &str, change: impl FnOnce(&mut v1::AssignmentSettings)) -> Body {
-    let record = lookup::assignment(&class.world.store, &class.course_id, slug).unwrap().unwrap();
+    let record = lookup::assignment(&class.world.store, class.course_id(), slug).unwrap().unwrap();
     let mut settings = record.settings.unwrap();
     change(&mut settings);
     command!(
@@ -111,7 +112,7 @@ impl Meter {
         self.run("edit an opened material", "ines", edit);
         self.run("delete a material", "ines", command!(DeleteMaterial, DeleteMaterialRequest { material: "notes" }));
         assert_eq!(self.class.world.store.len(Table::MaterialsOpened), 0);
-        let record = lookup::assignment(&self.class.world.store, &self.class.course_id, "hw1").unwrap().unwrap();
+        let record = lookup::assignment(&self.class.world.store, self.class.course_id(), "hw1").unwrap().unwrap();
         let create = command!(CreateAssignment, CreateAssignmentRequest { slug: "hw3", settings: record.settings });
         self.run("create an assignment", "ines", create);
         let edit = update_assignment(&self.class, "hw3", |settings| settings.title = "New".into());

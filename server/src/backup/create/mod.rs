@@ -174,7 +174,7 @@ fn initial_manifest(source: &Source, id: String) -> Result<Manifest, BackupError
     let tables = state.newest();
     let mut predecessors = BTreeMap::new();
     for id in lookup::predecessors(&tables)? {
-        let restored: Option<ClusterRecord> = tables.record(Table::Cluster, id.as_bytes())?;
+        let restored: Option<ClusterRecord> = tables.get(Table::Cluster, id.as_bytes())?;
         predecessors.extend(restored.map(|restored| (id, restored.now_ms)));
     }
     Ok(Manifest {

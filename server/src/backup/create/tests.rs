@@ -44,7 +44,7 @@ impl Fixture {
         fixture.write(
             2,
             vec![
-                put(Table::Cluster, CLUSTER_KEY, encode(&cluster)),
+                put(Table::Cluster, CLUSTER_KEY.as_bytes(), encode(&cluster)),
                 put(Table::Tokens, &[7; 32], encode(&token)),
                 put(Table::Chunks, b"first", vec![1; 200_000]),
             ],
@@ -188,8 +188,8 @@ fn restore_creates_new_single_node_cluster() {
     let tables = state.newest();
     assert_eq!(lookup::cluster(&tables).unwrap().cluster_id, identity.cluster_id);
     assert_eq!(lookup::predecessors(&tables).unwrap(), [node.cluster_id.as_str()]);
-    assert_eq!(tables.get(Table::Chunks, b"first").unwrap(), Some(vec![1; 200_000]));
-    assert_eq!(tables.get(Table::Tokens, &[7; 32]).unwrap(), None);
+    assert_eq!(tables.value(Table::Chunks, b"first").unwrap(), Some(vec![1; 200_000]));
+    assert_eq!(tables.value(Table::Tokens, &[7; 32]).unwrap(), None);
     let genesis = Genesis::load(&data.join("genesis.json")).unwrap();
     assert_eq!(genesis.cluster_id, identity.cluster_id);
     // The replica only opens if the log is consistent with the state.
@@ -208,7 +208,7 @@ fn drill_from_old_backup_replaces_no_newer_one() {
     let drill = node.restore_to("drill").unwrap();
     let (cluster_id, now_ms) = (node.cluster_id.clone(), 1_790_086_400_000);
     let next_day = ClusterRecord { cluster_id, feature_level: 1, now_ms, founded_at_ms: 1 };
-    node.write(3, vec![put(Table::Cluster, CLUSTER_KEY, encode(&next_day))]);
+    node.write(3, vec![put(Table::Cluster, CLUSTER_KEY.as_bytes(), encode(&next_day))]);
     let real = node.back_up().manifest;
     let of_drill = create(&drill, &node.repository(), PASSPHRASE, false).unwrap();
     assert_eq!(of_drill.other_cluster, Some(real.cluster_id));
@@ -323,7 +323,7 @@ fn backup_fails_if_state_is_missing_or_from_another_cluster() {
     let node = Fixture::new(1);
     let backup_error = || create(&node.node(), &node.repository(), PASSPHRASE, false).unwrap_err();
     let other_cluster = ClusterRecord { cluster_id: "another".into(), ..ClusterRecord::default() };
-    node.write(3, vec![put(Table::Cluster, CLUSTER_KEY, encode(&other_cluster))]);
+    node.write(3, vec![put(Table::Cluster, CLUSTER_KEY.as_bytes(), encode(&other_cluster))]);
     assert!(matches!(backup_error(), BackupError::Damaged { .. }));
     fs::remove_dir_all(node.node().join("state")).unwrap();
     assert!(backup_error().to_string().contains("no state yet"));

@@ -54,7 +54,7 @@ fn purging_removes_deleted_keys_and_values_from_disk() {
     assert_eq!((files_with(temp.path(), &name), files_with(temp.path(), &text)), (vec![], vec![]));
     assert_eq!(files_with(temp.path(), &kept).len(), 1);
     drop(state);
-    assert_eq!(open(temp.path()).newest().get(Table::Courses, b"kept").unwrap(), Some(kept));
+    assert_eq!(open(temp.path()).newest().value(Table::Courses, b"kept").unwrap(), Some(kept));
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn only_affected_blob_files_are_copied_by_purge() {
     for number in 0..7 {
         let is_kept = ![2, 6].contains(&number);
         assert_eq!(files_with(temp.path(), &chunk(number)).len(), usize::from(is_kept), "chunk {number}");
-        assert_eq!(state.newest().get(Table::Chunks, &[number]).unwrap(), is_kept.then(|| chunk(number)));
+        assert_eq!(state.newest().value(Table::Chunks, &[number]).unwrap(), is_kept.then(|| chunk(number)));
     }
 }
 
@@ -128,6 +128,6 @@ fn interrupted_purge_can_be_repeated() {
         let state = open(temp.path());
         state.purge(&|_| Ok(())).unwrap();
         assert_eq!(files_with(temp.path(), &random(1, LARGE)), [""; 0], "after {steps} steps");
-        assert_eq!(state.newest().get(Table::Chunks, &[2]).unwrap(), Some(random(2, LARGE)));
+        assert_eq!(state.newest().value(Table::Chunks, &[2]).unwrap(), Some(random(2, LARGE)));
     }
 }

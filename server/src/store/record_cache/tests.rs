@@ -189,7 +189,7 @@ fn concurrent_readers_see_consistent_snapshots() {
         changes
     };
     write(&state, 1, batch(1));
-    assert_eq!(state.read().get(Table::Users, &[0]).unwrap(), Some(1_u64.to_be_bytes().to_vec()));
+    assert_eq!(state.read().value(Table::Users, &[0]).unwrap(), Some(1_u64.to_be_bytes().to_vec()));
     let read = |seed: u64| {
         let mut reads = 0_u64;
         while !done.load(Ordering::Relaxed) || reads < 100 {
@@ -199,7 +199,7 @@ fn concurrent_readers_see_consistent_snapshots() {
             let mut values = BTreeMap::new();
             for turn in 0..u64::from(KEYS) {
                 let key = ((turn * 3 + seed + reads) % u64::from(KEYS)).to_be_bytes()[7];
-                values.insert(key, snapshot.get(Table::Users, &[key]).unwrap().unwrap());
+                values.insert(key, snapshot.value(Table::Users, &[key]).unwrap().unwrap());
             }
             let last = last_row(&snapshot, &mine).unwrap();
             assert!(values.values().all(|value| *value == last), "{values:?} beside {last:?}");

@@ -80,10 +80,10 @@ fn assert_error_names_file(problem: &ScrubProblem, damaged: &Path) {
 fn assert_reads_are_correct(dir: &Path, flipped_at: u64) {
     let state = StateDb::open(dir, &caches()).unwrap();
     for user in 0..200_u64 {
-        let found = state.read().get(Table::Users, &user.to_be_bytes());
+        let found = state.read().value(Table::Users, &user.to_be_bytes());
         assert_eq!(found, Ok(Some(noise(user, 100))), "with a flipped bit at {flipped_at}");
     }
-    assert_eq!(state.read().get(Table::Users, &200_u64.to_be_bytes()), Ok(None));
+    assert_eq!(state.read().value(Table::Users, &200_u64.to_be_bytes()), Ok(None));
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn damaged_reads_stay_counted_until_a_scrub_finds_no_damage() {
     flip(&largest(&dir, |name| has_extension(name, "sst")));
     let state = StateDb::open(&dir, &caches()).unwrap();
     assert_eq!(state.damaged_reads(), 0);
-    let failed = |user: &u64| state.read().get(Table::Users, &user.to_be_bytes()).is_err();
+    let failed = |user: &u64| state.read().value(Table::Users, &user.to_be_bytes()).is_err();
     let failed = (0..200).filter(failed).count() as u64;
     assert!(failed > 0 && state.damaged_reads() == failed, "{failed} reads failed");
     state.note_damage();

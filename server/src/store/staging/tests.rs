@@ -72,7 +72,7 @@ fn send_chunks(source: &SnapshotSource, staging: &Staging) -> usize {
 fn chunks_in(state: &StateDb) -> Vec<u8> {
     let is_here = |number: &u8| {
         let (digest, newest) = (digest_of_chunk(*number), state.newest());
-        let here = newest.get(Table::Chunks, &digest).unwrap() == Some(bytes_of_chunk(*number));
+        let here = newest.value(Table::Chunks, &digest).unwrap() == Some(bytes_of_chunk(*number));
         assert_eq!(state.lists_chunk(&digest).unwrap(), here, "the index matches the stored chunks");
         here
     };
@@ -97,7 +97,7 @@ fn fetches_missing_chunks_and_drops_stale_ones() {
     let staged = StateDb::open(&path, &caches()).unwrap();
     assert_eq!(staged.meta().unwrap().conf_state, b"new");
     assert_eq!(staged.members().unwrap().as_deref(), Some(&b"new"[..]));
-    assert_eq!(staged.newest().get(Table::Users, &[0, 0, 1, 0]).unwrap().as_deref(), Some(&b"new 256"[..]));
+    assert_eq!(staged.newest().value(Table::Users, &[0, 0, 1, 0]).unwrap().as_deref(), Some(&b"new 256"[..]));
     assert_eq!(chunks_in(&staged), [2, 3, 4, 5]);
     assert_eq!(chunks_in(&own), [1, 2, 3], "the live state is unchanged");
 }

@@ -2,6 +2,7 @@
 //! score.
 
 use lectern_lms::Table;
+use lectern_lms::prelude::*;
 use lectern_proto::internal::v1::command::Body;
 
 use super::{Check, Event, Judge};
@@ -40,7 +41,8 @@ fn mentions(key: &[u8], id: &str) -> bool {
 fn other_course(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     event.step.fields["course"].as_str()?;
     let course_id = &event.before.ids.other_course;
-    let assignment = lectern_lms::lookup::assignment(&event.before.tables, course_id, "hw-loops").ok()??;
+    let assignment =
+        lectern_lms::lookup::assignment(&event.before.tables, CourseId::new(course_id), "hw-loops").ok()??;
     let tables = WORK.into_iter().chain([Table::Assignments, Table::GradebookRows, Table::GradingPolicies]);
     let is_touched = |table: &Table| {
         let keys = event.before.tables.differences(&event.after.tables, *table);

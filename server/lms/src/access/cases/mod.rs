@@ -11,7 +11,7 @@ use lectern_proto::internal::v1::ThreadRecord;
 use lectern_proto::v1::{CourseState, EnrollmentType, ThreadVisibility};
 
 use crate::access::{enrollment, sections};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
 
 /// A student named in the title of a similarity case.
@@ -40,11 +40,11 @@ pub(crate) fn looks_like_case(thread: &ThreadRecord) -> bool {
 pub(crate) fn may_read(
     store: &dyn Store,
     thread: &ThreadRecord,
-    user_id: &str,
+    user_id: &UserId,
     admin: bool,
 ) -> StoreResult<Option<bool>> {
     let Some([first, second]) = subjects(thread) else { return Ok(None) };
-    let opening = store.record(tables::ThreadMessages, &key2(&thread.thread_id, 1_u32))?;
+    let opening = store.get(tables::ThreadMessages, (&thread.thread_id, 1))?;
     if store.feature_level()? < levels::PRIVATE_CASES || !opening.is_some_and(|message| message.from_staff) {
         return Ok(None);
     }
@@ -60,13 +60,13 @@ fn subjects(thread: &ThreadRecord) -> Option<[Subject<'_>; 2]> {
 }
 
 /// Returns true if the user is staff in the course that the student's work comes from, and can see that student there.
-fn sees(store: &dyn Store, thread: &ThreadRecord, user_id: &str, subject: &Subject<'_>) -> StoreResult<bool> {
+fn sees(store: &dyn Store, thread: &ThreadRecord, user_id: &UserId, subject: &Subject<'_>) -> StoreResult<bool> {
     let (course, assignment) = subject.elsewhere.unwrap_or((thread.course_id.as_str(), thread.assignment_id.as_str()));
     let course = lookup::course(store, course)?
         .filter(|course| course.state() != CourseState::Deleted && course.created_at_ms <= thread.created_at_ms);
     // If the student's work comes from a course that has been deleted, check the enrolments in the thread's course
     // instead.
-    let course_id = course.as_ref().map_or(&thread.course_id, |course| &course.course_id);
+    let course_id = course.as_ref().map_or(thread.course_id(), |course| course.id());
     let reader = enrollment::find(store, course_id, user_id)?.filter(|reader| {
         enrollment::grants_access(reader) && matches!(reader.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor)
     });
@@ -75,7 +75,7 @@ fn sees(store: &dyn Store, thread: &ThreadRecord, user_id: &str, subject: &Subje
         return Ok(true);
     }
     match resolve(store, course_id, assignment, subject.name, thread.created_at_ms)? {
-        Some(student_id) => sections::sees(store, &reader, &student_id),
+        Some(student_id) => sections::sees(store, &reader, UserId::new(&student_id)),
         None => Ok(false),
     }
 }
@@ -83,15 +83,15 @@ fn sees(store: &dyn Store, thread: &ThreadRecord, user_id: &str, subject: &Subje
 /// Returns the id of the student who had the given username or anonymous number when the case was opened.
 fn resolve(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     assignment: &str,
     name: &str,
     opened_at_ms: i64,
 ) -> StoreResult<Option<String>> {
     if let Some(assignment) = lookup::assignment(store, course_id, assignment)?
-        && let Some(user_id) = lookup::anonymous_user(store, &assignment.assignment_id, name)?
+        && let Some(user_id) = lookup::anonymous_user(store, assignment.id(), name)?
     {
-        return Ok(Some(user_id));
+        return Ok(Some(user_id.into()));
     }
     // Ignore accounts that are newer than the case. A newer account may have reused the username of an erased account.
     let user = lookup::user(store, name)?.and_then(|record| record.user);

@@ -47,7 +47,7 @@ fn reply(class: &mut Class, user: &str, number: u64) -> Result<v1::ReplyThreadRe
 }
 
 fn user_id(class: &Class, user: &str) -> String {
-    class.world.query(user, |view| Ok(view.actor.user_id().to_owned())).unwrap()
+    class.world.query(user, |view| Ok(view.actor.user_id().to_owned())).unwrap().into()
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn case_leaves_no_trace_for_staff_without_access() {
             home.courses[0].open_threads > 0,
             home.unread.iter().any(|item| item.thread_number > 0),
             listed.notifications.iter().any(|item| item.thread_number > 0),
-            watch::may_see(&class.world.store, &user_id(class, "tom"), false, &event).unwrap(),
+            watch::may_see(&class.world.store, UserId::new(&user_id(class, "tom")), false, &event).unwrap(),
         ]
     };
     assert_eq!(traces(&class), [false; 4]);
@@ -108,10 +108,10 @@ fn existing_case_is_restricted_after_upgrade() {
 #[test]
 fn case_title_can_name_students_by_anonymous_number() {
     let mut class = class();
-    let assignment = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap();
+    let assignment = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap();
     let [ada, bob] = ["ada", "bob"].map(|user| {
         class.submit(user, "hw1", "my work", "").unwrap();
-        let number = anonymous::number(&class.world.store, &assignment.assignment_id, &user_id(&class, user));
+        let number = anonymous::number(&class.world.store, assignment.id(), UserId::new(&user_id(&class, user)));
         anonymous::by_number(number.unwrap()).username
     });
     let case = open(&mut class, "ines", &format!("{ada} and {bob}"));

@@ -13,10 +13,10 @@ use lectern_proto::v1::{EnrollmentType, SectionLimit};
 
 use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 impl CourseAccess {
     /// Returns true if the caller is a TA who can only see the students in certain sections.
@@ -31,7 +31,7 @@ impl CourseAccess {
 
     /// Returns true if the caller's section limit, if any, allows them to see this user. A limited TA can't see users
     /// who were never enrolled in the course.
-    pub fn sees_user(&self, store: &dyn Store, user_id: &str) -> StoreResult<bool> {
+    pub fn sees_user(&self, store: &dyn Store, user_id: &UserId) -> StoreResult<bool> {
         match &self.enrollment {
             Some(enrollment) if self.is_limited() => sees(store, enrollment, user_id),
             _ => Ok(true),
@@ -40,7 +40,7 @@ impl CourseAccess {
 
     /// Returns true if the caller is staff and can see this user. Such staff may read anything that is private between
     /// the student and the staff.
-    pub fn oversees(&self, store: &dyn Store, user_id: &str) -> StoreResult<bool> {
+    pub fn oversees(&self, store: &dyn Store, user_id: &UserId) -> StoreResult<bool> {
         Ok(self.is_staff() && self.sees_user(store, user_id)?)
     }
 }
@@ -65,11 +65,11 @@ pub(crate) fn others(member: &EnrollmentRecord, first_id: &str) -> Vec<String> {
 }
 
 /// Returns true if the enrolment's section limit, if any, allows its holder to see the given user.
-pub(crate) fn sees(store: &dyn Store, enrollment: &EnrollmentRecord, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn sees(store: &dyn Store, enrollment: &EnrollmentRecord, user_id: &UserId) -> StoreResult<bool> {
     if !is_limited(enrollment) {
         return Ok(true);
     }
-    let member = enrollment::find(store, &enrollment.course_id, user_id)?;
+    let member = enrollment::find(store, enrollment.course_id(), user_id)?;
     Ok(member.is_some_and(|member| limit_includes(enrollment, &member)))
 }
 
@@ -107,7 +107,7 @@ pub(crate) fn resolve(store: &dyn Store, course: &CourseRecord, names: &[String]
     if names.is_empty() {
         return Ok(Vec::new());
     }
-    let sections = all(store, &course.course_id)?;
+    let sections = all(store, course.id())?;
     let mut ids = Vec::with_capacity(names.len());
     for name in names.iter().map(|name| name.trim()) {
         let by_id = |it: &&SectionRecord| !name.is_empty() && (it.section_id == name || it.sis_section_id == name);
@@ -135,7 +135,7 @@ pub(crate) fn contains(member: &EnrollmentRecord, section_id: &str) -> bool {
 /// Returns the names of these sections, sorted.
 pub(crate) fn names<'a>(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     ids: impl IntoIterator<Item = &'a String>,
 ) -> StoreResult<Vec<String>> {
     let mut names = ids.into_iter().map(|id| name(store, course_id, id)).collect::<StoreResult<Vec<_>>>()?;
@@ -144,26 +144,25 @@ pub(crate) fn names<'a>(
 }
 
 /// Returns a section's name, or an empty string if the section doesn't exist.
-pub(crate) fn name(store: &dyn Store, course_id: &str, section_id: &str) -> StoreResult<String> {
-    let section = store.record(tables::Sections, &key2(course_id, section_id))?;
+pub(crate) fn name(store: &dyn Store, course_id: &CourseId, section_id: &str) -> StoreResult<String> {
+    let section = store.get(tables::Sections, (course_id, section_id))?;
     Ok(section.unwrap_or_default().name)
 }
 
 /// Returns the names of the member's sections other than the first.
 pub(crate) fn additional_names(store: &dyn Store, enrollment: &EnrollmentRecord) -> StoreResult<Vec<String>> {
-    enrollment.more_section_ids.iter().map(|id| name(store, &enrollment.course_id, id)).collect()
+    enrollment.more_section_ids.iter().map(|id| name(store, enrollment.course_id(), id)).collect()
 }
 
 /// Returns the names of the sections that a TA is limited to.
 pub(crate) fn limit_names(store: &dyn Store, enrollment: &EnrollmentRecord) -> StoreResult<Vec<String>> {
-    enrollment.only_section_ids.iter().map(|id| name(store, &enrollment.course_id, id)).collect()
+    enrollment.only_section_ids.iter().map(|id| name(store, enrollment.course_id(), id)).collect()
 }
 
 /// Returns every section of a course.
-pub(crate) fn all(store: &dyn Store, course_id: &str) -> StoreResult<Vec<SectionRecord>> {
+pub(crate) fn all(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<SectionRecord>> {
     let max_sections = limits::SECTIONS_PER_COURSE;
-    let rows = store.records(tables::Sections, &key1(course_id), None, Order::Ascending, max_sections)?;
-    Ok(rows.into_iter().map(|(_, section)| section).collect())
+    Ok(store.scan(tables::Sections, course_id, max_sections)?)
 }
 
 #[cfg(test)]

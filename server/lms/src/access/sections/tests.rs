@@ -76,10 +76,10 @@ fn other_sections_are_not_counted_for_limited_ta() {
             request_id: id.clone(),
             assignment_id: hw1.clone(),
             state: v1::ExtensionState::Pending.into(),
-            submitter: Some(crate::records::submission::by_user(user_id)),
+            submitter: Some(crate::records::submission::by_user(UserId::new(user_id))),
             ..Default::default()
         };
-        let key = key2(&class.course_id, &id);
+        let key = tables::ExtensionRequests.key((class.course_id(), &id));
         class.put(Table::ExtensionRequests, key.clone(), &record);
         class.put_raw(Table::PendingExtensionRequests, key, Vec::new());
     }
@@ -199,7 +199,7 @@ fn section_limit_of_ta_is_imported_from_roster() {
             v1::ImportRosterRequest { course: "cs101".into(), enrollments_csv: csv.into_bytes(), ..Default::default() };
         let done: v1::ImportRosterResponse = class.world.run("ines", Body::ImportRoster(request))?;
         let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_owned()))?;
-        let tom = enrollment::find(&class.world.store, &class.course_id, &tom).unwrap().unwrap();
+        let tom = enrollment::find(&class.world.store, class.course_id(), &tom).unwrap().unwrap();
         let names = limit_names(&class.world.store, &tom).unwrap();
         Ok::<_, String>((done.rows[0].message.clone(), names))
     };

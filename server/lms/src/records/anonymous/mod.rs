@@ -25,10 +25,10 @@ use crate::access::enrollment;
 use crate::records::assignment_settings::accepts_type;
 use crate::records::checks::checker;
 use crate::records::{assignment_counts, lateness, receipt_key, submission, team};
-use crate::store::keys::{key1, key2, key3};
 use crate::store::lookup::ANONYMOUS_PREFIX as PREFIX;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
@@ -48,17 +48,15 @@ fn is_configured(assignment: &AssignmentRecord) -> bool {
 }
 
 /// Returns true if the identity of `user_id` must be hidden from the caller.
-pub(crate) fn hides_identity(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> bool {
+pub(crate) fn hides_identity(view: &View<'_>, assignment: &AssignmentRecord, user_id: &UserId) -> bool {
     is_active(assignment) && view.actor.user_id() != user_id
 }
 
 /// Returns a submitter's identity. If the caller may not know who the submitter is, returns the submitter's anonymous
 /// number instead.
-pub(crate) fn person(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<PersonRef> {
+pub(crate) fn person(view: &View<'_>, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<PersonRef> {
     match view.actor {
-        _ if hides_identity(view, assignment, user_id) => {
-            Ok(by_number(number(view.store, &assignment.assignment_id, user_id)?))
-        }
+        _ if hides_identity(view, assignment, user_id) => Ok(by_number(number(view.store, assignment.id(), user_id)?)),
         Actor::Person { user: me, .. } if me.user_id == user_id => {
             Ok(PersonRef { user_id: user_id.into(), username: me.username.clone(), name: me.name.clone() })
         }
@@ -76,8 +74,8 @@ pub(crate) fn by_number(number: Option<u32>) -> PersonRef {
     PersonRef { user_id: username.clone(), username, name: format!("Student {number}") }
 }
 
-pub(crate) fn number(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Option<u32>> {
-    let bytes = store.get(Table::AnonymousNumbers, &key2(assignment_id, user_id))?;
+pub(crate) fn number(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<Option<u32>> {
+    let bytes = store.get_raw(tables::AnonymousNumbers, (assignment_id, user_id))?;
     Ok(bytes.and_then(|bytes| Some(u32::from_be_bytes(bytes.try_into().ok()?))))
 }
 
@@ -87,8 +85,8 @@ pub(crate) fn resolve_username(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     name: &str,
-) -> StoreResult<Option<String>> {
-    lookup::anonymous_user(store, &assignment.assignment_id, name)
+) -> StoreResult<Option<UserIdBuf>> {
+    lookup::anonymous_user(store, assignment.id(), name)
 }
 
 /// Returns true if `name` is an anonymous username.
@@ -139,7 +137,7 @@ pub(crate) fn student_by_id(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<PersonRef> {
     let shown = person(view, assignment, user_id)?;
     let Some(student) = enrollment::find_student(view.store, access, user_id)? else {
@@ -155,13 +153,13 @@ pub(crate) fn team(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     submission: Option<&SubmissionRecord>,
 ) -> StoreResult<Option<Team>> {
     match submission {
         _ if hides_identity(view, assignment, user_id) => Ok(None),
         Some(submission) => team::of_submission(view.store, access, submission),
-        None => team::visible_team(view.store, access, &assignment.assignment_id, user_id),
+        None => team::visible_team(view.store, access, assignment.id(), user_id),
     }
 }
 
@@ -170,13 +168,13 @@ pub(crate) fn team(
 pub(crate) fn files(
     view: &View<'_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     file_ids: &[String],
 ) -> StoreResult<Vec<FileRef>> {
     let mut files = crate::records::file::file_refs(view.store, file_ids)?;
     if hides_identity(view, assignment, user_id) {
         // All files in an attempt have the same owners, so only the first needs to be read.
-        let first = file_ids.first().map(|id| view.store.record(tables::Files, &key1(id))).transpose()?.flatten();
+        let first = file_ids.first().map(|id| view.store.get(tables::Files, id)).transpose()?.flatten();
         let names = Names::of(view.store, assignment, user_id, first.as_ref())?;
         for file in &mut files {
             file.name = names.redact(&file.name);
@@ -194,7 +192,7 @@ pub(crate) fn files(
 pub(crate) fn redact_check(
     view: &View<'_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     check: &mut Check,
 ) -> StoreResult<()> {
     if !hides_identity(view, assignment, user_id) {
@@ -216,9 +214,9 @@ pub(crate) fn redact_check(
     if texts.is_empty() && labels.is_empty() {
         return Ok(());
     }
-    let key = key3(&assignment.assignment_id, user_id, check.attempt);
-    let file_ids = view.store.record(tables::Submissions, &key)?.unwrap_or_default().file_ids;
-    let first = file_ids.first().map(|id| view.store.record(tables::Files, &key1(id))).transpose()?.flatten();
+    let key = (assignment.id(), user_id, check.attempt);
+    let file_ids = view.store.get(tables::Submissions, key)?.unwrap_or_default().file_ids;
+    let first = file_ids.first().map(|id| view.store.get(tables::Files, id)).transpose()?.flatten();
     let names = Names::of(view.store, assignment, user_id, first.as_ref())?;
     for text in texts {
         *text = names.redact(text);
@@ -236,7 +234,7 @@ pub(crate) fn redact_check(
 pub(crate) fn pledge(
     view: &View<'_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     mut pledge: Pledge,
 ) -> StoreResult<Pledge> {
     if hides_identity(view, assignment, user_id) {
@@ -262,8 +260,8 @@ pub(crate) fn due_at_ms(view: &View<'_>, assignment: &AssignmentRecord, submissi
 /// Redacts a file's name and clears its owners, if the owner is anonymous to the caller.
 pub(crate) fn file(view: &View<'_>, assignment: &AssignmentRecord, mut file: FileRecord) -> StoreResult<FileRecord> {
     let is_shared_with_caller = file.shared_with_user_ids.iter().any(|user_id| user_id == view.actor.user_id());
-    if !is_shared_with_caller && hides_identity(view, assignment, &file.owner_user_id) {
-        file.name = Names::of(view.store, assignment, &file.owner_user_id, Some(&file))?.redact(&file.name);
+    if !is_shared_with_caller && hides_identity(view, assignment, file.owner_user_id()) {
+        file.name = Names::of(view.store, assignment, file.owner_user_id(), Some(&file))?.redact(&file.name);
         file.owner_user_id.clear();
         file.shared_with_user_ids.clear();
     }
@@ -322,14 +320,15 @@ impl Names {
     pub(crate) fn of(
         store: &dyn Store,
         assignment: &AssignmentRecord,
-        user_id: &str,
+        user_id: &UserId,
         file: Option<&FileRecord>,
     ) -> StoreResult<Self> {
-        let mut members = team::member_ids(store, &assignment.assignment_id, user_id)?;
-        members.extend(file.into_iter().flat_map(crate::records::file::owners).cloned());
+        let mut members = team::member_ids(store, assignment.id(), user_id)?;
+        members
+            .extend(file.into_iter().flat_map(crate::records::file::owners).map(|owner| UserId::new(owner).to_owned()));
         let mut names: Vec<Vec<char>> = Vec::new();
         for member in members {
-            let record = store.record(tables::Users, &key1(&member))?;
+            let record = store.get(tables::Users, &member)?;
             let user = record.and_then(|record| record.user).unwrap_or_default();
             let mailbox = user.email.split('@').next().unwrap_or_default();
             let whole = [&*user.username, &*user.sis_user_id, &*user.email, mailbox];
@@ -463,7 +462,7 @@ pub(crate) fn check(
 }
 
 fn check_change(store: &dyn Store, before: &AssignmentRecord, settings: &AssignmentSettings) -> Result<()> {
-    let counts = assignment_counts::of(store, &before.assignment_id)?;
+    let counts = assignment_counts::of(store, before.assignment_id())?;
     let slug = &before.slug;
     if settings.anonymous_grading && (counts.posted > 0 || before.names_shown_at_ms.is_some()) {
         return refuse(because::too_late_for_anonymous(&slug));
@@ -471,7 +470,7 @@ fn check_change(store: &dyn Store, before: &AssignmentRecord, settings: &Assignm
     if settings.anonymous_grading && checker::reads_history(store, before)? {
         return refuse(because::anonymous_tests_read_history(&slug));
     }
-    let shares = store.prefix(tables::GradersOf, &key1(&before.assignment_id), None, Order::Ascending, 1)?;
+    let shares = store.prefix(tables::GradersOf, before.id(), None, Order::Ascending, 1)?;
     if settings.anonymous_grading && !shares.is_empty() {
         return refuse(because::shares_tell_names(&slug));
     }
@@ -491,17 +490,17 @@ pub(crate) fn submissions(
     needs_grading: bool,
     page: &PageRequest,
 ) -> Result<(Vec<SubmissionSummary>, String)> {
-    let prefix = key1(&assignment.assignment_id);
-    paging::collect(view.store, tables::AnonymousPeople, &prefix, Order::Ascending, page, |_, user_id| {
-        if needs_grading && !view.store.contains(tables::NeedsGrading, &key2(&*assignment.assignment_id, user_id))? {
+    paging::collect(view.store, tables::AnonymousPeople, assignment.id(), Order::Ascending, page, |_, user_id| {
+        let user_id = UserId::decode(user_id);
+        if needs_grading && !view.store.contains(tables::NeedsGrading, (assignment.id(), user_id))? {
             return Ok(None);
         }
-        let key = key2(&*access.course.course_id, user_id);
-        let enrollment = view.store.record(tables::Enrollments, &key)?;
+        let key = (access.course.id(), user_id);
+        let enrollment = view.store.get(tables::Enrollments, key)?;
         match enrollment {
             Some(enrollment)
                 if needs_grading
-                    && team::is_represented_by_teammate(view, access, assignment, &enrollment.user_id)? =>
+                    && team::is_represented_by_teammate(view, access, assignment, enrollment.user_id())? =>
             {
                 Ok(None)
             }
@@ -515,13 +514,13 @@ pub(crate) fn submissions(
 pub(crate) fn comes_before(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
-    other_id: &str,
+    user_id: &UserId,
+    other_id: &UserId,
 ) -> StoreResult<bool> {
     if !is_active(assignment) {
         return Ok(user_id < other_id);
     }
-    let assignment_id = &assignment.assignment_id;
+    let assignment_id = assignment.id();
     Ok(number(store, assignment_id, user_id)? < number(store, assignment_id, other_id)?)
 }
 
@@ -529,8 +528,8 @@ pub(crate) fn comes_before(
 pub(crate) fn row_key(row: &SubmissionSummary) -> Vec<u8> {
     let user_id = row.submitter.as_ref().map_or("", |person| &*person.user_id);
     match user_id.strip_prefix(PREFIX).and_then(|digits| digits.parse::<u32>().ok()) {
-        Some(number) => key2(&*row.assignment_id, number),
-        None => key2(&*row.assignment_id, user_id),
+        Some(number) => tables::AnonymousPeople.key((row.assignment_id(), number)),
+        None => tables::NeedsGrading.key((row.assignment_id(), UserId::new(user_id))),
     }
 }
 
@@ -540,18 +539,18 @@ pub(crate) fn audit_entry(store: &dyn Store, mut record: AuditRecord) -> StoreRe
     if record.hidden_user_id.is_empty() {
         return Ok(record);
     }
-    let course_id = record.course_id.clone();
+    let course_id = record.course_id().to_owned();
     let assignment = lookup::assignment(store, &course_id, &record.hidden_assignment_id)?;
     if assignment.is_some_and(|assignment| is_active(&assignment)) {
         // Hide the actor if it is any student, not just the student that the entry is about. A team's choice of attempt
         // is logged once for each member, so the actor may be a teammate.
-        let actor = enrollment::find(store, &course_id, &record.actor_user_id)?;
+        let actor = enrollment::find(store, &course_id, record.actor_user_id())?;
         let is_student = actor.is_some_and(|actor| actor.r#type() == EnrollmentType::Student);
         if is_student || record.actor_user_id == record.hidden_user_id {
             record.actor_user_id.clear();
         }
     } else {
-        let username = lookup::person(store, &record.hidden_user_id)?.username;
+        let username = lookup::person(store, record.hidden_user_id())?.username;
         record.subject = format!("{} ({username})", record.subject);
     }
     record.hidden_user_id.clear();

@@ -257,8 +257,8 @@ fn student_is_named_in_audit_log_only_after_posting() {
     };
     let entry = audit_log(&class).remove(0);
     let ada = class.world.query("tom", |view| {
-        let assignment = lookup::assignment(view.store, &class.course_id, SLUG)?.unwrap();
-        Ok(person(view, &assignment, &class.ada)?.username)
+        let assignment = lookup::assignment(view.store, class.course_id(), SLUG)?.unwrap();
+        Ok(person(view, &assignment, UserId::new(&class.ada))?.username)
     });
     let ada = ada.unwrap();
     assert_eq!((entry.subject, entry.actor), (format!("cs101/blind {ada}"), None));
@@ -368,8 +368,9 @@ fn redacts_student_names_from_file_names() {
         let mut user = v1::User { name: name.into(), username: username.into(), ..Default::default() };
         user.email = format!("{username}@example.org");
         let record = lectern_proto::internal::v1::UserRecord { user: Some(user), ..Default::default() };
-        class.put(Table::Users, key1("01K4000000000000000000000X"), &record);
-        Names::of(&class.world.store, &AssignmentRecord::default(), "01K4000000000000000000000X", None).unwrap()
+        class.put(Table::Users, tables::Users.key(UserId::new("01K4000000000000000000000X")), &record);
+        Names::of(&class.world.store, &AssignmentRecord::default(), UserId::new("01K4000000000000000000000X"), None)
+            .unwrap()
     };
     let lovelace = names("Ada Lovelace", "alovelace");
     for (name, expected) in [

@@ -13,7 +13,7 @@ use lectern_proto::v1::{Counted, OverrideSettings};
 
 use crate::records::quizzes::quiz;
 use crate::records::{dates, effective_attempt, extension, grade, team, team_dates};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
 /// The reason why a student can no longer choose which attempt counts for their grade.
@@ -30,7 +30,7 @@ pub(crate) fn of(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     now_ms: i64,
 ) -> StoreResult<Option<Lock>> {
     if store.feature_level()? < levels::ATTEMPT_LOCK || quiz::is_quiz(assignment) {
@@ -45,7 +45,7 @@ pub(crate) fn of(
     }
     // Use the dates that apply to the attempt that counts now. A teammate's extension covers only the team's attempts,
     // so joining a team doesn't unlock work that the student submitted before joining.
-    let counted = effective_attempt::of(store, &assignment.assignment_id, user_id)?.submission.unwrap_or_default();
+    let counted = effective_attempt::of(store, assignment.id(), user_id)?.submission.unwrap_or_default();
     let dates = team_dates::Dates::of(store, course, assignment, user_id)?;
     Ok(dates.for_submission(&counted.team_id).is_past_lock(now_ms).then_some(Lock::Closed))
 }
@@ -55,7 +55,7 @@ pub(crate) fn mark(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     now_ms: i64,
     counted: Counted,
 ) -> StoreResult<Counted> {
@@ -64,7 +64,7 @@ pub(crate) fn mark(
 
 /// Returns true if any new attempt by the student would be held (stored without counting), because the checker could
 /// otherwise change a grade that staff have posted.
-pub(crate) fn holds_all(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn holds_all(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<bool> {
     let follows_checker = |grade: &GradeRecord| grade::is_by_checker(grade) || grade.by_rubric;
     Ok(assignment.checker && final_grades(store, assignment, user_id)?.iter().any(follows_checker))
 }
@@ -73,7 +73,7 @@ pub(crate) fn holds_all(store: &dyn Store, assignment: &AssignmentRecord, user_i
 pub(crate) fn holds(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     counted: &SubmissionRecord,
     new: &SubmissionRecord,
 ) -> StoreResult<bool> {
@@ -92,10 +92,8 @@ pub(crate) fn holds(
     if is_same(counted)? {
         return Ok(false);
     }
-    let prefix = key2(&assignment.assignment_id, user_id);
-    for (_, earlier) in
-        store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?
-    {
+    let prefix = (assignment.id(), user_id);
+    for (_, earlier) in store.records(tables::Submissions, prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)? {
         if is_same(&earlier)? {
             return Ok(true);
         }
@@ -120,7 +118,7 @@ pub(crate) fn update_extends(
 pub(crate) fn override_extends(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     before: OverrideSettings,
     after: OverrideSettings,
     now_ms: i64,
@@ -147,10 +145,10 @@ fn is_postponed(before: (Option<i64>, Option<i64>), after: (Option<i64>, Option<
 
 /// Returns the posted grades of a student and their team. Skips scores for missing work, since they belong to no
 /// attempt.
-fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<GradeRecord>> {
+fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<Vec<GradeRecord>> {
     let mut grades = Vec::new();
-    for member in team::member_ids(store, &assignment.assignment_id, user_id)? {
-        let grade = store.record(tables::Grades, &key2(&assignment.assignment_id, &member))?;
+    for member in team::member_ids(store, assignment.id(), user_id)? {
+        let grade = store.get(tables::Grades, (assignment.id(), &member))?;
         grades.extend(grade.filter(|grade| grade.posted && grade.attempt > 0));
     }
     Ok(grades)
@@ -158,7 +156,7 @@ fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str
 
 /// Returns the team's grades that the staff posted by hand. Skips a grade if the staff postponed a deadline or granted
 /// more attempts after posting it.
-fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<GradeRecord>> {
+fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<Vec<GradeRecord>> {
     let post_manually = assignment.settings.as_ref().is_some_and(|settings| settings.post_manually);
     if !post_manually || quiz::is_quiz(assignment) || store.feature_level()? < levels::ATTEMPT_LOCK {
         return Ok(Vec::new());
@@ -168,7 +166,7 @@ fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str)
         return Ok(Vec::new());
     }
     let mut extended_at_ms = assignment.extended_at_ms;
-    for member in team::member_ids(store, &assignment.assignment_id, user_id)? {
+    for member in team::member_ids(store, assignment.id(), user_id)? {
         let latest = extension::latest_time(store, assignment, &member, |record| record.extended_at_ms)?;
         extended_at_ms = extended_at_ms.max(latest);
     }
@@ -181,7 +179,7 @@ fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str)
 fn file_digests(store: &dyn Store, submission: &SubmissionRecord) -> StoreResult<Vec<Vec<u8>>> {
     let mut digests = Vec::with_capacity(submission.file_ids.len());
     for file_id in &submission.file_ids {
-        digests.push(store.record(tables::Files, &key1(file_id))?.unwrap_or_default().digest);
+        digests.push(store.get(tables::Files, file_id)?.unwrap_or_default().digest);
     }
     digests.sort();
     Ok(digests)

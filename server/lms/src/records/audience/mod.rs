@@ -15,7 +15,7 @@ use crate::access::{enrollment, sections};
 use crate::records::gradebook_rows::{Cell, CellContext, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{dates, extension};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// Whether an assignment applies to a student, based on the student's sections.
@@ -51,7 +51,7 @@ pub(crate) fn status(
     let own = sections_when_due(store, assignment, student)?;
     let is_in = |ids: &[String]| own.iter().any(|id| ids.contains(id));
     let audience = section_ids(assignment);
-    Ok(if !audience.is_empty() && !is_in(audience) && !is_involved(store, assignment, &student.user_id, cell)? {
+    Ok(if !audience.is_empty() && !is_in(audience) && !is_involved(store, assignment, student.user_id(), cell)? {
         Status::NotAssigned
     } else if is_in(&assignment.excused_section_ids) {
         Status::Excused
@@ -62,17 +62,17 @@ pub(crate) fn status(
 
 /// Returns whether an assignment applies to a student. Unlike [`status`], this looks up the student's enrolment and
 /// gradebook cell itself.
-pub(crate) fn status_of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Status> {
+pub(crate) fn status_of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<Status> {
     if !depends_on_sections(assignment) {
         return Ok(Status::Assigned);
     }
-    let student = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
-    let cell = Row::read(store, &assignment.course_id, user_id)?.cell(assignment.number);
+    let student = enrollment::find(store, assignment.course_id(), user_id)?.unwrap_or_default();
+    let cell = Row::read(store, assignment.course_id(), user_id)?.cell(assignment.number);
     status(store, assignment, &student, cell)
 }
 
 /// Returns true if the work is assigned to the student, even if they are excused.
-pub(crate) fn includes(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn includes(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<bool> {
     Ok(status_of(store, assignment, user_id)? != Status::NotAssigned)
 }
 
@@ -89,7 +89,7 @@ pub(crate) fn is_shown(
     if section_ids(assignment).is_empty() {
         return Ok(true);
     }
-    let mut cell = Row::read(store, &assignment.course_id, &student.user_id)?.cell(assignment.number);
+    let mut cell = Row::read(store, assignment.course_id(), student.user_id())?.cell(assignment.number);
     if !cell.posted && store.feature_level()? >= levels::REACH {
         cell.score = None;
     }
@@ -110,7 +110,7 @@ pub(crate) fn only_included(
 ) -> StoreResult<Vec<EnrollmentRecord>> {
     let mut included = Vec::with_capacity(members.len());
     for member in members {
-        if includes(store, assignment, &member.user_id)? {
+        if includes(store, assignment, member.user_id())? {
             included.push(member);
         }
     }
@@ -126,7 +126,7 @@ pub(crate) fn has_left(assignment: &AssignmentRecord, student: &EnrollmentRecord
 
 /// Returns true if the assignment doesn't count for the student, because it is for other sections or the student's
 /// section is excused.
-pub(crate) fn is_exempt(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn is_exempt(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<bool> {
     Ok(status_of(store, assignment, user_id)? != Status::Assigned)
 }
 
@@ -134,9 +134,9 @@ pub(crate) fn is_exempt(store: &dyn Store, assignment: &AssignmentRecord, user_i
 /// marked as excused. Never store the returned row.
 pub(crate) fn row(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     assignments: &[AssignmentRecord],
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<Row> {
     let mut row = Row::read(store, course_id, user_id)?;
     let student = enrollment::find(store, course_id, user_id)?.unwrap_or_default();
@@ -180,9 +180,9 @@ impl Headcount {
         }
         if self.0.is_none() {
             let mut students = Vec::new();
-            for member in enrollment::of_course(store, &assignment.course_id)? {
+            for member in enrollment::of_course(store, assignment.course_id())? {
                 if enrollment::is_current_student(&member) && access.sees(&member) {
-                    let row = Row::read(store, &member.course_id, &member.user_id)?;
+                    let row = Row::read(store, member.course_id(), member.user_id())?;
                     students.push((member, row));
                 }
             }
@@ -207,11 +207,11 @@ fn sections_when_due<'a>(
     // publication.
     let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
     if student.former_sections.last().is_some_and(|former| former.until_ms > published_at_ms) {
-        let inherited = extension::inherited(store, assignment, &student.user_id)?;
+        let inherited = extension::inherited(store, assignment, student.user_id())?;
         let mut due_ms = dates::configured_due_and_lock(assignment, &inherited).0;
         if levels::has_score_causes(store)? {
             // The student's own due date may be earlier than that of their section.
-            let own = extension::of_student(store, assignment, &student.user_id)?;
+            let own = extension::of_student(store, assignment, student.user_id())?;
             due_ms = due_ms.into_iter().chain(dates::configured_due_and_lock(assignment, &own).0).min();
         }
         let decided_at_ms = due_ms.map(|due| due.max(published_at_ms));
@@ -225,17 +225,17 @@ fn sections_when_due<'a>(
 
 /// Returns true if the student has an attempt, a grade or their own extension for the assignment. An automatic score
 /// for missing work doesn't count, and neither does being excused.
-fn is_involved(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str, cell: Cell) -> StoreResult<bool> {
+fn is_involved(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId, cell: Cell) -> StoreResult<bool> {
     if cell.attempts > 0 || (cell.score.is_some() && !cell.missing) {
         return Ok(true);
     }
     if assignment.overrides > 0
-        && let Some(own) = store.record(tables::Overrides, &key2(&assignment.assignment_id, user_id))?
+        && let Some(own) = store.get(tables::Overrides, (assignment.id(), user_id))?
         && own.settings.is_some_and(|settings| !settings.excused)
     {
         return Ok(true);
     }
-    Ok(quiz::is_quiz(assignment) && attempt::has_open_attempt(store, &assignment.assignment_id, user_id)?)
+    Ok(quiz::is_quiz(assignment) && attempt::has_open_attempt(store, assignment.id(), user_id)?)
 }
 
 #[cfg(test)]

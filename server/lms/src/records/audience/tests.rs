@@ -10,6 +10,7 @@ use crate::requests::grading::grades;
 use crate::requests::messages::{announcements, notifications};
 use crate::requests::results::gradebook;
 use crate::store::levels;
+use crate::store::prelude::*;
 
 /// Returns a class with ada in section A and bob in section B. Missing work gets 0. The assignment `lab` is for A.
 fn class() -> (Class, String) {
@@ -49,7 +50,7 @@ fn row(class: &Class, username: &str) -> v1::GradebookRow {
 }
 
 fn has_grade(class: &Class, id: &str, user_id: &str) -> bool {
-    grade::grade(&class.world.store, id, user_id).unwrap().is_some()
+    grade::grade(&class.world.store, AssignmentId::new(id), UserId::new(user_id)).unwrap().is_some()
 }
 
 fn excuse(class: &mut Class, section: &str) -> Result<v1::SetOverrideResponse, String> {

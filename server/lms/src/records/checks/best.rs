@@ -7,28 +7,27 @@ use lectern_proto::v1::CheckState;
 use crate::records::assignment::points_possible;
 use crate::records::checks::{check, checker, parse_attempt_key, total};
 use crate::records::lateness;
-use crate::store::keys::{key1, key2, key3};
+use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables};
 
 /// Returns the attempt with the highest check score after late deductions. Ties go to the latest attempt. Returns
 /// `None` if the checker isn't set to count the best attempt, or if there are no results yet.
-pub(crate) fn attempt(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Option<u32>> {
-    let Some(checker_record) = store.record(tables::Checkers, &key1(assignment_id))?.filter(|checker| !checker.removed)
-    else {
+pub(crate) fn attempt(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<Option<u32>> {
+    let Some(checker_record) = store.get(tables::Checkers, assignment_id)?.filter(|checker| !checker.removed) else {
         return Ok(None);
     };
     if !checker::settings(&checker::newest(store, &checker_record)?).best_counts {
         return Ok(None);
     }
-    let Some(assignment) = lookup::assignment(store, &checker_record.course_id, assignment_id)? else {
+    let Some(assignment) = lookup::assignment(store, checker_record.course_id(), assignment_id)? else {
         return Ok(None);
     };
     let possible = match points_possible(&assignment) {
         0 => limits::MAX_POINTS,
         possible => possible,
     };
-    let prefix = key2(assignment_id, user_id);
-    let rows = store.records(tables::CheckedAttempts, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
+    let prefix = (assignment_id, user_id);
+    let rows = store.records(tables::CheckedAttempts, prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
     let mut results = Vec::new();
     for (key, row) in rows {
         let check = check(store, &row.check_id)?.filter(|check| check.state() == CheckState::Checked);
@@ -51,11 +50,11 @@ pub(crate) fn attempt(store: &dyn Store, assignment_id: &str, user_id: &str) -> 
 fn late_deduction(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     (attempt, points): (u32, i64),
 ) -> StoreResult<i64> {
-    let key = key3(&assignment.assignment_id, user_id, attempt);
-    let Some(submission): Option<SubmissionRecord> = store.record(tables::Submissions, &key)? else { return Ok(0) };
+    let key = (assignment.id(), user_id, attempt);
+    let Some(submission): Option<SubmissionRecord> = store.get(tables::Submissions, key)? else { return Ok(0) };
     let late_days = lateness::days_spent(store, assignment, user_id, &submission)?;
     lateness::deduction(store, assignment, &SubmissionRecord { late_days, ..submission }, points)
 }

@@ -5,26 +5,30 @@ use lectern_proto::internal::v1::{AssignmentRecord, CheckerRecord, CheckerVersio
 use lectern_proto::v1::{self, CheckerSettings};
 
 use crate::records::file;
-use crate::store::keys::{key1, key2};
 use crate::store::levels::PREPARATION;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
+use crate::store::prelude::*;
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns the assignment's checker, or `None` if it has never had one.
 pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<CheckerRecord>> {
     if !assignment.checker {
         return Ok(None);
     }
-    store.record(tables::Checkers, &key1(&assignment.assignment_id))
+    store.get(tables::Checkers, assignment.id())
 }
 
 /// Returns a version of an assignment's checker.
-pub(crate) fn version(store: &dyn Store, assignment_id: &str, version: u32) -> StoreResult<CheckerVersionRecord> {
-    Ok(store.record(tables::CheckerVersions, &key2(assignment_id, version))?.unwrap_or_default())
+pub(crate) fn version(
+    store: &dyn Store,
+    assignment_id: &AssignmentId,
+    version: u32,
+) -> StoreResult<CheckerVersionRecord> {
+    Ok(store.get(tables::CheckerVersions, (assignment_id, version))?.unwrap_or_default())
 }
 
 /// Returns the checker's newest version.
 pub(crate) fn newest(store: &dyn Store, checker: &CheckerRecord) -> StoreResult<CheckerVersionRecord> {
-    version(store, &checker.assignment_id, checker.version)
+    version(store, checker.assignment_id(), checker.version)
 }
 
 /// Returns a checker version's settings, or the defaults if it has none.
@@ -41,7 +45,7 @@ pub(crate) fn reads_history(store: &dyn Store, assignment: &AssignmentRecord) ->
 /// Returns the ids of a checker version's files. The files may have been uploaded with an earlier version.
 pub(crate) fn file_ids(
     store: &dyn Store,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     record: &CheckerVersionRecord,
 ) -> StoreResult<Vec<String>> {
     if record.bundle == record.version {
@@ -51,9 +55,9 @@ pub(crate) fn file_ids(
 }
 
 /// Returns the file ids of all versions of an assignment's checker.
-pub(crate) fn all_file_ids(store: &dyn Store, assignment_id: &str) -> StoreResult<Vec<String>> {
-    let versions = store.records(tables::CheckerVersions, &key1(assignment_id), None, Order::Ascending, usize::MAX)?;
-    Ok(versions.into_iter().flat_map(|(_, version)| version.file_ids).collect())
+pub(crate) fn all_file_ids(store: &dyn Store, assignment_id: &AssignmentId) -> StoreResult<Vec<String>> {
+    let versions = store.scan(tables::CheckerVersions, assignment_id, usize::MAX)?;
+    Ok(versions.into_iter().flat_map(|version| version.file_ids).collect())
 }
 
 /// Returns true if checks that use this checker version must wait even when a runner is free. They must wait if the
@@ -71,7 +75,7 @@ pub(crate) fn needs_approval(settings: &CheckerSettings) -> bool {
 /// version was approved directly.
 pub(crate) fn approved_file_ids(
     store: &dyn Store,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     record: &CheckerVersionRecord,
 ) -> StoreResult<Vec<String>> {
     let approved = version(store, assignment_id, record.bundle)?.approved_bundle;
@@ -81,7 +85,7 @@ pub(crate) fn approved_file_ids(
 /// Returns the ids of all files that a runner needs for a version.
 pub(crate) fn runner_file_ids(
     store: &dyn Store,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     record: &CheckerVersionRecord,
 ) -> StoreResult<Vec<String>> {
     Ok([file_ids(store, assignment_id, record)?, approved_file_ids(store, assignment_id, record)?].concat())
@@ -91,7 +95,7 @@ pub(crate) fn runner_file_ids(
 /// would ignore the image, or give network access to files that nobody approved.
 pub(crate) fn needs_new_runner(
     store: &dyn Store,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     record: &CheckerVersionRecord,
 ) -> StoreResult<bool> {
     Ok(!settings(record).image.is_empty() || version(store, assignment_id, record.bundle)?.approved_bundle != 0)
@@ -104,7 +108,7 @@ pub(crate) fn to_runner(
     assignment: &AssignmentRecord,
     version: &CheckerVersionRecord,
 ) -> StoreResult<v1::Checker> {
-    let assignment_id = &*assignment.assignment_id;
+    let assignment_id = assignment.id();
     let mut files = file::file_refs(store, &file_ids(store, assignment_id, version)?)?;
     let has_samples = store.feature_level()? >= PREPARATION;
     let samples = files.iter().position(|file| has_samples && file.name == CHECKER_SAMPLES).map(|at| files.remove(at));

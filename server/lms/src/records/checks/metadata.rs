@@ -6,7 +6,7 @@ use lectern_proto::v1::{CheckMetadata, CheckState, CheckSubmitter, EarlierAttemp
 use crate::records::checks::{check, of_attempt};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{anonymous, submission};
-use crate::store::keys::{key1, key2, key3};
+use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of earlier attempts that tests are told about.
@@ -28,7 +28,7 @@ pub(crate) fn hash(store: &dyn Store, work: &SubmissionRecord, hasher: &mut blak
 pub(crate) fn of(store: &dyn Store, work: &SubmissionRecord) -> StoreResult<CheckMetadata> {
     let (assignment, dates) = assignment_and_dates(store, work)?;
     let user_id = submission::user_of(work.submitter.as_ref());
-    let teammates = work.member_user_ids.iter().map(String::as_str).filter(|member| *member != user_id);
+    let teammates = work.member_user_ids().filter(|member| *member != user_id);
     let submitters = std::iter::once(user_id).chain(teammates).map(|id| submitter(store, &assignment, id));
     let submitters = submitters.collect::<StoreResult<_>>()?;
     let settings = assignment.settings.unwrap_or_default();
@@ -37,7 +37,7 @@ pub(crate) fn of(store: &dyn Store, work: &SubmissionRecord) -> StoreResult<Chec
         opens_at_ms: dates.unlock_at_ms.or(assignment.published_at_ms).unwrap_or(assignment.created_at_ms),
         due_at_ms: dates.due_at_ms,
         closes_at_ms: dates.lock_at_ms,
-        time_zone: store.record(tables::Courses, &key1(&work.course_id))?.unwrap_or_default().time_zone,
+        time_zone: store.get(tables::Courses, work.course_id())?.unwrap_or_default().time_zone,
         title: settings.title,
         points: settings.points_possible,
         for_teams: !settings.team_set.is_empty(),
@@ -47,15 +47,15 @@ pub(crate) fn of(store: &dyn Store, work: &SubmissionRecord) -> StoreResult<Chec
 }
 
 fn assignment_and_dates(store: &dyn Store, work: &SubmissionRecord) -> StoreResult<(AssignmentRecord, EffectiveDates)> {
-    let course = store.record(tables::Courses, &key1(&work.course_id))?.unwrap_or_default();
-    let assignment = lookup::assignment(store, &work.course_id, &work.assignment_id)?.unwrap_or_default();
+    let course = store.get(tables::Courses, work.course_id())?.unwrap_or_default();
+    let assignment = lookup::assignment(store, work.course_id(), &work.assignment_id)?.unwrap_or_default();
     let dates = dates::effective(store, &course, &assignment, submission::user_of(work.submitter.as_ref()))?;
     Ok((assignment, dates))
 }
 
 /// Returns a student's identity as the tests see it. With anonymous grading, the tests see a pseudonym, even after the
 /// names have been revealed to the graders.
-fn submitter(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<CheckSubmitter> {
+fn submitter(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<CheckSubmitter> {
     let is_anonymous = assignment.settings.as_ref().is_some_and(|settings| settings.anonymous_grading);
     let mut hasher = anonymous::secret_hasher(store, "lectern 2026 a student's number for tests")?;
     hasher.update(user_id.as_bytes());
@@ -72,23 +72,24 @@ fn submitter(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) ->
             sis_id: String::new(),
         });
     }
-    let user = store.record(tables::Users, &key1(user_id))?.and_then(|record| record.user).unwrap_or_default();
+    let user = store.get(tables::Users, user_id)?.and_then(|record| record.user).unwrap_or_default();
     let email = if user.email.is_empty() { pseudonym } else { user.email };
     Ok(CheckSubmitter { number, name: user.name, email, sis_id: user.sis_user_id })
 }
 
 /// Returns the student's attempts before `work`, oldest first. Only the latest of them includes its test report.
-fn earlier_attempts(store: &dyn Store, work: &SubmissionRecord, user_id: &str) -> StoreResult<Vec<EarlierAttempt>> {
-    let (prefix, own) = (key2(&work.assignment_id, user_id), key3(&work.assignment_id, user_id, work.attempt));
+fn earlier_attempts(store: &dyn Store, work: &SubmissionRecord, user_id: &UserId) -> StoreResult<Vec<EarlierAttempt>> {
+    let prefix = (work.assignment_id(), user_id);
+    let own = tables::Submissions.key((work.assignment_id(), user_id, work.attempt));
     let mut attempts = Vec::new();
     for (_, earlier) in
-        store.records(tables::Submissions, &prefix, Some(&own), Order::Descending, MAX_EARLIER_ATTEMPTS)?
+        store.records(tables::Submissions, prefix, Some(&own), Order::Descending, MAX_EARLIER_ATTEMPTS)?
     {
-        let row = of_attempt(store, &work.assignment_id, user_id, earlier.attempt)?;
+        let row = of_attempt(store, work.assignment_id(), user_id, earlier.attempt)?;
         let result = row.map(|row| check(store, &row.check_id)).transpose()?.flatten();
         let result = result.filter(|result| result.state() == CheckState::Checked);
         let report = match result.as_ref().filter(|_| attempts.is_empty()) {
-            Some(result) => store.record(tables::CheckReports, &key1(&result.check_id))?.and_then(|it| it.report),
+            Some(result) => store.get(tables::CheckReports, &result.check_id)?.and_then(|it| it.report),
             None => None,
         };
         let points = result.map(|result| result.score);

@@ -13,22 +13,22 @@ pub(crate) mod work;
 use lectern_proto::internal::v1::{CheckRecord, CheckedAttemptRecord};
 use lectern_proto::v1::CheckState;
 
-use crate::store::keys::{ID_BYTES, key1, key3};
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Looks up a check by id.
 pub(crate) fn check(store: &dyn Store, check_id: &str) -> StoreResult<Option<CheckRecord>> {
-    store.record(tables::Checks, &key1(check_id))
+    store.get(tables::Checks, check_id)
 }
 
 /// Returns the record that links an attempt to its check, or `None` if the attempt has no check.
 pub(crate) fn of_attempt(
     store: &dyn Store,
-    assignment_id: &str,
-    user_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Option<CheckedAttemptRecord>> {
-    store.record(tables::CheckedAttempts, &key3(assignment_id, user_id, attempt))
+    store.get(tables::CheckedAttempts, (assignment_id, user_id, attempt))
 }
 
 /// Returns true if the check has finished, with either a result or a failure.
@@ -37,9 +37,7 @@ pub(crate) fn has_ended(check: &CheckRecord) -> bool {
 }
 
 /// Parses the user id and attempt number from the end of a [`tables::CheckedAttempts`] or [`tables::CheckSharers`] key.
-pub(crate) fn parse_attempt_key(key: &[u8]) -> (String, u32) {
-    let rest = key.get(ID_BYTES..).unwrap_or_default();
-    let (user_id, attempt) = rest.split_at(rest.len().min(ID_BYTES));
-    let attempt = attempt.first_chunk().map_or(0, |bytes| u32::from_be_bytes(*bytes));
-    (String::from_utf8_lossy(user_id).into_owned(), attempt)
+pub(crate) fn parse_attempt_key(key: &[u8]) -> (&UserId, u32) {
+    let (_, user_id, attempt) = tables::CheckedAttempts.parts(key);
+    (user_id, attempt)
 }

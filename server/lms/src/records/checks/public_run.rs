@@ -7,8 +7,8 @@ use lectern_proto::{DEFAULT_RUNS_PER_DAY, PUBLIC_TESTS};
 
 use crate::records::checks::checker;
 use crate::records::file;
-use crate::store::keys::{ID_BYTES, key1, key2, key3};
-use crate::store::tables::{self, Table};
+use crate::store::prelude::*;
+use crate::store::tables::{self, Key, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
 /// How long a run of the public tests counts towards the user's daily quota.
@@ -20,23 +20,23 @@ const MAX_SKIPPED: usize = 50;
 
 /// Looks up a run by id.
 pub(crate) fn find(store: &dyn Store, run_id: &str) -> StoreResult<Option<PublicRunRecord>> {
-    store.record(tables::PublicRuns, &key1(run_id))
+    store.get(tables::PublicRuns, run_id)
 }
 
 /// Returns the run's key in `PublicRunQueue`. The key is only valid while the run is waiting for a runner.
-pub(crate) fn queue_key(run: &PublicRunRecord) -> Vec<u8> {
-    key2(run.since_ms, &run.run_id)
+pub(crate) fn queue_key(run: &PublicRunRecord) -> Key<'_, tables::PublicRunQueue> {
+    (run.since_ms, &run.run_id)
 }
 
 /// Returns the key of the quota that the run counts towards.
-pub(crate) fn quota_key(run: &PublicRunRecord) -> Vec<u8> {
-    key3(&run.course_id, &run.user_id, &run.assignment_id)
+pub(crate) fn quota_key(run: &PublicRunRecord) -> Key<'_, tables::RunQuotas> {
+    (run.course_id(), run.user_id(), run.assignment_id())
 }
 
 /// Reads a quota record, keeping only the runs that began in the 24 hours up to `now_ms`. This also drops runs with a
 /// future timestamp, which can exist if the cluster's clock was set back.
-pub(crate) fn quota(store: &dyn Store, key: &[u8], now_ms: i64) -> StoreResult<RunQuotaRecord> {
-    let mut quota = store.record(tables::RunQuotas, key)?.unwrap_or_default();
+pub(crate) fn quota(store: &dyn Store, key: Key<'_, tables::RunQuotas>, now_ms: i64) -> StoreResult<RunQuotaRecord> {
+    let mut quota = store.get(tables::RunQuotas, key)?.unwrap_or_default();
     quota.begun_at_ms.retain(|at_ms| (0..QUOTA_WINDOW_MS).contains(&(now_ms - at_ms)));
     Ok(quota)
 }
@@ -51,8 +51,9 @@ pub(crate) fn per_day(settings: &CheckerSettings) -> u32 {
 pub(crate) fn next(store: &dyn Store, prepares: bool) -> StoreResult<Option<PublicRunRecord>> {
     let limit = if prepares { 1 } else { MAX_SKIPPED };
     for (key, _) in store.range(Table::PublicRunQueue, &[], None, Order::Ascending, limit)? {
-        let Some(run) = find(store, &String::from_utf8_lossy(&key[key.len() - ID_BYTES..]))? else { continue };
-        let record = store.record(tables::Checkers, &key1(&run.assignment_id))?.unwrap_or_default();
+        let (_, run_id) = tables::PublicRunQueue.parts(&key);
+        let Some(run) = find(store, run_id)? else { continue };
+        let record = store.get(tables::Checkers, run.assignment_id())?.unwrap_or_default();
         if prepares || checker::settings(&checker::newest(store, &record)?).image.is_empty() {
             return Ok(Some(run));
         }
@@ -62,7 +63,7 @@ pub(crate) fn next(store: &dyn Store, prepares: bool) -> StoreResult<Option<Publ
 
 /// Returns the number of checks and other public runs that are queued ahead of `run`.
 pub(crate) fn count_ahead(store: &dyn Store, run: &PublicRunRecord) -> StoreResult<u32> {
-    let own = queue_key(run);
+    let own = tables::PublicRunQueue.key(queue_key(run));
     let checks = store.range(Table::CheckQueue, &[], None, Order::Ascending, MAX_COUNTED)?.len();
     let runs = store.range(Table::PublicRunQueue, &[], Some(&own[..]), Order::Ascending, MAX_COUNTED)?.len();
     Ok(u32::try_from(checks + runs).unwrap_or(u32::MAX))
@@ -70,10 +71,14 @@ pub(crate) fn count_ahead(store: &dyn Store, run: &PublicRunRecord) -> StoreResu
 
 /// Returns an assignment's newest checker with the public tests as its only file. Returns `None` if there are no public
 /// tests, or if the checker is stopped.
-pub(crate) fn tests(store: &dyn Store, course_id: &str, assignment_id: &str) -> StoreResult<Option<v1::Checker>> {
-    let record = store.record(tables::Checkers, &key1(assignment_id))?;
+pub(crate) fn tests(
+    store: &dyn Store,
+    course_id: &CourseId,
+    assignment_id: &AssignmentId,
+) -> StoreResult<Option<v1::Checker>> {
+    let record = store.get(tables::Checkers, assignment_id)?;
     let Some(record) = record.filter(|it| !it.removed && !it.stopped) else { return Ok(None) };
-    let course = store.record(tables::Courses, &key1(course_id))?.unwrap_or_default();
+    let course = store.get(tables::Courses, course_id)?.unwrap_or_default();
     let assignment = lookup::assignment(store, course_id, assignment_id)?.unwrap_or_default();
     let mut tests = checker::to_runner(store, &course.slug, &assignment, &checker::newest(store, &record)?)?;
     tests.files.retain(|file| file.name == PUBLIC_TESTS);
@@ -91,7 +96,7 @@ pub(crate) fn tests(store: &dyn Store, course_id: &str, assignment_id: &str) -> 
 
 /// Fills in a runner's lease with the run's files and the public tests.
 pub(crate) fn fill_lease(store: &dyn Store, run: &PublicRunRecord, lease: &mut CheckLease) -> StoreResult<()> {
-    lease.checker = tests(store, &run.course_id, &run.assignment_id)?;
+    lease.checker = tests(store, run.course_id(), run.assignment_id())?;
     lease.files = file::file_refs(store, &run.file_ids)?;
     lease.directory = true;
     Ok(())

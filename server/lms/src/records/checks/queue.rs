@@ -8,8 +8,9 @@ use lectern_proto::internal::v1::CheckRecord;
 use lectern_proto::v1::CheckState;
 
 use crate::records::checks::{check, checker};
-use crate::store::keys::{ID_BYTES, NO_ID, key1, key2, key3};
-use crate::store::tables::{self, Table};
+use crate::store::keys::ID_BYTES;
+use crate::store::prelude::*;
+use crate::store::tables::{self, Key, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, prefix_end};
 
 /// The queue's priority classes. Each queue key starts with its class.
@@ -28,14 +29,14 @@ pub(crate) fn is_waiting(check: &CheckRecord) -> bool {
 }
 
 /// Returns the check's key in the queue table, which determines its position.
-pub(crate) fn key(check: &CheckRecord) -> Vec<u8> {
+pub(crate) fn key(check: &CheckRecord) -> Key<'_, tables::CheckQueue> {
     let class = if check.rerun { RERUNS } else { INTERACTIVE };
-    [key2(class, &check.course_id), key3(check.lane, check.since_ms, &check.check_id)].concat()
+    (class, check.course_id(), check.lane, check.since_ms, &check.check_id)
 }
 
 /// Returns the id of the course that was served last, or an empty string if none has been served yet.
-pub(crate) fn last_course_id(store: &dyn Store) -> StoreResult<String> {
-    Ok(store.record(tables::CheckRunners, &key1(NO_ID))?.unwrap_or_default().last_course_id)
+pub(crate) fn last_course_id(store: &dyn Store) -> StoreResult<CourseIdBuf> {
+    Ok(store.get(tables::CheckRunners, UserId::NONE)?.unwrap_or_default().last_course_id().to_owned())
 }
 
 /// The next check in the queue.
@@ -57,9 +58,9 @@ pub(crate) fn next(
 ) -> StoreResult<Option<Next>> {
     let last_course_id = last_course_id(store)?;
     for class in [INTERACTIVE, RERUNS] {
-        let (begin, end) = (key1(class), key1(class + 1));
+        let (begin, end) = (tables::CheckQueue.prefix(class), tables::CheckQueue.prefix(class + 1));
         // Start after the course that was served last, then wrap around.
-        let middle = prefix_end(&key2(class, &last_course_id)).unwrap_or_else(|| end.clone());
+        let middle = prefix_end(&tables::CheckQueue.prefix((class, &*last_course_id))).unwrap_or_else(|| end.clone());
         for (from, to) in [(&middle, &end), (&begin, &middle)] {
             if let Some(found) = next_between(store, (from, to), prepares, &skip, row_budget)? {
                 return Ok(Some(found));
@@ -83,13 +84,14 @@ fn next_between(
         let is_last = rows.len() < wanted;
         *row_budget -= rows.len();
         for (key, _) in rows {
-            if let Some(check) = check(store, &String::from_utf8_lossy(&key[key.len() - ID_BYTES..]))? {
-                let checker_record = store.record(tables::Checkers, &key1(&check.assignment_id))?.unwrap_or_default();
-                let version = checker::version(store, &check.assignment_id, check.version)?;
+            let (.., check_id) = tables::CheckQueue.parts(&key);
+            if let Some(check) = check(store, check_id)? {
+                let checker_record = store.get(tables::Checkers, check.assignment_id())?.unwrap_or_default();
+                let version = checker::version(store, check.assignment_id(), check.version)?;
                 if checker::is_held_back(&checker_record, &version) {
                     return Ok(Some(Next::HeldBack(check)));
                 }
-                if !skip(&check) && (prepares || !checker::needs_new_runner(store, &check.assignment_id, &version)?) {
+                if !skip(&check) && (prepares || !checker::needs_new_runner(store, check.assignment_id(), &version)?) {
                     return Ok(Some(Next::Ready(check)));
                 }
             }
@@ -105,7 +107,7 @@ fn next_between(
 
 /// Returns the number of checks ahead of this waiting check, assuming that no more are added.
 pub(crate) fn count_ahead(store: &dyn Store, check: &CheckRecord) -> StoreResult<u32> {
-    let (own, last) = (key(check), last_course_id(store)?);
+    let (own, last) = (tables::CheckQueue.key(key(check)), last_course_id(store)?);
     let (class, course) = own.split_at(CLASS_BYTES);
     let course = &course[..ID_BYTES];
     let count = |from: &[u8], to: Option<&[u8]>, limit: usize| -> StoreResult<usize> {

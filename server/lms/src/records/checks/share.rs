@@ -4,13 +4,14 @@ use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord};
 use lectern_proto::v1::{CheckScores, CheckState, TotalSource};
 
 use crate::records::checks::{check, checker, of_attempt, total};
+use crate::store::prelude::*;
 use crate::store::{Store, StoreResult};
 
 /// Returns an attempt's check result as `(score, total)`, if there is a result.
 pub(crate) fn of_result(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Option<(i64, i64)>> {
     Ok(result(store, assignment, user_id, attempt)?.map(|result| (result.score, total::of_check(&result))))
@@ -20,11 +21,11 @@ pub(crate) fn of_result(
 pub(crate) fn of_grade(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Option<(i64, i64)>> {
     let Some(result) = result(store, assignment, user_id, attempt)? else { return Ok(None) };
-    let version = checker::version(store, &assignment.assignment_id, result.version)?;
+    let version = checker::version(store, assignment.id(), result.version)?;
     let is_other_scale = version.total_source() == TotalSource::Assignment && result.total > version.total;
     let sets_grade = checker::settings(&version).scores() == CheckScores::Grade
         && !(result.total > 0 && (assignment.rubric || is_other_scale));
@@ -34,10 +35,10 @@ pub(crate) fn of_grade(
 fn result(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Option<CheckRecord>> {
-    let Some(row) = of_attempt(store, &assignment.assignment_id, user_id, attempt)? else { return Ok(None) };
+    let Some(row) = of_attempt(store, assignment.id(), user_id, attempt)? else { return Ok(None) };
     let check = check(store, &row.check_id)?;
     Ok(check.filter(|check| check.state() == CheckState::Checked && total::of_check(check) > 0))
 }

@@ -10,7 +10,7 @@ use crate::access::context::View;
 use crate::records::checks::parse_attempt_key;
 use crate::records::quizzes::quiz;
 use crate::records::{grade, submission};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
@@ -32,13 +32,13 @@ impl Reader {
         view: &View<'_>,
         access: &CourseAccess,
         assignment: &AssignmentRecord,
-        user_id: &str,
+        user_id: &UserId,
     ) -> Result<Self> {
-        let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
+        let grade = grade::grade(view.store, assignment.id(), user_id)?;
         let is_grader = access.is_staff();
         // An upload that started in time can still be finished or withdrawn. Keep the results hidden until the student
         // has finished or withdrawn it.
-        let is_uploading = submission::is_uploading(view, &assignment.assignment_id, user_id)?;
+        let is_uploading = submission::is_uploading(view, assignment.id(), user_id)?;
         Ok(Self {
             is_grader,
             is_closed: !is_grader && !is_uploading && quiz::is_closed_for_all(view, &access.course, assignment)?,
@@ -84,12 +84,12 @@ impl Reader {
 /// results in 24 hours.
 pub(crate) fn visible_at_ms(
     store: &dyn Store,
-    (assignment_id, user_id): (&str, &str),
+    (assignment_id, user_id): (&AssignmentId, &UserId),
     attempt: u32,
     per_day: u32,
 ) -> StoreResult<Option<i64>> {
-    let prefix = key2(assignment_id, user_id);
-    let rows = store.records(tables::CheckedAttempts, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
+    let prefix = (assignment_id, user_id);
+    let rows = store.records(tables::CheckedAttempts, prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
     let ended = rows.iter().filter_map(|(key, row)| Some((row.ended_at_ms?, parse_attempt_key(key).1)));
     Ok(release_times(ended.collect(), per_day as usize).get(&attempt).copied())
 }

@@ -10,7 +10,7 @@ use lectern_proto::internal::v1::{CheckRecord, CheckerVersionRecord};
 use lectern_proto::v1::TotalSource;
 
 use crate::records::checks::{check, checker};
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The maximum number of attempts to scan when looking for results that were stored before totals were recorded.
@@ -38,19 +38,19 @@ pub(crate) fn of_version(version: &CheckerVersionRecord, largest_max_score: i64)
 /// Returns the highest maximum score reported by any check that used this version's files.
 pub(crate) fn largest_max_score(
     store: &dyn Store,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     version: &CheckerVersionRecord,
 ) -> StoreResult<i64> {
     if let Some(largest) = checker::version(store, assignment_id, version.bundle)?.largest_max_score {
         return Ok(largest);
     }
     // Below feature level 10, the highest maximum score wasn't recorded, so find it by scanning the results.
-    let prefix = key1(assignment_id);
-    let versions = store.records(tables::CheckerVersions, &prefix, None, Order::Ascending, usize::MAX)?;
+    let prefix = assignment_id;
+    let versions = store.records(tables::CheckerVersions, prefix, None, Order::Ascending, usize::MAX)?;
     let same_files: BTreeSet<u32> =
         versions.iter().filter(|(_, other)| other.bundle == version.bundle).map(|(_, other)| other.version).collect();
     let mut largest = 0;
-    for (_, row) in store.records(tables::CheckedAttempts, &prefix, None, Order::Ascending, MAX_ATTEMPTS_SEARCHED)? {
+    for row in store.scan(tables::CheckedAttempts, prefix, MAX_ATTEMPTS_SEARCHED)? {
         if let Some(check) = check(store, &row.check_id)?.filter(|check| same_files.contains(&check.version)) {
             largest = largest.max(check.max_score);
         }

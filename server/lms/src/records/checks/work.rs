@@ -6,7 +6,7 @@ use lectern_proto::v1::CheckLease;
 
 use crate::records::checks::{checker, metadata};
 use crate::records::{file, git_history, team};
-use crate::store::keys::{key1, key3};
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, ids, lookup, tables};
 
 /// Derives the check id for a submission and checker version. The id is a digest of the submitted text, the files with
@@ -27,7 +27,7 @@ pub(crate) fn check_id(store: &dyn Store, submission: &SubmissionRecord, version
     if let Some(git) = history(store, submission, version)? {
         hasher.update(git.commit.as_bytes());
     }
-    if checker::settings(&checker::version(store, &submission.assignment_id, version)?).reads_metadata {
+    if checker::settings(&checker::version(store, submission.assignment_id(), version)?).reads_metadata {
         metadata::hash(store, submission, &mut hasher)?;
     }
     Ok(ids::from_digest(&hasher.finalize()))
@@ -40,21 +40,21 @@ pub(crate) fn history<'a>(
     version: u32,
 ) -> StoreResult<Option<&'a GitRecord>> {
     let Some(git) = submission.git.as_ref().filter(|git| !git.pack_file_id.is_empty()) else { return Ok(None) };
-    Ok(checker::settings(&checker::version(store, &submission.assignment_id, version)?).history.then_some(git))
+    Ok(checker::settings(&checker::version(store, submission.assignment_id(), version)?).history.then_some(git))
 }
 
 /// Returns a submission that contains the work to be checked.
 pub(crate) fn of(store: &dyn Store, check: &CheckRecord) -> StoreResult<SubmissionRecord> {
-    let key = key3(&check.assignment_id, &check.user_id, check.attempt);
-    team::with_text(store, store.record(tables::Submissions, &key)?.unwrap_or_default())
+    let key = (check.assignment_id(), check.user_id(), check.attempt);
+    team::with_text(store, store.get(tables::Submissions, key)?.unwrap_or_default())
 }
 
 /// Fills in a runner's lease with the work to check and the tests to run.
 pub(crate) fn fill_lease(store: &dyn Store, check: &CheckRecord, lease: &mut CheckLease) -> StoreResult<()> {
     let work = of(store, check)?;
-    let version = checker::version(store, &check.assignment_id, check.version)?;
-    let course = store.record(tables::Courses, &key1(&check.course_id))?.unwrap_or_default();
-    let assignment = lookup::assignment(store, &check.course_id, &check.assignment_id)?.unwrap_or_default();
+    let version = checker::version(store, check.assignment_id(), check.version)?;
+    let course = store.get(tables::Courses, check.course_id())?.unwrap_or_default();
+    let assignment = lookup::assignment(store, check.course_id(), &check.assignment_id)?.unwrap_or_default();
     let mut checker = checker::to_runner(store, &course.slug, &assignment, &version)?;
     checker.files.retain(|file| file.name != PUBLIC_TESTS);
     lease.checker = Some(checker);

@@ -20,8 +20,8 @@ use crate::access::context::View;
 use crate::records::checks::best;
 use crate::records::quizzes::{quiz, results};
 use crate::records::{grade, lateness, submission};
-use crate::store::keys::{key2, key3};
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, phrases, tables};
 
@@ -37,17 +37,17 @@ pub struct EffectiveAttempt {
 }
 
 /// Returns which of a student's attempts at an assignment counts.
-pub fn of(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<EffectiveAttempt> {
+pub fn of(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<EffectiveAttempt> {
     let Some(latest) = submission::latest(store, assignment_id, user_id)? else {
         return Ok(EffectiveAttempt::default());
     };
     let attempts = latest.attempt;
-    let record = store.record(tables::Counted, &key2(assignment_id, user_id))?;
+    let record = store.get(tables::Counted, (assignment_id, user_id))?;
     let chosen_by = record.as_ref().map_or(0, |record| record.chosen_by);
     let (submission, because, chosen_at_ms) = match record {
         None => (Some(latest), CountsBecause::Latest, None),
         Some(CountedRecord { attempt, chosen_at_ms, kept, .. }) => {
-            let submission = store.record(tables::Submissions, &key3(assignment_id, user_id, attempt))?;
+            let submission = store.get(tables::Submissions, (assignment_id, user_id, attempt))?;
             let because = match (kept, chosen_at_ms) {
                 (true, _) => CountsBecause::Kept,
                 (false, Some(_)) => CountsBecause::Chosen,
@@ -69,23 +69,23 @@ pub(crate) fn visible(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<EffectiveAttempt> {
-    let effective = of(view.store, &assignment.assignment_id, user_id)?;
+    let effective = of(view.store, assignment.id(), user_id)?;
     if access.is_staff() || effective.attempts < 2 || !quiz::is_quiz(assignment) {
         return Ok(effective);
     }
-    let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
+    let grade = grade::grade(view.store, assignment.id(), user_id)?;
     let is_posted = grade.is_some_and(|grade| grade.posted);
     if is_posted || results::are_scores_shown(view, &access.course, assignment, user_id)? {
         return Ok(effective);
     }
-    let submission = submission::latest(view.store, &assignment.assignment_id, user_id)?;
+    let submission = submission::latest(view.store, assignment.id(), user_id)?;
     Ok(EffectiveAttempt { submission, counted: Counted::default(), ..effective })
 }
 
 /// Returns the number of the attempt that counts, or 0 if nothing was submitted.
-pub(crate) fn attempt(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<u32> {
+pub(crate) fn attempt(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<u32> {
     Ok(of(store, assignment_id, user_id)?.counted.attempt)
 }
 
@@ -113,8 +113,8 @@ pub(crate) fn is_stored(effective: &EffectiveAttempt) -> bool {
 /// submitted before `since_ms` can't replace `current`.
 pub(crate) fn select_automatically(
     store: &dyn Store,
-    assignment_id: &str,
-    user_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
     current: &EffectiveAttempt,
     since_ms: i64,
 ) -> StoreResult<Option<CountedRecord>> {
@@ -123,10 +123,10 @@ pub(crate) fn select_automatically(
         return Ok((attempt != current.attempts).then_some(kept));
     }
     let mut top_rank = current.submission.as_ref().map(rank).unwrap_or_default();
-    let (prefix, mut after) = (key2(assignment_id, user_id), None::<Vec<u8>>);
+    let (prefix, mut after) = ((assignment_id, user_id), None::<Vec<u8>>);
     for _ in 0..limits::ATTEMPTS_SCANNED {
         // Read one attempt at a time: each may hold a long text, and the first one is usually enough.
-        let mut next = store.records(tables::Submissions, &prefix, after.as_deref(), Order::Descending, 1)?;
+        let mut next = store.records(tables::Submissions, prefix, after.as_deref(), Order::Descending, 1)?;
         let Some((key, submission)): Option<(_, SubmissionRecord)> = next.pop() else { break };
         if submission.submitted_at_ms >= since_ms {
             top_rank = top_rank.max(rank(&submission));

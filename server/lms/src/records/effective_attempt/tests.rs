@@ -187,7 +187,7 @@ fn only_counted_attempt_spends_late_days() {
     class.world.now_ms += DAY_MS;
     submit(&mut class);
     let spent = |class: &Class| {
-        let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();
+        let row = gradebook_rows::Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap();
         row.cell(1).late_days
     };
     assert_eq!(spent(&class), 0);
@@ -214,7 +214,7 @@ fn switching_attempts_cannot_spend_late_days_twice() {
     choose(&mut class, "ada", 2).unwrap();
     let again = grader_view(&class).submission.unwrap().grade.unwrap();
     assert_eq!((again.attempt, again.points_deducted), (2, 0), "the earlier submission gets the late days");
-    let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();
+    let row = gradebook_rows::Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap();
     assert_eq!([1, 2].map(|number| row.cell(number).late_days), [2, 0]);
 }
 
@@ -303,9 +303,9 @@ proptest! {
         class.set_due_date(&id, begun_ms - HOUR_MS);
         let recalculate = v1::RecalculateGradesRequest { course: "cs101".into(), ..Default::default() };
         class.world.run::<v1::RecalculateGradesResponse>("ines", Body::RecalculateGrades(recalculate)).unwrap();
-        let effective = of(&class.world.store, &id, &class.ada).unwrap();
+        let effective = of(&class.world.store, AssignmentId::new(&id), UserId::new(&class.ada)).unwrap();
         prop_assert_eq!(effective.counted.attempt, reference_attempt(&acts));
-        let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();
+        let row = gradebook_rows::Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap();
         prop_assert_eq!(row.cell(1).late, effective.submission.is_some_and(|submission| submission.late));
     }
 }

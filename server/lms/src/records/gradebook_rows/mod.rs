@@ -9,7 +9,7 @@ use lectern_grading::Mark;
 use lectern_proto::internal::v1::{GradeRecord, GradebookRowRecord, SubmissionRecord};
 
 use crate::records::{grade, lateness};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::tables::{self, Table};
 use crate::store::{Store, StoreError, StoreExt, StoreResult};
 
@@ -115,8 +115,8 @@ pub(crate) struct Row(Vec<(u32, Cell)>);
 
 impl Row {
     /// Reads a student's row. Returns an empty row if none is stored.
-    pub(crate) fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<Self> {
-        let record = store.record(tables::GradebookRows, &key2(course_id, user_id))?;
+    pub(crate) fn read(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<Self> {
+        let record = store.get(tables::GradebookRows, (course_id, user_id))?;
         record.map_or_else(|| Ok(Self::default()), |record| Self::from_record(&record))
     }
 

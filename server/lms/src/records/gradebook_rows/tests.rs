@@ -35,15 +35,15 @@ fn row_round_trips_through_record() {
 
 /// Builds the expected cell from the underlying grade, attempt and grading queue records.
 fn expected_cell(store: &dyn Store, assignment_id: &str, user_id: &str) -> Cell {
-    let (mut cell, key) = (Cell::default(), key2(assignment_id, user_id));
-    if let Some(grade) = store.record(Table::Grades, &key).unwrap() {
+    let (mut cell, key) = (Cell::default(), (AssignmentId::new(assignment_id), UserId::new(user_id)));
+    if let Some(grade) = store.get(tables::Grades, key).unwrap() {
         cell.set_grade(&grade);
     }
-    let effective = effective_attempt::of(store, assignment_id, user_id).unwrap();
+    let effective = effective_attempt::of(store, AssignmentId::new(assignment_id), UserId::new(user_id)).unwrap();
     cell.attempts = effective.attempts;
     if let Some(counted) = effective.submission {
         cell.set_counted_attempt(&counted);
-        cell.needs_grading = store.contains(Table::NeedsGrading, &key).unwrap();
+        cell.needs_grading = store.contains(tables::NeedsGrading, key).unwrap();
     }
     cell
 }
@@ -52,7 +52,7 @@ fn expected_cell(store: &dyn Store, assignment_id: &str, user_id: &str) -> Cell 
 fn act(class: &mut Class, action: u8, assignment: &str, user: &str, score: i64) {
     let (course, assignment, user) = ("cs101".to_owned(), assignment.to_owned(), user.to_owned());
     let id = if user == "ada" { class.ada.clone() } else { class.bob.clone() };
-    let row = Row::read(&class.world.store, &class.course_id, &id).unwrap();
+    let row = Row::read(&class.world.store, class.course_id(), UserId::new(&id)).unwrap();
     let cell = row.cell(if assignment == "hw1" { 1 } else { 2 });
     class.world.now_ms += 600_000;
     let _: std::result::Result<v1::SubmitResponse, String> = match action {
@@ -104,7 +104,7 @@ proptest! {
             act(&mut class, what, if first { "hw1" } else { "hw2" }, if ada { "ada" } else { "bob" }, score);
         }
         for user_id in [class.ada.clone(), class.bob.clone()] {
-            let row = Row::read(&class.world.store, &class.course_id, &user_id).unwrap();
+            let row = Row::read(&class.world.store, class.course_id(), UserId::new(&user_id)).unwrap();
             for (at, id) in ids.iter().enumerate() {
                 let number = u32::try_from(at + 1).unwrap();
                 prop_assert_eq!(row.cell(number), expected_cell(&class.world.store, id, &user_id));

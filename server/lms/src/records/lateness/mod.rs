@@ -10,8 +10,8 @@ use lectern_proto::v1::{GradingPolicy, LateInterval};
 use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::policy;
-use crate::store::keys::key3;
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
@@ -66,18 +66,18 @@ pub(crate) fn days_late(submission: &SubmissionRecord) -> u32 {
 pub(crate) fn days_spent(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     submission: &SubmissionRecord,
 ) -> StoreResult<u32> {
     let needed = days_late(submission);
     if needed == 0 {
         return Ok(0);
     }
-    let policy = policy::read(store, &assignment.course_id)?.policy.unwrap_or_default();
+    let policy = policy::read(store, assignment.course_id())?.policy.unwrap_or_default();
     if policy.late_days == 0 {
         return Ok(0);
     }
-    let spent = total_days_spent(store, &assignment.course_id, user_id, Some(assignment.number))?;
+    let spent = total_days_spent(store, assignment.course_id(), user_id, Some(assignment.number))?;
     Ok(needed.min(policy.late_days.saturating_sub(spent)))
 }
 
@@ -85,7 +85,12 @@ pub(crate) fn days_spent(
 ///
 /// Excused work spends no late days. Work with a waived late deduction spends none either, unless a newer attempt is
 /// waiting for a grade.
-fn total_days_spent(store: &dyn Store, course_id: &str, user_id: &str, except: Option<u32>) -> StoreResult<u32> {
+fn total_days_spent(
+    store: &dyn Store,
+    course_id: &CourseId,
+    user_id: &UserId,
+    except: Option<u32>,
+) -> StoreResult<u32> {
     let is_free = |cell: &Cell| cell.excused || (cell.late_waived && !cell.needs_grading);
     let row = Row::read(store, course_id, user_id)?;
     let spending = row.cells().filter(|(number, cell)| Some(*number) != except && !is_free(cell));
@@ -95,8 +100,8 @@ fn total_days_spent(store: &dyn Store, course_id: &str, user_id: &str, except: O
 /// Returns how many late days a student has left in a course, or `None` if the policy gives no late days.
 pub(crate) fn late_days_left(
     store: &dyn Store,
-    course_id: &str,
-    user_id: &str,
+    course_id: &CourseId,
+    user_id: &UserId,
     policy: &GradingPolicy,
 ) -> StoreResult<Option<u32>> {
     if policy.late_days == 0 {
@@ -116,7 +121,7 @@ pub(crate) fn deduction(
     if late_ms == 0 {
         return Ok(0);
     }
-    let policy = policy::read(store, &assignment.course_id)?.policy.unwrap_or_default();
+    let policy = policy::read(store, assignment.course_id())?.policy.unwrap_or_default();
     let rule = LateRule { policy: policy.late.unwrap_or_default() };
     Ok(rule.deduction(entered, points_possible(assignment), late_ms, submission.late_days))
 }
@@ -128,8 +133,8 @@ pub(crate) fn recalculated_deduction(
     assignment: &AssignmentRecord,
     grade: &GradeRecord,
 ) -> StoreResult<i64> {
-    let key = key3(&assignment.assignment_id, &grade.user_id, grade.attempt);
-    let attempt = store.record(tables::Submissions, &key)?;
+    let key = (assignment.id(), grade.user_id(), grade.attempt);
+    let attempt = store.get(tables::Submissions, key)?;
     match attempt.filter(|attempt| attempt.eased.is_some()) {
         Some(eased) => Ok(deduction(store, assignment, &eased, grade.entered_score)?.min(grade.points_deducted)),
         None => Ok(grade.points_deducted),

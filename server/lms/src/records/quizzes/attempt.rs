@@ -6,9 +6,10 @@ use lectern_proto::v1::{self, Answer, ItemKind, QuizAttemptState};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::quizzes::results;
-use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::phrases::{because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
+use crate::store::tables::Key;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables, validate};
 
 /// The maximum length of a typed answer, in bytes.
@@ -24,55 +25,58 @@ pub(crate) fn own(
     access: &CourseAccess,
     assignment: &AssignmentRecord,
 ) -> Result<Vec<v1::QuizAttempt>> {
-    let prefix = key2(&assignment.assignment_id, view.actor.user_id());
-    let rows = view.store.records(tables::QuizAttempts, &prefix, None, Order::Descending, MAX_LISTED_ATTEMPTS)?;
+    let prefix = (assignment.id(), view.actor.user_id());
+    let rows = view.store.records(tables::QuizAttempts, prefix, None, Order::Descending, MAX_LISTED_ATTEMPTS)?;
     let shown = rows.iter().rev().map(|(_, attempt)| results::summary(view, access, assignment, attempt));
     shown.collect()
 }
 
 /// Returns a student's latest attempt.
-pub(crate) fn latest(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Option<QuizAttemptRecord>> {
-    let prefix = key2(assignment_id, user_id);
-    let rows = store.records(tables::QuizAttempts, &prefix, None, Order::Descending, 1)?;
+pub(crate) fn latest(
+    store: &dyn Store,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+) -> StoreResult<Option<QuizAttemptRecord>> {
+    let prefix = (assignment_id, user_id);
+    let rows = store.records(tables::QuizAttempts, prefix, None, Order::Descending, 1)?;
     Ok(rows.into_iter().next().map(|(_, record)| record))
 }
 
 /// Returns how many of a student's attempts are continuations. A continuation resumes an earlier attempt that the staff
 /// reopened.
-pub(crate) fn continuations(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
+pub(crate) fn continuations(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<u32> {
     if !assignment.has_reopened {
         return Ok(0);
     }
-    Ok(latest(store, &assignment.assignment_id, user_id)?.map_or(0, |attempt| attempt.continuations))
+    Ok(latest(store, assignment.id(), user_id)?.map_or(0, |attempt| attempt.continuations))
 }
 
 /// Returns whether a student has an attempt in progress for the quiz.
-pub(crate) fn has_open_attempt(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<bool> {
-    store.contains(tables::OpenQuizAttempts, &key2(assignment_id, user_id))
+pub(crate) fn has_open_attempt(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<bool> {
+    store.contains(tables::OpenQuizAttempts, (assignment_id, user_id))
 }
 
 /// Returns whether any student has ever started the quiz.
-pub(crate) fn has_any(store: &dyn Store, assignment_id: &str) -> StoreResult<bool> {
-    Ok(!store.prefix(tables::QuizAttempts, &key1(assignment_id), None, Order::Ascending, 1)?.is_empty())
+pub(crate) fn has_any(store: &dyn Store, assignment_id: &AssignmentId) -> StoreResult<bool> {
+    Ok(store.contains_prefix(tables::QuizAttempts, assignment_id)?)
 }
 
 /// Returns the ids of students with an attempt in progress, in ascending order. Returns at most `limit` ids, starting
 /// after `after_user_id`.
 pub(crate) fn users_with_open_attempt(
     store: &dyn Store,
-    assignment_id: &str,
-    after_user_id: &str,
+    assignment_id: &AssignmentId,
+    after_user_id: &UserId,
     limit: usize,
-) -> StoreResult<Vec<String>> {
-    let after = (!after_user_id.is_empty()).then(|| key2(assignment_id, after_user_id));
-    let rows =
-        store.prefix(tables::OpenQuizAttempts, &key1(assignment_id), after.as_deref(), Order::Ascending, limit)?;
-    Ok(rows.into_iter().map(|(key, _)| String::from_utf8_lossy(&key[ID_BYTES..]).into_owned()).collect())
+) -> StoreResult<Vec<UserIdBuf>> {
+    let after = (!after_user_id.is_empty()).then(|| tables::OpenQuizAttempts.key((assignment_id, after_user_id)));
+    let rows = store.prefix(tables::OpenQuizAttempts, assignment_id, after.as_deref(), Order::Ascending, limit)?;
+    Ok(rows.into_iter().map(|(key, _)| tables::OpenQuizAttempts.parts(&key).1.to_owned()).collect())
 }
 
 /// Returns true if no student has an attempt in progress for the quiz.
-pub(crate) fn has_no_open_attempts(store: &dyn Store, assignment_id: &str) -> Result<bool> {
-    Ok(store.prefix(tables::OpenQuizAttempts, &key1(assignment_id), None, Order::Ascending, 1)?.is_empty())
+pub(crate) fn has_no_open_attempts(store: &dyn Store, assignment_id: &AssignmentId) -> Result<bool> {
+    Ok(!store.contains_prefix(tables::OpenQuizAttempts, assignment_id)?)
 }
 
 /// Returns true if the attempt hasn't been submitted or closed by a timeout yet.
@@ -81,8 +85,8 @@ pub(crate) fn is_in_progress(attempt: &QuizAttemptRecord) -> bool {
 }
 
 /// Returns the attempt's key in the `OpenQuizAttempts` table.
-pub(crate) fn open_attempt_key(attempt: &QuizAttemptRecord) -> Vec<u8> {
-    key2(&attempt.assignment_id, &attempt.user_id)
+pub(crate) fn open_attempt_key(attempt: &QuizAttemptRecord) -> Key<'_, tables::OpenQuizAttempts> {
+    (attempt.assignment_id(), attempt.user_id())
 }
 
 /// Refuses an answer that isn't valid for the question's kind or options.

@@ -4,8 +4,8 @@ use lectern_proto::internal::v1::ItemRecord;
 use lectern_proto::v1::ItemContent;
 
 use crate::access::actor::CourseAccess;
-use crate::store::keys::key2;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
@@ -16,18 +16,18 @@ pub(crate) fn matches_filter(item: &ItemRecord, topic: &str, difficulty: u32) ->
 }
 
 /// Returns the question with the given number in the course's question bank.
-pub(crate) fn read(store: &dyn Store, course_id: &str, number: u32) -> StoreResult<Option<ItemRecord>> {
-    store.record(tables::Items, &key2(course_id, number))
+pub(crate) fn read(store: &dyn Store, course_id: &CourseId, number: u32) -> StoreResult<Option<ItemRecord>> {
+    store.get(tables::Items, (course_id, number))
 }
 
 /// Returns the content of the given version of a question.
 pub(crate) fn version(store: &dyn Store, item_id: &str, version: u32) -> StoreResult<ItemContent> {
-    let record = store.record(tables::ItemVersions, &key2(item_id, version))?;
+    let record = store.get(tables::ItemVersions, (item_id, version))?;
     Ok(record.and_then(|record| record.content).unwrap_or_default())
 }
 
 pub(crate) fn open(store: &dyn Store, access: &CourseAccess, number: u32) -> Result<ItemRecord> {
-    read(store, &access.course.course_id, number)?.ok_or_else(|| {
+    read(store, access.course.id(), number)?.ok_or_else(|| {
         let course = &access.course.slug;
         because::no_question(&course, &number).into()
     })

@@ -8,6 +8,7 @@
 
 use crate::access::context::Context;
 use crate::records::anonymous::secret_hasher;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreResult};
 
 /// The BLAKE3 key derivation context, which separates these numbers from other uses of the cluster secret.
@@ -23,14 +24,14 @@ impl Draw {
     pub(crate) fn new(
         store: &dyn Store,
         context: &Context,
-        assignment_id: &str,
-        user_id: &str,
+        subject_id: &str,
+        user_id: &UserId,
         attempt: u32,
     ) -> StoreResult<Self> {
         let mut hasher = secret_hasher(store, PURPOSE)?;
         hasher.update(&context.term.to_be_bytes());
         hasher.update(&context.index.to_be_bytes());
-        hasher.update(assignment_id.as_bytes());
+        hasher.update(subject_id.as_bytes());
         hasher.update(user_id.as_bytes());
         hasher.update(&attempt.to_be_bytes());
         Ok(Self { numbers: hasher.finalize_xof() })
@@ -66,17 +67,19 @@ impl Draw {
 mod tests {
     use std::collections::BTreeMap;
 
-    use lectern_proto::internal::v1::{SetReceiptKey, command::Body};
+    use lectern_proto::internal::v1::SetReceiptKey;
+    use lectern_proto::internal::v1::command::Body;
     use lectern_proto::v1::RotateReceiptKeyResponse;
 
+    use super::*;
     use crate::store::memory::MemoryStore;
     use crate::testing::World;
 
-    use super::*;
-
     fn draw(index: u64, user_id: &str) -> Vec<u32> {
         let context = Context { index, term: 3, now_ms: 0, unconfirmed_at_ms: None, feature_level: 0 };
-        Draw::new(&MemoryStore::default(), &context, "quiz", user_id, 1).unwrap().choose((1..=10).collect(), 4)
+        Draw::new(&MemoryStore::default(), &context, AssignmentId::new("quiz"), UserId::new(user_id), 1)
+            .unwrap()
+            .choose((1..=10).collect(), 4)
     }
 
     #[test]
@@ -95,7 +98,9 @@ mod tests {
             let key = SetReceiptKey { key_id, public_key, salt, ..SetReceiptKey::default() };
             world.run::<RotateReceiptKeyResponse>("", Body::SetReceiptKey(key)).unwrap();
             let context = Context { index: 7, term: 3, now_ms: 0, unconfirmed_at_ms: None, feature_level: 0 };
-            Draw::new(&world.store, &context, "quiz", "ada", 1).unwrap().choose((1..=20).collect(), 20)
+            Draw::new(&world.store, &context, AssignmentId::new("quiz"), UserId::new("ada"), 1)
+                .unwrap()
+                .choose((1..=20).collect(), 20)
         };
         assert_ne!(draw_with(1), draw_with(2), "the draw depends on the secret");
     }

@@ -7,8 +7,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::quizzes::{attempt, bank};
 use crate::records::{assignment, dates, extension};
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
 
@@ -38,19 +38,19 @@ pub(crate) fn hides_scores(store: &dyn Store, assignment: &AssignmentRecord) -> 
 
 /// Returns a quiz's questions and settings, or `None` if they haven't been set yet.
 pub(crate) fn read(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<QuizRecord>> {
-    store.record(tables::Quizzes, &key2(&assignment.course_id, &assignment.assignment_id))
+    store.get(tables::Quizzes, (assignment.course_id(), assignment.id()))
 }
 
 /// Caches a course's question bank while questions are drawn for a quiz's pools. The bank is read at most once, even if
 /// several pools need all of it. Speed matters here, because a whole class starts an exam within a minute.
 pub(crate) struct Bank<'a> {
     pub(crate) store: &'a dyn Store,
-    pub(crate) course_id: &'a str,
+    pub(crate) course_id: &'a CourseId,
     pub(crate) all: Option<Vec<ItemRecord>>,
 }
 
 impl<'a> Bank<'a> {
-    pub(crate) fn new(store: &'a dyn Store, course_id: &'a str) -> Self {
+    pub(crate) fn new(store: &'a dyn Store, course_id: &'a CourseId) -> Self {
         Self { store, course_id, all: None }
     }
 
@@ -70,8 +70,8 @@ impl<'a> Bank<'a> {
     pub(crate) fn all(&mut self) -> Result<&[ItemRecord]> {
         if self.all.is_none() {
             let mut all = Vec::new();
-            let course = key1(self.course_id);
-            paging::each(self.store, tables::Items, &course, limits::ITEMS_PER_COURSE, |item| {
+            let course = self.course_id;
+            paging::each(self.store, tables::Items, course, limits::ITEMS_PER_COURSE, |item| {
                 all.push(item);
                 Ok(())
             })?;
@@ -102,7 +102,7 @@ pub(crate) fn is_closed_for_all(view: &View<'_>, course: &CourseRecord, assignme
             return Ok(false);
         }
     }
-    attempt::has_no_open_attempts(view.store, &assignment.assignment_id)
+    attempt::has_no_open_attempts(view.store, assignment.id())
 }
 
 /// Returns the active regrades for the given question number.

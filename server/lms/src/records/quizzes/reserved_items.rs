@@ -8,7 +8,7 @@ use lectern_proto::v1::ItemPool;
 
 use crate::access::context::View;
 use crate::records::quizzes::{attempt, bank, quiz};
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{limits, lookup, paging, tables};
 
@@ -24,14 +24,14 @@ impl ReservedItems {
     pub(crate) fn read(view: &View<'_>, course: &CourseRecord) -> Result<Self> {
         let mut reserved = Self { singles: BTreeMap::new(), pools: Vec::new() };
         let limit = limits::ASSIGNMENTS_PER_COURSE;
-        paging::each(view.store, tables::Quizzes, &key1(&course.course_id), limit, |quiz| {
-            let assignment = lookup::assignment(view.store, &quiz.course_id, &quiz.assignment_id)?;
+        paging::each(view.store, tables::Quizzes, course.id(), limit, |quiz| {
+            let assignment = lookup::assignment(view.store, quiz.course_id(), &quiz.assignment_id)?;
             let Some(assignment) = assignment else { return Ok(()) };
             if quiz::is_closed_for_all(view, course, &assignment)? {
                 return Ok(());
             }
             let mut singles = quiz.asked;
-            if attempt::has_no_open_attempts(view.store, &quiz.assignment_id)? {
+            if attempt::has_no_open_attempts(view.store, assignment.id())? {
                 singles.clear();
             }
             for entry in quiz.settings.unwrap_or_default().entries {

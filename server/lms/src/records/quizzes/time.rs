@@ -6,7 +6,7 @@ use lectern_proto::v1::{CourseState, KeepScore, OverrideSettings};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
 use crate::records::quizzes::quiz;
-use crate::store::keys::key3;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// Returns when an attempt ends, or `None` if it has no deadline. The attempt ends at the time limit or the closing
@@ -49,7 +49,7 @@ fn with_added_time(
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
 ) -> StoreResult<OverrideSettings> {
-    let overrides = extension::in_effect(store, assignment, &attempt.user_id)?;
+    let overrides = extension::in_effect(store, assignment, attempt.user_id())?;
     Ok(OverrideSettings { extra_seconds: overrides.extra_seconds.saturating_add(attempt.added_seconds), ..overrides })
 }
 
@@ -141,9 +141,9 @@ pub(crate) fn dates_for_lateness(
 /// moves by this much, so that an extension that covers the original covers the continuation too.
 pub(crate) fn continued_for_ms(store: &dyn Store, attempt: &QuizAttemptRecord) -> StoreResult<i64> {
     for number in (1..attempt.attempt).rev().filter(|_| attempt.continuation.is_some()) {
-        let key = key3(&attempt.assignment_id, &attempt.user_id, number);
-        if store.record(tables::QuizAttempts, &key)?.is_some_and(|it| it.continuation.is_none()) {
-            let submitted_ms = store.record(tables::Submissions, &key)?.map(|it| it.submitted_at_ms);
+        let key = (attempt.assignment_id(), attempt.user_id(), number);
+        if store.get(tables::QuizAttempts, key)?.is_some_and(|it| it.continuation.is_none()) {
+            let submitted_ms = store.get(tables::Submissions, key)?.map(|it| it.submitted_at_ms);
             return Ok(attempt.completed_at_ms.zip(submitted_ms).map_or(0, |(last, first)| last - first));
         }
     }

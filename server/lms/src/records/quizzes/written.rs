@@ -8,28 +8,28 @@ use lectern_proto::v1::{self, Criterion, Scoring};
 
 use crate::records::marking;
 use crate::records::quizzes::{bank, quiz};
-use crate::store::keys::key3;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// Returns a quiz attempt if it has written answers for a person to grade.
 pub(crate) fn attempt(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Option<QuizAttemptRecord>> {
     if attempt == 0 || !quiz::is_quiz(assignment) || !levels::has_written_answers(store)? {
         return Ok(None);
     }
-    let record = store.record(tables::QuizAttempts, &key3(&assignment.assignment_id, user_id, attempt))?;
+    let record = store.get(tables::QuizAttempts, (assignment.id(), user_id, attempt))?;
     Ok(record.filter(|record| record.questions.iter().any(|question| question.written)))
 }
 
 /// Returns the stored marking for an attempt. The marking's overall feedback is kept even if no written answers remain
 /// to be graded after a regrade.
 pub(crate) fn marking(store: &dyn Store, attempt: &QuizAttemptRecord) -> StoreResult<MarkingRecord> {
-    let key = key3(&attempt.assignment_id, &attempt.user_id, attempt.attempt);
-    Ok(store.record(tables::Markings, &key)?.unwrap_or_default())
+    let key = (attempt.assignment_id(), attempt.user_id(), attempt.attempt);
+    Ok(store.get(tables::Markings, key)?.unwrap_or_default())
 }
 
 /// Returns the grader's mark for a written answer, or `None` if it hasn't been graded.

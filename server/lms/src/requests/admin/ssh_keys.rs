@@ -8,10 +8,10 @@ use crate::access::context::{Tx, View};
 use crate::records::account;
 use crate::requests::admin::{auth, identities};
 use crate::rules::audit::{self, Entry};
-use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
+use crate::store::{Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
 /// Parses a public key. The API layer also calls this, so that a private key is rejected before it reaches the Raft
 /// log.
@@ -25,11 +25,11 @@ pub fn parse(text: &str) -> Result<PublicKey> {
 
 /// Adds a key to the caller's account. If the account already has the key, only the key's name is updated.
 pub(crate) fn add_ssh_key(tx: &mut Tx<'_, '_>, request: &v1::AddSshKeyRequest) -> Result<v1::AddSshKeyResponse> {
-    let user_id = tx.actor.user()?.user_id.clone();
+    let user_id = tx.actor.user()?.id().to_owned();
     let public_key = parse(&request.public_key)?;
     let name = if request.name.is_empty() { &public_key.comment } else { &request.name };
     let (name, fingerprint) = (validate::optional_line("name", name)?, public_key.fingerprint());
-    let key = match tx.store.record(tables::SshKeys, &key1(&fingerprint))? {
+    let key = match tx.store.get(tables::SshKeys, &fingerprint)? {
         Some(record) if record.user_id == user_id => SshKey { name, ..record.key.unwrap_or_default() },
         Some(_) => return refuse(because::ssh_key_of_another(&fingerprint)),
         None if keys_of(tx.store, &user_id)?.len() >= limits::SSH_KEYS_PER_USER => {
@@ -43,8 +43,8 @@ pub(crate) fn add_ssh_key(tx: &mut Tx<'_, '_>, request: &v1::AddSshKeyRequest) -
             last_used_at_ms: None,
         },
     };
-    tx.put_raw(tables::SshKeysByUser, key2(&user_id, &key.fingerprint), Vec::new());
-    tx.put(tables::SshKeys, key1(&key.fingerprint), &SshKeyRecord { key: Some(key.clone()), user_id });
+    tx.put_raw(tables::SshKeysByUser, (&user_id, &key.fingerprint), Vec::new());
+    tx.put(tables::SshKeys, &key.fingerprint, &SshKeyRecord { key: Some(key.clone()), user_id: user_id.into() });
     Ok(v1::AddSshKeyResponse { key: Some(key) })
 }
 
@@ -57,9 +57,9 @@ pub(crate) fn remove_ssh_key(
     request: &v1::RemoveSshKeyRequest,
 ) -> Result<v1::RemoveSshKeyResponse> {
     let (me, fingerprint) = (tx.actor.user()?.user_id.clone(), &request.fingerprint);
-    let record = tx.store.record(tables::SshKeys, &key1(fingerprint))?;
+    let record = tx.store.get(tables::SshKeys, fingerprint)?;
     let record = record.filter(|record| record.user_id == me || tx.actor.rights().admin);
-    let owner = record.ok_or_else(because::no_ssh_key)?.user_id;
+    let owner = record.ok_or_else(because::no_ssh_key)?.user_id().to_owned();
     if owner != me {
         let subject = lookup::person(tx.store, &owner)?.username;
         audit::write(tx, Entry { action: "key.remove", subject: &subject, ..Entry::default() });
@@ -72,29 +72,30 @@ pub(crate) fn remove_ssh_key(
 }
 
 /// Removes all keys of an account.
-pub(crate) fn remove_all(tx: &mut Tx<'_, '_>, user_id: &str) -> StoreResult<()> {
+pub(crate) fn remove_all(tx: &mut Tx<'_, '_>, user_id: &UserId) -> StoreResult<()> {
     for key in keys_of(tx.store, user_id)? {
         remove(tx, user_id, &key.fingerprint);
     }
     Ok(())
 }
 
-fn remove(tx: &mut Tx<'_, '_>, user_id: &str, fingerprint: &str) {
-    tx.delete(tables::SshKeys, key1(fingerprint));
-    tx.delete(tables::SshKeysByUser, key2(user_id, fingerprint));
+fn remove(tx: &mut Tx<'_, '_>, user_id: &UserId, fingerprint: &str) {
+    tx.delete(tables::SshKeys, fingerprint);
+    tx.delete(tables::SshKeysByUser, (user_id, fingerprint));
 }
 
 /// Returns the caller's keys, oldest first.
 pub fn list_ssh_keys(view: &View<'_>, _request: &v1::ListSshKeysRequest) -> Result<v1::ListSshKeysResponse> {
-    let mut keys = keys_of(view.store, &view.actor.user()?.user_id)?;
+    let mut keys = keys_of(view.store, view.actor.user()?.id())?;
     keys.sort_by_key(|key| key.added_at_ms);
     Ok(v1::ListSshKeysResponse { keys })
 }
 
-fn keys_of(store: &dyn Store, user_id: &str) -> StoreResult<Vec<SshKey>> {
+fn keys_of(store: &dyn Store, user_id: &UserId) -> StoreResult<Vec<SshKey>> {
     let mut keys = Vec::new();
-    for (key, _) in store.prefix(tables::SshKeysByUser, user_id.as_bytes(), None, Order::Ascending, usize::MAX)? {
-        keys.extend(store.record(tables::SshKeys, &key[ID_BYTES..])?.and_then(|record| record.key));
+    for key in store.keys(tables::SshKeysByUser, user_id, usize::MAX)? {
+        let (_, fingerprint) = tables::SshKeysByUser.parts(&key);
+        keys.extend(store.get(tables::SshKeys, fingerprint)?.and_then(|record| record.key));
     }
     Ok(keys)
 }
@@ -102,8 +103,8 @@ fn keys_of(store: &dyn Store, user_id: &str) -> StoreResult<Vec<SshKey>> {
 /// Looks up a key and its owner by fingerprint. Returns `None` if the key is unknown or the owner's account is not
 /// active.
 pub fn find(store: &dyn Store, fingerprint: &str) -> StoreResult<Option<(SshKey, User)>> {
-    let Some(record) = store.record(tables::SshKeys, &key1(fingerprint))? else { return Ok(None) };
-    let user = store.record(tables::Users, &key1(&record.user_id))?.and_then(|record| record.user);
+    let Some(record) = store.get(tables::SshKeys, fingerprint)? else { return Ok(None) };
+    let user = store.get(tables::Users, record.user_id())?.and_then(|record| record.user);
     Ok(record.key.zip(user.filter(|user| user.state() == UserState::Active)))
 }
 
@@ -117,11 +118,11 @@ pub(crate) fn sign_in_with_ssh_key(tx: &mut Tx<'_, '_>, request: &SignInWithSshK
     if identities::is_provider_sign_in_expired(&account::existing(tx.store, &user.user_id)?, tx.now_ms()) {
         return refuse(because::ssh_key_lapsed());
     }
-    let mut token = auth::add_token(tx, &user.user_id, (&request.new_token_id, ""), limits::GATE_SIGN_IN_MS, true)?;
+    let mut token = auth::add_token(tx, user.id(), (&request.new_token_id, ""), limits::GATE_SIGN_IN_MS, true)?;
     token.ssh_key.clone_from(&request.fingerprint);
-    tx.put(tables::Tokens, key1(&*token.token_id), &token);
+    tx.put(tables::Tokens, &token.token_id, &token);
     key.last_used_at_ms = Some(tx.now_ms());
     let record = SshKeyRecord { key: Some(key), user_id: user.user_id.clone() };
-    tx.put(tables::SshKeys, key1(&request.fingerprint), &record);
+    tx.put(tables::SshKeys, &request.fingerprint, &record);
     Ok(auth::sign_in_response(&token, user))
 }

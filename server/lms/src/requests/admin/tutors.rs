@@ -22,8 +22,8 @@ use crate::requests::coursework::assignments;
 use crate::requests::grading::grades;
 use crate::requests::messages::{announcements, threads};
 use crate::requests::quizzes;
-use crate::store::keys::key1;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, StoreExt, levels, lookup, tables, validate};
 
@@ -42,9 +42,10 @@ pub(crate) fn register_tutor(tx: &mut Tx<'_, '_>, request: &RegisterTutorRequest
     }
     let process = validate::optional_line("process", &request.process)?;
     let (user_id, registered_at_ms) = (tx.actor.user_id().to_owned(), tx.now_ms());
-    let key = key1(&user_id);
-    let record = TutorRecord { user_id, address, registered_at_ms, process, secure: request.secure };
-    let before = tx.store.record(tables::Tutors, &key)?;
+    let key = &*user_id;
+    let record =
+        TutorRecord { user_id: user_id.to_string(), address, registered_at_ms, process, secure: request.secure };
+    let before = tx.store.get(tables::Tutors, key)?;
     if before.is_none_or(|before| TutorRecord { registered_at_ms, ..before } != record) {
         tx.put(tables::Tutors, key, &record);
     }
@@ -55,8 +56,8 @@ pub(crate) fn register_tutor(tx: &mut Tx<'_, '_>, request: &RegisterTutorRequest
 /// can register before the old process has exited.
 pub(crate) fn leave_tutor(tx: &mut Tx<'_, '_>, request: &LeaveTutorRequest) -> Result<LeaveTutorResponse> {
     tx.actor.require_tutor()?;
-    let key = key1(tx.actor.user_id());
-    let listed = tx.store.record(tables::Tutors, &key)?;
+    let key = &tx.actor.user_id().to_owned();
+    let listed = tx.store.get(tables::Tutors, key)?;
     if listed.is_none_or(|listed| listed.process.is_empty() || listed.process == request.process) {
         tx.delete(tables::Tutors, key);
     }
@@ -65,8 +66,8 @@ pub(crate) fn leave_tutor(tx: &mut Tx<'_, '_>, request: &LeaveTutorRequest) -> R
 
 /// Returns the addresses of the tutors with active accounts, in the order in which the caller should try them.
 pub fn list_tutors(view: &View<'_>, _request: &ListTutorsRequest) -> Result<ListTutorsResponse> {
-    let asker = &view.actor.user()?.user_id;
-    let mut records = view.store.records(tables::Tutors, &[], None, Order::Ascending, MAX_TUTORS)?;
+    let asker = view.actor.user()?.id();
+    let mut records = view.store.records(tables::Tutors, (), None, Order::Ascending, MAX_TUTORS)?;
     records.sort_by_cached_key(|(_, tutor)| *blake3::hash(format!("{asker} {}", tutor.user_id).as_bytes()).as_bytes());
     let mut tutors = Vec::new();
     for (_, record) in records {
@@ -150,7 +151,7 @@ pub fn prepare_answer(view: &View<'_>, request: &PrepareAnswerRequest) -> Result
 /// assume that the question is about the course material, and give a full explanation.
 fn require_not_unpublished(view: &View<'_>, access: &CourseAccess, number: u64) -> Result<()> {
     let thread = threads::visible_thread(view, access, number)?;
-    match lookup::assignment(view.store, &access.course.course_id, &thread.assignment_id)? {
+    match lookup::assignment(view.store, access.course.id(), &thread.assignment_id)? {
         None => Ok(()),
         Some(_) => refuse(because::assignment_not_published_now()),
     }

@@ -13,8 +13,8 @@ use crate::records::account;
 use crate::requests::admin::{accounts, auth};
 use crate::rules::audit::{self, Entry};
 use crate::rules::checks::leases;
-use crate::store::keys::key1;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, Store, StoreExt, tables};
 
@@ -44,12 +44,12 @@ pub(crate) fn admit_worker(tx: &mut Tx<'_, '_>, request: &AdmitWorker) -> Result
         return refuse(because::worker_account_unusable(&username));
     }
 
-    let earlier = tx.store.record(tables::Tokens, &request.new_token_id)?;
+    let earlier = tx.store.get(tables::Tokens, &request.new_token_id)?;
     let token = if let Some(token) = earlier.filter(|token| token.user_id == user.user_id) {
         token
     } else {
-        auth::revoke_all(tx, &user.user_id, None)?;
-        let token = auth::add_token(tx, &user.user_id, (&request.new_token_id, "join"), request.lifetime_ms, false)?;
+        auth::revoke_all(tx, user.id(), None)?;
+        let token = auth::add_token(tx, user.id(), (&request.new_token_id, "join"), request.lifetime_ms, false)?;
         user.set_state(UserState::Active);
         record.user = Some(user);
         record.ever_activated = true;
@@ -65,14 +65,14 @@ pub(crate) fn admit_worker(tx: &mut Tx<'_, '_>, request: &AdmitWorker) -> Result
 pub fn worker_statuses(store: &dyn Store, now_ms: i64) -> Result<ListWorkersResponse> {
     let (mut workers, mut after) = (Vec::new(), None::<Vec<u8>>);
     loop {
-        let batch = store.records(tables::Users, &[], after.as_deref(), Order::Ascending, BATCH)?;
+        let batch = store.records(tables::Users, (), after.as_deref(), Order::Ascending, BATCH)?;
         let Some((last, _)) = batch.last() else { break };
         after = Some(last.clone());
         for (_, record) in batch {
             workers.extend(worker_status(store, record, now_ms)?);
         }
     }
-    let checks_waiting = !store.prefix(tables::CheckQueue, &[], None, Order::Ascending, 1)?.is_empty();
+    let checks_waiting = store.contains_prefix(tables::CheckQueue, ())?;
     Ok(ListWorkersResponse { workers, checks_waiting })
 }
 
@@ -82,18 +82,18 @@ fn worker_status(store: &dyn Store, record: UserRecord, now_ms: i64) -> Result<O
     if user.state() != UserState::Active || !(rights.tutor || rights.runner) {
         return Ok(None);
     }
-    let key = key1(&user.user_id);
-    let expiries = auth::tokens_of(store, &user.user_id)?.into_iter().map(|token| token.expires_at_ms);
+    let key = user.id();
+    let expiries = auth::tokens_of(store, user.id())?.into_iter().map(|token| token.expires_at_ms);
     let token_expires_at_ms = expiries.filter(|at_ms| *at_ms > now_ms).max();
-    let mut status = WorkerStatus { username: user.username, token_expires_at_ms, ..WorkerStatus::default() };
+    let mut status = WorkerStatus { username: user.username.clone(), token_expires_at_ms, ..WorkerStatus::default() };
     if rights.tutor {
         status.set_kind(WorkerKind::Tutor);
-        if let Some(tutor) = store.record(tables::Tutors, &key)? {
+        if let Some(tutor) = store.get(tables::Tutors, key)? {
             (status.running, status.address, status.secure) = (true, tutor.address, tutor.secure);
         }
     } else {
         status.set_kind(WorkerKind::Runner);
-        let processes = store.record(tables::CheckRunners, &key)?.unwrap_or_default().processes;
+        let processes = store.get(tables::CheckRunners, key)?.unwrap_or_default().processes;
         let latest = processes.into_iter().max_by_key(|process| process.seen_at_ms);
         if let Some(process) = latest.filter(|process| process.seen_at_ms + leases::REASSIGN_AFTER_MS > now_ms) {
             status.running = true;

@@ -10,18 +10,18 @@ use crate::records::checks::checker;
 use crate::requests::checks::settings;
 use crate::rules::audit;
 use crate::rules::checks::{approval, trials, walk};
-use crate::store::keys::key1;
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables, validate};
+use crate::store::{Store, StoreExt, StoreResult, tables, validate};
 
 /// The maximum number of checkers that `list_approvals` returns.
 const MAX_LISTED: usize = 200;
 
 /// Returns a course's checkers that wait for approval.
-fn waiting(store: &dyn Store, course_id: &str) -> StoreResult<Vec<(AssignmentRecord, CheckerRecord)>> {
+fn waiting(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<(AssignmentRecord, CheckerRecord)>> {
     let mut found = Vec::new();
-    for (_, assignment) in store.records(tables::Assignments, &key1(course_id), None, Order::Ascending, usize::MAX)? {
+    for assignment in store.scan(tables::Assignments, course_id, usize::MAX)? {
         let Some(record) = checker::of(store, &assignment)?.filter(|record| !record.removed) else { continue };
         if checker::needs_approval(&checker::settings(&checker::newest(store, &record)?)) {
             found.push((assignment, record));
@@ -34,11 +34,11 @@ fn waiting(store: &dyn Store, course_id: &str) -> StoreResult<Vec<(AssignmentRec
 pub fn list_approvals(view: &View<'_>, _request: &v1::ListApprovalsRequest) -> Result<v1::ListApprovalsResponse> {
     view.actor.require_admin()?;
     let mut response = v1::ListApprovalsResponse::default();
-    for (_, course) in view.store.records(tables::Courses, &[], None, Order::Ascending, usize::MAX)? {
+    for course in view.store.scan(tables::Courses, (), usize::MAX)? {
         if course.trusted_checkers {
             response.trusted_courses.push(course.slug.clone());
         }
-        for (assignment, record) in waiting(view.store, &course.course_id)? {
+        for (assignment, record) in waiting(view.store, course.id())? {
             if let Ok(access) = CourseAccess::open(view.store, view.actor, &course.slug)
                 && response.waiting.len() < MAX_LISTED
             {
@@ -59,21 +59,21 @@ pub(crate) fn trust_checkers(
     let course = tx.course(&request.course, Role::Instructor)?.course;
     let reason = validate::optional_line("reason", &request.reason)?;
     let course = CourseRecord { trusted_checkers: request.trusted, ..course };
-    tx.put(tables::Courses, key1(&course.course_id), &course);
-    let approved = if request.trusted { waiting(&*tx.store, &course.course_id)? } else { Vec::new() };
+    tx.put(tables::Courses, course.id(), &course);
+    let approved = if request.trusted { waiting(&*tx.store, course.id())? } else { Vec::new() };
     for (assignment, mut record) in approved {
-        let (assignment_id, version) = (&*assignment.assignment_id, checker::newest(&*tx.store, &record)?);
+        let (assignment_id, version) = (assignment.id(), checker::newest(&*tx.store, &record)?);
         approval::set(tx, assignment_id, (version.bundle, &checker::settings(&version).image), true)?;
         trials::restart(tx, &mut record)?;
-        tx.put(tables::Checkers, key1(assignment_id), &record);
+        tx.put(tables::Checkers, assignment_id, &record);
         if !record.stopped {
             walk::begin(tx, &assignment, CheckWalk::Resume, "")?;
         }
-        tx.event(EventKind::Assignment, &course.course_id, assignment_id, Audience::Staff);
+        tx.event(EventKind::Assignment, course.id(), assignment_id, Audience::Staff);
     }
     let change = if request.trusted { trail::checkers_trusted() } else { trail::checkers_not_trusted() };
     let entry = audit::Entry {
-        course_id: &course.course_id,
+        course_id: course.id(),
         action: "checker.set",
         subject: &course.slug,
         before: &"",

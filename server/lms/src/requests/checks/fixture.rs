@@ -1,7 +1,8 @@
 //! A test fixture for automatic checks, with a class and two runners.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{GradeRecord, command::Body};
+use lectern_proto::internal::v1::GradeRecord;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{
     self, AccountRights, CheckLease, CheckReport, CheckScores, CheckerSettings, EnrollmentType, RerunAction,
     SubmissionType, TestResult, TestVisibility,
@@ -9,9 +10,8 @@ use lectern_proto::v1::{
 
 use crate::fixture::Class;
 use crate::requests::checks;
-use crate::store::StoreExt;
-use crate::store::keys::key2;
-use crate::store::tables::Table;
+use crate::store::prelude::*;
+use crate::store::{StoreExt, tables};
 
 /// The result of a request. The error is the name of the refusal reason.
 pub(crate) type RequestResult<T> = Result<T, String>;
@@ -180,7 +180,11 @@ impl CheckFixture {
     }
 
     pub(crate) fn grade(&self, user_id: &str) -> Option<GradeRecord> {
-        self.class.world.store.record(Table::Grades, &key2(&self.assignment_id, user_id)).unwrap()
+        self.class
+            .world
+            .store
+            .get(tables::Grades, (AssignmentId::new(&self.assignment_id), UserId::new(user_id)))
+            .unwrap()
     }
 
     /// Returns a student's grade in whole points, and the graded attempt.

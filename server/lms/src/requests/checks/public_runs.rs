@@ -15,8 +15,8 @@ use crate::requests::checks::{report, runners};
 use crate::requests::coursework::uploads::{self, NewSession};
 use crate::rules::checks::public_runs;
 use crate::rules::stored_files;
-use crate::store::keys::{key1, key3};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
@@ -34,7 +34,7 @@ pub(crate) fn begin_public_run(
     let access = CourseAccess::open(&*tx.store, &tx.actor, &request.course)?;
     access.require_open()?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
-    let (course_id, assignment_id, slug) = (&assignment.course_id, &assignment.assignment_id, &assignment.slug);
+    let (course_id, assignment_id, slug) = (assignment.course_id(), assignment.id(), &assignment.slug);
     let is_open = assignment::is_open_to(&tx.view(), &access, &assignment)?;
     let Some(tests) = public_run::tests(&*tx.store, course_id, assignment_id)?.filter(|_| is_open) else {
         let is_stopped = is_open && checker::of(&*tx.store, &assignment)?.is_some_and(|it| it.stopped);
@@ -45,7 +45,7 @@ pub(crate) fn begin_public_run(
         return refuse(because::public_runs_off(&slug));
     }
     let (user_id, now_ms) = (tx.actor.user_id().to_owned(), tx.now_ms());
-    let used = public_run::quota(&*tx.store, &key3(course_id, &user_id, assignment_id), now_ms)?.begun_at_ms;
+    let used = public_run::quota(&*tx.store, (course_id, &user_id, assignment_id), now_ms)?.begun_at_ms;
     if let Some(oldest) = used.len().checked_sub(per_day as usize) {
         let until_ms = used[oldest] + QUOTA_WINDOW_MS;
         let minutes = (until_ms - now_ms + 59_999) / 60_000;
@@ -64,7 +64,7 @@ pub(crate) fn begin_public_run(
         &NewSession {
             course: &access.course,
             purpose: UploadPurpose::PublicRun,
-            assignment_id: "",
+            assignment_id: AssignmentId::new(""),
             pledge_id: "",
             directory: true,
             files: &request.files,
@@ -72,9 +72,9 @@ pub(crate) fn begin_public_run(
     )?;
     let run = PublicRunRecord {
         run_id: session.upload_id.clone(),
-        course_id: course_id.clone(),
-        assignment_id: assignment_id.clone(),
-        user_id,
+        course_id: course_id.into(),
+        assignment_id: assignment_id.into(),
+        user_id: user_id.into(),
         begun_at_ms: now_ms,
         since_ms: now_ms,
         ..PublicRunRecord::default()
@@ -111,7 +111,7 @@ pub(crate) fn delete_public_run(
 }
 
 fn find_own(tx: &Tx<'_, '_>, run_id: &str) -> Result<Option<PublicRunRecord>> {
-    let user_id = &tx.actor.user()?.user_id;
+    let user_id = tx.actor.user()?.id();
     Ok(public_run::find(&*tx.store, run_id)?.filter(|run| run.user_id == *user_id))
 }
 
@@ -119,15 +119,15 @@ fn find_own(tx: &Tx<'_, '_>, run_id: &str) -> Result<Option<PublicRunRecord>> {
 pub fn get_public_run(view: &View<'_>, request: &v1::GetPublicRunRequest) -> Result<v1::GetPublicRunResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    let key = key3(&assignment.course_id, view.actor.user_id(), &assignment.assignment_id);
-    let run = public_run::find(view.store, &public_run::quota(view.store, &key, view.now_ms)?.run_id)?;
+    let key = (assignment.course_id(), view.actor.user_id(), assignment.id());
+    let run = public_run::find(view.store, &public_run::quota(view.store, key, view.now_ms)?.run_id)?;
     Ok(v1::GetPublicRunResponse { run: run.map(|run| to_proto(view, &access, run)).transpose()? })
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, run: PublicRunRecord) -> StoreResult<v1::PublicRun> {
-    let record = view.store.record(tables::Checkers, &key1(&run.assignment_id))?.unwrap_or_default();
+    let record = view.store.get(tables::Checkers, run.assignment_id())?.unwrap_or_default();
     let runs_per_day = public_run::per_day(&checker::settings(&checker::newest(view.store, &record)?));
-    let used = public_run::quota(view.store, &public_run::quota_key(&run), view.now_ms)?.begun_at_ms.len();
+    let used = public_run::quota(view.store, public_run::quota_key(&run), view.now_ms)?.begun_at_ms.len();
     let mut check = v1::Check { state: run.state, ..v1::Check::default() };
     match run.state() {
         CheckState::Waiting => check.before = public_run::count_ahead(view.store, &run)?,
@@ -155,14 +155,14 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, run: PublicRunRecord) -> Sto
 
 /// Returns the digest of the checker's newest public tests, or nothing if it has none.
 pub(super) fn digest(store: &dyn Store, record: &CheckerRecord) -> StoreResult<Vec<u8>> {
-    let file_ids = checker::file_ids(store, &record.assignment_id, &checker::newest(store, record)?)?;
+    let file_ids = checker::file_ids(store, record.assignment_id(), &checker::newest(store, record)?)?;
     let public = file::file_refs(store, &file_ids)?.into_iter().find(|file| file.name == PUBLIC_TESTS);
     Ok(public.map(|file| file.digest).unwrap_or_default())
 }
 
 /// Returns the runs that a runner's account has leased.
-fn leased(store: &dyn Store, runner_id: &str) -> StoreResult<Vec<PublicRunRecord>> {
-    let runner = store.record(tables::CheckRunners, &key1(runner_id))?.unwrap_or_default();
+fn leased(store: &dyn Store, runner_id: &UserId) -> StoreResult<Vec<PublicRunRecord>> {
+    let runner = store.get(tables::CheckRunners, runner_id)?.unwrap_or_default();
     runner.run_ids.iter().filter_map(|id| public_run::find(store, id).transpose()).collect()
 }
 
@@ -181,7 +181,7 @@ pub(super) fn next_for(
     let runs = leased(view.store, runner_id)?.into_iter().filter_map(|run| run.lease);
     let mut has_room = free > runs.filter(|lease| lease.process == process).count();
     if free == 1 {
-        for check_id in view.store.record(tables::CheckRunners, &key1(runner_id))?.unwrap_or_default().check_ids {
+        for check_id in view.store.get(tables::CheckRunners, runner_id)?.unwrap_or_default().check_ids {
             let lease = check(view.store, &check_id)?.and_then(|check| check.lease);
             has_room &= lease.is_none_or(|lease| lease.process != process);
         }

@@ -11,6 +11,7 @@ use crate::records::checks::checker;
 use crate::rules::audit;
 use crate::rules::checks::{storage, walk};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreResult, lookup, validate};
 
@@ -32,12 +33,12 @@ pub(crate) fn rerun_checks(tx: &mut Tx<'_, '_>, request: &v1::RerunChecksRequest
         action => apply_action(find_rerun(&assignment, &record, &request.rerun_id)?, action)?,
     };
     let rerun_id = rerun.as_ref().map(|rerun| rerun.rerun_id.clone()).unwrap_or_default();
-    storage::change_checker(tx, &assignment.assignment_id, |checker| checker.rerun = rerun)?;
+    storage::change_checker(tx, assignment.id(), |checker| checker.rerun = rerun)?;
     write_audit(tx, &access, &assignment, &change, &reason);
     if let Some(walk_kind) = walk_kind {
         walk::begin(tx, &assignment, walk_kind, &rerun_id)?;
     }
-    tx.event(EventKind::Assignment, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
+    tx.event(EventKind::Assignment, assignment.course_id(), &assignment.assignment_id, Audience::Staff);
     let rerun = checker::of(&*tx.store, &assignment)?.and_then(|checker| checker.rerun);
     Ok(v1::RerunChecksResponse { rerun: rerun.map(|rerun| to_proto(&*tx.store, &rerun)).transpose()? })
 }
@@ -95,7 +96,7 @@ fn write_audit(
     reason: &str,
 ) {
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "checker.rerun",
         subject: &format!("{}/{}", access.course.slug, assignment.slug),
         after: change,
@@ -118,7 +119,7 @@ pub(crate) fn to_proto(store: &dyn Store, rerun: &RerunRecord) -> StoreResult<v1
         applied: rerun.applied,
         undone: rerun.undone,
         started_at_ms: rerun.started_at_ms,
-        started_by: Some(lookup::person(store, &rerun.started_by_user_id)?),
+        started_by: Some(lookup::person(store, rerun.started_by_user_id())?),
         busy: rerun.busy,
     })
 }

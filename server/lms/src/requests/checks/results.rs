@@ -8,8 +8,8 @@ use crate::access::context::View;
 use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue, total};
 use crate::records::{anonymous, assignment, submission};
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, decode, limits};
@@ -23,7 +23,7 @@ pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::G
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
     let attempt = match request.attempt {
-        0 => submission::attempts_used(view.store, &assignment.assignment_id, &user_id)?,
+        0 => submission::attempts_used(view.store, assignment.id(), &user_id)?,
         attempt => attempt,
     };
     let empty = v1::GetCheckResponse::default();
@@ -32,9 +32,9 @@ pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::G
     else {
         return Ok(empty);
     };
-    let Some(row) = of_attempt(view.store, &assignment.assignment_id, &user_id, attempt)? else { return Ok(empty) };
+    let Some(row) = of_attempt(view.store, assignment.id(), &user_id, attempt)? else { return Ok(empty) };
     let Some(record) = check(view.store, &row.check_id)? else { return Ok(empty) };
-    view.record_read(&access, &assignment.assignment_id, &user_id);
+    view.record_read(&access, assignment.id(), &user_id);
     let mut shown = summary(view, &access, &assignment, (&user_id, attempt), &row, &record)?;
     match record.state() {
         CheckState::Waiting => shown.before = queue::count_ahead(view.store, &record)?,
@@ -42,12 +42,12 @@ pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::G
             let reader = Reader::of(view, &access, &assignment, &user_id)?;
             let per_day = checker::settings(&checker::newest(view.store, &checker_record)?).results_per_day;
             if per_day > 0 && !reader.is_grader && !reader.is_closed {
-                let student_key = (&*assignment.assignment_id, &*user_id);
+                let student_key = (assignment.id(), &*user_id);
                 shown.shown_at_ms =
                     shown::visible_at_ms(view.store, student_key, attempt, per_day)?.filter(|at| *at > view.now_ms);
             }
             if shown.shown_at_ms.is_none() {
-                let report = view.store.record(tables::CheckReports, &key1(&record.check_id))?;
+                let report = view.store.get(tables::CheckReports, &record.check_id)?;
                 let mut report = report.and_then(|report| report.report).unwrap_or_default();
                 shown.hidden_tests = reader.redact(&mut report, total::of_check(&record));
                 shown.report = Some(report);
@@ -64,7 +64,7 @@ fn summary(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    (user_id, attempt): (&str, u32),
+    (user_id, attempt): (&UserId, u32),
     row: &CheckedAttemptRecord,
     check: &CheckRecord,
 ) -> Result<v1::Check> {
@@ -100,25 +100,25 @@ pub fn list_checks(view: &View<'_>, request: &v1::ListChecksRequest) -> Result<v
             |check: &CheckRecord| request.state() == CheckState::Unspecified || request.state() == check.state();
         match check(view.store, &row.check_id)?.filter(is_wanted) {
             Some(check) if access.sees_user(view.store, &user_id)? => {
-                let mut shown = summary(view, &access, &assignment, (&user_id, attempt), row, &check)?;
+                let mut shown = summary(view, &access, &assignment, (user_id, attempt), row, &check)?;
                 anonymous::redact_check(view, &assignment, &user_id, &mut shown)?;
                 Ok(Some(shown))
             }
             _ => Ok(None),
         }
     };
-    let prefix = key1(&assignment.assignment_id);
+    let prefix = assignment.id();
     if !anonymous::is_active(&assignment) {
         let (checks, next_page_token) =
-            paging::collect(view.store, tables::CheckedAttempts, &prefix, Order::Ascending, &page, |key, bytes| {
+            paging::collect(view.store, tables::CheckedAttempts, prefix, Order::Ascending, &page, |key, bytes| {
                 summarize(key, &decode(Table::CheckedAttempts, bytes)?)
             })?;
         return Ok(v1::ListChecksResponse { checks, next_page_token });
     }
     let (students, next_page_token) =
-        paging::collect(view.store, tables::AnonymousPeople, &prefix, Order::Ascending, &page, |_, user_id| {
-            let (student_prefix, limit) = (key2(&*assignment.assignment_id, user_id), limits::ATTEMPTS_SCANNED);
-            let rows = view.store.records(tables::CheckedAttempts, &student_prefix, None, Order::Ascending, limit)?;
+        paging::collect(view.store, tables::AnonymousPeople, prefix, Order::Ascending, &page, |_, user_id| {
+            let (student_prefix, limit) = ((assignment.id(), UserId::decode(user_id)), limits::ATTEMPTS_SCANNED);
+            let rows = view.store.records(tables::CheckedAttempts, student_prefix, None, Order::Ascending, limit)?;
             let mut checks = Vec::new();
             for (key, row) in rows {
                 checks.extend(summarize(&key, &row)?);

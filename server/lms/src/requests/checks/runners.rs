@@ -13,9 +13,9 @@ use crate::records::checks::{check, checker, work};
 use crate::records::{file, git_history};
 use crate::requests::checks::{public_runs, report};
 use crate::rules::checks::{leases, outcome, storage, trials};
-use crate::store::keys::{key1, key2};
 use crate::store::paging::PAGE_BYTES;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, tables, validate};
 
@@ -52,7 +52,7 @@ pub fn no_work() -> v1::LeaseChecksResponse {
 pub fn lease_needs_write(view: &View<'_>, request: &v1::LeaseChecksRequest, idempotency_key: &str) -> Result<bool> {
     view.actor.require_runner()?;
     let user_id = view.actor.user_id();
-    let runner = view.store.record(tables::CheckRunners, &key1(user_id))?.unwrap_or_default();
+    let runner = view.store.get(tables::CheckRunners, user_id)?.unwrap_or_default();
     let is_known = |it: &RunnerProcessRecord| {
         it.process == request.process
             && it.seen_at_ms + LAST_SEEN_REFRESH_MS > view.now_ms
@@ -60,7 +60,7 @@ pub fn lease_needs_write(view: &View<'_>, request: &v1::LeaseChecksRequest, idem
     };
     if !runner.processes.iter().any(is_known)
         || !request.ended.is_empty()
-        || view.store.contains(tables::Idempotency, &key2(user_id, idempotency_key))?
+        || view.store.contains(tables::Idempotency, (user_id, idempotency_key.as_bytes()))?
     {
         return Ok(true);
     }
@@ -144,7 +144,7 @@ fn should_leave_to_others(check: &CheckRecord, process: &str, alive: &[String]) 
 /// Returns the runner processes that have asked for work since `after_ms` and are not paused.
 fn processes_seen_since(store: &dyn Store, after_ms: i64) -> StoreResult<Vec<String>> {
     let runners: Vec<(_, CheckRunnerRecord)> =
-        store.records(tables::CheckRunners, &[], None, Order::Ascending, MAX_RUNNERS)?;
+        store.records(tables::CheckRunners, (), None, Order::Ascending, MAX_RUNNERS)?;
     let processes = runners.into_iter().flat_map(|(_, runner)| runner.processes);
     Ok(processes.filter(|it| it.seen_at_ms > after_ms && it.pause.is_none()).map(|it| it.process).collect())
 }
@@ -158,13 +158,13 @@ pub(crate) fn active_process_count(view: &View<'_>) -> StoreResult<u32> {
 /// Returns the paused runner processes that have been seen recently.
 pub(crate) fn paused(view: &View<'_>) -> StoreResult<Vec<v1::PausedRunner>> {
     let runners: Vec<(_, CheckRunnerRecord)> =
-        view.store.records(tables::CheckRunners, &[], None, Order::Ascending, MAX_RUNNERS)?;
+        view.store.records(tables::CheckRunners, (), None, Order::Ascending, MAX_RUNNERS)?;
     let mut paused = Vec::new();
     for process in runners.into_iter().flat_map(|(_, runner)| runner.processes) {
         let is_present = process.seen_at_ms + leases::PROCESS_TIMEOUT_MS > view.now_ms;
         let Some(pause) = process.pause.filter(|_| is_present) else { continue };
         paused.push(v1::PausedRunner {
-            name: lookup::person(view.store, &pause.runner_user_id)?.username,
+            name: lookup::person(view.store, pause.runner_user_id())?.username,
             reason: pause.reason,
             until_ms: process.seen_at_ms + i64::from(pause.remaining_ms),
         });
@@ -206,15 +206,15 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
 /// Returns true if the calling runner has leased a check that uses the file, either as a checker file or as a submitted
 /// file.
 pub(crate) fn is_leased_file(view: &View<'_>, file: &FileRecord) -> Result<bool> {
-    let runner = view.store.record(tables::CheckRunners, &key1(view.actor.user_id()))?.unwrap_or_default();
+    let runner = view.store.get(tables::CheckRunners, view.actor.user_id())?.unwrap_or_default();
     for check_id in &runner.check_ids {
         let Some(check) = check(view.store, check_id)?.filter(|check| check.assignment_id == file.used_by_id) else {
             continue;
         };
         let file_ids = match file.r#use() {
             FileUse::Checker => {
-                let version = checker::version(view.store, &check.assignment_id, check.version)?;
-                checker::runner_file_ids(view.store, &check.assignment_id, &version)?
+                let version = checker::version(view.store, check.assignment_id(), check.version)?;
+                checker::runner_file_ids(view.store, check.assignment_id(), &version)?
             }
             FileUse::Submission if file.git_pack => {
                 let work = work::of(view.store, &check)?;

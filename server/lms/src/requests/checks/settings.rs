@@ -17,9 +17,9 @@ use crate::requests::coursework::uploads;
 use crate::rules::checks::leases::max_check_seconds;
 use crate::rules::checks::{approval, bundle, storage, totals, trials, walk};
 use crate::rules::{audit, stored_files, unknown_fields};
-use crate::store::keys::{key1, key2};
 use crate::store::levels::{CHECK_CONTRACTS, CHECKER_TOTALS, GIT_HISTORY, PREPARATION, PUBLIC_RUNS};
 use crate::store::phrases::{Value, because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::{Store, StoreResult, lookup, paging, tables, validate};
 
@@ -39,7 +39,7 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     let (mut checker, change) = match (&request.settings, request.stopped) {
         (Some(_), Some(_)) => return refuse(because::stopping_changes_no_settings()),
         (Some(settings), None) => {
-            let stored = checker::version(&*tx.store, &assignment.assignment_id, current)?.settings;
+            let stored = checker::version(&*tx.store, assignment.id(), current)?.settings;
             let settings = unknown_fields::keep(tx, settings, stored.as_ref())?;
             save_settings(tx, &access, &assignment, before.as_ref(), &settings, request)?
         }
@@ -63,20 +63,20 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     if request.stopped.is_none() {
         trials::restart(tx, &mut checker)?;
     }
-    tx.put(tables::Checkers, key1(&assignment.assignment_id), &checker);
+    tx.put(tables::Checkers, assignment.id(), &checker);
     let assignment = set_checker_flag(tx, assignment);
     let former = trail::version(&current);
     write_audit(tx, &access, &assignment, (if current == 0 { &"" } else { &former }, &change), &reason);
     for version in [current, checker.version] {
-        let bundle = checker::version(&*tx.store, &assignment.assignment_id, version)?.bundle;
-        bundle::delete_unused(tx, &assignment.assignment_id, bundle)?;
+        let bundle = checker::version(&*tx.store, assignment.id(), version)?.bundle;
+        bundle::delete_unused(tx, assignment.id(), bundle)?;
     }
     if !checker.stopped && !checker.removed {
         // Resume any checks that were held back while the checker was stopped or was waiting for approval.
         walk::begin(tx, &assignment, CheckWalk::Resume, "")?;
     }
     let audience = if assignment::is_published(&assignment) { Audience::Course } else { Audience::Staff };
-    tx.event(EventKind::Assignment, &assignment.course_id, &assignment.assignment_id, audience);
+    tx.event(EventKind::Assignment, assignment.course_id(), &assignment.assignment_id, audience);
     let checker = to_proto(&tx.view(), &access, &assignment, &checker)?;
     Ok(v1::SetCheckerResponse {
         checker: Some(checker).filter(|_| request.settings.is_some() || request.stopped.is_some()),
@@ -89,7 +89,7 @@ fn set_checker_flag(tx: &mut Tx<'_, '_>, assignment: AssignmentRecord) -> Assign
         return assignment;
     }
     let assignment = AssignmentRecord { checker: true, ..assignment };
-    tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), &assignment);
+    tx.put(tables::Assignments, (assignment.course_id(), assignment.id()), &assignment);
     assignment
 }
 
@@ -101,7 +101,7 @@ fn write_audit(
     reason: &str,
 ) {
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "checker.set",
         subject: &format!("{}/{}", access.course.slug, assignment.slug),
         before,
@@ -121,7 +121,7 @@ fn save_settings(
     wanted: &CheckerSettings,
     request: &v1::SetCheckerRequest,
 ) -> Result<(CheckerRecord, Words)> {
-    let assignment_id = &*assignment.assignment_id;
+    let assignment_id = assignment.id();
     let last = match before {
         Some(before) => checker::newest(&*tx.store, before)?,
         None => CheckerVersionRecord::default(),
@@ -130,7 +130,7 @@ fn save_settings(
     let file_ids = if wanted.upload_id.is_empty() {
         former_files.clone()
     } else {
-        let session = uploads::course_session(tx, &assignment.course_id, &wanted.upload_id)?;
+        let session = uploads::course_session(tx, assignment.course_id(), &wanted.upload_id)?;
         let files = stored_files::finish_upload(tx, &session, FileUse::Checker, assignment_id)?;
         files.into_iter().map(|file| file.file_id).collect()
     };
@@ -186,7 +186,7 @@ fn save_settings(
     {
         let change = if settings.setup_approved { trail::setup_approved } else { trail::setup_not_approved };
         let version = CheckerVersionRecord { settings: Some(settings), ..last };
-        tx.put(tables::CheckerVersions, key2(assignment_id, version.version), &version);
+        tx.put(tables::CheckerVersions, (assignment_id, version.version), &version);
         approval::set(tx, assignment_id, (version.bundle, &image), approved)?;
         return Ok((checker_record, change(&version.version)));
     }
@@ -207,7 +207,7 @@ fn save_settings(
         setup_digest: if has_digest { request.setup_digest.clone() } else { Vec::new() },
         approved_bundle,
     };
-    tx.put(tables::CheckerVersions, key2(assignment_id, version), &record);
+    tx.put(tables::CheckerVersions, (assignment_id, version), &record);
     if approved_bundle != 0 {
         bundle::hold_approved(tx, assignment_id, approved_bundle)?;
     }
@@ -328,19 +328,13 @@ fn section_counts(
     let Some(sections) = SectionView::for_caller(store, access)? else { return Ok(None) };
     let mut counts = v1::CheckCounts::default();
     for user_id in sections.user_ids() {
-        paging::each(
-            store,
-            tables::CheckedAttempts,
-            &key2(&assignment.assignment_id, user_id),
-            usize::MAX,
-            |attempt| {
-                let state = checks::check(store, &attempt.check_id)?.unwrap_or_default().state();
-                if let Some(count) = storage::counter_for(&mut counts, state) {
-                    *count += 1;
-                }
-                Ok(())
-            },
-        )?;
+        paging::each(store, tables::CheckedAttempts, (assignment.id(), &**user_id), usize::MAX, |attempt| {
+            let state = checks::check(store, &attempt.check_id)?.unwrap_or_default().state();
+            if let Some(count) = storage::counter_for(&mut counts, state) {
+                *count += 1;
+            }
+            Ok(())
+        })?;
     }
     Ok(Some(counts))
 }
@@ -355,10 +349,10 @@ pub(super) fn to_proto(
     let newest = checker::newest(store, record)?;
     let full = checker::to_runner(store, &access.course.slug, assignment, &newest)?;
     if access.is_staff() {
-        let set_by = Some(lookup::person(store, &newest.set_by_user_id)?);
+        let set_by = Some(lookup::person(store, newest.set_by_user_id())?);
         let mut checker = v1::Checker { stopped: record.stopped, set_at_ms: newest.set_at_ms, set_by, ..full };
         if store.feature_level()? >= CHECKER_TOTALS {
-            checker.largest_max_score = total::largest_max_score(store, &assignment.assignment_id, &newest)?;
+            checker.largest_max_score = total::largest_max_score(store, assignment.id(), &newest)?;
             checker.total = total::of_version(&newest, checker.largest_max_score);
             checker.set_total_source(total::source(&newest));
             checker.blocked_by_rubric = assignment.rubric && checker::settings(&newest).scores() == CheckScores::Grade;

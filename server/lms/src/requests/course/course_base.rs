@@ -8,9 +8,9 @@ use lectern_proto::v1;
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, decode, validate};
@@ -36,22 +36,23 @@ pub(crate) fn update_course_base(
     request.entries.iter().try_for_each(check_entry)?;
     let count_before = course.base_entries;
     for name in &request.remove {
-        let key = key2(&course.course_id, name);
-        if tx.store.contains(tables::CourseBase, &key)? {
-            course.base_entries = course.base_entries.saturating_sub(1);
+        let key = (course.id(), &**name);
+        if tx.store.contains(tables::CourseBase, key)? {
             tx.delete(tables::CourseBase, key);
+            course.base_entries = course.base_entries.saturating_sub(1);
         }
     }
     for entry in &request.entries {
-        let key = key2(&course.course_id, &entry.name);
-        course.base_entries += u32::from(!tx.store.contains(tables::CourseBase, &key)?);
+        let key = (course.id(), &*entry.name);
+        let is_new = !tx.store.contains(tables::CourseBase, key)?;
         tx.put(tables::CourseBase, key, &CourseBaseRecord { entry: Some(entry.clone()) });
+        course.base_entries += u32::from(is_new);
     }
     if course.base_entries > MAX_ENTRIES {
         return refuse(because::too_many_base_entries(&MAX_ENTRIES));
     }
     if course.base_entries != count_before {
-        tx.put(tables::Courses, key1(&course.course_id), &course);
+        tx.put(tables::Courses, course.id(), &course);
     }
     Ok(v1::UpdateCourseBaseResponse {})
 }
@@ -72,9 +73,8 @@ pub fn list_course_base(view: &View<'_>, request: &v1::ListCourseBaseRequest) ->
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key1(&access.course.course_id);
     let (entries, next_page_token) =
-        paging::collect(view.store, tables::CourseBase, &prefix, Order::Ascending, &page, |_, bytes| {
+        paging::collect(view.store, tables::CourseBase, access.course.id(), Order::Ascending, &page, |_, bytes| {
             let record: CourseBaseRecord = decode(Table::CourseBase, bytes)?;
             Ok(record.entry)
         })?;

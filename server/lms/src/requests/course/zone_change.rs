@@ -14,7 +14,7 @@ use crate::requests::course::materials;
 use crate::requests::coursework::assignments;
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, missing, schedule};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, limits, tables};
 
@@ -55,18 +55,18 @@ impl Mover {
 /// number of dates that moved.
 pub(crate) fn keep_times(tx: &mut Tx<'_, '_>, course: &CourseRecord, old_zone: &str) -> Result<u32> {
     let mut mover = Mover { from: time_zone::get(old_zone), to: time_zone::get(&course.time_zone), moved: 0 };
-    let prefix = key1(&course.course_id);
+    let prefix = course.id();
     let mut after: Option<Vec<u8>> = None;
     loop {
-        let batch = tx.store.records(tables::Assignments, &prefix, after.as_deref(), Order::Ascending, BATCH)?;
+        let batch = tx.store.records(tables::Assignments, prefix, after.as_deref(), Order::Ascending, BATCH)?;
         let Some((last, _)) = batch.last() else { break };
         after = Some(last.clone());
         for (_, assignment) in batch.into_iter().filter(|(_, assignment)| !assignment.deleted) {
             move_assignment(tx, course, &assignment, &mut mover)?;
         }
     }
-    let modules = tx.store.records(tables::Modules, &prefix, None, Order::Ascending, limits::MODULES_PER_COURSE)?;
-    for mut module in modules.into_iter().filter_map(|(_, record)| record.module) {
+    let modules = tx.store.scan(tables::Modules, prefix, limits::MODULES_PER_COURSE)?;
+    for mut module in modules.into_iter().filter_map(|record| record.module) {
         if mover.apply([&mut module.release_at_ms]) {
             let request = v1::UpdateModuleRequest {
                 course: course.course_id.clone(),
@@ -77,8 +77,8 @@ pub(crate) fn keep_times(tx: &mut Tx<'_, '_>, course: &CourseRecord, old_zone: &
             materials::update_module(tx, &request)?;
         }
     }
-    let all = tx.store.records(tables::Materials, &prefix, None, Order::Ascending, limits::MATERIALS_PER_COURSE)?;
-    for (_, mut material) in all {
+    let all = tx.store.scan(tables::Materials, prefix, limits::MATERIALS_PER_COURSE)?;
+    for mut material in all {
         if mover.apply([&mut material.release_at_ms]) {
             let request = v1::UpdateMaterialRequest {
                 course: course.course_id.clone(),
@@ -111,13 +111,11 @@ fn move_assignment(
         };
         assignments::update_assignment(tx, &request)?;
     }
-    if has_moved_overrides
-        && let Some(after) = tx.store.record(tables::Assignments, &key2(&course.course_id, &before.assignment_id))?
-    {
+    if has_moved_overrides && let Some(after) = tx.store.get(tables::Assignments, (course.id(), before.id()))? {
         deadline_sweep::sweep_assignment(tx, &after, None)?;
         closing::reschedule(tx, course, &after, None)?;
         let audience = if assignment::is_published(&after) { Audience::Course } else { Audience::Staff };
-        tx.event(v1::EventKind::Assignment, &course.course_id, &after.assignment_id, audience);
+        tx.event(v1::EventKind::Assignment, course.id(), &after.assignment_id, audience);
     }
     Ok(())
 }
@@ -126,10 +124,9 @@ fn move_assignment(
 ///
 /// This doesn't use `set_override`, which would refuse the extension of a student who has left the course.
 fn move_overrides(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, mover: &mut Mover) -> Result<bool> {
-    let prefix = key1(&assignment.assignment_id);
     let (mut after, mut has_moved): (Option<Vec<u8>>, bool) = (None, false);
     loop {
-        let batch = tx.store.records(tables::Overrides, &prefix, after.as_deref(), Order::Ascending, BATCH)?;
+        let batch = tx.store.records(tables::Overrides, assignment.id(), after.as_deref(), Order::Ascending, BATCH)?;
         let Some((last, _)) = batch.last() else { return Ok(has_moved) };
         after = Some(last.clone());
         for (key, mut record) in batch {
@@ -142,11 +139,11 @@ fn move_overrides(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, mover: &mu
             record.settings = Some(settings);
             record.revision += 1;
             record.dates_moved_at_ms = Some(tx.now_ms());
-            tx.put(tables::Overrides, key, &record);
+            tx.put(tables::Overrides, tables::Overrides.parts(&key), &record);
             schedule::release(
                 tx,
                 settings.unlock.and_then(|date| date.at_ms),
-                &record.course_id,
+                record.course_id(),
                 &record.assignment_id,
             );
             missing::schedule_sweep(tx, assignment, settings.due.and_then(|date| date.at_ms))?;
@@ -197,11 +194,11 @@ mod tests {
 
     /// Returns the due date, the extension's due date and the module's release date.
     fn dates(class: &Class) -> [Option<i64>; 3] {
-        let (store, prefix) = (&class.world.store, key1(&class.course_id));
-        let (_, hw1) = store.records(tables::Assignments, &prefix, None, Order::Ascending, 1).unwrap().remove(0);
-        let extensions = store.records(tables::Overrides, &key1(&hw1.assignment_id), None, Order::Ascending, 1);
+        let (store, prefix) = (&class.world.store, class.course_id());
+        let (_, hw1) = store.records(tables::Assignments, prefix, None, Order::Ascending, 1).unwrap().remove(0);
+        let extensions = store.records(tables::Overrides, hw1.assignment_id(), None, Order::Ascending, 1);
         let (_, extension) = extensions.unwrap().remove(0);
-        let (_, module) = store.records(tables::Modules, &prefix, None, Order::Ascending, 1).unwrap().remove(0);
+        let (_, module) = store.records(tables::Modules, prefix, None, Order::Ascending, 1).unwrap().remove(0);
         let extended = extension.settings.unwrap().due.unwrap().at_ms;
         [hw1.settings.unwrap().due_at_ms, extended, module.module.unwrap().release_at_ms]
     }

@@ -11,7 +11,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::{anonymous, assignment, checks, effective_attempt, lateness};
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, limits, paging, tables};
 
@@ -26,28 +26,33 @@ pub fn get_activity(view: &View<'_>, request: &v1::GetActivityRequest) -> Result
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    let id = &assignment.assignment_id;
+    let id = assignment.id();
     let mut response = v1::GetActivityResponse::default();
     // Count the students for each check id. Identical submissions are only checked once, so they have the same id.
     let mut students_by_check: BTreeMap<String, u32> = BTreeMap::new();
-    let prefix = key1(&access.course.course_id);
-    paging::each(view.store, tables::Enrollments, &prefix, limits::STUDENTS_COUNTED, |member: EnrollmentRecord| {
-        if !enrollment::is_graded_student(&member) || !access.sees(&member) {
-            return Ok(());
-        }
-        let Some(submission) = effective_attempt::of(view.store, id, &member.user_id)?.submission else {
-            return Ok(());
-        };
-        response.submitted_at_ms.push(submission.submitted_at_ms);
-        response.late += u32::from(lateness::is_late(&submission));
-        if assignment.checker
-            && let Some(checked) = checks::of_attempt(view.store, id, &member.user_id, submission.attempt)?
-            && !checked.check_id.is_empty()
-        {
-            *students_by_check.entry(checked.check_id).or_default() += 1;
-        }
-        Ok(())
-    })?;
+    paging::each(
+        view.store,
+        tables::Enrollments,
+        access.course.id(),
+        limits::STUDENTS_COUNTED,
+        |member: EnrollmentRecord| {
+            if !enrollment::is_graded_student(&member) || !access.sees(&member) {
+                return Ok(());
+            }
+            let Some(submission) = effective_attempt::of(view.store, id, member.user_id())?.submission else {
+                return Ok(());
+            };
+            response.submitted_at_ms.push(submission.submitted_at_ms);
+            response.late += u32::from(lateness::is_late(&submission));
+            if assignment.checker
+                && let Some(checked) = checks::of_attempt(view.store, id, member.user_id(), submission.attempt)?
+                && !checked.check_id.is_empty()
+            {
+                *students_by_check.entry(checked.check_id).or_default() += 1;
+            }
+            Ok(())
+        },
+    )?;
     response.submitted_at_ms.sort_unstable();
     let min_checks = if anonymous::is_active(&assignment) { 2 } else { 1 };
     (response.tested, response.failed_tests) = count_failures(view.store, &students_by_check, min_checks)?;
@@ -71,7 +76,7 @@ fn count_failures(
         if checks::check(store, check_id)?.is_none_or(|check| check.state() != CheckState::Checked) {
             continue;
         }
-        let record = store.record(tables::CheckReports, &key1(check_id))?;
+        let record = store.get(tables::CheckReports, check_id)?;
         let report = record.and_then(|record| record.report).unwrap_or_default();
         tested += students;
         bytes += report.encoded_len();

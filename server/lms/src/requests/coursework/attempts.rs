@@ -11,9 +11,9 @@ use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, grade, queue, submission, team};
 use crate::requests::grading::rubrics;
 use crate::rules::{anonymity, audit, late_cost, level9, settle, what_counts};
-use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, decode, levels, lookup, validate};
@@ -27,7 +27,7 @@ pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Re
         effective_attempt::visible(view, &access, &assignment, &user_id)?;
     let found = match request.attempt {
         0 => submission,
-        attempt => view.store.record(tables::Submissions, &key3(&assignment.assignment_id, &user_id, attempt))?,
+        attempt => view.store.get(tables::Submissions, (assignment.id(), &user_id, attempt))?,
     };
     let submission = found.ok_or_else(|| {
         let slug = &assignment.slug;
@@ -49,14 +49,14 @@ pub fn list_attempts(view: &View<'_>, request: &v1::ListAttemptsRequest) -> Resu
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key2(&assignment.assignment_id, &user_id);
+    let prefix = (assignment.id(), &*user_id);
     let (attempts, next_page_token) =
-        paging::collect(view.store, tables::Submissions, &prefix, Order::Ascending, &page, |_, bytes| {
+        paging::collect(view.store, tables::Submissions, prefix, Order::Ascending, &page, |_, bytes| {
             let record = decode(Table::Submissions, bytes)?;
             Ok(Some(submission::to_proto(view, &access, &assignment, record)?))
         })?;
     let mut pledges = Vec::new();
-    for pledge in submission::open_pledges(view, &assignment.assignment_id, &user_id)? {
+    for pledge in submission::open_pledges(view, assignment.id(), &user_id)? {
         pledges.push(anonymous::pledge(
             view,
             &assignment,
@@ -88,10 +88,12 @@ pub fn list_submissions(view: &View<'_>, request: &v1::ListSubmissionsRequest) -
                 let (submissions, next_page_token) = anonymous::submissions(view, &access, &assignment, false, &page)?;
                 return Ok(v1::ListSubmissionsResponse { submissions, next_page_token });
             }
-            let prefix = key1(&access.course.course_id);
-            paging::scan(view.store, (tables::Enrollments, &*prefix, Order::Ascending), &page, |enrollment| {
-                submission::summary(view, &access, &assignment, &enrollment)
-            })?
+            paging::scan(
+                view.store,
+                (tables::Enrollments, access.course.id(), Order::Ascending),
+                &page,
+                |enrollment| submission::summary(view, &access, &assignment, &enrollment),
+            )?
         }
     };
     Ok(v1::ListSubmissionsResponse { submissions, next_page_token })
@@ -125,14 +127,14 @@ pub(crate) fn choose_attempt(
         // Check that the student can still pay for a late attempt. The attempt spent no units while it didn't count, so
         // the student may have spent them on other work.
         let user_id = tx.actor.user_id();
-        let key = key3(&assignment.assignment_id, user_id, request.attempt);
-        if let Some(chosen) = tx.store.record(tables::Submissions, &key)?.filter(|chosen| chosen.late) {
+        let key = (assignment.id(), user_id, request.attempt);
+        if let Some(chosen) = tx.store.get(tables::Submissions, key)?.filter(|chosen| chosen.late) {
             late_cost::require_lateness_paid(&tx.view(), &access.course, &assignment, user_id, chosen.submitted_at_ms)?;
         }
         (tx.actor.user_id().to_owned(), ChosenBy::Unspecified, String::new())
     };
     let choice = Choice { attempt: request.attempt, by, reason };
-    let others = chosen_with(&*tx.store, &access, &assignment.assignment_id, &user_id, &choice)?;
+    let others = chosen_with(&*tx.store, &access, assignment.id(), &user_id, &choice)?;
     let counted = choose(tx, &access, &assignment, &user_id, &choice)?;
     for other in others {
         choose(tx, &access, &assignment, &other, &choice)?;
@@ -148,10 +150,10 @@ pub(crate) fn choose_attempt(
 fn chosen_with(
     store: &dyn Store,
     access: &CourseAccess,
-    assignment_id: &str,
-    user_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
     choice: &Choice,
-) -> Result<Vec<String>> {
+) -> Result<Vec<UserIdBuf>> {
     let attempt =
         if choice.attempt == 0 { submission::attempts_used(store, assignment_id, user_id)? } else { choice.attempt };
     let team = team::member_ids(store, assignment_id, user_id)?;
@@ -174,13 +176,13 @@ fn named_student(
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     request: &v1::ChooseAttemptRequest,
-) -> Result<String> {
+) -> Result<UserIdBuf> {
     let student = anonymous::student_by_name(&tx.view(), access, assignment, &request.user)?;
-    let key = key3(&assignment.assignment_id, &student.user_id, request.attempt);
-    if request.attempt > 0 && !tx.store.contains(tables::Submissions, &key)? {
+    let key = (assignment.id(), student.user_id(), request.attempt);
+    if request.attempt > 0 && !tx.store.contains(tables::Submissions, key)? {
         return Err(because::student_has_no_attempt(&student.username, &request.attempt, &assignment.slug).into());
     }
-    Ok(student.user_id)
+    Ok(student.user_id().to_owned())
 }
 
 /// Refuses a student's own choice once the assignment has closed or the grade is posted.
@@ -196,7 +198,7 @@ fn choose(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     choice: &Choice,
 ) -> Result<Counted> {
     let record = choice_record(tx, assignment, user_id, choice)?;
@@ -206,7 +208,7 @@ fn choose(
     }
     let username = lookup::person(&*tx.store, user_id)?.username;
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "submission.choose",
         subject: &format!("{}/{} {username}", access.course.slug, assignment.slug),
         before: &effective_attempt::describe(&before.counted),
@@ -214,8 +216,8 @@ fn choose(
         reason: &choice.reason,
     };
     anonymity::write_audit(tx, assignment, user_id, entry)?;
-    let audience = Audience::UserAndStaff(user_id.to_owned());
-    tx.event(EventKind::Submission, &access.course.course_id, &assignment.assignment_id, audience);
+    let audience = Audience::UserAndStaff(user_id.into());
+    tx.event(EventKind::Submission, access.course.id(), &assignment.assignment_id, audience);
     Ok(after.counted)
 }
 
@@ -227,14 +229,14 @@ fn recalculate_late_deduction(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     as_graded: &EffectiveAttempt,
 ) -> Result<()> {
-    let current = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+    let current = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
     if current == *as_graded {
         return Ok(());
     }
-    let grade = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let grade = grade::grade(&*tx.store, assignment.id(), user_id)?;
     match grade.filter(|grade| grade.attempt == current.counted.attempt && !grade.late_waived) {
         Some(grade) => {
             let reason = trail::by_the_late_days_left();
@@ -249,11 +251,11 @@ fn recalculate_late_deduction(
 fn choice_record(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     choice: &Choice,
 ) -> Result<Option<CountedRecord>> {
     let (slug, attempt) = (&assignment.slug, choice.attempt);
-    let attempts = submission::attempts_used(&*tx.store, &assignment.assignment_id, user_id)?;
+    let attempts = submission::attempts_used(&*tx.store, assignment.id(), user_id)?;
     if attempts == 0 {
         return Err(because::nothing_submitted(&slug).into());
     }
@@ -262,12 +264,12 @@ fn choice_record(
     }
     if attempt > 0 {
         // A student who joined a team later doesn't share the team's earlier submissions.
-        if !tx.store.contains(tables::Submissions, &key3(&assignment.assignment_id, user_id, attempt))? {
+        if !tx.store.contains(tables::Submissions, (assignment.id(), user_id, attempt))? {
             return Err(because::no_attempt_of_yours(&attempt, &slug).into());
         }
         let (chosen_at_ms, chosen_by) = (Some(tx.now_ms()), choice.by.into());
         return Ok(Some(CountedRecord { attempt, chosen_at_ms, chosen_by, kept: false }));
     }
-    let current = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
-    Ok(effective_attempt::select_automatically(&*tx.store, &assignment.assignment_id, user_id, &current, 0)?)
+    let current = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
+    Ok(effective_attempt::select_automatically(&*tx.store, assignment.id(), user_id, &current, 0)?)
 }

@@ -9,8 +9,8 @@ use crate::records::{anonymous, assignment, document, file, git_history};
 use crate::requests::checks;
 use crate::requests::course::materials;
 use crate::requests::grading::feedback;
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Reason, Result};
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
@@ -88,7 +88,7 @@ pub fn read_redacted(view: &View<'_>, file_id: &str) -> Result<Vec<u8>> {
 pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
     view.actor.user()?;
     let not_found = || because::no_file(&file_id);
-    let file: FileRecord = view.store.record(tables::Files, &key1(file_id))?.ok_or_else(not_found)?;
+    let file: FileRecord = view.store.get(tables::Files, file_id)?.ok_or_else(not_found)?;
     if view.actor.rights().runner {
         return if checks::is_leased_file(view, &file)? { Ok(file) } else { Err(not_found().into()) };
     }
@@ -112,7 +112,7 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
         _ => access.is_staff(),
     };
     for user_id in file::owners(&file).filter(|_| is_work) {
-        readable_as_staff |= access.oversees(view.store, user_id)?;
+        readable_as_staff |= access.oversees(view.store, UserId::new(user_id))?;
     }
     let readable = readable_as_staff
         || match file.r#use() {
@@ -120,7 +120,7 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
             FileUse::Checker if file.name != PUBLIC_TESTS => false,
             FileUse::Attachment | FileUse::Checker => {
                 let assignment: Option<AssignmentRecord> =
-                    lookup::assignment(view.store, &file.course_id, &file.used_by_id)?;
+                    lookup::assignment(view.store, file.course_id(), &file.used_by_id)?;
                 match assignment {
                     Some(assignment) => assignment::is_open_to(view, &access, &assignment)?,
                     None => false,
@@ -141,7 +141,7 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
         return Err(not_found().into());
     }
     if file.r#use() == FileUse::Submission {
-        view.record_read(&access, &file.used_by_id, &file.owner_user_id);
+        view.record_read(&access, AssignmentId::new(&file.used_by_id), file.owner_user_id());
     }
     match assignment {
         Some(assignment) => Ok(anonymous::file(view, &assignment, file)?),
@@ -152,12 +152,12 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
 /// Returns true if the caller submitted the file or received it as feedback. The caller can export such a file even if
 /// they can no longer see the course.
 fn is_own_work(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
-    let course = view.store.record(tables::Courses, &key1(&file.course_id))?;
+    let course = view.store.get(tables::Courses, file.course_id())?;
     let is_submitter = matches!(file.r#use(), FileUse::Submission | FileUse::ExtensionRequest)
         && file::owners(file).any(|owner| owner == view.actor.user_id());
     Ok(course.is_some_and(|course| course.state() != lectern_proto::v1::CourseState::Deleted)
-        && view.actor.delegation_allows_course(&file.course_id)
-        && !view.actor.is_course_hidden(&file.course_id)
+        && view.actor.delegation_allows_course(file.course_id())
+        && !view.actor.is_course_hidden(file.course_id())
         && (is_submitter || is_own_feedback(view, file)?))
 }
 
@@ -166,8 +166,8 @@ fn is_own_feedback(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
     if file.r#use() != FileUse::Feedback {
         return Ok(false);
     }
-    let record = view.store.record(tables::Assignments, &key2(&file.course_id, &file.used_by_id))?;
-    let grade = view.store.record(tables::Grades, &key2(&file.used_by_id, view.actor.user_id()))?;
+    let record = view.store.get(tables::Assignments, (file.course_id(), AssignmentId::new(&file.used_by_id)))?;
+    let grade = view.store.get(tables::Grades, (AssignmentId::new(&file.used_by_id), view.actor.user_id()))?;
     Ok(record.as_ref().is_some_and(assignment::is_published)
         && grade.is_some_and(|grade| grade.posted && grade.feedback_file_ids.contains(&file.file_id)))
 }
@@ -178,8 +178,8 @@ fn assignment_of_work(store: &dyn Store, file: &FileRecord) -> StoreResult<Optio
     let assignment_id = match file.r#use() {
         FileUse::Submission => file.used_by_id.clone(),
         FileUse::ExtensionRequest => {
-            let key = key2(&file.course_id, &file.used_by_id);
-            store.record(tables::ExtensionRequests, &key)?.unwrap_or_default().assignment_id
+            let key = (file.course_id(), &*file.used_by_id);
+            store.get(tables::ExtensionRequests, key)?.unwrap_or_default().assignment_id
         }
         FileUse::Material
         | FileUse::Attachment
@@ -190,5 +190,5 @@ fn assignment_of_work(store: &dyn Store, file: &FileRecord) -> StoreResult<Optio
             return Ok(None);
         }
     };
-    lookup::assignment(store, &file.course_id, &assignment_id)
+    lookup::assignment(store, file.course_id(), &assignment_id)
 }

@@ -10,8 +10,8 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::Tx;
 use crate::records::{assignment, dates, extension, late_rules, late_settings, policy};
 use crate::requests::deadlines::extensions::{self, Target};
-use crate::store::keys::key2;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreExt, tables};
 
@@ -27,7 +27,7 @@ pub(crate) fn postpone_dates(
     if !(1..=MAX_ASSIGNMENTS).contains(&request.assignments.len()) {
         return refuse(because::no_assignments_to_postpone(&MAX_ASSIGNMENTS));
     }
-    let policy = policy::read(&*tx.store, &access.course.course_id)?.policy.unwrap_or_default();
+    let policy = policy::read(&*tx.store, access.course.id())?.policy.unwrap_or_default();
     let calendar = late_rules::calendar(&access.course, &policy);
     let whom = v1::SetOverrideRequest {
         user: request.user.clone(),
@@ -63,10 +63,10 @@ pub(crate) fn postpone(
         return refuse(because::no_time_given());
     }
     let target = Target::from_request(&*tx.store, access, whom)?;
-    let stored = tx.store.record(tables::Overrides, &key2(&assignment.assignment_id, target.id()))?;
+    let stored = tx.store.get(tables::Overrides, (assignment.id(), target.id()))?;
     let own = stored.as_ref().and_then(|record| record.settings).unwrap_or_default();
     let in_effect = match &target {
-        Target::Student(student) => extension::in_effect(&*tx.store, assignment, &student.user_id)?,
+        Target::Student(student) => extension::in_effect(&*tx.store, assignment, student.user_id())?,
         Target::Section(_) => extension::of_assignment(&*tx.store, assignment)?.remove(target.id()).unwrap_or_default(),
     };
     let (Some(due), lock) = dates::configured_due_and_lock(assignment, &in_effect) else {

@@ -7,8 +7,9 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{account, anonymous};
 use crate::rules::audit;
-use crate::store::keys::{NO_ID, key2};
+use crate::store::keys::NO_ID;
 use crate::store::paging::{self, PageRequest};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, decode, ids, lookup};
@@ -66,7 +67,8 @@ pub fn list_audit(view: &View<'_>, request: &ListAuditRequest) -> Result<ListAud
     let filter = AuditFilter::new(view, request)?;
     if let (None, Some(until_ms)) = (&page.after, request.until_ms) {
         // Ids are ordered by time, so the scan can skip entries after `until_ms`.
-        page.after = Some(key2(&*scope, &ids::first_after(until_ms.saturating_add(SLACK_MS))));
+        page.after =
+            Some(tables::Audit.key((CourseId::new(&scope), &ids::first_after(until_ms.saturating_add(SLACK_MS)))));
     }
     let mut passed_range_start = false;
     let pick = |_: &[u8], bytes: &[u8]| {
@@ -76,7 +78,7 @@ pub fn list_audit(view: &View<'_>, request: &ListAuditRequest) -> Result<ListAud
         if filter.matches(&entry) { to_proto(view, entry).map(Some) } else { Ok(None) }
     };
     let (entries, next_page_token) =
-        paging::collect(view.store, tables::Audit, scope.as_bytes(), Order::Descending, &page, pick)?;
+        paging::collect(view.store, tables::Audit, CourseId::new(&scope), Order::Descending, &page, pick)?;
     // Once the scan is past `since_ms`, further pages can't have any matches.
     let next_page_token = if passed_range_start { String::new() } else { next_page_token };
     Ok(ListAuditResponse { entries, next_page_token })
@@ -85,7 +87,7 @@ pub fn list_audit(view: &View<'_>, request: &ListAuditRequest) -> Result<ListAud
 fn to_proto(view: &View<'_>, record: AuditRecord) -> Result<AuditEntry> {
     let actor = match (&*record.operator, &*record.actor_user_id) {
         ("", "") => None,
-        ("", user_id) => Some(lookup::person(view.store, user_id)?),
+        ("", user_id) => Some(lookup::person(view.store, UserId::new(user_id))?),
         (operator, _) => Some(operator_ref(operator)),
     };
     Ok(AuditEntry {

@@ -12,9 +12,9 @@ use crate::access::sections;
 use crate::records::document;
 use crate::rules::{audit, usage};
 use crate::store::ids::is_id;
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
@@ -40,9 +40,9 @@ pub(crate) fn create_announcement(
         section_ids: sections::resolve(&*tx.store, &access.course, &request.sections)?,
         ..AnnouncementRecord::default()
     };
-    tx.put(tables::Announcements, key2(&record.course_id, &record.announcement_id), &record);
-    tx.put_raw(tables::AnnouncementReads, key2(tx.actor.user_id(), &record.announcement_id), Vec::new());
-    tx.event(EventKind::Announcement, &record.course_id, &record.announcement_id, Audience::Course);
+    tx.put(tables::Announcements, (record.course_id(), &record.announcement_id), &record);
+    tx.put_raw(tables::AnnouncementReads, (record.author_user_id(), &record.announcement_id), Vec::new());
+    tx.event(EventKind::Announcement, record.course_id(), &record.announcement_id, Audience::Course);
     Ok(v1::CreateAnnouncementResponse { announcement: Some(to_proto(&tx.view(), &access, record)?) })
 }
 
@@ -75,7 +75,7 @@ pub(crate) fn update_announcement(
 fn require_current_revision(store: &dyn Store, record: &AnnouncementRecord, base_revision: Option<u32>) -> Result<()> {
     let revision = record.revision;
     check_revision(base_revision.map(u64::from), revision.into(), || {
-        let by = lookup::person(store, &record.edited_by_user_id)?.username;
+        let by = lookup::person(store, record.edited_by_user_id())?.username;
         Ok(because::announcement_changed(&by, &revision))
     })
 }
@@ -86,10 +86,10 @@ fn replace(
     before: AnnouncementRecord,
     record: &AnnouncementRecord,
 ) -> Result<()> {
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     usage::free_text(tx, course_id, None, text_size(&before))?;
     usage::charge_text(tx, &access.course, None, text_size(record))?;
-    tx.put(tables::Announcements, key2(course_id, &record.announcement_id), record);
+    tx.put(tables::Announcements, (course_id, &record.announcement_id), record);
     let title = &record.title;
     let after = if record.body == before.body { title.to_words() } else { trail::other_text(title) };
     let entry = audit::Entry {
@@ -116,9 +116,9 @@ pub(crate) fn delete_announcement(
 ) -> Result<v1::DeleteAnnouncementResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let record = find(tx.store, &access, &request.announcement_id)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     usage::free_text(tx, course_id, None, text_size(&record))?;
-    tx.delete(tables::Announcements, key2(course_id, &record.announcement_id));
+    tx.delete(tables::Announcements, (course_id, &record.announcement_id));
     let entry = audit::Entry {
         course_id,
         action: "announcement.delete",
@@ -138,7 +138,7 @@ pub fn list_announcements(
 ) -> Result<v1::ListAnnouncementsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let rows = (Table::Announcements, &*key1(&access.course.course_id), Order::Descending);
+    let rows = (tables::Announcements, access.course.id(), Order::Descending);
     let (announcements, next_page_token) = paging::scan(view.store, rows, &page, |record: AnnouncementRecord| {
         is_visible(&access, &record).then(|| to_proto(view, &access, record)).transpose()
     })?;
@@ -158,11 +158,12 @@ pub(crate) fn is_visible(access: &CourseAccess, record: &AnnouncementRecord) -> 
 /// Marks an announcement as read by the actor.
 pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, access: &CourseAccess, announcement_id: &str) -> Result<()> {
     let record = find(tx.store, access, announcement_id)?;
-    let key = key2(tx.actor.user_id(), &record.announcement_id);
-    if !tx.store.contains(tables::AnnouncementReads, &key)? {
+    let user_id = tx.actor.user_id().to_owned();
+    let key = (&*user_id, &*record.announcement_id);
+    if !tx.store.contains(tables::AnnouncementReads, key)? {
         tx.put_raw(tables::AnnouncementReads, key, Vec::new());
-        let me = Audience::User(tx.actor.user_id().into());
-        tx.event(EventKind::ReadState, &record.course_id, &record.announcement_id, me);
+        let me = Audience::User(user_id.into());
+        tx.event(EventKind::ReadState, record.course_id(), &record.announcement_id, me);
     }
     Ok(())
 }
@@ -175,12 +176,12 @@ pub(crate) fn unread(view: &View<'_>, access: &CourseAccess) -> Result<Vec<v1::U
 /// Returns the course's recent announcements, each with a flag that is true if the caller hasn't read it. With
 /// `unread_only`, announcements that were read are skipped.
 pub(crate) fn latest(view: &View<'_>, access: &CourseAccess, unread_only: bool) -> Result<Vec<(v1::UnreadItem, bool)>> {
-    let (course, course_id) = (&access.course, &access.course.course_id);
-    let rows = view.store.prefix(tables::Announcements, &key1(course_id), None, Order::Descending, MAX_COUNTED)?;
+    let (course, course_id) = (&access.course, access.course.id());
+    let rows = view.store.prefix(tables::Announcements, course_id, None, Order::Descending, MAX_COUNTED)?;
     let mut latest = Vec::new();
     for (key, bytes) in rows {
-        let announcement_id = &key[course_id.len()..];
-        let read = view.store.contains(tables::AnnouncementReads, &key2(view.actor.user_id(), announcement_id))?;
+        let (_, announcement_id) = tables::Announcements.parts(&key);
+        let read = view.store.contains(tables::AnnouncementReads, (view.actor.user_id(), announcement_id))?;
         if read && unread_only {
             continue;
         }
@@ -202,14 +203,14 @@ pub(crate) fn latest(view: &View<'_>, access: &CourseAccess, unread_only: bool) 
 }
 
 /// Returns the text of an announcement.
-pub(crate) fn body(store: &dyn Store, course_id: &str, announcement_id: &str) -> StoreResult<Option<String>> {
-    let record = store.record(tables::Announcements, &key2(course_id, announcement_id))?;
+pub(crate) fn body(store: &dyn Store, course_id: &CourseId, announcement_id: &str) -> StoreResult<Option<String>> {
+    let record = store.get(tables::Announcements, (course_id, announcement_id))?;
     Ok(record.map(|record| record.body))
 }
 
 fn find(store: &dyn Store, access: &CourseAccess, announcement_id: &str) -> Result<AnnouncementRecord> {
     let record = if is_id(announcement_id) {
-        store.record(tables::Announcements, &key2(&access.course.course_id, announcement_id))?
+        store.get(tables::Announcements, (access.course.id(), announcement_id))?
     } else {
         None
     };
@@ -218,17 +219,17 @@ fn find(store: &dyn Store, access: &CourseAccess, announcement_id: &str) -> Resu
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, record: AnnouncementRecord) -> Result<v1::Announcement> {
-    let read_key = key2(view.actor.user_id(), &record.announcement_id);
+    let read_key = (view.actor.user_id(), &*record.announcement_id);
     let edited_by = Some(&*record.edited_by_user_id).filter(|user_id| !user_id.is_empty());
     Ok(v1::Announcement {
         course_slug: access.course.slug.clone(),
-        sections: sections::names(view.store, &record.course_id, &record.section_ids)?,
+        sections: sections::names(view.store, record.course_id(), &record.section_ids)?,
+        author: Some(lookup::person(view.store, record.author_user_id())?),
         title: record.title,
         body: document::text_for(access, &record.body),
-        author: Some(lookup::person(view.store, &record.author_user_id)?),
         created_at_ms: record.created_at_ms,
-        unread: !view.store.contains(tables::AnnouncementReads, &read_key)?,
-        edited_by: edited_by.map(|user_id| lookup::person(view.store, user_id)).transpose()?,
+        unread: !view.store.contains(tables::AnnouncementReads, read_key)?,
+        edited_by: edited_by.map(|user_id| lookup::person(view.store, UserId::new(user_id))).transpose()?,
         edited_at_ms: record.edited_at_ms,
         revision: record.revision,
         original_body: record.original_body.filter(|_| access.is_staff()),

@@ -14,6 +14,7 @@ use crate::records::account;
 use crate::records::likeness::{self, Likeness};
 use crate::requests::people::sis::{self, Column, Row, Sheet};
 use crate::store::phrases::{Value, names, rows};
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, bad_row};
 use crate::store::{Store, levels, phrases, validate};
 
@@ -276,7 +277,7 @@ fn misleading_column(store: &dyn Store, row: &User, record: &UserRecord) -> Resu
 }
 
 /// Returns true if a row that matches the account `user_id` also has the login of another account.
-pub(crate) fn is_login_of_another(store: &dyn Store, login: &str, user_id: &str) -> Result<bool> {
+pub(crate) fn is_login_of_another(store: &dyn Store, login: &str, user_id: &UserId) -> Result<bool> {
     Ok(!login.is_empty()
         && store.feature_level()? >= levels::SAME_PERSON
         && account::by_username(store, login)?.is_some_and(|other| id_of(&other) != user_id))

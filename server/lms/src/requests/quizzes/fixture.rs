@@ -1,7 +1,8 @@
 //! Test fixture for quizzes: a class with a question bank and one quiz.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{Advance, QuizAttemptRecord, command::Body};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{Advance, QuizAttemptRecord};
 use lectern_proto::v1::{
     self, Answer, ItemContent, ItemKind, ItemOption, NumericAnswer, QuizEntry, QuizSettings, ResultsWhen,
     SubmissionType,
@@ -9,9 +10,8 @@ use lectern_proto::v1::{
 
 use crate::fixture::{Class, HOUR_MS};
 use crate::jobs;
-use crate::store::StoreExt;
-use crate::store::keys::key3;
-use crate::store::tables::Table;
+use crate::store::prelude::*;
+use crate::store::{StoreExt, tables};
 
 pub(crate) type TestResult<R> = Result<R, String>;
 
@@ -184,12 +184,13 @@ impl Exam {
     }
 
     pub(crate) fn stored(&self, user_id: &str, attempt: u32) -> QuizAttemptRecord {
-        let key = key3(&self.id, user_id, attempt);
-        self.class.world.store.record(Table::QuizAttempts, &key).unwrap().unwrap()
+        let key = (AssignmentId::new(&self.id), UserId::new(user_id), attempt);
+        self.class.world.store.get(tables::QuizAttempts, key).unwrap().unwrap()
     }
 
     pub(crate) fn grade(&self, user_id: &str) -> Option<lectern_proto::internal::v1::GradeRecord> {
-        crate::records::grade::grade(&self.class.world.store, &self.id, user_id).unwrap()
+        crate::records::grade::grade(&self.class.world.store, AssignmentId::new(&self.id), UserId::new(user_id))
+            .unwrap()
     }
 
     /// Advances the clock by `ms` and runs all scheduled jobs that are due, as the leader would.

@@ -4,15 +4,15 @@ use lectern_proto::internal::v1::AuditRecord;
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
-use crate::store::keys::{NO_ID, key2};
 use crate::store::phrases::Value;
+use crate::store::prelude::*;
 use crate::store::{phrases, tables};
 
 /// A change to record in the audit trail.
 #[derive(Clone)]
 pub struct Entry<'a> {
     /// The course id, or empty for a cluster-wide change.
-    pub course_id: &'a str,
+    pub course_id: &'a CourseId,
     /// The action, such as `grade.set`.
     pub action: &'a str,
     /// The object that was changed, such as `cs101/hw1 ada`.
@@ -27,23 +27,28 @@ pub struct Entry<'a> {
 
 impl Default for Entry<'_> {
     fn default() -> Self {
-        Self { course_id: "", action: "", subject: &"", before: &"", after: &"", reason: &"" }
+        Self { course_id: CourseId::new(""), action: "", subject: &"", before: &"", after: &"", reason: &"" }
     }
 }
 
 /// Writes an audit entry with the current command's actor and time.
 pub fn write(tx: &mut Tx<'_, '_>, entry: Entry<'_>) {
-    write_with_hidden_student(tx, entry, "", "");
+    write_with_hidden_student(tx, entry, AssignmentId::new(""), UserId::new(""));
 }
 
 /// Writes an audit entry whose subject hides the student's name. The assignment and user ids are stored in hidden
 /// fields. For an ordinary entry, both ids are empty. Other modules should use `anonymity::write_audit`.
-pub(crate) fn write_with_hidden_student(tx: &mut Tx<'_, '_>, entry: Entry<'_>, assignment_id: &str, user_id: &str) {
+pub(crate) fn write_with_hidden_student(
+    tx: &mut Tx<'_, '_>,
+    entry: Entry<'_>,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+) {
     let audit_id = tx.ids.next_id();
     let [(subject, subject_words), (before, before_words), (after, after_words), (reason, reason_words)] =
         [entry.subject, entry.before, entry.after, entry.reason]
             .map(|value| phrases::to_stored(value.to_words(), tx.context.feature_level));
-    let scope = if entry.course_id.is_empty() { NO_ID } else { entry.course_id };
+    let scope = if entry.course_id.is_empty() { CourseId::NONE } else { entry.course_id };
     let record = AuditRecord {
         audit_id: audit_id.clone(),
         at_ms: tx.now_ms(),
@@ -63,7 +68,7 @@ pub(crate) fn write_with_hidden_student(tx: &mut Tx<'_, '_>, entry: Entry<'_>, a
         reason_words,
         subject_words,
     };
-    tx.put(tables::Audit, key2(scope, &audit_id), &record);
+    tx.put(tables::Audit, (scope, &audit_id), &record);
     let audience = if entry.course_id.is_empty() { Audience::Admins } else { Audience::Staff };
     tx.event(EventKind::Audit, entry.course_id, &audit_id, audience);
 }

@@ -86,7 +86,7 @@ fn time_filter_finds_out_of_order_entries() {
     for (at_ms, subject) in [(begin + 1, "slow"), (begin + 3, "second"), (begin - 1, "before"), (begin + 4, "first")] {
         let audit_id = world.id();
         let record = AuditRecord { audit_id: audit_id.clone(), at_ms, subject: subject.into(), ..Default::default() };
-        let (table, key) = (Table::Audit, key2(NO_ID, &audit_id));
+        let (table, key) = (Table::Audit, tables::Audit.key((CourseId::NONE, &audit_id)));
         world.store.commit(vec![Change { table, key, value: Some(encode(&record)) }]);
     }
     let mut request = ListAuditRequest { since_ms: Some(begin), page_size: 2, ..Default::default() };

@@ -10,15 +10,15 @@ use lectern_proto::v1::{CheckerSettings, SetCheckerRequest};
 use crate::access::context::Tx;
 use crate::records::checks::checker;
 use crate::rules::checks::bundle;
-use crate::store::keys::{key1, key2};
 use crate::store::levels::PREPARATION;
+use crate::store::prelude::*;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Checks whether newly uploaded tests can inherit the approval of an earlier upload. Returns the version of that
 /// earlier upload, or 0 if they can't.
 pub(crate) fn inheritable(
     tx: &Tx<'_, '_>,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     last: &CheckerVersionRecord,
     request: &SetCheckerRequest,
 ) -> StoreResult<u32> {
@@ -40,18 +40,17 @@ pub(crate) fn inheritable(
 /// not granted approval.
 pub(crate) fn set(
     tx: &mut Tx<'_, '_>,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     (bundle, image): (u32, &str),
     approved: bool,
 ) -> StoreResult<()> {
-    let prefix = key1(assignment_id);
-    let versions = tx.store.records(tables::CheckerVersions, &prefix, None, Order::Ascending, usize::MAX)?;
+    let versions = tx.store.records(tables::CheckerVersions, assignment_id, None, Order::Ascending, usize::MAX)?;
     for (key, mut version) in versions {
         let settings = checker::settings(&version);
         let is_covered = !approved || settings.image.is_empty() || settings.image == image;
         if version.bundle == bundle && settings.setup_approved != approved && is_covered {
             version.settings = Some(CheckerSettings { setup_approved: approved, ..settings });
-            tx.put(tables::CheckerVersions, key, &version);
+            tx.put(tables::CheckerVersions, tables::CheckerVersions.parts(&key), &version);
         }
     }
     if approved { Ok(()) } else { bundle::release_approved(tx, assignment_id, bundle) }
@@ -61,12 +60,12 @@ pub(crate) fn set(
 /// files are approved. If the course is trusted, the files are approved immediately.
 pub(crate) fn require(
     tx: &mut Tx<'_, '_>,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     mut version: CheckerVersionRecord,
     is_trusted: bool,
 ) -> StoreResult<()> {
     version.settings.get_or_insert_default().has_setup = true;
-    tx.put(tables::CheckerVersions, key2(assignment_id, version.version), &version);
+    tx.put(tables::CheckerVersions, (assignment_id, version.version), &version);
     bundle::release_approved(tx, assignment_id, version.bundle)?;
     set(tx, assignment_id, (version.bundle, &checker::settings(&version).image), is_trusted)
 }

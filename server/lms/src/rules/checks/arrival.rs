@@ -10,7 +10,7 @@ use crate::records::{effective_attempt, submission};
 use crate::rules::checks::{outcome, storage};
 use crate::rules::level9::what_counts;
 use crate::rules::settle;
-use crate::store::keys::{key2, key3};
+use crate::store::prelude::*;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Queues a check for a newly stored attempt, if the assignment has a checker.
@@ -26,7 +26,7 @@ pub(crate) fn queue_check(
     let checker = checker::of(&*tx.store, assignment)?.filter(|checker| !checker.removed);
     let Some(checker) = checker.filter(|_| !quiz::is_quiz(assignment)) else { return Ok(counted) };
     let version = checker::newest(&*tx.store, &checker)?;
-    let (assignment_id, user_id) = (&*assignment.assignment_id, submission::user_of(submission.submitter.as_ref()));
+    let (assignment_id, user_id) = (assignment.id(), submission::user_of(submission.submitter.as_ref()));
     let before = storage::find_or_create(tx, &version, submission, false)?;
     let mut check = CheckRecord { attempts: before.attempts + 1, ..before.clone() };
     take_queue_position(tx, &mut check, &earlier_waiting_checks(tx, assignment_id, user_id, submission.attempt)?);
@@ -37,7 +37,7 @@ pub(crate) fn queue_check(
         queued_at_ms: tx.now_ms(),
         ..CheckedAttemptRecord::default()
     };
-    tx.put(tables::CheckedAttempts, key3(assignment_id, user_id, submission.attempt), &row);
+    tx.put(tables::CheckedAttempts, (assignment_id, user_id, submission.attempt), &row);
     if has_ended(&check) {
         outcome::deliver(tx, &check.check_id, user_id);
     }
@@ -56,13 +56,13 @@ pub(crate) fn queue_check(
 /// Returns the waiting checks of the two previous attempts, newest first. Stops at the first check that isn't waiting.
 fn earlier_waiting_checks(
     tx: &Tx<'_, '_>,
-    assignment_id: &str,
-    user_id: &str,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Vec<CheckRecord>> {
-    let own = key3(assignment_id, user_id, attempt);
-    let prefix = key2(assignment_id, user_id);
-    let rows = tx.store.records(tables::CheckedAttempts, &prefix, Some(&own), Order::Descending, 2)?;
+    let own = tables::CheckedAttempts.key((assignment_id, user_id, attempt));
+    let prefix = (assignment_id, user_id);
+    let rows = tx.store.records(tables::CheckedAttempts, prefix, Some(&own), Order::Descending, 2)?;
     let mut waiting = Vec::new();
     for (_, row) in rows {
         match check(&*tx.store, &row.check_id)?.filter(queue::is_waiting) {

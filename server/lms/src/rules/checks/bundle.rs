@@ -7,14 +7,14 @@ use crate::access::context::Tx;
 use crate::records::checks::checker;
 use crate::rules::checks::trials;
 use crate::rules::stored_files;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Takes a reference to the bundle that a new check needs.
 pub(crate) fn hold(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
     let mut bundle = bundle_of(tx, check)?;
     bundle.open += 1;
-    put(tx, &check.assignment_id, &bundle);
+    put(tx, check.assignment_id(), &bundle);
     Ok(())
 }
 
@@ -22,24 +22,24 @@ pub(crate) fn hold(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> 
 pub(crate) fn release(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
     let mut bundle = bundle_of(tx, check)?;
     bundle.open = bundle.open.saturating_sub(1);
-    put(tx, &check.assignment_id, &bundle);
-    delete_unused(tx, &check.assignment_id, bundle.version)
+    put(tx, check.assignment_id(), &bundle);
+    delete_unused(tx, check.assignment_id(), bundle.version)
 }
 
 /// Returns the checker version that owns the check's files. A later version can reuse an earlier version's files.
 fn bundle_of(tx: &Tx<'_, '_>, check: &CheckRecord) -> StoreResult<CheckerVersionRecord> {
-    let version = checker::version(&*tx.store, &check.assignment_id, check.version)?;
-    checker::version(&*tx.store, &check.assignment_id, version.bundle)
+    let version = checker::version(&*tx.store, check.assignment_id(), check.version)?;
+    checker::version(&*tx.store, check.assignment_id(), version.bundle)
 }
 
-fn put(tx: &mut Tx<'_, '_>, assignment_id: &str, version: &CheckerVersionRecord) {
-    tx.put(tables::CheckerVersions, key2(assignment_id, version.version), version);
+fn put(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, version: &CheckerVersionRecord) {
+    tx.put(tables::CheckerVersions, (assignment_id, version.version), version);
 }
 
 /// Deletes the files uploaded with a checker version, unless the current checker or an unfinished check needs them.
-pub(crate) fn delete_unused(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u32) -> StoreResult<()> {
+pub(crate) fn delete_unused(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, version: u32) -> StoreResult<()> {
     let mut bundle = checker::version(&*tx.store, assignment_id, version)?;
-    let checker = tx.store.record(tables::Checkers, &key1(assignment_id))?.unwrap_or_default();
+    let checker = tx.store.get(tables::Checkers, assignment_id)?.unwrap_or_default();
     let is_in_use = !checker.removed && checker::newest(&*tx.store, &checker)?.bundle == version;
     if bundle.open > 0 || is_in_use || bundle.file_ids.is_empty() {
         return Ok(());
@@ -52,7 +52,7 @@ pub(crate) fn delete_unused(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u
 }
 
 /// Takes a reference to an approved bundle. Runners need its files to prepare the bundles that inherit its approval.
-pub(crate) fn hold_approved(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u32) -> StoreResult<()> {
+pub(crate) fn hold_approved(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, version: u32) -> StoreResult<()> {
     let mut bundle = checker::version(&*tx.store, assignment_id, version)?;
     bundle.open += 1;
     put(tx, assignment_id, &bundle);
@@ -60,7 +60,7 @@ pub(crate) fn hold_approved(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u
 }
 
 /// If this bundle inherited its approval from an earlier bundle, drops the reference to that earlier bundle.
-pub(crate) fn release_approved(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u32) -> StoreResult<()> {
+pub(crate) fn release_approved(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, version: u32) -> StoreResult<()> {
     let mut bundle = checker::version(&*tx.store, assignment_id, version)?;
     if bundle.approved_bundle == 0 {
         return Ok(());
@@ -78,14 +78,14 @@ pub(crate) fn delete_checker(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord)
     if !assignment.checker {
         return Ok(());
     }
-    let prefix = key1(&assignment.assignment_id);
-    let versions = tx.store.records(tables::CheckerVersions, &prefix, None, Order::Ascending, usize::MAX)?;
+    let prefix = assignment.id();
+    let versions = tx.store.records(tables::CheckerVersions, prefix, None, Order::Ascending, usize::MAX)?;
     for (key, version) in versions {
         for file_id in &version.file_ids {
             stored_files::delete_file(tx, file_id)?;
         }
-        tx.delete(tables::CheckerVersions, key);
+        tx.delete_row(tables::CheckerVersions, key);
     }
     tx.delete(tables::Checkers, prefix);
-    trials::dequeue(tx, &assignment.assignment_id)
+    trials::dequeue(tx, assignment.id())
 }

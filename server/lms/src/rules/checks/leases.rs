@@ -1,8 +1,9 @@
 //! Leases, which assign a check to a runner for a limited time.
 
+use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
     CheckLeaseRecord, CheckRecord, CheckRunnerRecord, CheckTryRecord, RunnerPauseRecord, RunnerProcessRecord,
-    ScheduleRecord, ScheduledLeaseEnd, schedule_record::What,
+    ScheduleRecord, ScheduledLeaseEnd,
 };
 use lectern_proto::v1::CheckState;
 
@@ -11,8 +12,8 @@ use crate::records::checks::check;
 use crate::records::dates;
 use crate::rules::checks::{outcome, storage};
 use crate::rules::schedule;
-use crate::store::keys::{NO_ID, key1};
 use crate::store::levels::CHECK_CONTRACTS;
+use crate::store::prelude::*;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// The maximum duration of a check, in seconds.
@@ -56,14 +57,14 @@ pub(crate) fn record_poll(
     process: &str,
     pause: Option<RunnerPauseRecord>,
 ) -> StoreResult<CheckRunnerRecord> {
-    let (key, now_ms) = (key1(tx.actor.user_id()), tx.now_ms());
-    let mut runner = tx.store.record(tables::CheckRunners, &key)?.unwrap_or_default();
+    let (runner_id, now_ms) = (tx.actor.user_id().to_owned(), tx.now_ms());
+    let mut runner = tx.store.get(tables::CheckRunners, &runner_id)?.unwrap_or_default();
     runner.processes.retain(|it| it.process != process && it.seen_at_ms + PROCESS_TIMEOUT_MS > now_ms);
     if runner.processes.len() >= MAX_PROCESSES {
         runner.processes.remove(0);
     }
     runner.processes.push(RunnerProcessRecord { process: process.into(), seen_at_ms: now_ms, pause });
-    tx.put(tables::CheckRunners, key, &runner);
+    tx.put(tables::CheckRunners, &runner_id, &runner);
     Ok(runner)
 }
 
@@ -96,9 +97,9 @@ pub(crate) fn grant(tx: &mut Tx<'_, '_>, before: &CheckRecord, process: &str) ->
     };
     let running = CheckRecord { state: CheckState::Running.into(), lease: Some(lease.clone()), ..before.clone() };
     storage::put(tx, Some(before), &running);
-    storage::update_counts(tx, &before.assignment_id, before.attempts, (before.state(), running.state()))?;
-    change_runner(tx, &lease.runner_user_id, |runner| runner.check_ids.push(before.check_id.clone()))?;
-    change_runner(tx, NO_ID, |all| all.last_course_id.clone_from(&before.course_id))?;
+    storage::update_counts(tx, before.assignment_id(), before.attempts, (before.state(), running.state()))?;
+    change_runner(tx, lease.runner_user_id(), |runner| runner.check_ids.push(before.check_id.clone()))?;
+    change_runner(tx, UserId::NONE, |all| all.last_course_id.clone_from(&before.course_id))?;
     schedule_expiry(tx, &running, &lease, lease.ends_at_ms);
     Ok(lease)
 }
@@ -114,7 +115,7 @@ fn schedule_expiry(tx: &mut Tx<'_, '_>, check: &CheckRecord, lease: &CheckLeaseR
 
 /// Returns true if the process that holds the lease has asked for work recently.
 pub(super) fn is_holder_alive(tx: &Tx<'_, '_>, lease: &CheckLeaseRecord) -> StoreResult<bool> {
-    let runner = tx.store.record(tables::CheckRunners, &key1(&lease.runner_user_id))?.unwrap_or_default();
+    let runner = tx.store.get(tables::CheckRunners, lease.runner_user_id())?.unwrap_or_default();
     let seen = runner.processes.iter().find(|it| it.process == lease.process);
     let lost_ms = seen.map_or(0, |it| it.seen_at_ms) + REASSIGN_AFTER_MS;
     Ok(dates::after_outages(&*tx.store, lost_ms)? > tx.now_ms())
@@ -147,23 +148,23 @@ pub(crate) fn fail(tx: &mut Tx<'_, '_>, before: &CheckRecord, reason: &str) -> S
     check.lease = None;
     check.set_state(CheckState::Waiting);
     storage::put(tx, Some(before), &check);
-    storage::update_counts(tx, &check.assignment_id, check.attempts, (before.state(), check.state()))
+    storage::update_counts(tx, check.assignment_id(), check.attempts, (before.state(), check.state()))
 }
 
 /// Removes a check from its runner's list of leased checks.
 pub(crate) fn release(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
     let Some(lease) = &check.lease else { return Ok(()) };
-    change_runner(tx, &lease.runner_user_id, |runner| runner.check_ids.retain(|id| *id != check.check_id))
+    change_runner(tx, lease.runner_user_id(), |runner| runner.check_ids.retain(|id| *id != check.check_id))
 }
 
 pub(super) fn change_runner(
     tx: &mut Tx<'_, '_>,
-    user_id: &str,
+    user_id: &UserId,
     update: impl FnOnce(&mut CheckRunnerRecord),
 ) -> StoreResult<()> {
-    let mut runner = tx.store.record(tables::CheckRunners, &key1(user_id))?.unwrap_or_default();
+    let mut runner = tx.store.get(tables::CheckRunners, user_id)?.unwrap_or_default();
     update(&mut runner);
-    tx.put(tables::CheckRunners, key1(user_id), &runner);
+    tx.put(tables::CheckRunners, user_id, &runner);
     Ok(())
 }
 
@@ -171,20 +172,20 @@ pub(super) fn change_runner(
 /// runner's last-seen time is in the future, resets that time to now.
 pub(crate) fn adjust_to_corrected_time(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     let max_end_ms = check_lease_end_ms(tx);
-    let runners = tx.store.records(tables::CheckRunners, &[], None, Order::Ascending, MAX_RUNNERS)?;
+    let runners = tx.store.records(tables::CheckRunners, (), None, Order::Ascending, MAX_RUNNERS)?;
     for (key, mut runner) in runners {
         for check_id in &runner.check_ids {
             let Some(before) = check(&*tx.store, check_id)? else { continue };
             let Some(mut lease) = before.lease.clone().filter(|lease| lease.ends_at_ms > max_end_ms) else { continue };
             lease.ends_at_ms = max_end_ms;
             let check = CheckRecord { lease: Some(lease.clone()), ..before };
-            tx.put(tables::Checks, key1(check_id), &check);
+            tx.put(tables::Checks, check_id, &check);
             schedule_expiry(tx, &check, &lease, max_end_ms);
         }
         for process in &mut runner.processes {
             process.seen_at_ms = process.seen_at_ms.min(tx.now_ms());
         }
-        tx.put(tables::CheckRunners, key, &runner);
+        tx.put(tables::CheckRunners, tables::CheckRunners.parts(&key), &runner);
     }
     Ok(())
 }

@@ -11,6 +11,7 @@ use crate::rules::checks::scores::{self, Work};
 use crate::rules::rubrics::score;
 use crate::rules::{anonymity, audit};
 use crate::store::levels;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Stores `points_by_criterion` as the checker's rubric scores. Clears the checker's scores for all other criteria.
@@ -18,7 +19,7 @@ use crate::store::refusal::Result;
 ///
 /// As in manual grading, the rubric total becomes the grade, unless a person has set the grade directly.
 pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &BTreeMap<String, i64>) -> Result<()> {
-    let (assignment, user_id) = (work.assignment, &*work.student.user_id);
+    let (assignment, user_id) = (work.assignment, work.student.user_id());
     if !assignment.rubric {
         return Ok(());
     }
@@ -31,7 +32,7 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
         return Ok(());
     }
     let rubric = rubric::record(&*tx.store, assignment)?;
-    let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
     if before.as_ref().is_some_and(|before| before.typed_total && before.attempt == work.attempt) {
         return Ok(());
     }
@@ -65,8 +66,8 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
                 course: work.course,
                 assignment,
                 student: &work.student,
-                grader_user_id: &grader,
-                adjusted_by_user_id: "",
+                grader_user_id: UserId::new(&grader),
+                adjusted_by_user_id: UserId::new(""),
                 action: "grade.check",
                 reason: &work.reason,
                 cause: work.cause,
@@ -80,7 +81,7 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
     }
     if is_changed {
         let entry = audit::Entry {
-            course_id: &work.course.course_id,
+            course_id: work.course.id(),
             action: "grade.mark",
             subject: &format!("{}/{} {}", work.course.slug, assignment.slug, work.student.username),
             before: &marks_before,
@@ -104,7 +105,7 @@ pub(crate) fn rescale(
     marking: &mut MarkingRecord,
 ) -> Result<()> {
     if marking.marks.iter().any(|mark| mark.grader_user_id.is_empty())
-        && let Some(points) = scores::points_by_criterion(&*tx.store, assignment, &marking.user_id, marking.attempt)?
+        && let Some(points) = scores::points_by_criterion(&*tx.store, assignment, marking.user_id(), marking.attempt)?
     {
         update_marks(tx.now_ms(), rubric, marking, &points);
     }

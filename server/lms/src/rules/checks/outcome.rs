@@ -1,8 +1,8 @@
 //! Records the outcome of a check, and delivers it to all students whose attempts share the check.
 
+use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
     AssignmentRecord, CheckRecord, CheckReportRecord, CourseRecord, ScheduleRecord, ScheduledOutcome,
-    schedule_record::What,
 };
 use lectern_proto::v1::{CheckReport, CheckState, EventKind};
 use prost::Message as _;
@@ -11,8 +11,8 @@ use crate::access::context::{Audience, Tx};
 use crate::records::checks::{check, of_attempt, parse_attempt_key};
 use crate::rules::checks::{bundle, leases, rerun, scores, storage, totals};
 use crate::rules::{schedule, usage};
-use crate::store::keys::{key1, key2, key3};
 use crate::store::levels::CHECKER_TOTALS;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store as _, StoreExt, StoreResult, lookup, tables};
 
@@ -31,21 +31,21 @@ pub(crate) fn finish(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&
         check.total = totals::for_result(tx, &check)?;
         check.ended_by_lease_id = before.lease.as_ref().map(|lease| lease.lease_id.clone()).unwrap_or_default();
         let record = CheckReportRecord { report: Some(report.clone()) };
-        usage::add_text(tx, &check.course_id, None, record.encoded_len())?;
-        tx.put(tables::CheckReports, key1(&check.check_id), &record);
+        usage::add_text(tx, check.course_id(), None, record.encoded_len())?;
+        tx.put(tables::CheckReports, &check.check_id, &record);
     } else if check.attempts > 0 && tx.context.feature_level >= CHECKER_TOTALS {
         storage::notify_instructors(tx, &check, |checker| checker.failed_at_ms = check.ended_at_ms)?;
     }
     storage::put(tx, Some(before), &check);
-    storage::update_counts(tx, &check.assignment_id, check.attempts, (before.state(), check.state()))?;
+    storage::update_counts(tx, check.assignment_id(), check.attempts, (before.state(), check.state()))?;
     bundle::release(tx, &check)?;
-    deliver(tx, &check.check_id, "");
+    deliver(tx, &check.check_id, UserId::new(""));
     Ok(())
 }
 
 /// Schedules delivery of a check's outcome to one student. If `user_id` is empty, delivers it to all students who share
 /// the check.
-pub(crate) fn deliver(tx: &mut Tx<'_, '_>, check_id: &str, user_id: &str) {
+pub(crate) fn deliver(tx: &mut Tx<'_, '_>, check_id: &str, user_id: &UserId) {
     schedule_batch(
         tx,
         ScheduledOutcome { check_id: check_id.into(), user_id: user_id.into(), ..ScheduledOutcome::default() },
@@ -57,11 +57,10 @@ pub(crate) fn deliver(tx: &mut Tx<'_, '_>, check_id: &str, user_id: &str) {
 pub(crate) fn redeliver(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<()> {
-    let row =
-        if assignment.checker { of_attempt(&*tx.store, &assignment.assignment_id, user_id, attempt)? } else { None };
+    let row = if assignment.checker { of_attempt(&*tx.store, assignment.id(), user_id, attempt)? } else { None };
     if let Some(row) = row.filter(|row| !row.check_id.is_empty()) {
         deliver(tx, &row.check_id, user_id);
     }
@@ -76,16 +75,15 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, entry: ScheduledOutcome) {
 /// Runs a scheduled job that delivers an outcome to the next batch of attempts. Returns the amount of work done.
 pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledOutcome) -> Result<usize> {
     let Some(check) = check(&*tx.store, &entry.check_id)? else { return Ok(0) };
-    let course = tx.store.record(tables::Courses, &key1(&check.course_id))?;
-    let assignment = lookup::assignment(&*tx.store, &check.course_id, &check.assignment_id)?;
+    let course = tx.store.get(tables::Courses, check.course_id())?;
+    let assignment = lookup::assignment(&*tx.store, check.course_id(), &check.assignment_id)?;
     let (Some(course), Some(assignment)) = (course, assignment) else { return Ok(0) };
-    let (prefix, after) =
-        (key2(&entry.check_id, &entry.user_id), Some(&*entry.after_key).filter(|key| !key.is_empty()));
+    let (prefix, after) = ((&*entry.check_id, entry.user_id()), Some(&*entry.after_key).filter(|key| !key.is_empty()));
     let size = tx.store.batch_size(BATCH);
-    let rows = tx.store.prefix(tables::CheckSharers, &prefix, after, Order::Ascending, size)?;
+    let rows = tx.store.prefix(tables::CheckSharers, prefix, after, Order::Ascending, size)?;
     for (key, _) in &rows {
         let (user_id, attempt) = parse_attempt_key(key);
-        deliver_to_attempt(tx, (&course, &assignment), &check, &user_id, attempt)?;
+        deliver_to_attempt(tx, (&course, &assignment), &check, user_id, attempt)?;
     }
     if let Some((last, _)) = rows.last().filter(|_| rows.len() == size) {
         schedule_batch(tx, ScheduledOutcome { after_key: last.clone(), ..entry.clone() });
@@ -97,10 +95,10 @@ fn deliver_to_attempt(
     tx: &mut Tx<'_, '_>,
     (course, assignment): (&CourseRecord, &AssignmentRecord),
     check: &CheckRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> Result<()> {
-    let assignment_id = &*assignment.assignment_id;
+    let assignment_id = assignment.id();
     let Some(before) = of_attempt(&*tx.store, assignment_id, user_id, attempt)? else { return Ok(()) };
     let (mut row, is_shown) = (before.clone(), before.check_id == check.check_id);
     if is_shown && check.state() == CheckState::Checked {
@@ -108,11 +106,11 @@ fn deliver_to_attempt(
     }
     rerun::count(tx, assignment_id, &mut row)?;
     if row != before {
-        tx.put(tables::CheckedAttempts, key3(assignment_id, user_id, attempt), &row);
+        tx.put(tables::CheckedAttempts, (assignment_id, user_id, attempt), &row);
     }
     if is_shown {
         scores::update_grade(tx, course, assignment, user_id, scores::Occasion::Result(attempt))?;
-        tx.event(EventKind::Submission, &course.course_id, assignment_id, Audience::UserAndStaff(user_id.into()));
+        tx.event(EventKind::Submission, course.id(), assignment_id, Audience::UserAndStaff(user_id.into()));
     }
     Ok(())
 }

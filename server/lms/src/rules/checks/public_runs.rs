@@ -10,16 +10,16 @@
 //! a time limit, so a run is deleted even if the student and the runner both vanish. The student's row in `RunQuotas`
 //! holds the id of their latest run, and is kept after that run is deleted.
 
-use lectern_proto::internal::v1::{
-    CheckLeaseRecord, PublicRunRecord, ScheduleRecord, UploadRecord, schedule_record::What,
-};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{CheckLeaseRecord, PublicRunRecord, ScheduleRecord, UploadRecord};
 use lectern_proto::v1::{CheckLease, CheckReport, CheckState};
 
 use crate::access::context::Tx;
 use crate::records::checks::public_run::{self, QUOTA_WINDOW_MS};
 use crate::rules::checks::leases;
 use crate::rules::{schedule, stored_files};
-use crate::store::keys::{key1, key2};
+use crate::store::keys::Parts as _;
+use crate::store::prelude::*;
 use crate::store::{StoreExt, StoreResult, tables};
 
 /// How long a public run may stay in the uploading or waiting state, and how long its result is kept.
@@ -33,13 +33,13 @@ const MAX_TRIES: u32 = 2;
 /// assignment.
 pub(crate) fn begin(tx: &mut Tx<'_, '_>, run: &PublicRunRecord) -> StoreResult<()> {
     let key = public_run::quota_key(run);
-    let mut quota = public_run::quota(&*tx.store, &key, tx.now_ms())?;
+    let mut quota = public_run::quota(&*tx.store, key, tx.now_ms())?;
     delete(tx, &quota.run_id)?;
     quota.begun_at_ms.push(run.begun_at_ms);
     quota.run_id.clone_from(&run.run_id);
-    tx.put(tables::RunQuotas, key.clone(), &quota);
-    tx.put(tables::PublicRuns, key1(&run.run_id), run);
-    let (id, what) = (key2("quota ", &run.run_id), Some(What::RunQuotaKey(key)));
+    tx.put(tables::RunQuotas, key, &quota);
+    tx.put(tables::PublicRuns, &run.run_id, run);
+    let (id, what) = (("quota ", &*run.run_id).encode(), Some(What::RunQuotaKey(tables::RunQuotas.key(key))));
     schedule::at(tx, run.begun_at_ms + QUOTA_WINDOW_MS, &id, ScheduleRecord { what });
     schedule_watch(tx, &run.run_id, run.begun_at_ms + WATCH_INTERVAL_MS);
     Ok(())
@@ -53,11 +53,11 @@ pub(crate) fn set_state(tx: &mut Tx<'_, '_>, mut run: PublicRunRecord, state: Ch
     match (state, &run.lease) {
         (CheckState::Waiting, _) => tx.put_raw(tables::PublicRunQueue, public_run::queue_key(&run), Vec::new()),
         (CheckState::Running, Some(lease)) => {
-            leases::change_runner(tx, &lease.runner_user_id, |runner| runner.run_ids.push(run.run_id.clone()))?;
+            leases::change_runner(tx, lease.runner_user_id(), |runner| runner.run_ids.push(run.run_id.clone()))?;
         }
         _ => delete_files(tx, &mut run)?,
     }
-    tx.put(tables::PublicRuns, key1(&run.run_id), &run);
+    tx.put(tables::PublicRuns, &run.run_id, &run);
     Ok(())
 }
 
@@ -65,7 +65,7 @@ fn leave_state(tx: &mut Tx<'_, '_>, run: &PublicRunRecord) -> StoreResult<()> {
     match (run.state(), &run.lease) {
         (CheckState::Waiting, _) => tx.delete(tables::PublicRunQueue, public_run::queue_key(run)),
         (CheckState::Running, Some(lease)) => {
-            leases::change_runner(tx, &lease.runner_user_id, |runner| runner.run_ids.retain(|id| *id != run.run_id))?;
+            leases::change_runner(tx, lease.runner_user_id(), |runner| runner.run_ids.retain(|id| *id != run.run_id))?;
         }
         _ => {}
     }
@@ -120,7 +120,7 @@ pub(crate) fn end_lease(
 /// Marks a run as failed because no runner finished it. The run no longer counts towards the quota.
 fn abandon(tx: &mut Tx<'_, '_>, run: PublicRunRecord) -> StoreResult<()> {
     let key = public_run::quota_key(&run);
-    if let Some(mut quota) = tx.store.record(tables::RunQuotas, &key)? {
+    if let Some(mut quota) = tx.store.get(tables::RunQuotas, key)? {
         quota.begun_at_ms.pop_if(|at_ms| *at_ms == run.begun_at_ms);
         tx.put(tables::RunQuotas, key, &quota);
     }
@@ -132,18 +132,22 @@ pub(crate) fn delete(tx: &mut Tx<'_, '_>, run_id: &str) -> StoreResult<()> {
     let Some(mut run) = public_run::find(&*tx.store, run_id)? else { return Ok(()) };
     leave_state(tx, &run)?;
     delete_files(tx, &mut run)?;
-    let key = key1(run_id);
-    if let Some(upload) = tx.store.record(tables::Uploads, &key)? {
-        schedule::at(tx, schedule::LOW_PRIORITY, &key, ScheduleRecord { what: Some(What::UploadId(run_id.into())) });
-        tx.put(tables::Uploads, key.clone(), &UploadRecord { expires_at_ms: 0, ..upload });
+    if let Some(upload) = tx.store.get(tables::Uploads, run_id)? {
+        schedule::at(
+            tx,
+            schedule::LOW_PRIORITY,
+            run_id.as_bytes(),
+            ScheduleRecord { what: Some(What::UploadId(run_id.into())) },
+        );
+        tx.put(tables::Uploads, run_id, &UploadRecord { expires_at_ms: 0, ..upload });
     }
-    tx.delete(tables::PublicRuns, key);
+    tx.delete(tables::PublicRuns, run_id);
     Ok(())
 }
 
 fn schedule_watch(tx: &mut Tx<'_, '_>, run_id: &str, at_ms: i64) {
     let what = Some(What::PublicRunId(run_id.into()));
-    schedule::at(tx, at_ms, &key2("run ", run_id), ScheduleRecord { what });
+    schedule::at(tx, at_ms, &("run ", run_id).encode(), ScheduleRecord { what });
 }
 
 /// A scheduled job that retries, fails or deletes a public run that has been in one state too long or lost its runner.
@@ -169,10 +173,10 @@ pub(crate) fn watch(tx: &mut Tx<'_, '_>, run_id: &str) -> StoreResult<()> {
 
 /// A scheduled job that deletes a student's `RunQuotas` row once none of their runs count towards the daily quota.
 pub(crate) fn expire_quota(tx: &mut Tx<'_, '_>, key: Vec<u8>) -> StoreResult<()> {
-    let quota = public_run::quota(&*tx.store, &key, tx.now_ms())?;
+    let quota = public_run::quota(&*tx.store, tables::RunQuotas.parts(&key), tx.now_ms())?;
     if quota.begun_at_ms.is_empty() {
         delete(tx, &quota.run_id)?;
-        tx.delete(tables::RunQuotas, key);
+        tx.delete_row(tables::RunQuotas, key);
     }
     Ok(())
 }

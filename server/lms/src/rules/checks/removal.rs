@@ -10,7 +10,7 @@ use crate::access::context::Tx;
 use crate::records::checks::{check, has_ended, parse_attempt_key};
 use crate::rules::checks::{bundle, leases, storage};
 use crate::rules::usage;
-use crate::store::keys::{key1, key3};
+use crate::store::prelude::*;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Detaches an attempt from its current check and from the checks of its last rerun. `key` is the attempt's key in
@@ -20,7 +20,7 @@ pub(crate) fn detach(tx: &mut Tx<'_, '_>, key: &[u8], row: &CheckedAttemptRecord
     let rerun = row.rerun.iter().flat_map(|rerun| [&rerun.check_id, &rerun.former_check_id]);
     let check_ids: BTreeSet<&String> = rerun.chain([&row.check_id]).filter(|id| !id.is_empty()).collect();
     for check_id in check_ids {
-        detach_from_check(tx, check_id, (&user_id, attempt), *check_id == row.check_id)?;
+        detach_from_check(tx, check_id, (user_id, attempt), *check_id == row.check_id)?;
     }
     Ok(())
 }
@@ -32,7 +32,7 @@ pub(crate) fn detach(tx: &mut Tx<'_, '_>, key: &[u8], row: &CheckedAttemptRecord
 /// never be deleted.
 pub(crate) fn detach_from_last_rerun(
     tx: &mut Tx<'_, '_>,
-    user_attempt: (&str, u32),
+    user_attempt: (&UserId, u32),
     row: &CheckedAttemptRecord,
     next: &str,
 ) -> StoreResult<()> {
@@ -49,20 +49,21 @@ pub(crate) fn detach_from_last_rerun(
 fn detach_from_check(
     tx: &mut Tx<'_, '_>,
     check_id: &str,
-    (user_id, attempt): (&str, u32),
+    (user_id, attempt): (&UserId, u32),
     is_shown: bool,
 ) -> StoreResult<()> {
-    tx.delete(tables::CheckSharers, key3(check_id, user_id, attempt));
+    tx.delete(tables::CheckSharers, (check_id, UserId::new(user_id), attempt));
     let Some(mut found) = check(&*tx.store, check_id)? else { return Ok(()) };
     let before = found.clone();
     if is_shown {
-        storage::update_counts(tx, &found.assignment_id, 1, (found.state(), CheckState::Unspecified))?;
+        storage::update_counts(tx, found.assignment_id(), 1, (found.state(), CheckState::Unspecified))?;
         found.attempts = found.attempts.saturating_sub(1);
     }
-    let others = tx.store.prefix(tables::CheckSharers, &key1(check_id), None, Order::Ascending, 1)?;
+    let others = tx.store.prefix(tables::CheckSharers, check_id, None, Order::Ascending, 1)?;
     match others.first() {
         Some((other, _)) => {
-            (found.user_id, found.attempt) = parse_attempt_key(other);
+            let (_, user_id, attempt) = tables::CheckSharers.parts(other);
+            (found.user_id, found.attempt) = (user_id.into(), attempt);
             storage::put(tx, Some(&before), &found);
         }
         None => delete(tx, &before)?,
@@ -77,9 +78,9 @@ fn delete(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
         leases::release(tx, check)?;
         bundle::release(tx, check)?;
     }
-    let key = key1(&check.check_id);
-    if let Some(report) = tx.store.record(tables::CheckReports, &key)? {
-        usage::free_text(tx, &check.course_id, None, report.encoded_len())?;
+    let key = &*check.check_id;
+    if let Some(report) = tx.store.get(tables::CheckReports, key)? {
+        usage::free_text(tx, check.course_id(), None, report.encoded_len())?;
         tx.delete(tables::CheckReports, key);
     }
     storage::remove(tx, check);

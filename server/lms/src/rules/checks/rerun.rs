@@ -10,10 +10,15 @@ use crate::access::context::Tx;
 use crate::records::checks::{check, has_ended, total};
 use crate::rules::checks::storage;
 use crate::store::StoreResult;
+use crate::store::prelude::*;
 
 /// Adds an attempt's rerun outcome to the rerun's totals. Does nothing if the check is unfinished or was already
 /// counted.
-pub(crate) fn count(tx: &mut Tx<'_, '_>, assignment_id: &str, row: &mut CheckedAttemptRecord) -> StoreResult<()> {
+pub(crate) fn count(
+    tx: &mut Tx<'_, '_>,
+    assignment_id: &AssignmentId,
+    row: &mut CheckedAttemptRecord,
+) -> StoreResult<()> {
     let Some(attempt_rerun) = row.rerun.as_mut().filter(|rerun| !rerun.counted) else { return Ok(()) };
     let Some(new) = check(&*tx.store, &attempt_rerun.check_id)?.filter(has_ended) else { return Ok(()) };
     let old = check(&*tx.store, &row.check_id)?.filter(|old| old.state() == CheckState::Checked);

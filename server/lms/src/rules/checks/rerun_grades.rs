@@ -11,6 +11,7 @@ use crate::rules::checks::scores::{self, Occasion};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{grading, saved_grades};
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{levels, lookup};
 
@@ -19,15 +20,15 @@ pub(super) fn apply(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<Option<BulkGradeRecord>> {
-    let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
-    let counted = effective_attempt::attempt(&*tx.store, &assignment.assignment_id, user_id)?;
+    let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
+    let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
     let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
     let before = before.filter(|it| has_causes && (it.frozen.is_some() || it.attempt != counted));
     let saved = saved_grades::save(tx, before.as_ref())?;
     scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
-    let after = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let after = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let is_replaced = before.is_some() && before != after;
     Ok(is_replaced.then(|| BulkGradeRecord { revision: after.map_or(0, |it| it.revision), ..saved }))
 }
@@ -37,16 +38,16 @@ pub(super) fn undo(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     saved: Option<BulkGradeRecord>,
 ) -> Result<()> {
-    let current = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let current = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let saved = saved.filter(|saved| saved_grades::is_untouched(saved, current.as_ref()));
     let Some(BulkGradeRecord { before: Some(before), late_days, .. }) = saved else {
         return scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun);
     };
     let before = GradeRecord {
-        revision: grade::next_revision(&*tx.store, &assignment.assignment_id, user_id, current.as_ref())?,
+        revision: grade::next_revision(&*tx.store, assignment.id(), user_id, current.as_ref())?,
         graded_at_ms: tx.now_ms(),
         given_revision: None,
         // If the rerun removed the grade, its files are gone.

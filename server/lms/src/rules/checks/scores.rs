@@ -19,8 +19,8 @@ use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, counts, level9, settle, usage};
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
 
@@ -65,13 +65,13 @@ pub(crate) fn restore_grade(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<()> {
     if !assignment.checker || tx.context.feature_level < levels::SCORE_CAUSES {
         return Ok(());
     }
-    let counted = effective_attempt::attempt(&*tx.store, &assignment.assignment_id, user_id)?;
-    let is_frozen = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?.is_some_and(|it| it.frozen.is_some());
+    let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
+    let is_frozen = grade::grade(&*tx.store, assignment.id(), user_id)?.is_some_and(|it| it.frozen.is_some());
     update_grade(tx, course, assignment, user_id, if is_frozen { Occasion::Review } else { Occasion::Result(counted) })
 }
 
@@ -80,13 +80,13 @@ pub(crate) fn update_grade(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     occasion: Occasion,
 ) -> Result<()> {
     let Some(checker_record) = checker::of(&*tx.store, assignment)?.filter(|checker| !checker.stopped) else {
         return Ok(());
     };
-    let assignment_id = &*assignment.assignment_id;
+    let assignment_id = assignment.id();
     let before = grade::grade(&*tx.store, assignment_id, user_id)?;
     let mut attempt = counted_attempt(tx, assignment, user_id)?;
     let is_rerun = matches!(occasion, Occasion::Rerun) && tx.context.feature_level >= levels::SCORE_CAUSES;
@@ -103,7 +103,7 @@ pub(crate) fn update_grade(
     let version = result.as_ref().map_or(checker_record.version, |result| result.version);
     let version = checker::version(&*tx.store, assignment_id, version)?;
     let settings = checker::settings(&version);
-    let choice = tx.store.record(tables::Counted, &key2(assignment_id, user_id))?;
+    let choice = tx.store.get(tables::Counted, (assignment_id, user_id))?;
     let best_counts = settings.best_counts && choice.is_none_or(|it| it.chosen_at_ms.is_none());
     let work = Work {
         course,
@@ -133,8 +133,8 @@ pub(crate) fn update_grade(
 
 /// Returns the attempt that counts. If the checker counts the best result, or did so until now, this function first
 /// reselects the attempt and stores the selection.
-fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<u32> {
-    let assignment_id = &*assignment.assignment_id;
+fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<u32> {
+    let assignment_id = assignment.id();
     if settle::is_active(&*tx.store)? {
         settle::work_changed(tx, assignment, user_id, Cause::Rules)?;
         return Ok(effective_attempt::attempt(&*tx.store, assignment_id, user_id)?);
@@ -157,7 +157,7 @@ fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: 
 pub(crate) fn rubric_total(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Option<i64>> {
     let is_edited = marking::read(store, assignment, user_id, attempt)?.is_some_and(|it| {
@@ -174,13 +174,13 @@ pub(crate) fn rubric_total(
 pub(super) fn points_by_criterion(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<Option<BTreeMap<String, i64>>> {
-    let Some(row) = of_attempt(store, &assignment.assignment_id, user_id, attempt)? else { return Ok(None) };
+    let Some(row) = of_attempt(store, assignment.id(), user_id, attempt)? else { return Ok(None) };
     let result = check(store, &row.check_id)?.filter(|result| result.state() == CheckState::Checked);
     let Some(result) = result else { return Ok(None) };
-    let version = checker::version(store, &assignment.assignment_id, result.version)?;
+    let version = checker::version(store, assignment.id(), result.version)?;
     let scores_criteria = assignment.rubric && checker::settings(&version).scores() == CheckScores::Criteria;
     scores_criteria.then(|| criterion_points(store, assignment, &version, &result)).transpose()
 }
@@ -199,7 +199,7 @@ fn criterion_points(
         return Ok(BTreeMap::new());
     }
     let settings = checker::settings(version);
-    let report = store.record(tables::CheckReports, &key1(&result.check_id))?;
+    let report = store.get(tables::CheckReports, &result.check_id)?;
     let tests = report.and_then(|report| report.report).unwrap_or_default().tests;
     let rubric = rubric::record(store, assignment)?;
     let mut given = BTreeMap::new();
@@ -226,8 +226,8 @@ fn criterion_points(
 ///
 /// If `is_partial`, the tests that ran are worth less than the total, and the work stays in the grading queue.
 fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partial: bool) -> Result<()> {
-    let (assignment, user_id) = (work.assignment, &*work.student.user_id);
-    let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let (assignment, user_id) = (work.assignment, work.student.user_id());
+    let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
     if before.as_ref().is_some_and(|before| !grade::is_machine_graded(before)) {
         return Ok(());
     }
@@ -254,7 +254,7 @@ fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partia
             };
             grading::enter(tx, work.course, assignment, &work.student, given, before.as_ref())?;
             let is_superseded = tx.context.feature_level >= levels::SCORE_CAUSES
-                && effective_attempt::attempt(&*tx.store, &assignment.assignment_id, user_id)? != work.attempt;
+                && effective_attempt::attempt(&*tx.store, assignment.id(), user_id)? != work.attempt;
             Ok(counts::set_needs_grading(tx, assignment, user_id, is_partial || is_superseded)?)
         }
     }
@@ -268,28 +268,28 @@ pub(super) fn comment<'g>(tx: &Tx<'_, '_>, before: Option<&'g GradeRecord>) -> O
 /// Removes the grade that the checker gave.
 pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
     let Work { course, assignment, student, reason, .. } = work;
-    let before = grade::grade(&*tx.store, &assignment.assignment_id, &student.user_id)?;
+    let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
     let entry = audit::Entry {
-        course_id: &course.course_id,
+        course_id: course.id(),
         action: "grade.check",
         subject: &format!("{}/{} {}", course.slug, assignment.slug, student.username),
         before: &before.as_ref().map(grade::describe).unwrap_or_default(),
         after: &trail::no_grade(),
         reason,
     };
-    if !settle::remove_grade(tx, assignment, &student.user_id, before.as_ref(), work.cause)? {
+    if !settle::remove_grade(tx, assignment, student.user_id(), before.as_ref(), work.cause)? {
         return Ok(());
     }
-    anonymity::write_audit(tx, assignment, &student.user_id, entry)?;
+    anonymity::write_audit(tx, assignment, student.user_id(), entry)?;
     if let Some(comment) = comment(tx, before.as_ref()) {
-        usage::free_text(tx, &course.course_id, None, comment.len())?;
+        usage::free_text(tx, course.id(), None, comment.len())?;
     }
     let was_posted = before.is_some_and(|before| before.posted);
     let student_id = student.user_id.clone();
     let audience = if was_posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
-    tx.event(EventKind::Grade, &course.course_id, &assignment.assignment_id, audience);
+    tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
     if settle::is_active(&*tx.store)? {
-        settle::work_changed(tx, assignment, &student.user_id, Cause::Rules)?;
+        settle::work_changed(tx, assignment, student.user_id(), Cause::Rules)?;
     }
     Ok(())
 }

@@ -7,7 +7,8 @@ use crate::access::context::{Audience, Tx};
 use crate::records::checks::{check, queue, work};
 use crate::records::submission;
 use crate::rules::checks::bundle;
-use crate::store::keys::{key1, key3};
+use crate::store::prelude::*;
+use crate::store::tables::Key;
 use crate::store::{StoreExt, StoreResult, tables};
 
 /// Stores a check, and moves its queue entry if its position has changed since `before`.
@@ -21,7 +22,7 @@ pub(crate) fn put(tx: &mut Tx<'_, '_>, before: Option<&CheckRecord>, check: &Che
             tx.put_raw(tables::CheckQueue, key, Vec::new());
         }
     }
-    tx.put(tables::Checks, key1(&check.check_id), check);
+    tx.put(tables::Checks, &check.check_id, check);
 }
 
 /// Deletes a check and its queue entry.
@@ -29,11 +30,11 @@ pub(crate) fn remove(tx: &mut Tx<'_, '_>, check: &CheckRecord) {
     if let Some(key) = queue_key(check) {
         tx.delete(tables::CheckQueue, key);
     }
-    tx.delete(tables::Checks, key1(&check.check_id));
+    tx.delete(tables::Checks, &check.check_id);
 }
 
 /// Returns the check's key in the queue table, or `None` if the check isn't queued.
-fn queue_key(check: &CheckRecord) -> Option<Vec<u8>> {
+fn queue_key(check: &CheckRecord) -> Option<Key<'_, tables::CheckQueue>> {
     (queue::is_waiting(check) && !check.parked).then(|| queue::key(check))
 }
 
@@ -47,7 +48,7 @@ pub(crate) fn find_or_create(
 ) -> StoreResult<CheckRecord> {
     let check_id = work::check_id(&*tx.store, submission, version.version)?;
     let user_id = submission::user_of(submission.submitter.as_ref());
-    tx.put_raw(tables::CheckSharers, key3(&check_id, user_id, submission.attempt), Vec::new());
+    tx.put_raw(tables::CheckSharers, (&check_id, user_id, submission.attempt), Vec::new());
     if let Some(found) = check(&*tx.store, &check_id)? {
         return Ok(found);
     }
@@ -71,11 +72,11 @@ pub(crate) fn find_or_create(
 /// Updates an assignment's checker record, if it has one.
 pub(crate) fn change_checker(
     tx: &mut Tx<'_, '_>,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     update: impl FnOnce(&mut CheckerRecord),
 ) -> StoreResult<()> {
-    let key = key1(assignment_id);
-    if let Some(mut checker) = tx.store.record(tables::Checkers, &key)? {
+    let key = assignment_id;
+    if let Some(mut checker) = tx.store.get(tables::Checkers, key)? {
         update(&mut checker);
         tx.put(tables::Checkers, key, &checker);
     }
@@ -88,15 +89,15 @@ pub(crate) fn notify_instructors(
     check: &CheckRecord,
     change: impl FnOnce(&mut CheckerRecord),
 ) -> StoreResult<()> {
-    tx.event(EventKind::Assignment, &check.course_id, &check.assignment_id, Audience::Staff);
-    change_checker(tx, &check.assignment_id, change)
+    tx.event(EventKind::Assignment, check.course_id(), &check.assignment_id, Audience::Staff);
+    change_checker(tx, check.assignment_id(), change)
 }
 
 /// Updates the assignment's counts after some attempts have moved from one check state to another. `attempts` is how
 /// many moved. `Unspecified` stands for attempts without a check.
 pub(crate) fn update_counts(
     tx: &mut Tx<'_, '_>,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     attempts: u32,
     (from, to): (CheckState, CheckState),
 ) -> StoreResult<()> {

@@ -8,9 +8,9 @@ use crate::access::context::Tx;
 use crate::records::assignment::points_possible;
 use crate::records::checks::{checker, total};
 use crate::rules::checks::storage;
-use crate::store::keys::key2;
 use crate::store::levels::CHECKER_TOTALS;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreResult, limits, lookup, tables};
 
@@ -39,7 +39,7 @@ pub(crate) fn for_version(
     }
     let has_upload = request.settings.as_ref().is_some_and(|settings| !settings.upload_id.is_empty());
     if let Some(previous) = previous {
-        let largest = total::largest_max_score(&*tx.store, &assignment.assignment_id, previous)?;
+        let largest = total::largest_max_score(&*tx.store, assignment.id(), previous)?;
         let (total, source) = (total::of_version(previous, largest), total::source(previous));
         // A maximum score taken from the checker's reports stays valid only while the test files are unchanged.
         let is_reported = source == TotalSource::Reports && has_same_files && total > 0;
@@ -59,7 +59,7 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     if tx.context.feature_level < CHECKER_TOTALS {
         return Ok(0);
     }
-    let assignment_id = &*check.assignment_id;
+    let assignment_id = check.assignment_id();
     let version = checker::version(&*tx.store, assignment_id, check.version)?;
     let largest_before = total::largest_max_score(&*tx.store, assignment_id, &version)?;
     let source = total::source(&version);
@@ -71,7 +71,7 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     let mut bundle = checker::version(&*tx.store, assignment_id, version.bundle)?;
     if bundle.largest_max_score != Some(largest) {
         bundle.largest_max_score = Some(largest);
-        tx.put(tables::CheckerVersions, key2(assignment_id, bundle.version), &bundle);
+        tx.put(tables::CheckerVersions, (assignment_id, bundle.version), &bundle);
     }
 
     let total = total::of_version(&version, largest);
@@ -88,7 +88,7 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
         }
         TotalSource::Assignment => Ok(total.max(worth)),
         TotalSource::Reports if total == 0 => {
-            let assignment = lookup::assignment(&*tx.store, &check.course_id, assignment_id)?;
+            let assignment = lookup::assignment(&*tx.store, check.course_id(), assignment_id)?;
             Ok(assignment.as_ref().map_or(0, points_possible))
         }
         TotalSource::Reports if (1..total).contains(&total::of_version(&version, largest_before)) => {

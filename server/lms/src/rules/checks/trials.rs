@@ -10,8 +10,8 @@ use lectern_proto::v1::{CheckLease, CheckState, Checker, EventKind, ReportCheckR
 use crate::access::context::{Audience, Tx, View};
 use crate::records::checks::checker;
 use crate::rules::checks::{approval, leases};
-use crate::store::keys::{NO_ID, key1, key2};
 use crate::store::levels::PREPARATION;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of queued trials. If the queue is full, the oldest trial is dropped.
@@ -31,13 +31,13 @@ pub(crate) fn restart(tx: &mut Tx<'_, '_>, record: &mut CheckerRecord) -> StoreR
     if tx.context.feature_level < PREPARATION {
         return Ok(());
     }
-    dequeue(tx, &record.assignment_id)?;
+    dequeue(tx, record.assignment_id())?;
     (record.trial, record.trial_lease, record.trial_tries) = (None, None, 0);
     if record.removed || checker::needs_approval(&checker::settings(&checker::newest(&*tx.store, record)?)) {
         return Ok(());
     }
     record.trial = Some(Trial { state: CheckState::Waiting.into(), ..Trial::default() });
-    leases::change_runner(tx, NO_ID, |all| {
+    leases::change_runner(tx, UserId::NONE, |all| {
         if all.trial_assignment_ids.len() >= MAX_WAITING {
             all.trial_assignment_ids.remove(0);
         }
@@ -46,22 +46,22 @@ pub(crate) fn restart(tx: &mut Tx<'_, '_>, record: &mut CheckerRecord) -> StoreR
 }
 
 fn queued(store: &dyn Store) -> StoreResult<Vec<String>> {
-    Ok(store.record(tables::CheckRunners, &key1(NO_ID))?.unwrap_or_default().trial_assignment_ids)
+    Ok(store.get(tables::CheckRunners, UserId::NONE)?.unwrap_or_default().trial_assignment_ids)
 }
 
 /// Removes an assignment's trial from the queue.
-pub(crate) fn dequeue(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<()> {
+pub(crate) fn dequeue(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> StoreResult<()> {
     if !queued(&*tx.store)?.iter().any(|id| id == assignment_id) {
         return Ok(());
     }
-    leases::change_runner(tx, NO_ID, |all| all.trial_assignment_ids.retain(|id| id != assignment_id))
+    leases::change_runner(tx, UserId::NONE, |all| all.trial_assignment_ids.retain(|id| id != assignment_id))
 }
 
 /// Returns the next checker that needs a trial run. Skips trials that are still leased to a live runner process, i.e.
 /// one listed in `alive`.
 pub(crate) fn next(store: &dyn Store, alive: &[String], now_ms: i64) -> StoreResult<Option<CheckerRecord>> {
     for assignment_id in queued(store)? {
-        let Some(record) = store.record(tables::Checkers, &key1(&assignment_id))? else { continue };
+        let Some(record) = store.get(tables::Checkers, AssignmentId::new(&assignment_id))? else { continue };
         if !record.trial_lease.as_ref().is_some_and(|lease| alive.contains(&lease.process) && lease.ends_at_ms > now_ms)
         {
             return Ok(Some(record));
@@ -95,14 +95,14 @@ pub(crate) fn lease(tx: &mut Tx<'_, '_>, process: &str, alive: &[String]) -> Sto
         process: process.into(),
         ends_at_ms: lease.ends_at_ms,
     });
-    tx.put(tables::Checkers, key1(&record.assignment_id), &record);
+    tx.put(tables::Checkers, record.assignment_id(), &record);
     Ok(Some(lease))
 }
 
 /// Returns the tests that a checker's trial runs.
 pub(crate) fn tests(store: &dyn Store, record: &CheckerRecord) -> StoreResult<Checker> {
-    let course = store.record(tables::Courses, &key1(&record.course_id))?.unwrap_or_default();
-    let assignment = lookup::assignment(store, &record.course_id, &record.assignment_id)?.unwrap_or_default();
+    let course = store.get(tables::Courses, record.course_id())?.unwrap_or_default();
+    let assignment = lookup::assignment(store, record.course_id(), &record.assignment_id)?.unwrap_or_default();
     let mut tests = checker::to_runner(store, &course.slug, &assignment, &checker::newest(store, record)?)?;
     tests.files.retain(|file| file.name != PUBLIC_TESTS);
     Ok(tests)
@@ -111,7 +111,9 @@ pub(crate) fn tests(store: &dyn Store, record: &CheckerRecord) -> StoreResult<Ch
 /// Records a runner's report on a trial. If the report has no result, the trial is requeued. Returns false if the
 /// runner doesn't hold the lease.
 pub(crate) fn report(tx: &mut Tx<'_, '_>, request: &ReportCheckRequest) -> StoreResult<bool> {
-    let Some(mut record) = tx.store.record(tables::Checkers, &key1(&request.check_id))? else { return Ok(false) };
+    let Some(mut record) = tx.store.get(tables::Checkers, AssignmentId::new(&request.check_id))? else {
+        return Ok(false);
+    };
     let lease = record.trial_lease.take();
     if !lease.is_some_and(|lease| lease.lease_id == request.lease && lease.runner_user_id == tx.actor.user_id()) {
         return Ok(false);
@@ -120,18 +122,18 @@ pub(crate) fn report(tx: &mut Tx<'_, '_>, request: &ReportCheckRequest) -> Store
         finish(tx, record, result)?;
     } else {
         record.trial.get_or_insert_default().set_state(CheckState::Waiting);
-        tx.put(tables::Checkers, key1(&request.check_id), &record);
+        tx.put(tables::Checkers, AssignmentId::new(&request.check_id), &record);
     }
     Ok(true)
 }
 
 fn finish(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, result: &Trial) -> StoreResult<()> {
-    let assignment_id = record.assignment_id.clone();
+    let assignment_id = record.assignment_id().to_owned();
     let limit = |text: &String| text[..text.floor_char_boundary(MAX_FINDING_BYTES)].to_owned();
     let mut version = checker::newest(&*tx.store, &record)?;
     if version.pinned_image.is_empty() && !checker::settings(&version).image.is_empty() {
         version.pinned_image = limit(&result.pinned_image);
-        tx.put(tables::CheckerVersions, key2(&assignment_id, version.version), &version);
+        tx.put(tables::CheckerVersions, (&assignment_id, version.version), &version);
     }
     let state = if result.problems.is_empty() { CheckState::Checked } else { CheckState::Failed };
     record.trial_lease = None;
@@ -144,14 +146,14 @@ fn finish(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, result: &Trial) -> Sto
     });
     dequeue(tx, &assignment_id)?;
     if result.needs_approval {
-        let course = tx.store.record(tables::Courses, &key1(&record.course_id))?.unwrap_or_default();
+        let course = tx.store.get(tables::Courses, record.course_id())?.unwrap_or_default();
         approval::require(tx, &assignment_id, version, course.trusted_checkers)?;
         if course.trusted_checkers {
             restart(tx, &mut record)?;
         }
     }
-    tx.put(tables::Checkers, key1(&assignment_id), &record);
-    tx.event(EventKind::Assignment, &record.course_id, &assignment_id, Audience::Staff);
+    tx.put(tables::Checkers, &assignment_id, &record);
+    tx.event(EventKind::Assignment, record.course_id(), &assignment_id, Audience::Staff);
     Ok(())
 }
 
@@ -160,10 +162,10 @@ pub(crate) fn needs_file(view: &View<'_>, file: &FileRecord) -> StoreResult<bool
     if file.r#use() != FileUse::Checker {
         return Ok(false);
     }
-    let record = view.store.record(tables::Checkers, &key1(&file.used_by_id))?.unwrap_or_default();
+    let record = view.store.get(tables::Checkers, AssignmentId::new(&file.used_by_id))?.unwrap_or_default();
     if record.trial_lease.as_ref().is_none_or(|lease| lease.runner_user_id != view.actor.user_id()) {
         return Ok(false);
     }
     let version = checker::newest(view.store, &record)?;
-    Ok(checker::runner_file_ids(view.store, &record.assignment_id, &version)?.contains(&file.file_id))
+    Ok(checker::runner_file_ids(view.store, record.assignment_id(), &version)?.contains(&file.file_id))
 }

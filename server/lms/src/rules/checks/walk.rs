@@ -1,9 +1,10 @@
 //! A *walk* applies a checker operation, such as a rerun, to all students of an assignment in batches. The first batch
 //! runs immediately, and the rest run as scheduled jobs.
 
+use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
     AssignmentRecord, AttemptRerunRecord, CheckRecord, CheckWalk, CheckedAttemptRecord, CheckerRecord, CourseRecord,
-    EnrollmentRecord, ScheduleRecord, ScheduledCheckWalk, schedule_record::What,
+    EnrollmentRecord, ScheduleRecord, ScheduledCheckWalk,
 };
 use lectern_proto::v1::{CheckState, EventKind};
 
@@ -12,7 +13,7 @@ use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queu
 use crate::records::{absence, effective_attempt, grade};
 use crate::rules::checks::{removal, rerun, rerun_grades, scores, storage};
 use crate::rules::{schedule, settle};
-use crate::store::keys::{key1, key2, key3};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store as _, StoreExt, StoreResult, levels, limits, lookup, tables};
 
@@ -35,8 +36,8 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, walk: Ch
 
 /// Runs the next batch of a walk. Returns the amount of work done.
 pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledCheckWalk) -> Result<usize> {
-    let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
-    let assignment = lookup::assignment(&*tx.store, &entry.course_id, &entry.assignment_id)?;
+    let course = tx.store.get(tables::Courses, entry.course_id())?;
+    let assignment = lookup::assignment(&*tx.store, entry.course_id(), &entry.assignment_id)?;
     let (Some(course), Some(assignment)) = (course, assignment) else { return Ok(0) };
     let Some(checker_record) = checker::of(&*tx.store, &assignment)? else { return Ok(0) };
     if checker_record.rerun.as_ref().is_none_or(|rerun| rerun.rerun_id != entry.rerun_id) && !entry.rerun_id.is_empty()
@@ -46,17 +47,16 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledCheckWalk) -> Resu
     let after = Some(&*entry.after_key).filter(|key| !key.is_empty());
     let size = tx.store.batch_size(BATCH);
     let last = if entry.walk() == CheckWalk::Rerun {
-        let rows = tx.store.records(tables::Enrollments, &key1(&entry.course_id), after, Order::Ascending, size)?;
+        let rows = tx.store.records(tables::Enrollments, entry.course_id(), after, Order::Ascending, size)?;
         for (_, enrollment) in &rows {
             queue_rerun(tx, &assignment, &checker_record, enrollment)?;
         }
         rows.into_iter().map(|(key, _)| key).nth(size - 1)
     } else {
-        let prefix = key1(&entry.assignment_id);
-        let rows = tx.store.records(tables::CheckedAttempts, &prefix, after, Order::Ascending, size)?;
+        let rows = tx.store.records(tables::CheckedAttempts, entry.assignment_id(), after, Order::Ascending, size)?;
         for (key, row) in &rows {
             let (user_id, attempt) = parse_attempt_key(key);
-            update_attempt(tx, (&course, &assignment), entry, row, (&user_id, attempt))?;
+            update_attempt(tx, (&course, &assignment), entry, row, (user_id, attempt))?;
         }
         rows.into_iter().map(|(key, _)| key).nth(size - 1)
     };
@@ -66,13 +66,13 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledCheckWalk) -> Resu
             let id = [b"checks ", entry.assignment_id.as_bytes(), &[u8::try_from(entry.walk).unwrap_or(0)]].concat();
             schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::CheckWalk(next)) });
         }
-        None => storage::change_checker(tx, &entry.assignment_id, |checker| {
+        None => storage::change_checker(tx, entry.assignment_id(), |checker| {
             for rerun in checker.rerun.iter_mut().filter(|rerun| rerun.rerun_id == entry.rerun_id) {
                 rerun.busy = false;
             }
         })?,
     }
-    tx.event(EventKind::Assignment, &entry.course_id, &entry.assignment_id, Audience::Staff);
+    tx.event(EventKind::Assignment, entry.course_id(), &entry.assignment_id, Audience::Staff);
     Ok(BATCH * WEIGHT)
 }
 
@@ -84,7 +84,7 @@ fn queue_rerun(
     checker_record: &CheckerRecord,
     enrollment: &EnrollmentRecord,
 ) -> StoreResult<()> {
-    let (assignment_id, user_id) = (&*assignment.assignment_id, &*enrollment.user_id);
+    let (assignment_id, user_id) = (assignment.id(), enrollment.user_id());
     let follows_class = absence::follows_class(&*tx.store, enrollment)?;
     let Some(started) = checker_record.rerun.as_ref().filter(|_| follows_class) else {
         return Ok(());
@@ -92,8 +92,8 @@ fn queue_rerun(
     let Some(work) = effective_attempt::of(&*tx.store, assignment_id, user_id)?.submission else { return Ok(()) };
     let version = checker::version(&*tx.store, assignment_id, started.version)?;
     let attempts = if checker::settings(&version).best_counts && levels::has_score_causes(&*tx.store)? {
-        let prefix = key2(assignment_id, user_id);
-        let rows = tx.store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
+        let prefix = (assignment_id, user_id);
+        let rows = tx.store.records(tables::Submissions, prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
         let others = rows.into_iter().map(|(_, attempt)| attempt).filter(|it| it.attempt != work.attempt);
         others.chain([work.clone()]).collect()
     } else {
@@ -112,7 +112,7 @@ fn queue_rerun(
             checker.rerun.iter_mut().for_each(|rerun| rerun.total += 1);
         })?;
         rerun::count(tx, assignment_id, &mut row)?;
-        tx.put(tables::CheckedAttempts, key3(assignment_id, user_id, work.attempt), &row);
+        tx.put(tables::CheckedAttempts, (assignment_id, user_id, work.attempt), &row);
     }
     Ok(())
 }
@@ -124,7 +124,7 @@ fn update_attempt(
     (course, assignment): (&CourseRecord, &AssignmentRecord),
     entry: &ScheduledCheckWalk,
     before: &CheckedAttemptRecord,
-    (user_id, attempt): (&str, u32),
+    (user_id, attempt): (&UserId, u32),
 ) -> Result<()> {
     if entry.walk() == CheckWalk::Resume {
         let rerun_check_id = before.rerun.as_ref().map(|rerun| &rerun.check_id);
@@ -134,17 +134,23 @@ fn update_attempt(
         return review(tx, course, assignment, user_id);
     }
     let Some((check_id, mut rerun)) = switched(tx, entry, before)? else { return Ok(()) };
-    switch_check(tx, &assignment.assignment_id, &before.check_id, &check_id)?;
+    switch_check(tx, assignment.id(), &before.check_id, &check_id)?;
     let saved = rerun.saved_grade.take();
-    let key = key3(&assignment.assignment_id, user_id, attempt);
+    let key = (assignment.id(), user_id, attempt);
     let mut row = CheckedAttemptRecord { check_id, rerun: Some(rerun.clone()), ..before.clone() };
-    tx.put(tables::CheckedAttempts, key.clone(), &row);
+    tx.put(tables::CheckedAttempts, key, &row);
     let audience = Audience::UserAndStaff(user_id.into());
-    tx.event(EventKind::Submission, &course.course_id, &assignment.assignment_id, audience);
+    tx.event(EventKind::Submission, course.id(), &assignment.assignment_id, audience);
     // Grade once, after the student's last attempt. A mix of old and new results has no meaning.
-    let prefix = key2(&assignment.assignment_id, user_id);
+    let prefix = (assignment.id(), user_id);
     let limit = limits::ATTEMPTS_SCANNED;
-    for (_, later) in tx.store.records(tables::CheckedAttempts, &prefix, Some(&key), Order::Ascending, limit)? {
+    for (_, later) in tx.store.records(
+        tables::CheckedAttempts,
+        prefix,
+        Some(&tables::CheckedAttempts.key(key)),
+        Order::Ascending,
+        limit,
+    )? {
         if switched(tx, entry, &later)?.is_some() {
             return Ok(());
         }
@@ -181,10 +187,10 @@ fn switched(
 }
 
 /// Updates a student's grade after the checker has resumed, or its settings have changed.
-fn review(tx: &mut Tx<'_, '_>, course: &CourseRecord, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+fn review(tx: &mut Tx<'_, '_>, course: &CourseRecord, assignment: &AssignmentRecord, user_id: &UserId) -> Result<()> {
     if settle::is_active(&*tx.store)? {
         // Changing the checker's settings counts as a rule change, so it must not lower a posted grade.
-        let read = |tx: &Tx<'_, '_>| grade::grade(&*tx.store, &assignment.assignment_id, user_id);
+        let read = |tx: &Tx<'_, '_>| grade::grade(&*tx.store, assignment.id(), user_id);
         if read(tx)?.as_ref().is_some_and(grade::is_by_checker) {
             settle::rules_changed_now(tx, course, assignment, user_id)?;
         }
@@ -204,7 +210,7 @@ fn unpark(tx: &mut Tx<'_, '_>, check_id: &str) -> StoreResult<()> {
 }
 
 /// Updates the counts when an attempt switches from check `from` to check `to`. An empty id means no check.
-fn switch_check(tx: &mut Tx<'_, '_>, assignment_id: &str, from: &str, to: &str) -> StoreResult<()> {
+fn switch_check(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, from: &str, to: &str) -> StoreResult<()> {
     let from = change_attempts(tx, from, |attempts| attempts.saturating_sub(1))?;
     let to = change_attempts(tx, to, |attempts| attempts + 1)?;
     storage::update_counts(tx, assignment_id, 1, (from, to))

@@ -18,7 +18,7 @@ use crate::access::context::Tx;
 use crate::records::{assignment, assignment_counts, policy, team};
 use crate::rules::settle::{self, batches};
 use crate::rules::{level9, schedule};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store as _, StoreExt, StoreResult, levels, tables};
 
@@ -36,31 +36,31 @@ const MAX_LISTED_STUDENTS: usize = 100;
 pub(crate) fn sweep_assignment(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    affected: Option<&BTreeSet<String>>,
+    affected: Option<&BTreeSet<UserIdBuf>>,
 ) -> StoreResult<()> {
-    let counts = assignment_counts::of(&*tx.store, &assignment.assignment_id)?;
+    let counts = assignment_counts::of(&*tx.store, assignment.id())?;
     let has_scores = counts.graded > 0;
     let has_work = counts.submitted > 0;
     let is_derived = settle::is_active(&*tx.store)?;
     // A preview must also show the work that becomes missing.
-    let policy = policy::read(&*tx.store, &assignment.course_id)?.policy.unwrap_or_default();
+    let policy = policy::read(&*tx.store, assignment.course_id())?.policy.unwrap_or_default();
     if !(has_scores || has_work || (is_derived && policy.missing_percent.is_some())) {
         return Ok(());
     }
     let listed = affected.filter(|students| students.len() <= MAX_LISTED_STUDENTS);
     let mut user_ids = BTreeSet::new();
     for user_id in listed.into_iter().flatten() {
-        user_ids.extend(team::member_ids(&*tx.store, &assignment.assignment_id, user_id)?);
+        user_ids.extend(team::member_ids(&*tx.store, assignment.id(), user_id)?);
         if levels::has_score_causes(&*tx.store)? {
-            user_ids.extend(team::co_authors(&*tx.store, &assignment.assignment_id, user_id)?);
+            user_ids.extend(team::co_authors(&*tx.store, assignment.id(), user_id)?);
         }
     }
     if is_derived {
         let assignment_ids = vec![assignment.assignment_id.clone()];
-        return settle::rules_changed(tx, &assignment.course_id, assignment_ids, listed.map(|_| &user_ids));
+        return settle::rules_changed(tx, assignment.course_id(), assignment_ids, listed.map(|_| &user_ids));
     }
     if listed.is_none() || !user_ids.is_empty() {
-        schedule_batch(tx, assignment, tx.now_ms(), user_ids.into_iter().collect(), String::new());
+        schedule_batch(tx, assignment, tx.now_ms(), user_ids.into_iter().map(String::from).collect(), String::new());
     }
     Ok(())
 }
@@ -68,8 +68,8 @@ pub(crate) fn sweep_assignment(
 /// Calls `sweep_assignment` for each published assignment in the course that matches `filter`.
 pub(crate) fn sweep_assignments(
     tx: &mut Tx<'_, '_>,
-    course_id: &str,
-    affected: Option<&BTreeSet<String>>,
+    course_id: &CourseId,
+    affected: Option<&BTreeSet<UserIdBuf>>,
     filter: impl Fn(&AssignmentRecord) -> bool,
 ) -> Result<()> {
     for it in assignment::published_assignments(&*tx.store, course_id)?.iter().filter(|it| filter(it)) {
@@ -109,14 +109,14 @@ fn schedule_batch(
 /// Returns the recalculation that a sweep makes.
 pub(crate) fn recalculation(entry: &ScheduledRecheck) -> ScheduledRecalculation {
     let assignment_ids = vec![entry.assignment_id.clone()];
-    ScheduledRecalculation { assignment_ids, scores_only: true, skip_on_time: true, ..batches::job(&entry.course_id) }
+    ScheduledRecalculation { assignment_ids, scores_only: true, skip_on_time: true, ..batches::job(entry.course_id()) }
 }
 
 /// Runs one batch of a sweep that was scheduled for `due_at_ms`. Returns the amount of work done.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck) -> Result<usize> {
-    let key = key2(&entry.course_id, &entry.assignment_id);
-    let assignment = tx.store.record(tables::Assignments, &key)?;
-    let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
+    let key = (entry.course_id(), entry.assignment_id());
+    let assignment = tx.store.get(tables::Assignments, key)?;
+    let course = tx.store.get(tables::Courses, entry.course_id())?;
     let (Some(assignment), Some(course)) = (assignment, course) else { return Ok(0) };
     let open = match course.state() {
         CourseState::Available | CourseState::Unpublished => true,
@@ -130,7 +130,8 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck)
         return Ok(0);
     }
     let size = tx.store.batch_size(BATCH);
-    let mut batch = batches::next_students(&*tx.store, &entry.course_id, &entry.user_ids, &entry.after_user_id, size)?;
+    let mut batch =
+        batches::next_students(&*tx.store, entry.course_id(), &entry.user_ids, entry.after_user_id(), size)?;
     let (visited, work) = if settle::is_active(&*tx.store)? {
         batches::settle_students(tx, &recalculation(entry), &batch, MAX_WORK)?
     } else {

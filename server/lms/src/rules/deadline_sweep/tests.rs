@@ -4,12 +4,13 @@ use lectern_proto::v1::{self, AccountRights, EnrollmentType};
 use crate::fixture::{Class, HOUR_MS};
 use crate::records::grade;
 use crate::records::gradebook_rows::Row;
+use crate::store::prelude::*;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
 /// Returns how many of the students are late on the course's first assignment.
 fn count_late(class: &Class, students: &[String]) -> usize {
-    let row = |user_id: &String| Row::read(&class.world.store, &class.course_id, user_id).unwrap();
+    let row = |user_id: &String| Row::read(&class.world.store, class.course_id(), UserId::new(user_id)).unwrap();
     students.iter().filter(|user_id| row(user_id).cell(1).late).count()
 }
 
@@ -67,8 +68,9 @@ fn completed_course_runs_only_pending_sweeps() {
     class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(complete)).unwrap();
     class.advance(2 * DAY_MS);
     assert_eq!(count_late(&class, std::slice::from_ref(&ada)), 0);
-    let has_grade =
-        |assignment_id: &str| grade::grade(&class.world.store, assignment_id, &class.bob).unwrap().is_some();
+    let has_grade = |assignment_id: &str| {
+        grade::grade(&class.world.store, AssignmentId::new(assignment_id), UserId::new(&class.bob)).unwrap().is_some()
+    };
     assert_eq!((has_grade(&hw1), has_grade(&hw2)), (true, false));
 }
 

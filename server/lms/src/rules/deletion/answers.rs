@@ -26,9 +26,11 @@ use crate::access::enrollment;
 use crate::rules::deletion::is_complete;
 use crate::rules::schedule;
 use crate::store::ids::is_id;
-use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::keys::ID_BYTES;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::Reason;
+use crate::store::tables::Table;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of stored responses that the redaction job reads per batch.
@@ -44,11 +46,11 @@ const SCHEDULE_ID: &[u8] = b"answers";
 /// means that the courses themselves were deleted.
 ///
 /// `index` is the log index of the erasure or deletion.
-pub(crate) fn begin(tx: &mut Tx<'_, '_>, user_id: &str, course_ids: Vec<String>, index: u64) -> StoreResult<()> {
+pub(crate) fn begin(tx: &mut Tx<'_, '_>, user_id: &UserId, course_ids: Vec<String>, index: u64) -> StoreResult<()> {
     if !is_complete(tx) {
         return Ok(());
     }
-    let entry = tx.store.record(tables::Schedule, &key2(schedule::LOW_PRIORITY, SCHEDULE_ID))?;
+    let entry = tx.store.get(tables::Schedule, (schedule::LOW_PRIORITY, SCHEDULE_ID))?;
     let mut job = match entry.and_then(|entry| entry.what) {
         Some(What::Redaction(job)) => job,
         _ => ScheduledRedaction::default(),
@@ -59,7 +61,7 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, user_id: &str, course_ids: Vec<String>,
     if user_id.is_empty() {
         add_ids(&mut subjects.deleted_course_ids, course_ids);
     } else {
-        add_ids(&mut subjects.user_ids, vec![user_id.to_owned()]);
+        add_ids(&mut subjects.user_ids, vec![user_id.into()]);
         add_ids(&mut subjects.user_course_ids, course_ids);
     }
     reschedule(tx, job);
@@ -89,7 +91,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) -> StoreResult<u
     let ScheduledRedaction { current, next, after_key } = job;
     let subjects = current.unwrap_or_default();
     let after = Some(&*after_key).filter(|key| !key.is_empty());
-    let rows = tx.store.records(tables::Idempotency, &[], after, Order::Ascending, BATCH)?;
+    let rows = tx.store.records(tables::Idempotency, (), after, Order::Ascending, BATCH)?;
     let (count, last) = (rows.len(), rows.last().map(|(key, _)| key.clone()));
     let refusal =
         encode_outcome(outcome::Result::Refusal(because::answer_deleted().to_record(tx.context.feature_level)));
@@ -97,13 +99,13 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) -> StoreResult<u
         if record.index >= subjects.before_index || record.outcome == refusal {
             continue;
         }
-        let caller_id = String::from_utf8_lossy(&key[..ID_BYTES]).into_owned();
+        let (caller_id, _) = tables::Idempotency.parts(&key);
         let outcome = match classify(&*tx.store, &subjects, &caller_id, &record)? {
             Action::Keep => continue,
             Action::Refuse => refusal.clone(),
             Action::Replace(response) => encode_outcome(outcome::Result::Response(response)),
         };
-        tx.put(tables::Idempotency, key, &IdempotencyRecord { outcome, ..record });
+        tx.put(Table::Idempotency, &key, &IdempotencyRecord { outcome, ..record });
     }
     if let Some(after_key) = last.filter(|_| count == BATCH) {
         reschedule(tx, ScheduledRedaction { current: Some(subjects), next, after_key });
@@ -128,7 +130,7 @@ enum Action {
 fn classify(
     store: &dyn Store,
     subjects: &RedactionSubjects,
-    caller_id: &str,
+    caller_id: &UserId,
     record: &IdempotencyRecord,
 ) -> StoreResult<Action> {
     if has_id(&subjects.user_ids, caller_id.as_bytes())
@@ -147,7 +149,7 @@ fn classify(
                 return Ok(Action::Keep);
             }
             if let Some((assignment_id, response)) = decode_submit(&bytes, caller_id) {
-                return classify_submit(store, subjects, &assignment_id, response);
+                return classify_submit(store, subjects, AssignmentId::new(&assignment_id), response);
             }
         }
         _ => {}
@@ -163,7 +165,7 @@ fn is_pledge(bytes: &[u8]) -> bool {
 
 /// Decodes `bytes` as the response to a submission by `caller_id`. Returns the assignment's id and the response, or
 /// `None` if the bytes are anything else.
-fn decode_submit(bytes: &[u8], caller_id: &str) -> Option<(String, v1::SubmitResponse)> {
+fn decode_submit(bytes: &[u8], caller_id: &UserId) -> Option<(String, v1::SubmitResponse)> {
     let response = v1::SubmitResponse::decode(bytes).ok()?;
     let (person, assignment_id) = match (&response.submission, &response.extension_request) {
         (Some(submission), None) => (submission.submitter.as_ref()?, submission.assignment_id.clone()),
@@ -179,11 +181,11 @@ fn decode_submit(bytes: &[u8], caller_id: &str) -> Option<(String, v1::SubmitRes
 fn classify_submit(
     store: &dyn Store,
     subjects: &RedactionSubjects,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     mut response: v1::SubmitResponse,
 ) -> StoreResult<Action> {
     for course_id in &subjects.deleted_course_ids {
-        if store.contains(tables::Assignments, &key2(course_id, assignment_id))? {
+        if store.contains(tables::Assignments, (CourseId::new(course_id), assignment_id))? {
             return Ok(Action::Refuse);
         }
     }
@@ -204,7 +206,7 @@ fn classify_submit(
 fn may_quote(
     store: &dyn Store,
     subjects: &RedactionSubjects,
-    caller_id: &str,
+    caller_id: &UserId,
     record: &IdempotencyRecord,
 ) -> StoreResult<bool> {
     let words = record.outcome.split(|byte| !byte.is_ascii_alphanumeric());
@@ -216,13 +218,13 @@ fn may_quote(
     let course_ids = if record.course_id.is_empty() {
         enrollment::courses_of(store, caller_id, usize::MAX)?
     } else if has_id(&subjects.user_course_ids, record.course_id.as_bytes()) {
-        vec![record.course_id.clone()]
+        vec![record.course_id().to_owned()]
     } else {
         return Ok(false);
     };
     // A response to a staff member can contain a student's work without the student's id, for example in anonymous
     // grading and imports.
-    let caller = store.record(tables::Users, &key1(caller_id))?.and_then(|record| record.user);
+    let caller = store.get(tables::Users, caller_id)?.and_then(|record| record.user);
     let rights = caller.and_then(|user| user.rights).unwrap_or_default();
     if rights.admin || rights.tutor {
         return Ok(true);
@@ -242,8 +244,8 @@ fn may_quote(
 }
 
 /// Returns true if the bytes contain the course's id or slug.
-fn names_course(store: &dyn Store, course_id: &str, bytes: &[u8]) -> StoreResult<bool> {
-    let course = store.record(tables::Courses, &key1(course_id))?;
+fn names_course(store: &dyn Store, course_id: &CourseId, bytes: &[u8]) -> StoreResult<bool> {
+    let course = store.get(tables::Courses, course_id)?;
     let text = String::from_utf8_lossy(bytes);
-    Ok(course.is_some_and(|course| text.contains(course_id) || text.contains(&course.slug)))
+    Ok(course.is_some_and(|course| text.contains(course_id.as_str()) || text.contains(&course.slug)))
 }

@@ -12,9 +12,9 @@ use crate::access::enrollment;
 use crate::records::retention;
 use crate::rules::deletion::{self, Scope, answers};
 use crate::rules::{disk_purge, schedule};
-use crate::store::keys::{NO_ID, key1};
 use crate::store::limits::IDEMPOTENCY_MS;
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
 /// The number of courses or audit entries that one step reads.
@@ -44,13 +44,13 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledCleanup) -> StoreResult<us
 
 /// Redoes the deletions found in the next batch of courses. Returns the keys of the rows read.
 fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>>> {
-    let rows = tx.store.records(tables::Courses, &[], after, Order::Ascending, BATCH)?;
+    let rows = tx.store.records(tables::Courses, (), after, Order::Ascending, BATCH)?;
     for (_, course) in &rows {
         if course.state() == CourseState::Deleted {
-            deletion::start(tx, &Scope::Everybody { course_id: &course.course_id, with_grades: true }, true);
-            let last_entry = tx.store.records(tables::Audit, &key1(&course.course_id), None, Order::Descending, 1)?;
+            deletion::start(tx, &Scope::Everybody { course_id: course.id(), with_grades: true }, true);
+            let last_entry = tx.store.records(tables::Audit, course.id(), None, Order::Descending, 1)?;
             if let Some((_, entry)) = last_entry.first().filter(|(_, entry)| is_recent(tx, entry)) {
-                answers::begin(tx, "", vec![course.course_id.clone()], entry.index)?;
+                answers::begin(tx, UserId::new(""), vec![course.course_id.clone()], entry.index)?;
             }
         } else if retention::is_deleted(course) {
             disk_purge::schedule_next(tx);
@@ -61,19 +61,19 @@ fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>
 
 /// Redoes the erasures found in the next batch of cluster-wide audit entries. Returns the keys of the rows read.
 fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>>> {
-    let rows = tx.store.records(tables::Audit, &key1(NO_ID), after, Order::Ascending, BATCH)?;
+    let rows = tx.store.records(tables::Audit, CourseId::NONE, after, Order::Ascending, BATCH)?;
     for (_, entry) in rows.iter().filter(|(_, entry)| entry.action == "account.erase") {
         // The entry's subject is the erased user's pseudonym.
         let Some(user) = lookup::user(&*tx.store, &entry.subject)?.and_then(|record| record.user) else { continue };
-        let enrollments = enrollment::of_user(&*tx.store, &user.user_id)?;
+        let enrollments = enrollment::of_user(&*tx.store, user.id())?;
         let course_ids: Vec<String> = enrollments.into_iter().map(|enrollment| enrollment.course_id).collect();
         if entry.after_words == Some(trail::erased_with_work()) {
             for course_id in &course_ids {
-                deletion::start(tx, &Scope::Person { course_id, user_id: &user.user_id }, true);
+                deletion::start(tx, &Scope::Person { course_id: CourseId::new(course_id), user_id: user.id() }, true);
             }
         }
         if is_recent(tx, entry) {
-            answers::begin(tx, &user.user_id, course_ids, entry.index)?;
+            answers::begin(tx, user.id(), course_ids, entry.index)?;
         }
         disk_purge::schedule_next(tx);
     }

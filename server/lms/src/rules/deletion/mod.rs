@@ -18,8 +18,9 @@ use crate::access::context::{Audience, Tx};
 use crate::records::submission;
 use crate::rules::audit::{self, Entry};
 use crate::rules::{disk_purge, schedule};
-use crate::store::keys::{key1, key2};
+use crate::store::keys::Parts as _;
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, StoreResult, levels, lookup};
@@ -102,15 +103,15 @@ const USER_TABLES: &[Table] = &[
 pub(crate) enum Scope<'a> {
     /// The work of all students in a course.
     Everybody {
-        course_id: &'a str,
+        course_id: &'a CourseId,
         /// Whether to delete grades too. Set when the course itself is deleted.
         with_grades: bool,
     },
     /// One user's work in a course, or their data outside of any course.
     Person {
         /// The course id, or empty for data outside of any course.
-        course_id: &'a str,
-        user_id: &'a str,
+        course_id: &'a CourseId,
+        user_id: &'a UserId,
     },
 }
 
@@ -126,10 +127,10 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, scope: &Scope<'_>) {
 
 fn start(tx: &mut Tx<'_, '_>, whose: &Scope<'_>, repeated: bool) {
     let (course_id, user_id, with_grades) = match *whose {
-        Scope::Everybody { course_id, with_grades } => (course_id, "", with_grades),
+        Scope::Everybody { course_id, with_grades } => (course_id, UserId::new(""), with_grades),
         Scope::Person { course_id, user_id } => (course_id, user_id, false),
     };
-    let (course_id, user_id) = (course_id.to_owned(), user_id.to_owned());
+    let (course_id, user_id) = (course_id.to_string(), user_id.to_string());
     schedule_batch(tx, ScheduledDeletion { course_id, user_id, with_grades, repeated, ..ScheduledDeletion::default() });
     disk_purge::schedule_next(tx);
 }
@@ -164,10 +165,10 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, deletion: &ScheduledDeletion) -> Re
 fn step(tx: &mut Tx<'_, '_>, cursor: &mut ScheduledDeletion) -> Result<Option<usize>> {
     let is_at_assignment = !cursor.assignment_id.is_empty() && !cursor.in_course;
     let (tables, more, prefix) = match (&*cursor.course_id, &*cursor.user_id) {
-        ("", user_id) => (USER_TABLES, &[][..], key1(user_id)),
-        (course_id, user_id) if cursor.in_course => (COURSE_TABLES, MORE_OF_COURSE, key2(course_id, user_id)),
+        ("", user_id) => (USER_TABLES, &[][..], user_id.encode()),
+        (course_id, user_id) if cursor.in_course => (COURSE_TABLES, MORE_OF_COURSE, (course_id, user_id).encode()),
         (_, user_id) if is_at_assignment => {
-            (ASSIGNMENT_TABLES, MORE_OF_ASSIGNMENT, key2(&cursor.assignment_id, user_id))
+            (ASSIGNMENT_TABLES, MORE_OF_ASSIGNMENT, (cursor.assignment_id(), user_id).encode())
         }
         _ => return next_assignment(tx, cursor).map(Some),
     };
@@ -181,7 +182,7 @@ fn step(tx: &mut Tx<'_, '_>, cursor: &mut ScheduledDeletion) -> Result<Option<us
         return Ok(Some(0));
     }
     // If the user id isn't the second part of the key, scan all of the course's rows.
-    let prefix = if cursor.in_course && !rows::is_keyed_by_user(table) { key1(&cursor.course_id) } else { prefix };
+    let prefix = if cursor.in_course && !rows::is_keyed_by_user(table) { cursor.course_id().encode() } else { prefix };
     let after = Some(&*cursor.after_key).filter(|after| !after.is_empty());
     let found = tx.store.prefix(table, &prefix, after, Order::Ascending, ROWS_PER_READ)?;
     let (is_last, mut work) = (found.len() < ROWS_PER_READ, 0);
@@ -204,8 +205,8 @@ fn step(tx: &mut Tx<'_, '_>, cursor: &mut ScheduledDeletion) -> Result<Option<us
 
 /// Advances the cursor to the next assignment, or to the course's own tables after the last assignment.
 fn next_assignment(tx: &mut Tx<'_, '_>, at: &mut ScheduledDeletion) -> Result<usize> {
-    let after = (!at.assignment_id.is_empty()).then(|| key2(&at.course_id, &at.assignment_id));
-    let next = tx.store.records(tables::Assignments, &key1(&at.course_id), after.as_deref(), Order::Ascending, 1)?;
+    let after = (!at.assignment_id.is_empty()).then(|| tables::Assignments.key((at.course_id(), at.assignment_id())));
+    let next = tx.store.records(tables::Assignments, at.course_id(), after.as_deref(), Order::Ascending, 1)?;
     (at.table, at.after_key) = (0, Vec::new());
     match next.into_iter().next() {
         Some((_, assignment)) => {
@@ -228,23 +229,29 @@ fn is_team_work(tx: &Tx<'_, '_>, cursor: &ScheduledDeletion) -> StoreResult<bool
     if cursor.user_id.is_empty() {
         return Ok(false);
     }
-    let latest = submission::latest(&*tx.store, &cursor.assignment_id, &cursor.user_id)?;
+    let latest = submission::latest(&*tx.store, cursor.assignment_id(), cursor.user_id())?;
     Ok(latest.is_some_and(|latest| latest.member_user_ids.len() > 1))
 }
 
 /// Finishes a deletion: tells clients to reload the course's threads, and writes an audit entry.
 fn finish(tx: &mut Tx<'_, '_>, cursor: &ScheduledDeletion) -> StoreResult<()> {
-    let Some(course) = tx.store.record(tables::Courses, &key1(&cursor.course_id))? else { return Ok(()) };
+    let Some(course) = tx.store.get(tables::Courses, cursor.course_id())? else { return Ok(()) };
     let subject = match &*cursor.user_id {
         "" => course.slug.clone(),
-        user_id => format!("{} {}", course.slug, lookup::person(&*tx.store, user_id)?.username),
+        user_id => format!("{} {}", course.slug, lookup::person(&*tx.store, UserId::new(user_id))?.username),
     };
-    tx.event(EventKind::Thread, &cursor.course_id, "", Audience::Course);
+    tx.event(EventKind::Thread, cursor.course_id(), "", Audience::Course);
     if (cursor.user_id.is_empty() && !cursor.repeated) || cursor.submissions + cursor.threads > 0 {
         let after = &trail::work_is_gone(&cursor.submissions, &cursor.threads);
         audit::write(
             tx,
-            Entry { course_id: &cursor.course_id, action: "course.work", subject: &subject, after, ..Entry::default() },
+            Entry {
+                course_id: cursor.course_id(),
+                action: "course.work",
+                subject: &subject,
+                after,
+                ..Entry::default()
+            },
         );
     }
     Ok(())

@@ -5,8 +5,9 @@ use lectern_proto::internal::v1::{ScheduledDeletion, ThreadMessageRecord, Thread
 use crate::access::context::Tx;
 use crate::rules::deletion::ROWS_PER_READ;
 use crate::rules::usage;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
+use crate::store::tables::Table;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Deletes the next batch of a thread's messages. If one user's work is being deleted and the thread belongs to someone
@@ -22,32 +23,37 @@ pub(super) fn delete_thread(
     let delete_all = cursor.user_id.is_empty() || thread.author_user_id == cursor.user_id;
     // When deleting a whole thread, always read from its start, since the processed messages are gone. The cursor is
     // also unreliable here: it may still refer to the previous thread, if another deletion has removed that thread.
-    let after = (!delete_all && cursor.after_message > 0).then(|| key2(&thread.thread_id, cursor.after_message));
-    let prefix = key1(&thread.thread_id);
-    let messages =
-        tx.store.records(tables::ThreadMessages, &prefix, after.as_deref(), Order::Ascending, ROWS_PER_READ)?;
+    let after = (!delete_all && cursor.after_message > 0)
+        .then(|| tables::ThreadMessages.key((&thread.thread_id, cursor.after_message)));
+    let messages = tx.store.records(
+        tables::ThreadMessages,
+        &*thread.thread_id,
+        after.as_deref(),
+        Order::Ascending,
+        ROWS_PER_READ,
+    )?;
     let (count, before) = (messages.len(), thread.clone());
     for (key, message) in messages {
         cursor.after_message = message.number;
         if delete_all {
             let title = if message.number == 1 { thread.title.len() } else { 0 };
             release_quota(tx, &thread, &message, title)?;
-            tx.delete(tables::ThreadMessages, key);
+            tx.delete_row(tables::ThreadMessages, key);
         } else if message.author_user_id == cursor.user_id && !message.body.is_empty() {
             release_quota(tx, &thread, &message, 0)?;
-            tx.put(tables::ThreadMessages, key, &erase_message(&mut thread, message));
+            tx.put(Table::ThreadMessages, &key, &erase_message(&mut thread, message));
         }
     }
     if thread != before {
-        tx.put(tables::Threads, key.to_vec(), &thread);
+        tx.put(Table::Threads, key, &thread);
     }
     if count == ROWS_PER_READ {
         return Ok(count);
     }
     cursor.after_message = 0;
     if delete_all {
-        tx.delete(tables::OpenRegrades, key.to_vec());
-        tx.delete(tables::Threads, key.to_vec());
+        tx.delete(Table::OpenRegrades, key);
+        tx.delete(Table::Threads, key);
         cursor.threads += 1;
     }
     Ok(1 + count)
@@ -71,6 +77,6 @@ fn release_quota(
     extra_bytes: usize,
 ) -> StoreResult<()> {
     let is_from_student = !message.from_staff && message.tutor.is_none();
-    let student = is_from_student.then_some(&*message.author_user_id);
-    usage::free_text(tx, &thread.course_id, student, message.body.len() + message.original_body.len() + extra_bytes)
+    let student = is_from_student.then_some(message.author_user_id());
+    usage::free_text(tx, thread.course_id(), student, message.body.len() + message.original_body.len() + extra_bytes)
 }

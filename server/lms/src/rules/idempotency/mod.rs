@@ -9,7 +9,6 @@ use prost::Message;
 use crate::access::actor::Actor;
 use crate::access::context::{Context, Event};
 use crate::rules::recorded_texts;
-use crate::store::keys::{key2, key3};
 use crate::store::limits::{IDEMPOTENCY_KEY_CHARS, IDEMPOTENCY_MS};
 use crate::store::overlay::Overlay;
 use crate::store::phrases::because;
@@ -22,7 +21,7 @@ const SWEEP_EVERY: u64 = 64;
 /// The number of records that one sweep scans. This is several times as many records as are created between two sweeps.
 const SWEEP_BATCH: usize = 256;
 /// The key of the only record in [`Table::OutcomeRounds`].
-const ROUND_KEY: &[u8] = b"round";
+const ROUND_KEY: &str = "round";
 
 /// Returns the outcome of an earlier command with this user and idempotency key, if any. Refuses the command if the key
 /// was used for a different request.
@@ -34,7 +33,7 @@ pub fn recorded(store: &dyn Store, actor: &Actor, command: &Command) -> refusal:
     if key.chars().count() > IDEMPOTENCY_KEY_CHARS {
         return refuse(because::idempotency_key_too_long(&IDEMPOTENCY_KEY_CHARS));
     }
-    let record = store.record(tables::Idempotency, &key2(actor.user_id(), key))?;
+    let record = store.get(tables::Idempotency, (actor.user_id(), key.as_bytes()))?;
     match record {
         None => Ok(None),
         Some(record) if record.request_hash != command.request_hash => refuse(because::key_reused()),
@@ -81,10 +80,14 @@ pub fn record(
         at_ms: context.now_ms,
         outcome,
     };
-    store.put(tables::Idempotency, key2(actor.user_id(), key), encode(&record));
+    store.put(tables::Idempotency, tables::Idempotency.key((actor.user_id(), key.as_bytes())), encode(&record));
     if levels::is_below_floor(context.feature_level) {
         // The first release also indexed records by time, but only until a new cluster's feature level had been raised.
-        store.put(tables::IdempotencyByTime, key3(context.now_ms, actor.user_id(), key), Vec::new());
+        store.put(
+            tables::IdempotencyByTime,
+            tables::IdempotencyByTime.key((context.now_ms, actor.user_id(), key.as_bytes())),
+            Vec::new(),
+        );
     }
     // Scanning costs more than deleting, so only sweep occasionally.
     if context.index.is_multiple_of(SWEEP_EVERY) {
@@ -102,7 +105,7 @@ pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreE
     if levels::is_below_floor(store.feature_level()?) {
         return Ok(());
     }
-    let round = store.record(tables::OutcomeRounds, ROUND_KEY)?;
+    let round = store.get(tables::OutcomeRounds, ROUND_KEY)?;
     let mut round =
         round.unwrap_or_else(|| OutcomeRoundRecord { listed_until_ms: now_ms, ..OutcomeRoundRecord::default() });
     let is_between_rounds = round.after.is_empty();
@@ -110,7 +113,7 @@ pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreE
         return Ok(());
     }
     let after = (!is_between_rounds).then_some(&*round.after);
-    let rows = store.prefix(tables::Idempotency, &[], after, Order::Ascending, SWEEP_BATCH)?;
+    let rows = store.prefix(tables::Idempotency, (), after, Order::Ascending, SWEEP_BATCH)?;
     if rows.len() < SWEEP_BATCH {
         round.after.clear();
         round.next_at_ms = now_ms + IDEMPOTENCY_MS / 2;
@@ -123,11 +126,11 @@ pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreE
             continue;
         }
         if at_ms <= round.listed_until_ms {
-            store.delete(tables::IdempotencyByTime, key2(at_ms, &*key));
+            store.delete(tables::IdempotencyByTime, [&*tables::IdempotencyByTime.prefix(at_ms), &key].concat());
         }
         store.delete(tables::Idempotency, key);
     }
-    store.put(tables::OutcomeRounds, ROUND_KEY.to_vec(), encode(&round));
+    store.put(tables::OutcomeRounds, tables::OutcomeRounds.key(ROUND_KEY), encode(&round));
     Ok(())
 }
 

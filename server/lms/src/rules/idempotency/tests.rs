@@ -3,6 +3,7 @@ use lectern_proto::internal::v1::{Advance, outcome};
 use lectern_proto::v1::{AccountRights, CreateUserRequest, UpdateUserRequest, UserState};
 
 use super::*;
+use crate::store::prelude::*;
 use crate::testing::World;
 
 fn world() -> World {
@@ -97,7 +98,7 @@ fn expired_rows_are_deleted_from_legacy_time_index() {
     let mut world = world();
     world.run_with_key("root", "k", create("listed"));
     let root = crate::store::lookup::user(&world.store, "root").unwrap().unwrap().user.unwrap().user_id;
-    let key = crate::store::keys::key3(world.now_ms, &root, "k");
+    let key = tables::IdempotencyByTime.key((world.now_ms, UserId::new(&root), b"k"));
     world.store.commit(vec![crate::Change { table: Table::IdempotencyByTime, key, value: Some(Vec::new()) }]);
     sweep(&mut world, "old");
     assert_eq!((world.store.len(Table::Idempotency), world.store.len(Table::IdempotencyByTime)), (65, 1));

@@ -8,6 +8,7 @@ use crate::records::policy;
 use crate::rules::deadline_sweep::MAX_WORK;
 use crate::rules::level9::{lateness_recalc, missing};
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Applies the assignment's current dates to a batch of students: makes attempts less late if the due date was
@@ -18,10 +19,10 @@ pub(crate) fn run(
     assignment: &AssignmentRecord,
     batch: &[EnrollmentRecord],
 ) -> Result<(usize, usize)> {
-    let missing_percent = policy::read(&*tx.store, &course.course_id)?.policy.and_then(|policy| policy.missing_percent);
+    let missing_percent = policy::read(&*tx.store, course.id())?.policy.and_then(|policy| policy.missing_percent);
     let (visited, work) = recalculate_lateness(tx, course, assignment, batch)?;
     let students = batch[..visited].iter().filter(|enrollment| enrollment::is_current_student(enrollment));
-    let students: Vec<&str> = students.map(|enrollment| &*enrollment.user_id).collect();
+    let students: Vec<&UserId> = students.map(HasUserId::user_id).collect();
     let not_missing = missing::no_longer_missing(tx, course, assignment, &students)?;
     missing::remove_scores(tx, course, assignment, &not_missing, &trail::not_missing_now())?;
     if let Some(percent) = missing_percent {
@@ -45,7 +46,7 @@ fn recalculate_lateness(
         }
         work += 1;
         if enrollment::is_graded_student(enrollment) {
-            work += lateness_recalc::reduce_lateness(tx, course, assignment, &enrollment.user_id)?;
+            work += lateness_recalc::reduce_lateness(tx, course, assignment, enrollment.user_id())?;
         }
     }
     Ok((batch.len(), work))

@@ -7,8 +7,8 @@ use crate::records::grade;
 use crate::rules::counts;
 use crate::rules::grading::{NewGrade, enter};
 use crate::rules::settle::Cause;
-use crate::store::keys::key2;
 use crate::store::phrases::Value;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{lookup, tables};
 
@@ -21,8 +21,8 @@ pub(crate) fn store(
 ) -> Result<GradeRecord> {
     let GradeRecord { attempt, late_waived, entered_score, .. } = record;
     record.points_deducted =
-        grade::late_deduction(&*tx.store, assignment, &record.user_id, attempt, late_waived, entered_score)?;
-    tx.put(tables::Grades, key2(&assignment.assignment_id, &record.user_id), &record);
+        grade::late_deduction(&*tx.store, assignment, record.user_id(), attempt, late_waived, entered_score)?;
+    tx.put(tables::Grades, (assignment.id(), record.user_id()), &record);
     counts::grade_changed(tx, assignment, before, &record)?;
     Ok(record)
 }
@@ -35,7 +35,7 @@ pub(crate) fn enter_again(
     before: &GradeRecord,
     (action, reason): (&str, &dyn Value),
 ) -> Result<()> {
-    let student = lookup::person(&*tx.store, &before.user_id)?;
+    let student = lookup::person(&*tx.store, before.user_id())?;
     let new_grade = NewGrade {
         score: before.entered_score,
         feedback: before.feedback.clone(),

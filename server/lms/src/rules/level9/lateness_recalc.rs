@@ -16,8 +16,8 @@ use crate::records::gradebook_rows::Row;
 use crate::records::{effective_attempt, grade, lateness, team_dates};
 use crate::rules::level9::{grading, quiz_grade, what_counts};
 use crate::rules::{anonymity, audit};
-use crate::store::keys::key2;
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, StoreResult, limits, lookup, tables};
 
@@ -26,16 +26,16 @@ pub(crate) fn reduce_lateness(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<usize> {
-    let assignment_id = &*assignment.assignment_id;
-    let cell = Row::read(&*tx.store, &course.course_id, user_id)?.cell(assignment.number);
+    let assignment_id = assignment.id();
+    let cell = Row::read(&*tx.store, course.id(), user_id)?.cell(assignment.number);
     if cell.attempts == 0 || (cell.attempts == 1 && !cell.late) {
         return Ok(0);
     }
     let attempts = tx.store.records(
         tables::Submissions,
-        &key2(assignment_id, user_id),
+        (assignment_id, user_id),
         None,
         Order::Descending,
         limits::ATTEMPTS_SCANNED,
@@ -52,15 +52,15 @@ pub(crate) fn reduce_lateness(
     let before = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
     for (key, mut attempt) in eased {
         attempt.late_days = attempt.late_days.min(lateness::days_late(&attempt));
-        tx.put(tables::Submissions, key, &attempt);
+        tx.put(tables::Submissions, tables::Submissions.parts(&key), &attempt);
     }
     what_counts::reevaluate(tx, assignment, user_id)?;
     refund_deduction(tx, course, assignment, user_id)?;
     let after = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
     let (before, after) = (effective_attempt::describe_lateness(&before), effective_attempt::describe_lateness(&after));
     write_audit(tx, course, assignment, user_id, ("submission.ease", before, after))?;
-    let audience = Audience::UserAndStaff(user_id.to_owned());
-    tx.event(EventKind::Submission, &course.course_id, assignment_id, audience);
+    let audience = Audience::UserAndStaff(user_id.into());
+    tx.event(EventKind::Submission, course.id(), assignment_id, audience);
     Ok(visited)
 }
 
@@ -78,9 +78,9 @@ fn refund_deduction(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<()> {
-    let Some(before) = grade::grade(&*tx.store, &assignment.assignment_id, user_id)? else { return Ok(()) };
+    let Some(before) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(()) };
     if before.automatic {
         if let Some(after) = quiz_grade::raise_grade(tx, assignment, &before)? {
             let change = ("grade.ease", grade::describe(&before), grade::describe(&after));
@@ -99,7 +99,7 @@ fn write_audit(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     (action, before, after): (&str, Words, Words),
 ) -> StoreResult<()> {
     if before == after {
@@ -108,7 +108,7 @@ fn write_audit(
     let username = lookup::person(&*tx.store, user_id)?.username;
     let subject = format!("{}/{} {username}", course.slug, assignment.slug);
     let entry = audit::Entry {
-        course_id: &course.course_id,
+        course_id: course.id(),
         action,
         subject: &subject,
         before: &before,

@@ -11,7 +11,7 @@ use crate::records::{dates, grade};
 use crate::rules::missing::{Verdict, audit_removed, audit_scored, classify};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, deadline_sweep, settle};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, tables};
 
@@ -21,13 +21,13 @@ pub(crate) fn apply_policy(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    students: &[&str],
+    students: &[&UserId],
     percent: u32,
 ) -> Result<()> {
     let score = late::percent_to_score(percent, points_possible(assignment));
     let (mut next_sweep_ms, mut scored): (Option<i64>, Vec<String>) = (None, Vec::new());
     for user_id in students {
-        let cell = Row::read(&*tx.store, &course.course_id, user_id)?.cell(assignment.number);
+        let cell = Row::read(&*tx.store, course.id(), user_id)?.cell(assignment.number);
         if cell.attempts > 0 || cell.score.is_some() || cell.excused {
             continue;
         }
@@ -38,7 +38,7 @@ pub(crate) fn apply_policy(
             }
             Verdict::Missing => {
                 set_score(tx, assignment, user_id, score)?;
-                scored.push((*user_id).to_owned());
+                scored.push(user_id.to_string());
             }
         }
     }
@@ -55,16 +55,16 @@ pub(crate) fn no_longer_missing<'s>(
     tx: &Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    students: &[&'s str],
-) -> Result<Vec<&'s str>> {
+    students: &[&'s UserId],
+) -> Result<Vec<&'s UserId>> {
     let settings = assignment.settings.clone().unwrap_or_default();
     let mut found = Vec::new();
     for &user_id in students {
         if missing_work_grade(&*tx.store, assignment, user_id)?.is_none() {
             continue;
         }
-        let prefix = key2(&assignment.assignment_id, user_id);
-        let first = tx.store.records(tables::Submissions, &prefix, None, Order::Ascending, 1)?;
+        let prefix = (assignment.id(), user_id);
+        let first = tx.store.records(tables::Submissions, prefix, None, Order::Ascending, 1)?;
         let until = first.first().map_or(tx.now_ms(), |(_, first)| first.submitted_at_ms);
         if !dates::effective(&*tx.store, course, assignment, user_id)?.is_missing(&settings, until) {
             found.push(user_id);
@@ -74,12 +74,16 @@ pub(crate) fn no_longer_missing<'s>(
 }
 
 /// Returns the student's automatic grade for missing work, or `None` if there is no grade or a person or quiz set it.
-fn missing_work_grade(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<GradeRecord>> {
-    let cell = Row::read(store, &assignment.course_id, user_id)?.cell(assignment.number);
+fn missing_work_grade(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+) -> Result<Option<GradeRecord>> {
+    let cell = Row::read(store, assignment.course_id(), user_id)?.cell(assignment.number);
     if cell.score.is_none() || cell.graded_attempt > 0 {
         return Ok(None);
     }
-    let grade = grade::grade(store, &assignment.assignment_id, user_id)?;
+    let grade = grade::grade(store, assignment.id(), user_id)?;
     Ok(grade.filter(|grade| grade.automatic && grade.attempt == 0))
 }
 
@@ -88,7 +92,7 @@ pub(crate) fn remove_scores(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    students: &[&str],
+    students: &[&UserId],
     reason: &Words,
 ) -> Result<()> {
     let mut removed = Vec::new();
@@ -96,13 +100,13 @@ pub(crate) fn remove_scores(
         if let Some(grade) = missing_work_grade(&*tx.store, assignment, user_id)? {
             settle::remove_grade(tx, assignment, user_id, Some(&grade), Cause::Rules)?;
             emit_grade_event(tx, assignment, user_id, grade.posted);
-            removed.push((*user_id).to_owned());
+            removed.push(user_id.to_string());
         }
     }
     audit_removed(tx, course, assignment, &removed, reason)
 }
 
-fn set_score(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, score: i64) -> Result<()> {
+fn set_score(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId, score: i64) -> Result<()> {
     let (posted, posted_at_ms) = grade::posting_state(grade::posts_automatically(assignment), None, tx.now_ms());
     let grade = GradeRecord {
         course_id: assignment.course_id.clone(),
@@ -112,18 +116,18 @@ fn set_score(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, 
         graded_at_ms: tx.now_ms(),
         posted,
         posted_at_ms,
-        revision: grade::next_revision(&*tx.store, &assignment.assignment_id, user_id, None)?,
+        revision: grade::next_revision(&*tx.store, assignment.id(), user_id, None)?,
         automatic: true,
         ..GradeRecord::default()
     };
-    tx.put(tables::Grades, key2(&assignment.assignment_id, user_id), &grade);
+    tx.put(tables::Grades, (assignment.id(), user_id), &grade);
     counts::grade_changed(tx, assignment, None, &grade)?;
     emit_grade_event(tx, assignment, user_id, posted);
     Ok(())
 }
 
 /// Emits a grade event to the staff, and also to the student if the grade is posted.
-fn emit_grade_event(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, posted: bool) {
+fn emit_grade_event(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId, posted: bool) {
     let audience = if posted { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
-    tx.event(EventKind::Grade, &assignment.course_id, &assignment.assignment_id, audience);
+    tx.event(EventKind::Grade, assignment.course_id(), &assignment.assignment_id, audience);
 }

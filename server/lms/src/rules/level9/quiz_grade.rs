@@ -8,7 +8,7 @@ use crate::records::quizzes::{attempt, quiz, score, written};
 use crate::records::{effective_attempt, grade, lateness};
 use crate::rules::level9::what_counts;
 use crate::rules::{counts, usage};
-use crate::store::keys::{key2, key3};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
@@ -31,7 +31,7 @@ pub(crate) fn update_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<()> {
     enter(tx, assignment, quiz, user_id, false)
 }
@@ -42,7 +42,7 @@ pub(crate) fn enter(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
-    user_id: &str,
+    user_id: &UserId,
     scored_manually: bool,
 ) -> Result<()> {
     let quiz_settings = quiz.settings.clone().unwrap_or_default();
@@ -54,8 +54,8 @@ pub(crate) fn enter(
     }
     let Some((kept, score)) = select_attempt(&attempts, quiz_settings.keep()) else { return Ok(()) };
     what_counts::keep_quiz_attempt(tx, assignment, user_id, kept.attempt)?;
-    let key = key2(&assignment.assignment_id, user_id);
-    let before = tx.store.record(tables::Grades, &key)?;
+    let key = (assignment.id(), user_id);
+    let before = tx.store.get(tables::Grades, key)?;
     if !scored_manually && before.as_ref().is_some_and(|before| !before.automatic) {
         return Ok(());
     }
@@ -80,7 +80,7 @@ pub(crate) fn enter(
         posted,
         posted_at_ms,
         attempt: kept.attempt,
-        revision: grade::next_revision(&*tx.store, &assignment.assignment_id, user_id, before.as_ref())?,
+        revision: grade::next_revision(&*tx.store, assignment.id(), user_id, before.as_ref())?,
         automatic: true,
         feedback: kept.feedback.clone(),
         late_waived: kept.waived,
@@ -88,14 +88,14 @@ pub(crate) fn enter(
         ..GradeRecord::default()
     };
     if has_written_answers {
-        usage::free_text(tx, &assignment.course_id, None, before.as_ref().map_or(0, |grade| grade.feedback.len()))?;
-        usage::add_text(tx, &assignment.course_id, None, record.feedback.len())?;
+        usage::free_text(tx, assignment.course_id(), None, before.as_ref().map_or(0, |grade| grade.feedback.len()))?;
+        usage::add_text(tx, assignment.course_id(), None, record.feedback.len())?;
     }
     tx.put(tables::Grades, key, &record);
     counts::grade_changed(tx, assignment, before.as_ref(), &record)?;
     counts::set_needs_grading(tx, assignment, user_id, false)?;
     let audience = if posted { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
-    tx.event(EventKind::Grade, &assignment.course_id, &assignment.assignment_id, audience);
+    tx.event(EventKind::Grade, assignment.course_id(), &assignment.assignment_id, audience);
     Ok(())
 }
 
@@ -108,7 +108,7 @@ pub(crate) fn raise_grade(
 ) -> Result<Option<GradeRecord>> {
     let quiz = quiz::read(&*tx.store, assignment)?.unwrap_or_default();
     let quiz_settings = quiz.settings.clone().unwrap_or_default();
-    let attempts = completed_attempts(&*tx.store, assignment, &before.user_id)?;
+    let attempts = completed_attempts(&*tx.store, assignment, before.user_id())?;
     if next_to_score(&attempts, quiz_settings.keep()).is_some() {
         return Ok(None);
     }
@@ -117,8 +117,8 @@ pub(crate) fn raise_grade(
     if net_score <= Some(grade::score(before)) {
         return Ok(None);
     }
-    update_grade(tx, assignment, &quiz, &before.user_id)?;
-    grade::grade(&*tx.store, &assignment.assignment_id, &before.user_id)
+    update_grade(tx, assignment, &quiz, before.user_id())?;
+    grade::grade(&*tx.store, assignment.id(), before.user_id())
 }
 
 /// Returns `grade`, updated to match the student's quiz attempts. The attempts may have been rescored since the grade
@@ -129,9 +129,9 @@ pub(crate) fn refreshed_grade(
     grade: GradeRecord,
 ) -> Result<GradeRecord> {
     let quiz_settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
-    let attempts = completed_attempts(store, assignment, &grade.user_id)?;
+    let attempts = completed_attempts(store, assignment, grade.user_id())?;
     let matches_grade = |it: &CompletedAttempt| (it.attempt, it.score) == (grade.attempt, grade.entered_score);
-    let counted = effective_attempt::attempt(store, &assignment.assignment_id, &grade.user_id)?;
+    let counted = effective_attempt::attempt(store, assignment.id(), grade.user_id())?;
     if (counted == grade.attempt && attempts.iter().any(matches_grade))
         || next_to_score(&attempts, quiz_settings.keep()).is_some()
     {
@@ -140,7 +140,7 @@ pub(crate) fn refreshed_grade(
     }
     let Some((kept, entered_score)) = select_attempt(&attempts, quiz_settings.keep()) else { return Ok(grade) };
     let points_deducted =
-        grade::late_deduction(store, assignment, &grade.user_id, kept.attempt, kept.waived, entered_score)?;
+        grade::late_deduction(store, assignment, grade.user_id(), kept.attempt, kept.waived, entered_score)?;
     Ok(GradeRecord { entered_score, points_deducted, attempt: kept.attempt, ..grade })
 }
 
@@ -148,15 +148,15 @@ pub(crate) fn refreshed_grade(
 fn completed_attempts(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<Vec<CompletedAttempt>> {
-    let prefix = key2(&assignment.assignment_id, user_id);
-    let rows = store.records(tables::QuizAttempts, &prefix, None, Order::Ascending, limits::QUIZ_ATTEMPTS)?;
-    let counted = effective_attempt::attempt(store, &assignment.assignment_id, user_id)?;
+    let prefix = (assignment.id(), user_id);
+    let rows = store.records(tables::QuizAttempts, prefix, None, Order::Ascending, limits::QUIZ_ATTEMPTS)?;
+    let counted = effective_attempt::attempt(store, assignment.id(), user_id)?;
     let mut attempts = Vec::new();
     for (_, attempt) in rows.iter().filter(|(_, attempt)| !attempt::is_in_progress(attempt)) {
-        let key = key3(&assignment.assignment_id, user_id, attempt.attempt);
-        let submission = store.record(tables::Submissions, &key)?;
+        let key = (assignment.id(), user_id, attempt.attempt);
+        let submission = store.get(tables::Submissions, key)?;
         let marking = written::marking(store, attempt)?;
         let deducted = match submission.filter(|_| !marking.waive_late) {
             Some(mut submission) => {

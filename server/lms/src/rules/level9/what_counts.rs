@@ -8,7 +8,7 @@ use crate::records::quizzes::quiz;
 use crate::records::{lateness, submission};
 use crate::rules::what_counts::{chosen_at_ms, clear_counted};
 use crate::rules::{checks, counts, gradebook_cells};
-use crate::store::keys::{key2, key3};
+use crate::store::prelude::*;
 use crate::store::{StoreExt, StoreResult, tables};
 
 /// Stores which attempt counts, and updates late days, the gradebook and the grading queue to match.
@@ -17,16 +17,16 @@ use crate::store::{StoreExt, StoreResult, tables};
 pub(crate) fn set_counted(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     record: Option<CountedRecord>,
 ) -> StoreResult<(EffectiveAttempt, EffectiveAttempt)> {
-    let key = key2(&assignment.assignment_id, user_id);
-    let before = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+    let key = (assignment.id(), user_id);
+    let before = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
     match &record {
         Some(record) => tx.put(tables::Counted, key, record),
         None => clear_counted(tx, key, &before),
     }
-    let after = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+    let after = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
     if after.counted.attempt != before.counted.attempt {
         switch_counted_attempt(tx, assignment, user_id, &before, &after)?;
     }
@@ -36,21 +36,15 @@ pub(crate) fn set_counted(
 /// Decides again which attempt counts for the grade, after the student's due date has been postponed.
 ///
 /// Never overrides a student's own choice. Doesn't affect quizzes either, because they select the attempt by score.
-pub(crate) fn reevaluate(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
-    let current = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+pub(crate) fn reevaluate(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<()> {
+    let current = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
     if chosen_at_ms(&current.counted).is_none() && !quiz::is_quiz(assignment) {
         // An extension can make a newer attempt count, but must not bring back an older one that the student replaced.
         let since_ms = current.submission.as_ref().map_or(0, |counted| counted.submitted_at_ms);
-        let record = effective_attempt::select_automatically(
-            &*tx.store,
-            &assignment.assignment_id,
-            user_id,
-            &current,
-            since_ms,
-        )?;
+        let record = effective_attempt::select_automatically(&*tx.store, assignment.id(), user_id, &current, since_ms)?;
         set_counted(tx, assignment, user_id, record)?;
     }
-    if let Some(counted) = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?.submission {
+    if let Some(counted) = effective_attempt::of(&*tx.store, assignment.id(), user_id)?.submission {
         gradebook_cells::change(tx, assignment, user_id, |cell| cell.set_counted_attempt(&counted))?;
     }
     Ok(())
@@ -63,12 +57,12 @@ pub(crate) fn reevaluate(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, use
 fn switch_counted_attempt(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     before: &EffectiveAttempt,
     after: &EffectiveAttempt,
 ) -> StoreResult<()> {
-    let submission_key = |attempt: u32| key3(&assignment.assignment_id, user_id, attempt);
-    let grade = tx.store.record(tables::Grades, &key2(&assignment.assignment_id, user_id))?;
+    let submission_key = |attempt: u32| (assignment.id(), user_id, attempt);
+    let grade = tx.store.get(tables::Grades, (assignment.id(), user_id))?;
     // If a person graded the previous attempt, that attempt keeps its late days, because it may be chosen again.
     let has_manual_grade = |previous: &SubmissionRecord| {
         grade.as_ref().is_some_and(|grade| !grade.automatic && grade.attempt == previous.attempt)
@@ -90,10 +84,10 @@ fn switch_counted_attempt(
 pub(crate) fn keep_quiz_attempt(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> StoreResult<()> {
-    let attempts = submission::attempts_used(&*tx.store, &assignment.assignment_id, user_id)?;
+    let attempts = submission::attempts_used(&*tx.store, assignment.id(), user_id)?;
     let record = (attempt != attempts).then_some(CountedRecord { attempt, kept: true, ..CountedRecord::default() });
     set_counted(tx, assignment, user_id, record).map(drop)
 }

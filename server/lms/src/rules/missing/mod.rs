@@ -17,8 +17,8 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::quizzes::attempt;
 use crate::records::{absence, anonymous, assignment, grade, missed_work, policy, submission, team};
 use crate::rules::{audit, deadline_sweep};
-use crate::store::keys::key1;
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
@@ -31,9 +31,9 @@ pub(crate) fn schedule_sweep(
     assignment: &AssignmentRecord,
     due_at_ms: Option<i64>,
 ) -> StoreResult<()> {
-    let policy = policy::read(&*tx.store, &assignment.course_id)?.policy.unwrap_or_default();
+    let policy = policy::read(&*tx.store, assignment.course_id())?.policy.unwrap_or_default();
     if let (Some(due), Some(_)) = (due_at_ms, policy.missing_percent) {
-        let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?;
+        let course = tx.store.get(tables::Courses, assignment.course_id())?;
         let grace_ms = i64::from(course.unwrap_or_default().grace_seconds) * 1000;
         deadline_sweep::sweep_at(tx, assignment, due.saturating_add(grace_ms + 1));
     }
@@ -41,7 +41,7 @@ pub(crate) fn schedule_sweep(
 }
 
 /// Schedules a sweep for every published assignment in a course. Called when the policy changes.
-pub(crate) fn schedule_all_sweeps(tx: &mut Tx<'_, '_>, course_id: &str) -> Result<()> {
+pub(crate) fn schedule_all_sweeps(tx: &mut Tx<'_, '_>, course_id: &CourseId) -> Result<()> {
     for assignment in assignment::published_assignments(&*tx.store, course_id)? {
         let due = assignment.settings.as_ref().and_then(|settings| settings.due_at_ms);
         schedule_sweep(tx, &assignment, due)?;
@@ -64,7 +64,7 @@ pub(crate) fn classify(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<Verdict> {
     let settings = assignment.settings.as_ref().filter(|settings| dates::takes_submissions(settings));
     let Some(settings) = settings else { return Ok(Verdict::NotMissing) };
@@ -77,13 +77,13 @@ pub(crate) fn classify(
         return Ok(Verdict::NotMissing);
     }
     // A quiz attempt in progress will be submitted when it ends.
-    if attempt::has_open_attempt(view.store, &assignment.assignment_id, user_id)? {
+    if attempt::has_open_attempt(view.store, assignment.id(), user_id)? {
         return Ok(Verdict::RecheckAt(next_quiz_recheck(view.now_ms)));
     }
     // If an upload is in progress, wait until it expires before deciding.
     let mut until = None;
-    for member in team::member_ids(view.store, &assignment.assignment_id, user_id)? {
-        for pledge in submission::open_pledges(view, &assignment.assignment_id, &member)? {
+    for member in team::member_ids(view.store, assignment.id(), user_id)? {
+        for pledge in submission::open_pledges(view, assignment.id(), &member)? {
             until = until.max(Some(dates::after_outages(view.store, pledge.expires_at_ms)? + 1));
         }
     }
@@ -95,9 +95,9 @@ fn was_away_when_due(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     dates: &EffectiveDates,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<bool> {
-    let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
+    let enrollment = enrollment::find(store, assignment.course_id(), user_id)?.unwrap_or_default();
     Ok(overdue_at_ms(store, assignment, dates)?.is_some_and(|at_ms| absence::was_away(&enrollment, at_ms))
         || missed_work::team_submitted_without(store, assignment, &enrollment)?)
 }
@@ -108,9 +108,9 @@ pub(crate) fn is_moved_into_absence(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     dates: &EffectiveDates,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<bool> {
-    let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
+    let enrollment = enrollment::find(store, assignment.course_id(), user_id)?.unwrap_or_default();
     let is_away = overdue_at_ms(store, assignment, dates)?.is_some_and(|it| absence::was_surely_away(&enrollment, it));
     Ok(is_away && levels::has_score_causes(store)?)
 }
@@ -179,7 +179,7 @@ fn write_audit(
     reason: &Words,
 ) {
     let subject = format!("{}/{}", course.slug, assignment.slug);
-    let (course_id, action) = (&*course.course_id, "grade.missing");
+    let (course_id, action) = (course.id(), "grade.missing");
     audit::write(
         tx,
         audit::Entry { course_id, action, subject: &subject, before: &before, after: &after, reason: &reason },

@@ -13,7 +13,6 @@ use crate::records::gradebook_rows::Row;
 use crate::requests::grading::audit;
 use crate::rules::deadline_sweep::BATCH;
 use crate::store::Order;
-use crate::store::keys::key2;
 use crate::store::tables::Table;
 
 fn set_missing_policy(class: &mut Class, missing_percent: Option<u32>) {
@@ -33,7 +32,7 @@ fn advance_time(class: &mut Class, ms: i64) {
 }
 
 fn grade(class: &Class, assignment_id: &str, user_id: &str) -> Option<GradeRecord> {
-    class.world.store.record(Table::Grades, &key2(assignment_id, user_id)).unwrap()
+    class.world.store.get(tables::Grades, (AssignmentId::new(assignment_id), UserId::new(user_id))).unwrap()
 }
 
 #[test]
@@ -133,9 +132,13 @@ fn each_student_in_large_course_is_scored_once() {
     }
     set_missing_policy(&mut class, Some(0));
     advance_time(&mut class, 2 * HOUR_MS);
-    let given = class.world.store.prefix(Table::Grades, &key1(&hw1), None, Order::Ascending, 10_000).unwrap();
+    let given =
+        class.world.store.prefix(tables::Grades, AssignmentId::new(&hw1), None, Order::Ascending, 10_000).unwrap();
     assert_eq!(given.len(), 2 * BATCH + 2);
-    assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().graded as usize, given.len());
+    assert_eq!(
+        assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap().graded as usize,
+        given.len()
+    );
 }
 
 #[test]
@@ -146,7 +149,11 @@ fn sweeps_once_a_minute_during_quiz() {
     for at in 0..2 * BATCH {
         let user_id = class.world.person(&format!("student{at}"), AccountRights::default());
         class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
-        class.put_raw(Table::OpenQuizAttempts, key2(&hw1, &user_id), 1_u32.to_be_bytes().into());
+        class.put_raw(
+            Table::OpenQuizAttempts,
+            tables::OpenQuizAttempts.key((AssignmentId::new(&hw1), UserId::new(&user_id))),
+            1_u32.to_be_bytes().into(),
+        );
     }
     set_missing_policy(&mut class, Some(0));
     advance_time(&mut class, 0);
@@ -192,8 +199,8 @@ fn extension_removes_score_until_new_due_date() {
     class.set_override("hw1", "ada", later);
     advance_time(&mut class, 0);
     assert_eq!(grade(&class, &hw1, &ada), None);
-    assert_eq!(Row::read(&class.world.store, &class.course_id, &ada).unwrap().cell(1).score, None);
-    assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().posted, 1);
+    assert_eq!(Row::read(&class.world.store, class.course_id(), UserId::new(&ada)).unwrap().cell(1).score, None);
+    assert_eq!(assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap().posted, 1);
     assert!(grade(&class, &hw1, &bob).is_some(), "bob has no extension");
     let [before, after, why] = last_audit_entry(&class);
     assert_eq!((&*before, &*after), ("for missing work: ada", "no grade"));
@@ -276,7 +283,7 @@ fn skips_students_enrolled_after_due_date() {
     set_state(&mut class, "bob", v1::EnrollmentState::Inactive);
     advance_time(&mut class, 2 * HOUR_MS);
     set_state(&mut class, "bob", v1::EnrollmentState::Active);
-    let eve = class.world.query("eve", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let eve = class.world.query("eve", |view| Ok(view.actor.user_id().to_string())).unwrap();
     let enroll = v1::EnrollRequest {
         course: "cs101".into(),
         user: "eve".into(),
@@ -314,7 +321,7 @@ fn skips_ta_who_became_student_later() {
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
     advance_time(&mut class, 2 * HOUR_MS);
-    let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_string())).unwrap();
     assert_eq!((grade(&class, &hw1, &tom), grade(&class, &hw1, &class.ada).is_some()), (None, true));
 }
 
@@ -355,5 +362,5 @@ fn accepted_late_work_request_removes_score() {
     };
     class.world.run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(accept)).unwrap();
     assert_eq!(grade(&class, &hw1, &ada), None);
-    assert!(class.world.store.contains(Table::NeedsGrading, &key2(&hw1, &ada)).unwrap());
+    assert!(class.world.store.contains(tables::NeedsGrading, (AssignmentId::new(&hw1), UserId::new(&ada))).unwrap());
 }

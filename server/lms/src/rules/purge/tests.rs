@@ -51,7 +51,7 @@ fn delete_course(class: &mut Class) {
 
 /// Returns the names of all stored files, oldest first.
 fn file_names(class: &Class) -> Vec<String> {
-    let files: Vec<(_, FileRecord)> = class.world.store.records(Table::Files, &[], None, Order::Ascending, 9).unwrap();
+    let files: Vec<(_, FileRecord)> = class.world.store.records(tables::Files, (), None, Order::Ascending, 9).unwrap();
     files.into_iter().map(|(_, file)| file.name).collect()
 }
 
@@ -70,5 +70,5 @@ fn purges_files_of_deleted_course() {
     class.advance(0);
     assert_eq!(file_names(&class), ["copy"]);
     assert_eq!([Table::ChunkHolds, Table::Chunks].map(|table| class.world.store.len(table)), [1, 1]);
-    assert_eq!(usage::course_bytes(&class.world.store, &class.course_id), Ok(0));
+    assert_eq!(usage::course_bytes(&class.world.store, class.course_id()), Ok(0));
 }

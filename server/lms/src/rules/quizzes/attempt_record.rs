@@ -4,15 +4,15 @@ use lectern_proto::internal::v1::QuizAttemptRecord;
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
-use crate::store::keys::key3;
+use crate::store::prelude::*;
 use crate::store::tables;
 
 pub(crate) fn put(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
-    tx.put(tables::QuizAttempts, key3(&attempt.assignment_id, &attempt.user_id, attempt.attempt), attempt);
+    tx.put(tables::QuizAttempts, (attempt.assignment_id(), attempt.user_id(), attempt.attempt), attempt);
 }
 
 /// Notifies the student and the staff that an attempt has started or ended.
 pub(crate) fn notify(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
     let audience = Audience::UserAndStaff(attempt.user_id.clone());
-    tx.event(EventKind::Quiz, &attempt.course_id, &attempt.assignment_id, audience);
+    tx.event(EventKind::Quiz, attempt.course_id(), &attempt.assignment_id, audience);
 }

@@ -10,6 +10,7 @@ use crate::rules::counts;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::{self, Cause};
 use crate::store::lookup;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Returns what to store when a curve changes `before` to `entered`, or `None` if the score didn't come from a quiz.
@@ -32,7 +33,7 @@ pub(super) fn rescore(
     curve: QuizCurveRecord,
     cause: Cause,
 ) -> Result<()> {
-    let user_id = &before.user_id;
+    let user_id = before.user_id();
     let course = lookup::course(&*tx.store, &assignment.course_id)?.unwrap_or_default();
     // The quiz's own score is what undoing the curve would give.
     let uncurved = GradeRecord {

@@ -11,7 +11,7 @@ use crate::access::context::Tx;
 use crate::records::coursework::push_result;
 use crate::records::mastery::{self, Answer, Fixed, Learner, Mastery, Practised, Style, UpdateScope};
 use crate::records::quizzes::beliefs;
-use crate::store::keys::{key1, key2, key3};
+use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// A student's first answer to a question.
@@ -46,12 +46,17 @@ struct TopicState {
 }
 
 /// Updates the mastery model with one student's answers in a course, in the given order.
-pub(crate) fn learn(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str, answers: &[FirstAnswer]) -> StoreResult<()> {
+pub(crate) fn learn(
+    tx: &mut Tx<'_, '_>,
+    course_id: &CourseId,
+    user_id: &UserId,
+    answers: &[FirstAnswer],
+) -> StoreResult<()> {
     if answers.is_empty() {
         return Ok(());
     }
-    let learner_key = key2(course_id, user_id);
-    let mut stored: LearnerRecord = tx.store.record(tables::Learners, &learner_key)?.unwrap_or_default();
+    let learner_key = (course_id, user_id);
+    let mut stored: LearnerRecord = tx.store.get(tables::Learners, learner_key)?.unwrap_or_default();
     let mut learner = beliefs::learner(&stored);
     let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
     let keeps_results = tx.store.feature_level()? >= levels::TUTOR_CHAT;
@@ -67,8 +72,8 @@ pub(crate) fn learn(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str, answers
                 push_result(&mut state.skill.latest_results, answer.right);
             }
         }
-        let item_key = key1(&answer.item_id);
-        let belief = tx.store.record(tables::ItemBeliefs, &item_key)?;
+        let item_key = &*answer.item_id;
+        let belief = tx.store.get(tables::ItemBeliefs, item_key)?;
         let mut item = beliefs::item(belief.as_ref(), answer.difficulty);
         observe(&mut learner, &mut topic_states, &mut item, answer, tx.now_ms());
         tx.put(tables::ItemBeliefs, item_key, &beliefs::item_to_record(&item));
@@ -76,15 +81,15 @@ pub(crate) fn learn(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str, answers
     beliefs::update_learner_record(&learner, &mut stored);
     tx.put(tables::Learners, learner_key, &stored);
     for (name, state) in topic_states {
-        tx.put(tables::Skills, key3(course_id, user_id, &name), &state.skill);
-        tx.put(tables::Topics, key2(course_id, &name), &state.topic);
+        tx.put(tables::Skills, (course_id, user_id, &name), &state.skill);
+        tx.put(tables::Topics, (course_id, &name), &state.topic);
     }
     Ok(())
 }
 
-fn read_topic_state(store: &dyn Store, course_id: &str, user_id: &str, topic: &str) -> StoreResult<TopicState> {
-    let skill = store.record(tables::Skills, &key3(course_id, user_id, topic))?;
-    let course_topic = store.record(tables::Topics, &key2(course_id, topic))?;
+fn read_topic_state(store: &dyn Store, course_id: &CourseId, user_id: &UserId, topic: &str) -> StoreResult<TopicState> {
+    let skill = store.get(tables::Skills, (course_id, user_id, topic))?;
+    let course_topic = store.get(tables::Topics, (course_id, topic))?;
     Ok(TopicState {
         skill: skill.unwrap_or_else(|| SkillRecord { topic: topic.into(), ..SkillRecord::default() }),
         topic: course_topic.unwrap_or_else(|| TopicRecord { topic: topic.into(), ..TopicRecord::default() }),

@@ -10,10 +10,9 @@ use lectern_proto::v1::ItemKind;
 use crate::access::context::Tx;
 use crate::records::quizzes::{bank, results, score};
 use crate::rules::quizzes::learning::{self, FirstAnswer};
-use crate::store::keys::{key1, key2, key3};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup};
+use crate::store::{Order, StoreExt, StoreResult, levels, lookup, tables};
 
 /// The maximum number of pending mastery updates that one command applies.
 const MAX_LESSONS_APPLIED: usize = 5;
@@ -27,11 +26,11 @@ pub(crate) fn record_attempt(
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
 ) -> Result<()> {
-    apply_pending_lessons(tx, &attempt.user_id)?;
+    apply_pending_lessons(tx, attempt.user_id())?;
     let mut questions = Vec::new();
     for (question, number) in attempt.questions.iter().zip(1..) {
         // Unanswered questions count as seen too, because the quiz may show the correct answer.
-        let is_first = mark_seen(tx, &attempt.user_id, &question.item_id)?.is_none();
+        let is_first = mark_seen(tx, attempt.user_id(), &question.item_id)?.is_none();
         if is_first && !question.dropped && score::is_answered(question.answer.as_ref()) {
             questions.push(number);
         }
@@ -45,54 +44,54 @@ pub(crate) fn record_attempt(
     if lesson.questions.is_empty() {
         return Ok(());
     }
-    if results::are_scores_shown(&tx.view(), course, assignment, &attempt.user_id)? {
+    if results::are_scores_shown(&tx.view(), course, assignment, attempt.user_id())? {
         return apply_lesson(tx, attempt, &lesson).map_err(Into::into);
     }
-    tx.put(tables::Lessons, key3(&attempt.user_id, &attempt.assignment_id, attempt.attempt), &lesson);
+    tx.put(tables::Lessons, (attempt.user_id(), attempt.assignment_id(), attempt.attempt), &lesson);
     Ok(())
 }
 
 /// Records that the student has seen a question's correct answer. Returns the previous time they saw it, if any.
-pub(crate) fn mark_seen(tx: &mut Tx<'_, '_>, user_id: &str, item_id: &str) -> StoreResult<Option<i64>> {
-    let key = key2(user_id, item_id);
+pub(crate) fn mark_seen(tx: &mut Tx<'_, '_>, user_id: &UserId, item_id: &str) -> StoreResult<Option<i64>> {
+    let key = (user_id, item_id);
     let before = last_seen_ms(tx, user_id, item_id)?;
     tx.put_raw(tables::ItemsSeen, key, tx.now_ms().to_be_bytes().to_vec());
     Ok(before)
 }
 
 /// Returns when the student last answered the question or was shown its correct answer.
-pub(crate) fn last_seen_ms(tx: &Tx<'_, '_>, user_id: &str, item_id: &str) -> StoreResult<Option<i64>> {
-    let at = tx.store.get(Table::ItemsSeen, &key2(user_id, item_id))?;
+pub(crate) fn last_seen_ms(tx: &Tx<'_, '_>, user_id: &UserId, item_id: &str) -> StoreResult<Option<i64>> {
+    let at = tx.store.get_raw(tables::ItemsSeen, (user_id, item_id))?;
     Ok(at.and_then(|bytes| bytes.try_into().ok()).map(i64::from_be_bytes))
 }
 
 /// Applies the student's pending mastery updates for quizzes whose scores are now visible.
 ///
 /// Reads at most one update for each quiz that hides its scores, so such quizzes can't block the others.
-pub(crate) fn apply_pending_lessons(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
+pub(crate) fn apply_pending_lessons(tx: &mut Tx<'_, '_>, user_id: &UserId) -> Result<()> {
     let skips_hidden = levels::has_adaptive_tutor(&*tx.store)?;
     let max_scanned = if skips_hidden { usize::MAX } else { MAX_LESSONS_SCANNED };
     let (mut after, mut applied): (Option<Vec<u8>>, usize) = (None, 0);
     for _ in 0..max_scanned {
-        let mut next = tx.store.records(tables::Lessons, &key1(user_id), after.as_deref(), Order::Ascending, 1)?;
+        let mut next = tx.store.records(tables::Lessons, user_id, after.as_deref(), Order::Ascending, 1)?;
         let Some((key, lesson)) = next.pop().filter(|_| applied < MAX_LESSONS_APPLIED) else { break };
         after = Some(key.clone());
-        let attempt_key = key3(&lesson.assignment_id, user_id, lesson.attempt);
-        let attempt = tx.store.record(tables::QuizAttempts, &attempt_key)?;
+        let attempt_key = (lesson.assignment_id(), user_id, lesson.attempt);
+        let attempt = tx.store.get(tables::QuizAttempts, attempt_key)?;
         let course = lookup::course(&*tx.store, &lesson.course_id)?;
-        let assignment = lookup::assignment(&*tx.store, &lesson.course_id, &lesson.assignment_id)?;
+        let assignment = lookup::assignment(&*tx.store, lesson.course_id(), &lesson.assignment_id)?;
         let (Some(attempt), Some(course), Some(assignment)) = (attempt, course, assignment) else {
             // The quiz has been deleted.
-            tx.delete(tables::Lessons, key);
+            tx.delete_row(tables::Lessons, key);
             continue;
         };
         if results::are_scores_shown(&tx.view(), &course, &assignment, user_id)? {
             apply_lesson(tx, &attempt, &lesson)?;
-            tx.delete(tables::Lessons, key);
+            tx.delete_row(tables::Lessons, key);
             applied += 1;
         } else if skips_hidden {
             // The key ends with the attempt's number.
-            after = Some(key2(&key[..key.len() - size_of::<u32>()], u32::MAX));
+            after = Some(tables::Lessons.key((user_id, tables::Lessons.parts(&key).1, u32::MAX)));
         }
     }
     Ok(())
@@ -111,5 +110,5 @@ fn apply_lesson(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord, lesson: &Lesso
         }
         answers.push(FirstAnswer::new(&question.item_id, &content, question.right));
     }
-    learning::learn(tx, &attempt.course_id, &attempt.user_id, &answers)
+    learning::learn(tx, attempt.course_id(), attempt.user_id(), &answers)
 }

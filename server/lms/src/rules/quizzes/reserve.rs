@@ -6,7 +6,7 @@ use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizRecord};
 
 use crate::access::context::Tx;
 use crate::records::quizzes::attempt;
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables;
 
@@ -19,12 +19,12 @@ pub(crate) fn reserve_questions(
     questions: &[AttemptQuestionRecord],
 ) -> Result<()> {
     let mut asked: BTreeSet<u32> = questions.iter().map(|question| question.item).collect();
-    if !attempt::has_no_open_attempts(&*tx.store, &quiz.assignment_id)? {
+    if !attempt::has_no_open_attempts(&*tx.store, quiz.assignment_id())? {
         asked.extend(&quiz.asked);
     }
     if !asked.iter().eq(&quiz.asked) {
         quiz.asked = asked.into_iter().collect();
-        tx.put(tables::Quizzes, key2(&quiz.course_id, &quiz.assignment_id), &quiz);
+        tx.put(tables::Quizzes, (quiz.course_id(), quiz.assignment_id()), &quiz);
     }
     Ok(())
 }

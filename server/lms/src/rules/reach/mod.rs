@@ -15,9 +15,10 @@ use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::{assignment, audience, policy, team};
-use crate::store::keys::{ID_BYTES, key2};
+use crate::store::keys::ID_BYTES;
 use crate::store::overlay::Layer;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, limits, lookup};
@@ -189,15 +190,15 @@ impl Permit {
     fn before(&self, tx: &Tx<'_, '_>, change: &Change<'_>) -> StoreResult<Option<Vec<u8>>> {
         match [&self.earlier, &tx.store.kept].into_iter().find_map(|layer| layer.get(&change.table)?.get(change.key)) {
             Some(value) => Ok(value.clone()),
-            None => tx.store.base.get(change.table, change.key),
+            None => tx.store.base.value(change.table, change.key),
         }
     }
 
     /// Refuses changes outside the request's course.
     fn check_course(&self, tx: &Tx<'_, '_>, changes: &[Change<'_>]) -> Result<()> {
-        let Some(course_id) = self.access.as_ref().map(|access| &access.course.course_id) else { return Ok(()) };
+        let Some(course_id) = self.access.as_ref().map(|access| access.course.id()) else { return Ok(()) };
         for id in changes.iter().map(|change| change.id(0)).collect::<BTreeSet<_>>() {
-            require(id == course_id || tx.store.contains(tables::Assignments, &key2(course_id, id))?)?;
+            require(id == course_id || tx.store.contains(tables::Assignments, (course_id, AssignmentId::new(id)))?)?;
         }
         require(tx.recalculations.iter().all(|job| job.course_id == *course_id))
     }
@@ -205,7 +206,7 @@ impl Permit {
     /// Refuses a limited teaching assistant's changes and recalculations of anything that other sections share.
     fn check_rules(&self, tx: &Tx<'_, '_>, staff: &CourseAccess, changes: &[Change<'_>]) -> Result<()> {
         let store: &dyn Store = &*tx.store;
-        let course_id = &staff.course.course_id;
+        let course_id = staff.course.id();
         let mut ids = BTreeSet::new();
         let mut questions = Vec::new();
         for change in changes {
@@ -232,7 +233,7 @@ impl Permit {
             ids.extend(job.assignment_ids.iter().cloned());
         }
         for id in ids {
-            let assignment = store.record(tables::Assignments, &key2(course_id, &id))?.unwrap_or_default();
+            let assignment = store.get(tables::Assignments, (course_id, AssignmentId::new(&id)))?.unwrap_or_default();
             if !is_within_sections(store, staff, &assignment)? {
                 return refuse(because::beyond_your_sections(&assignment.slug));
             }
@@ -242,7 +243,7 @@ impl Permit {
 
     /// Refuses to add, publish, move or remove an assignment that a formula names or weights by its position. Every
     /// section's course grade depends on such an assignment.
-    fn check_formulas(&self, tx: &Tx<'_, '_>, course_id: &str, changes: &[Change<'_>]) -> Result<()> {
+    fn check_formulas(&self, tx: &Tx<'_, '_>, course_id: &CourseId, changes: &[Change<'_>]) -> Result<()> {
         let Some(bindings) = policy::read(&*tx.store, course_id)?.bindings else { return Ok(()) };
         let state =
             |it: &AssignmentRecord| (it.deleted, assignment::is_published(it), assignment::group_id(it).to_owned());
@@ -265,18 +266,19 @@ impl Permit {
     /// Refuses changes to the rows of students who are neither in reach, nor their teammates, nor guests.
     fn check_students(&self, tx: &Tx<'_, '_>, changes: &[Change<'_>]) -> Result<()> {
         let store: &dyn Store = &*tx.store;
-        let reaches =
-            |user_id: &str| self.staff().map_or(Ok(user_id == tx.actor.user_id()), |it| it.sees_user(store, user_id));
+        let reaches = |user_id: &UserId| {
+            self.staff().map_or(Ok(user_id == tx.actor.user_id()), |it| it.sees_user(store, user_id))
+        };
         let rows = || changes.iter().filter(|change| matches!(change.owner, Owner::Work | Owner::Student));
         let assignment_ids: BTreeSet<&str> = rows().filter(|it| it.owner == Owner::Work).map(|it| it.id(0)).collect();
         for user_id in rows().map(|change| change.id(1)).collect::<BTreeSet<_>>() {
-            let mut is_allowed = reaches(user_id)?;
+            let mut is_allowed = reaches(UserId::new(user_id))?;
             for assignment_id in &assignment_ids {
                 if is_allowed {
                     break;
                 }
-                is_allowed = self.admits_guests(store, assignment_id)?;
-                for teammate in teammates(store, assignment_id, user_id)? {
+                is_allowed = self.admits_guests(store, AssignmentId::new(assignment_id))?;
+                for teammate in teammates(store, AssignmentId::new(assignment_id), UserId::new(user_id))? {
                     is_allowed |= reaches(&teammate)?;
                 }
             }
@@ -285,11 +287,9 @@ impl Permit {
         Ok(())
     }
 
-    fn admits_guests(&self, store: &dyn Store, assignment_id: &str) -> StoreResult<bool> {
+    fn admits_guests(&self, store: &dyn Store, assignment_id: &AssignmentId) -> StoreResult<bool> {
         let Some(staff) = self.staff().filter(|_| self.rules.reach() == Reach::Guests) else { return Ok(false) };
-        Ok(lookup::assignment(store, &staff.course.course_id, assignment_id)?
-            .as_ref()
-            .is_some_and(assignment::is_meeting))
+        Ok(lookup::assignment(store, staff.course.id(), assignment_id)?.as_ref().is_some_and(assignment::is_meeting))
     }
 }
 
@@ -319,20 +319,20 @@ fn is_within_sections(store: &dyn Store, staff: &CourseAccess, assignment: &Assi
     if section_ids.is_empty() || !section_ids.iter().all(is_own) {
         return Ok(false);
     }
-    let mut others = enrollment::of_course(store, &assignment.course_id)?;
+    let mut others = enrollment::of_course(store, assignment.course_id())?;
     others.retain(|member| !staff.sees(member));
     Ok(audience::only_included(store, assignment, others)?.is_empty())
 }
 
 /// Returns the members of a student's team for an assignment, and everybody with whom the student has submitted it.
-fn teammates(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<BTreeSet<String>> {
+fn teammates(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<BTreeSet<UserIdBuf>> {
     let mut members = team::member_ids(store, assignment_id, user_id)?;
     members.extend(team::co_submitters(store, assignment_id, user_id, 0)?);
-    let prefix = key2(assignment_id, user_id);
+    let prefix = (assignment_id, user_id);
     for (_, submission) in
-        store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?
+        store.records(tables::Submissions, prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?
     {
-        members.extend(submission.member_user_ids);
+        members.extend(submission.member_user_ids().map(UserId::to_owned));
     }
     Ok(members)
 }

@@ -25,7 +25,7 @@ fn is_refused(class: &mut Class, who: &str, body: Body) -> bool {
 /// Runs a handler that checks nothing and grades bob, under the rules of `body`.
 fn grade_bob(class: &Class, who: &str, body: &Body, assignment_id: &str) -> bool {
     let handle = |tx: &mut Tx<'_, '_>| {
-        tx.put(Table::Grades, key2(assignment_id, &class.bob), &GradeRecord::default());
+        tx.put(tables::Grades, (AssignmentId::new(assignment_id), UserId::new(&class.bob)), &GradeRecord::default());
         Ok(())
     };
     class.world.query(who, |view| preview::run(view, |tx| Permit::enforce(tx, body, handle))).is_ok()
@@ -143,8 +143,13 @@ fn teammate_does_not_read_the_reason() {
         class.world.run::<()>("ines", Body::SubmitForStudent(request)).unwrap();
         class.world.set_feature_level(levels::NEWEST);
         let store = &class.world.store;
-        let id = lookup::assignment(store, &class.course_id, "hw").unwrap().unwrap().assignment_id;
-        let read = |user_id: &String| team::with_text(store, submission::latest(store, &id, user_id).unwrap().unwrap());
+        let id = lookup::assignment(store, class.course_id(), "hw").unwrap().unwrap().assignment_id;
+        let read = |user_id: &String| {
+            team::with_text(
+                store,
+                submission::latest(store, AssignmentId::new(&id), UserId::new(user_id)).unwrap().unwrap(),
+            )
+        };
         assert_eq!([&class.ada, &class.bob].map(|it| read(it).unwrap().by_staff.unwrap().reason), ["", "in hospital"]);
     }
 }

@@ -15,7 +15,7 @@ use prost::{DecodeError, Message};
 use crate::records::checks::{self, public_run, work};
 use crate::records::submission;
 use crate::rules::checks::trials;
-use crate::store::keys::{key1, key2, key3};
+use crate::store::prelude::*;
 use crate::store::tables::{self, Table};
 use crate::store::{Store, StoreError, StoreExt, StoreResult, lookup};
 
@@ -180,17 +180,17 @@ fn restore_decision(
     response: &[u8],
 ) -> StoreResult<Vec<u8>> {
     let mut reply = v1::DecideExtensionRequestResponse::decode(response).map_err(damaged)?;
-    let mut user_id = String::new();
+    let mut user_id = UserIdBuf::default();
     if let (Some(request), Some(course)) = (&mut reply.request, lookup::course(store, &decided.course)?) {
-        let key = key2(&course.course_id, &request.request_id);
-        let record = store.record(tables::ExtensionRequests, &key)?;
+        let key = (course.id(), &*request.request_id);
+        let record = store.get(tables::ExtensionRequests, key)?;
         let record = record.unwrap_or_default();
         submission::user_of(record.submitter.as_ref()).clone_into(&mut user_id);
         (request.text, request.comment) = (record.text, record.comment);
     }
     if let Some(submission) = &mut reply.submission {
-        let key = key3(&submission.assignment_id, &user_id, submission.attempt);
-        let record: SubmissionRecord = store.record(tables::Submissions, &key)?.unwrap_or_default();
+        let key = (submission.assignment_id(), &*user_id, submission.attempt);
+        let record: SubmissionRecord = store.get(tables::Submissions, key)?.unwrap_or_default();
         (submission.text, submission.comment) = (record.text, record.comment);
     }
     Ok(reply.encode_to_vec())
@@ -204,7 +204,7 @@ fn restore_leases(store: &dyn Store, response: &[u8]) -> StoreResult<Vec<u8>> {
             work::fill_lease(store, &check, lease)?;
         } else if let Some(run) = public_run::find(store, &lease.check_id)? {
             public_run::fill_lease(store, &run, lease)?;
-        } else if let Some(record) = store.record(tables::Checkers, &key1(&lease.check_id))? {
+        } else if let Some(record) = store.get(tables::Checkers, AssignmentId::new(&lease.check_id))? {
             lease.checker = Some(trials::tests(store, &record)?);
         }
     }

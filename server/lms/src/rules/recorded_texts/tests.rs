@@ -21,12 +21,16 @@ fn assert_retry_restores_texts(class: &mut Class, who: &str, body: Body, texts: 
         assert!(found, "the response contains the {}-byte text", text.len());
     }
     let user_id = class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap();
-    let key = key2(&user_id, "k");
-    let record: IdempotencyRecord = class.world.store.record(Table::Idempotency, &key).unwrap().unwrap();
+    let key = (&*user_id, &b"k"[..]);
+    let record: IdempotencyRecord = class.world.store.get(tables::Idempotency, key).unwrap().unwrap();
     assert!(record.outcome.len() < MAX_RECORD_BYTES, "the stored outcome is too large: {} bytes", record.outcome.len());
     assert_eq!(class.world.run_with_key(who, "k", body), first);
     // Delete the record so that the next call can reuse the key.
-    class.world.store.commit(vec![crate::Change { table: Table::Idempotency, key, value: None }]);
+    class.world.store.commit(vec![crate::Change {
+        table: Table::Idempotency,
+        key: tables::Idempotency.key(key),
+        value: None,
+    }]);
 }
 
 fn submit(text: &str, comment: &str) -> Body {

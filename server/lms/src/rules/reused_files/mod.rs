@@ -9,7 +9,7 @@ use lectern_proto::internal::v1::{UploadChunkRecord, UploadRecord};
 
 use crate::access::context::Tx;
 use crate::records::{file, submission};
-use crate::store::keys::{key1, key2, key3};
+use crate::store::prelude::*;
 use crate::store::{StoreExt, StoreResult, levels, limits, tables};
 
 /// Adds the chunks of unchanged files to a submission's new session, and returns the updated session.
@@ -17,12 +17,12 @@ pub(crate) fn add_to(tx: &mut Tx<'_, '_>, mut session: UploadRecord) -> StoreRes
     if tx.context.feature_level < levels::REUSED_FILES {
         return Ok(session);
     }
-    let Some(previous) = submission::latest(&*tx.store, &session.assignment_id, &session.user_id)? else {
+    let Some(previous) = submission::latest(&*tx.store, session.assignment_id(), session.user_id())? else {
         return Ok(session);
     };
     let mut owned = BTreeMap::new();
     for file_id in &previous.file_ids {
-        if let Some(stored) = tx.store.record(tables::Files, &key1(file_id))?
+        if let Some(stored) = tx.store.get(tables::Files, file_id)?
             && file::owners(&stored).any(|owner| *owner == session.user_id)
         {
             owned.insert((stored.digest, stored.size), stored.chunk_digests);
@@ -37,13 +37,13 @@ pub(crate) fn add_to(tx: &mut Tx<'_, '_>, mut session: UploadRecord) -> StoreRes
         reused_bytes += declaration.size;
         for (chunk_index, digest) in (0_u32..).zip(digests) {
             let chunk = UploadChunkRecord { digest: digest.clone(), chaining_value: Vec::new(), reused: true };
-            tx.put(tables::UploadChunks, key3(&session.upload_id, file_index, chunk_index), &chunk);
-            tx.put_raw(tables::ChunkHolds, key2(&**digest, &session.upload_id), Vec::new());
+            tx.put(tables::UploadChunks, (&session.upload_id, file_index, chunk_index), &chunk);
+            tx.put_raw(tables::ChunkHolds, (digest, &session.upload_id), Vec::new());
             session.stored_chunks[file_index as usize] += 1;
         }
     }
     if reused_bytes > 0 {
-        tx.put(tables::Uploads, key1(&session.upload_id), &session);
+        tx.put(tables::Uploads, &session.upload_id, &session);
     }
     Ok(session)
 }

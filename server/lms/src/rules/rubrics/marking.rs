@@ -7,6 +7,7 @@ use crate::access::context::Tx;
 use crate::records::{grade, marking, rubric, team};
 use crate::rules::rubrics::score;
 use crate::store::levels;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Updates the marking after a grader sets a total score directly.
@@ -16,7 +17,7 @@ use crate::store::refusal::Result;
 pub(crate) fn apply_total_score(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
     request: &v1::SetGradeRequest,
 ) -> Result<bool> {
@@ -41,7 +42,7 @@ pub(crate) fn apply_total_score(
 
 /// Copies a grade's feedback to its marking, because the grade no longer follows the rubric scores.
 pub(crate) fn keep_feedback(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<()> {
-    if let Some(stored) = marking::read(&*tx.store, assignment, &grade.user_id, grade.attempt)? {
+    if let Some(stored) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? {
         score::put(tx, Some(&stored), &MarkingRecord { feedback: grade.feedback.clone(), ..stored.clone() })?;
     }
     Ok(())
@@ -60,7 +61,7 @@ pub(crate) fn follow_waiver(
     if was_waived != waive_late
         && assignment.rubric
         && levels::has_score_causes(&*tx.store)?
-        && let Some(stored) = marking::read(&*tx.store, assignment, user_id, *attempt)?
+        && let Some(stored) = marking::read(&*tx.store, assignment, UserId::new(user_id), *attempt)?
         && stored.waive_late != waive_late
     {
         let overall_revision = stored.overall_revision + 1;
@@ -75,20 +76,20 @@ pub(crate) fn follow_waiver(
 pub(crate) fn rejoin_team(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> Result<()> {
     if !assignment.rubric || !levels::has_score_causes(&*tx.store)? {
         return Ok(());
     }
     let mut teammates = Vec::new();
-    for other in team::co_submitters(&*tx.store, &assignment.assignment_id, user_id, attempt)? {
-        if grade::grade(&*tx.store, &assignment.assignment_id, &other)?.is_none_or(|it| !it.own) {
+    for other in team::co_submitters(&*tx.store, assignment.id(), user_id, attempt)? {
+        if grade::grade(&*tx.store, assignment.id(), &other)?.is_none_or(|it| !it.own) {
             teammates.push(other);
         }
     }
     let mut markings = Vec::new();
-    for member in teammates.iter().map(String::as_str).chain([user_id]) {
+    for member in teammates.iter().map(|it| &**it).chain([user_id]) {
         markings.push((member, marking::read(&*tx.store, assignment, member, attempt)?));
     }
     let has_marks = |marking: &MarkingRecord| !marking.marks.is_empty();
@@ -99,7 +100,7 @@ pub(crate) fn rejoin_team(
         if *member == shared.user_id || (*member != user_id && stored.as_ref().is_some_and(has_marks)) {
             continue;
         }
-        let grade = grade::grade(&*tx.store, &assignment.assignment_id, member)?;
+        let grade = grade::grade(&*tx.store, assignment.id(), member)?;
         let old = stored.clone().unwrap_or_else(|| marking::new_marking(assignment, member, attempt, grade.as_ref()));
         let mut marks = shared.marks.clone();
         for mark in &mut marks {

@@ -11,8 +11,8 @@ use crate::records::effective_attempt;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, usage};
-use crate::store::keys::key3;
 use crate::store::phrases::Value;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreResult, tables};
 
@@ -64,7 +64,7 @@ pub(crate) fn may_set_grade(
     grade: Option<&GradeRecord>,
 ) -> StoreResult<bool> {
     let Some(other) = grade.filter(|grade| grade.attempt != marking.attempt) else { return Ok(true) };
-    let counted = effective_attempt::attempt(store, &marking.assignment_id, &marking.user_id)?;
+    let counted = effective_attempt::attempt(store, marking.assignment_id(), marking.user_id())?;
     Ok(other.attempt != counted)
 }
 
@@ -75,9 +75,9 @@ pub(crate) fn text_bytes(marking: &MarkingRecord) -> usize {
 
 /// Stores a marking, replacing `before`, and updates the course's storage usage.
 pub(crate) fn put(tx: &mut Tx<'_, '_>, before: Option<&MarkingRecord>, marking: &MarkingRecord) -> StoreResult<()> {
-    usage::free_text(tx, &marking.course_id, None, before.map_or(0, text_bytes))?;
-    usage::add_text(tx, &marking.course_id, None, text_bytes(marking))?;
-    tx.put(tables::Markings, key3(&marking.assignment_id, &marking.user_id, marking.attempt), marking);
+    usage::free_text(tx, marking.course_id(), None, before.map_or(0, text_bytes))?;
+    usage::add_text(tx, marking.course_id(), None, text_bytes(marking))?;
+    tx.put(tables::Markings, (marking.assignment_id(), marking.user_id(), marking.attempt), marking);
     Ok(())
 }
 
@@ -86,9 +86,9 @@ pub(crate) struct GradeDetails<'a> {
     pub(crate) course: &'a CourseRecord,
     pub(crate) assignment: &'a AssignmentRecord,
     pub(crate) student: &'a PersonRef,
-    pub(crate) grader_user_id: &'a str,
+    pub(crate) grader_user_id: &'a UserId,
     /// The user who changed the rubric, if a rubric change caused this grade.
-    pub(crate) adjusted_by_user_id: &'a str,
+    pub(crate) adjusted_by_user_id: &'a UserId,
     pub(crate) action: &'a str,
     pub(crate) reason: &'a dyn Value,
     pub(crate) cause: Cause,
@@ -126,9 +126,9 @@ pub(crate) fn update_grading_queue(
     marking: &MarkingRecord,
     complete: bool,
 ) -> Result<()> {
-    let counted = effective_attempt::attempt(&*tx.store, &assignment.assignment_id, &marking.user_id)?;
+    let counted = effective_attempt::attempt(&*tx.store, assignment.id(), marking.user_id())?;
     if counted == marking.attempt {
-        counts::set_needs_grading(tx, assignment, &marking.user_id, !complete && counted > 0)?;
+        counts::set_needs_grading(tx, assignment, marking.user_id(), !complete && counted > 0)?;
     }
     Ok(())
 }

@@ -10,7 +10,7 @@ use crate::records::{anonymous, grade};
 use crate::rules::grading::Report;
 use crate::rules::rubrics::{rescoring, score};
 use crate::rules::settle::{self, Cause};
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, limits, lookup, paging, tables};
 
@@ -25,7 +25,7 @@ pub(crate) fn find(store: &dyn Store, assignment: &AssignmentRecord, former: Opt
     let possible = points_possible(assignment);
     let mut found = Vec::new();
     let Some(former) = former.filter(|_| possible > 0) else { return Ok(found) };
-    paging::each(store, tables::Grades, &key1(&assignment.assignment_id), limits::STUDENTS_COUNTED, |before| {
+    paging::each(store, tables::Grades, assignment.id(), limits::STUDENTS_COUNTED, |before| {
         // A score that was never scaled is right again if the points that it was typed for return.
         if Origin::of(&before) == Origin::Typed && grade::unscaled_deduction(&before, possible).is_none() {
             let total = score::total_of(&before);
@@ -68,7 +68,7 @@ pub(crate) fn save(
             ..before.clone()
         };
         let after = settle::enter(tx, course, assignment, scaled, Cause::of_rules(job.lower))?;
-        let student = lookup::person(&*tx.store, &before.user_id)?;
+        let student = lookup::person(&*tx.store, before.user_id())?;
         let report = Report { student: &student, action: "grade.rubric", reason: &reason };
         report.write(tx, course, assignment, Some(before), &after)?;
     }

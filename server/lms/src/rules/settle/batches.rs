@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
+use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
     AssignmentRecord, CourseRecord, EnrollmentRecord, RecalculationRecord, ScheduleRecord, ScheduledRecalculation,
-    schedule_record::What,
 };
 use lectern_proto::v1::{CourseState, EventKind};
 
@@ -21,7 +21,7 @@ use crate::rules::settle::facts::{RuleChange, Rules, Trigger};
 use crate::rules::settle::student::Student;
 use crate::rules::settle::team_limits::{self, TeamLimits};
 use crate::rules::settle::write::{self, Summary};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
@@ -45,9 +45,9 @@ struct BatchSize {
 /// Queues a recalculation of some assignments. If `students` is `None`, it covers the whole course.
 pub(crate) fn rules_changed(
     tx: &mut Tx<'_, '_>,
-    course_id: &str,
+    course_id: &CourseId,
     assignment_ids: Vec<String>,
-    students: Option<&BTreeSet<String>>,
+    students: Option<&BTreeSet<UserIdBuf>>,
 ) -> StoreResult<()> {
     if assignment_ids.is_empty() {
         return Ok(());
@@ -58,8 +58,8 @@ pub(crate) fn rules_changed(
 /// Queues a recalculation of all late and missing work, after a late rule, an allowance or the policy has changed.
 pub(crate) fn late_rules_changed(
     tx: &mut Tx<'_, '_>,
-    course_id: &str,
-    students: Option<&BTreeSet<String>>,
+    course_id: &CourseId,
+    students: Option<&BTreeSet<UserIdBuf>>,
 ) -> StoreResult<()> {
     queue(tx, ScheduledRecalculation { skip_on_time: true, ..job(course_id) }, students)
 }
@@ -69,13 +69,13 @@ pub(crate) fn late_rules_changed(
 pub(crate) fn excuses_changed(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    students: Option<&BTreeSet<String>>,
+    students: Option<&BTreeSet<UserIdBuf>>,
 ) -> StoreResult<()> {
     if tx.context.feature_level < levels::TRUE_BALANCES {
         return Ok(());
     }
     let payers = allowances::payers(&*tx.store, assignment, students)?;
-    late_rules_changed(tx, &assignment.course_id, Some(&payers))
+    late_rules_changed(tx, assignment.course_id(), Some(&payers))
 }
 
 /// Queues a recalculation after an assignment's points possible have changed. `former_points` is the old value.
@@ -85,11 +85,11 @@ pub(crate) fn points_changed(
     former_points: i64,
 ) -> StoreResult<()> {
     let (assignment_ids, former_points) = (vec![assignment.assignment_id.clone()], Some(former_points));
-    queue(tx, ScheduledRecalculation { assignment_ids, former_points, ..job(&assignment.course_id) }, None)
+    queue(tx, ScheduledRecalculation { assignment_ids, former_points, ..job(assignment.course_id()) }, None)
 }
 
 /// Builds a job that recalculates all grades in a course.
-pub(crate) fn job(course_id: &str) -> ScheduledRecalculation {
+pub(crate) fn job(course_id: &CourseId) -> ScheduledRecalculation {
     ScheduledRecalculation { course_id: course_id.into(), ..ScheduledRecalculation::default() }
 }
 
@@ -98,16 +98,21 @@ pub(crate) fn job(course_id: &str) -> ScheduledRecalculation {
 pub(crate) fn queue(
     tx: &mut Tx<'_, '_>,
     mut job: ScheduledRecalculation,
-    students: Option<&BTreeSet<String>>,
+    students: Option<&BTreeSet<UserIdBuf>>,
 ) -> StoreResult<()> {
     if !super::is_active(&*tx.store)? || students.is_some_and(BTreeSet::is_empty) {
         return Ok(());
     }
-    let course = tx.store.record(tables::Courses, &key1(&job.course_id))?.unwrap_or_default();
+    let course = tx.store.get(tables::Courses, job.course_id())?.unwrap_or_default();
     if !matches!(course.state(), CourseState::Available | CourseState::Unpublished) {
         return Ok(());
     }
-    job.user_ids = students.filter(|it| it.len() <= limits::MAX_PAGE_ROWS).into_iter().flatten().cloned().collect();
+    job.user_ids = students
+        .filter(|it| it.len() <= limits::MAX_PAGE_ROWS)
+        .into_iter()
+        .flatten()
+        .map(UserIdBuf::to_string)
+        .collect();
     let terms = |job: &ScheduledRecalculation| ScheduledRecalculation { assignment_ids: Vec::new(), ..job.clone() };
     match tx.recalculations.last_mut().filter(|last| terms(last) == terms(&job)) {
         Some(last) if last.assignment_ids.is_empty() || job.assignment_ids.is_empty() => last.assignment_ids.clear(),
@@ -154,11 +159,16 @@ pub(crate) fn start(tx: &mut Tx<'_, '_>, lower: bool) -> Result<()> {
 /// Stops running recalculations from lowering posted grades if they share an assignment with `job`. Their remaining
 /// batches will use the newest rules, but lowering was only allowed for the earlier rule change.
 fn withdraw_consent(tx: &mut Tx<'_, '_>, job: &ScheduledRecalculation) -> StoreResult<()> {
-    let prefix = key1(&job.course_id);
-    for (key, running) in tx.store.records(tables::Recalculations, &prefix, None, Order::Ascending, usize::MAX)? {
+    for (key, running) in
+        tx.store.records(tables::Recalculations, job.course_id(), None, Order::Ascending, usize::MAX)?
+    {
         let (ours, theirs) = (&job.assignment_ids, &running.assignment_ids);
         if running.lower && (ours.is_empty() || theirs.is_empty() || ours.iter().any(|id| theirs.contains(id))) {
-            tx.put(tables::Recalculations, key, &RecalculationRecord { lower: false, ..running });
+            tx.put(
+                tables::Recalculations,
+                tables::Recalculations.parts(&key),
+                &RecalculationRecord { lower: false, ..running },
+            );
         }
     }
     Ok(())
@@ -172,18 +182,18 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: ScheduledRecalculation) -> Result<us
 /// Runs one batch and schedules the next. Returns the number of cells and attempts that it read.
 fn run_batch(tx: &mut Tx<'_, '_>, mut job: ScheduledRecalculation, size: BatchSize) -> Result<usize> {
     let size = BatchSize { students: tx.store.batch_size(size.students), ..size };
-    let key = key2(&job.course_id, &job.recalculation_id);
     if !job.recalculation_id.is_empty() {
-        job.lower &= tx.store.record(tables::Recalculations, &key)?.is_some_and(|record| record.lower);
+        let record = tx.store.get(tables::Recalculations, (job.course_id(), &job.recalculation_id))?;
+        job.lower &= record.is_some_and(|record| record.lower);
     }
-    let students = next_students(&*tx.store, &job.course_id, &job.user_ids, &job.after_user_id, size.students)?;
+    let students = next_students(&*tx.store, job.course_id(), &job.user_ids, job.after_user_id(), size.students)?;
     let (visited, work) = settle_students(tx, &job, &students, size.work)?;
     if visited > 0 && (visited < students.len() || students.len() == size.students) {
         job.after_user_id.clone_from(&students[visited - 1].user_id);
         schedule_rest(tx, job);
     } else if !job.recalculation_id.is_empty() {
-        tx.delete(tables::Recalculations, key);
-        tx.event(EventKind::Grading, &job.course_id, &job.course_id, Audience::Staff);
+        tx.delete(tables::Recalculations, (job.course_id(), &job.recalculation_id));
+        tx.event(EventKind::Grading, job.course_id(), &job.course_id, Audience::Staff);
     }
     Ok(work)
 }
@@ -192,7 +202,7 @@ fn schedule_rest(tx: &mut Tx<'_, '_>, mut job: ScheduledRecalculation) {
     if job.recalculation_id.is_empty() {
         job.recalculation_id = tx.ids.next_id();
         let record = RecalculationRecord { assignment_ids: job.assignment_ids.clone(), lower: job.lower };
-        tx.put(tables::Recalculations, key2(&job.course_id, &job.recalculation_id), &record);
+        tx.put(tables::Recalculations, (job.course_id(), &job.recalculation_id), &record);
     }
     let id = [b"recalculate ", job.recalculation_id.as_bytes()].concat();
     schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Recalculation(job)) });
@@ -201,17 +211,17 @@ fn schedule_rest(tx: &mut Tx<'_, '_>, mut job: ScheduledRecalculation) {
 /// Returns up to `limit` enrolments after `after_user_id`. If `user_ids` isn't empty, only those users are included.
 pub(crate) fn next_students(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     user_ids: &[String],
-    after_user_id: &str,
+    after_user_id: &UserId,
     limit: usize,
 ) -> StoreResult<Vec<EnrollmentRecord>> {
     if user_ids.is_empty() {
-        let after = (!after_user_id.is_empty()).then(|| key2(course_id, after_user_id));
-        let rows = store.records(tables::Enrollments, &key1(course_id), after.as_deref(), Order::Ascending, limit)?;
+        let after = (!after_user_id.is_empty()).then(|| tables::Enrollments.key((course_id, after_user_id)));
+        let rows = store.records(tables::Enrollments, course_id, after.as_deref(), Order::Ascending, limit)?;
         return Ok(rows.into_iter().map(|(_, enrollment)| enrollment).collect());
     }
-    let rest = user_ids.iter().filter(|user_id| user_id.as_str() > after_user_id);
+    let rest = user_ids.iter().map(|user_id| UserId::new(user_id)).filter(|user_id| *user_id > after_user_id);
     rest.filter_map(|user_id| enrollment::find(store, course_id, user_id).transpose()).take(limit).collect()
 }
 
@@ -223,12 +233,12 @@ pub(crate) fn settle_students(
     students: &[EnrollmentRecord],
     max_work: usize,
 ) -> Result<(usize, usize)> {
-    let course = tx.store.record(tables::Courses, &key1(&job.course_id))?;
+    let course = tx.store.get(tables::Courses, job.course_id())?;
     let Some(course) = course.filter(|course| course.state() != CourseState::Deleted) else { return Ok((0, 0)) };
     let rules = Rules::read(&*tx.store, &course)?;
     let mut listed = Vec::new();
     for assignment_id in job.assignment_ids.iter().collect::<BTreeSet<_>>() {
-        let record = tx.store.record(tables::Assignments, &key2(&job.course_id, assignment_id))?;
+        let record = tx.store.get(tables::Assignments, (job.course_id(), AssignmentId::new(assignment_id)))?;
         listed.extend(record.filter(|it| !it.deleted && assignment::is_published(it)));
     }
     let assignments = if job.assignment_ids.is_empty() { rules.assignments(&*tx.store)? } else { &listed };
@@ -243,7 +253,7 @@ pub(crate) fn settle_students(
         if !is_listed || !absence::follows_class(&*tx.store, student)? {
             continue;
         }
-        let row = Row::read(&*tx.store, &job.course_id, &student.user_id)?;
+        let row = Row::read(&*tx.store, job.course_id(), student.user_id())?;
         let may_miss = rules.policy.missing_percent.is_some() && enrollment::is_current_student(student);
         let is_affected = |it: &&AssignmentRecord| may_change(job, it, row.cell(it.number), may_miss);
         let targets: Vec<&AssignmentRecord> = assignments.iter().filter(is_affected).collect();
@@ -273,7 +283,7 @@ fn settle_batch<'a>(
     let trigger = if job.scores_only { Trigger::Refresh } else { Trigger::Rules(change) };
     let (mut summary, mut teams) = (Summary::default(), TeamLimits::default());
     for (user_id, targets) in batch {
-        let student = Student::read(&tx.view(), rules, &mut teams, &user_id, &targets, &trigger)?;
+        let student = Student::read(&tx.view(), rules, &mut teams, UserId::new(&user_id), &targets, &trigger)?;
         write::student(tx, course, student, &mut summary)?;
     }
     summary.finish(tx, course)

@@ -22,7 +22,7 @@ use crate::records::{audience, dates, grade, group, late_rules, policy, team_dat
 use crate::rules::checks::scores;
 use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::Cause;
-use crate::store::keys::{key2, key3};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
@@ -81,7 +81,7 @@ pub(super) struct Rules<'a> {
 
 impl<'a> Rules<'a> {
     pub(super) fn read(store: &dyn Store, course: &'a CourseRecord) -> StoreResult<Self> {
-        let policy = policy::read(store, &course.course_id)?.policy.unwrap_or_default();
+        let policy = policy::read(store, course.id())?.policy.unwrap_or_default();
         Ok(Self {
             course,
             policy,
@@ -97,16 +97,16 @@ impl<'a> Rules<'a> {
         if let Some(assignments) = self.assignments.get() {
             return Ok(assignments);
         }
-        let assignments = assignment::published_assignments(store, &self.course.course_id)?;
+        let assignments = assignment::published_assignments(store, self.course.id())?;
         Ok(self.assignments.get_or_init(|| assignments))
     }
 
     /// Returns the allowances (e.g. late days) that a student can spend on late work.
-    pub(super) fn bank(&self, store: &dyn Store, user_id: &str) -> StoreResult<Bank> {
+    pub(super) fn bank(&self, store: &dyn Store, user_id: &UserId) -> StoreResult<Bank> {
         if let Some(book) = self.allowances.get() {
             return book.for_late_work(store, user_id);
         }
-        let book = Book::open(store, &self.course.course_id, &self.policy)?;
+        let book = Book::open(store, self.course.id(), &self.policy)?;
         self.allowances.get_or_init(|| book).for_late_work(store, user_id)
     }
 
@@ -140,16 +140,16 @@ impl<'a> Facts<'a> {
         view: &View<'_>,
         rules: &Rules<'_>,
         (assignment, cell): (&'a AssignmentRecord, Cell),
-        user_id: &str,
+        user_id: &UserId,
         trigger: &Trigger<'_>,
     ) -> Result<(Self, Work)> {
-        let (store, key) = (view.store, key2(&assignment.assignment_id, user_id));
+        let (store, key) = (view.store, (assignment.id(), user_id));
         let mut facts = Self {
             assignment,
             cell,
-            grade: store.record(tables::Grades, &key)?,
+            grade: store.get(tables::Grades, key)?,
             given: if let Trigger::Given(record, _) = trigger { Some((*record).clone()) } else { None },
-            counted: store.record(tables::Counted, &key)?,
+            counted: store.get(tables::Counted, key)?,
             submissions: BTreeMap::new(),
             quiz_feedback: BTreeMap::new(),
             awaits_answers: false,
@@ -158,7 +158,7 @@ impl<'a> Facts<'a> {
         let mut checker = checker::of(store, assignment)?;
         if checker.as_ref().is_some_and(|checker| checker.removed) {
             // Removing the tests changes no score, so their results still apply until the student submits again.
-            let is_tested = of_attempt(store, &assignment.assignment_id, user_id, cell.attempts)?.is_some();
+            let is_tested = of_attempt(store, assignment.id(), user_id, cell.attempts)?.is_some();
             checker = checker.filter(|_| is_tested && rules.has_causes);
         }
         let newest = checker.as_ref().map(|checker| checker::newest(store, checker)).transpose()?;
@@ -248,15 +248,15 @@ impl<'a> Facts<'a> {
     }
 
     /// Reads the student's attempts. Unless `all` is set, skips those that can't count and have no grade.
-    fn read_submissions(&mut self, store: &dyn Store, user_id: &str, all: bool) -> StoreResult<()> {
-        let assignment_id = &self.assignment.assignment_id;
-        let prefix = key2(assignment_id, user_id);
+    fn read_submissions(&mut self, store: &dyn Store, user_id: &UserId, all: bool) -> StoreResult<()> {
+        let assignment_id = self.assignment.id();
+        let prefix = (assignment_id, user_id);
         // Unless all attempts are needed, read one at a time, newest first. Each may contain a long text, and the
         // newest is usually enough.
         let page = if all { limits::ATTEMPTS_SCANNED } else { 1 };
         let (mut after, mut on_time_ms) = (None::<Vec<u8>>, None);
         while self.submissions.len() < limits::ATTEMPTS_SCANNED {
-            let rows = store.records(tables::Submissions, &prefix, after.as_deref(), Order::Descending, page)?;
+            let rows = store.records(tables::Submissions, prefix, after.as_deref(), Order::Descending, page)?;
             let mut is_done = all || rows.is_empty();
             for (key, submission) in rows {
                 on_time_ms = on_time_ms.max((!submission.late).then_some(submission.submitted_at_ms));
@@ -273,7 +273,7 @@ impl<'a> Facts<'a> {
         for number in graded.into_iter().chain([self.stored_counted()]) {
             if number > 0
                 && !self.submissions.contains_key(&number)
-                && let Some(submission) = store.record(tables::Submissions, &key3(assignment_id, user_id, number))?
+                && let Some(submission) = store.get(tables::Submissions, (assignment_id, user_id, number))?
             {
                 self.submissions.insert(number, submission);
             }
@@ -283,7 +283,7 @@ impl<'a> Facts<'a> {
 
     /// Returns the score that a person or the tests gave. Ignores automatic scores (e.g. for missing work), because
     /// they are outputs of the derivation, not inputs.
-    fn given_score(&self, store: &dyn Store, user_id: &str) -> StoreResult<Option<Given>> {
+    fn given_score(&self, store: &dyn Store, user_id: &UserId) -> StoreResult<Option<Given>> {
         let Some(grade) = self.record().filter(|grade| !grade.automatic) else { return Ok(None) };
         let source = self.source(grade);
         let share = match source {
@@ -298,7 +298,7 @@ impl<'a> Facts<'a> {
 
     /// Adds the attempts to `work`. Only reads the dates and the late rule if an attempt was late when it was
     /// submitted.
-    fn add_attempts(&self, store: &dyn Store, rules: &Rules<'_>, user_id: &str, work: &mut Work) -> StoreResult<()> {
+    fn add_attempts(&self, store: &dyn Store, rules: &Rules<'_>, user_id: &UserId, work: &mut Work) -> StoreResult<()> {
         let mut dates = None;
         if self.submissions.values().any(|submission| submission.late) {
             dates = Some(team_dates::Dates::of(store, rules.course, self.assignment, user_id)?);
@@ -337,7 +337,7 @@ impl<'a> Facts<'a> {
 
     /// Updates a rubric score that came entirely from automated tests. If a different attempt now counts, uses the
     /// rubric total from that attempt's test results.
-    fn follow_rubric_tests(&self, store: &dyn Store, user_id: &str, work: &mut Work) -> StoreResult<()> {
+    fn follow_rubric_tests(&self, store: &dyn Store, user_id: &UserId, work: &mut Work) -> StoreResult<()> {
         let Some(graded) = self.record().filter(|it| Origin::of(it) == Origin::RubricByTests) else { return Ok(()) };
         let attempt = derive::derive(std::slice::from_ref(&*work), &Bank::new())[0].counted;
         if attempt != graded.attempt
@@ -353,15 +353,15 @@ impl<'a> Facts<'a> {
         &mut self,
         store: &dyn Store,
         rules: &Rules<'_>,
-        user_id: &str,
+        user_id: &UserId,
         replace_person: bool,
         work: &mut Work,
     ) -> StoreResult<()> {
         let keep = quiz::read(store, self.assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default().keep();
-        let prefix = key2(&self.assignment.assignment_id, user_id);
+        let prefix = (self.assignment.id(), user_id);
         let (mut unscored, last) = (Vec::new(), self.last_attempt());
         let mut never_scored = Vec::new();
-        for (_, taken) in store.records(tables::QuizAttempts, &prefix, None, Order::Ascending, limits::QUIZ_ATTEMPTS)? {
+        for taken in store.scan(tables::QuizAttempts, prefix, limits::QUIZ_ATTEMPTS)? {
             // Reopening a quiz attempt continues it as a new attempt. Skip the original once the new one has ended.
             if taken.reopened && taken.attempt < last {
                 continue;
@@ -416,7 +416,7 @@ impl<'a> Facts<'a> {
 
     /// Sets the score for missing work in `work`. It comes from the grading policy, unless a bulk grade change (e.g. a
     /// curve) has adjusted it.
-    fn add_missing(&mut self, view: &View<'_>, rules: &Rules<'_>, user_id: &str, work: &mut Work) -> Result<()> {
+    fn add_missing(&mut self, view: &View<'_>, rules: &Rules<'_>, user_id: &UserId, work: &mut Work) -> Result<()> {
         let Some(settings) = &self.assignment.settings else { return Ok(()) };
         let mut by_policy = rules.policy.missing_percent.map(|percent| percent_to_score(percent, work.possible));
         if by_policy > Some(0) && rules.has_causes && group::is_bonus(view.store, self.assignment)? {

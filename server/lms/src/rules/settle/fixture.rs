@@ -10,7 +10,7 @@ use crate::fixture::Class;
 use crate::records::{grade, marking, policy, rubric};
 use crate::requests::checks::fixture::{CheckFixture, report};
 use crate::requests::grading::recalculation;
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Rows, StoreExt, lookup};
 
@@ -21,7 +21,7 @@ pub(super) fn daily(percent: u32, late_days: u32) -> GradingPolicy {
 }
 
 pub(super) fn assignment(class: &Class, slug: &str) -> AssignmentRecord {
-    lookup::assignment(&class.world.store, &class.course_id, slug).unwrap().unwrap()
+    lookup::assignment(&class.world.store, class.course_id(), slug).unwrap().unwrap()
 }
 
 fn user_id(class: &Class, user: &str) -> String {
@@ -29,7 +29,8 @@ fn user_id(class: &Class, user: &str) -> String {
 }
 
 pub(super) fn stored(class: &Class, slug: &str, user: &str) -> Option<GradeRecord> {
-    grade::grade(&class.world.store, &assignment(class, slug).assignment_id, &user_id(class, user)).unwrap()
+    grade::grade(&class.world.store, assignment(class, slug).assignment_id(), UserId::new(&user_id(class, user)))
+        .unwrap()
 }
 
 /// Returns a score in whole points, and whether it is frozen.
@@ -70,8 +71,9 @@ pub(super) fn comment(class: &mut Class, slug: &str, user: &str, feedback: &str)
 
 /// Scores one criterion or written answer of Ada's first attempt.
 pub(super) fn mark(class: &mut Class, slug: &str, criterion: &str, points: i64, comment: &str) {
-    let marking =
-        marking::read(&class.world.store, &assignment(class, slug), &class.ada, 1).unwrap().unwrap_or_default();
+    let marking = marking::read(&class.world.store, &assignment(class, slug), UserId::new(&class.ada), 1)
+        .unwrap()
+        .unwrap_or_default();
     let change = v1::MarkChange {
         criterion: criterion.into(),
         points: Some(points * POINT),
@@ -120,7 +122,7 @@ pub(super) fn new_policy(class: &Class, policy: GradingPolicy, lower: bool) -> R
     Request::UpdateGradingPolicy(v1::UpdateGradingPolicyRequest {
         course: "cs101".into(),
         policy: Some(policy),
-        revision: policy::read(&class.world.store, &class.course_id).unwrap().revision,
+        revision: policy::read(&class.world.store, class.course_id()).unwrap().revision,
         lower,
         ..Default::default()
     })
@@ -142,8 +144,9 @@ pub(super) fn update(class: &Class, slug: &str, lower: bool, change: impl FnOnce
 
 /// Builds a request that changes Ada's extension. It includes an extra attempt, so that its settings are never empty.
 pub(super) fn extend(class: &Class, slug: &str, lower: bool, change: impl FnOnce(&mut OverrideSettings)) -> Request {
-    let key = key2(&assignment(class, slug).assignment_id, &class.ada);
-    let before = class.world.store.record(tables::Overrides, &key).unwrap().unwrap_or_default();
+    let assignment = assignment(class, slug);
+    let key = (assignment.id(), &*class.ada);
+    let before = class.world.store.get(tables::Overrides, key).unwrap().unwrap_or_default();
     let mut settings = OverrideSettings { extra_attempts: 1, ..before.settings.unwrap_or_default() };
     change(&mut settings);
     Request::SetOverride(v1::SetOverrideRequest {
@@ -206,7 +209,7 @@ pub(super) fn send(class: &mut Class, request: Request) {
 /// Previews a rule change, applies it, and asserts that the scores changed exactly as previewed. Returns the preview.
 pub(super) fn apply(class: &mut Class, request: impl FnOnce(&Class) -> Request) -> v1::PreviewRuleChangesResponse {
     let scores = |class: &Class| -> std::collections::BTreeMap<_, _> {
-        let grades = class.world.store.records(tables::Grades, &[], None, Order::Ascending, usize::MAX).unwrap();
+        let grades = class.world.store.records(tables::Grades, (), None, Order::Ascending, usize::MAX).unwrap();
         grades.into_iter().map(|(key, grade)| (key, grade::score(&grade))).collect()
     };
     let points = |class: &Class, key: &[u8]| {
@@ -225,8 +228,8 @@ pub(super) fn apply(class: &mut Class, request: impl FnOnce(&Class) -> Request) 
         expected.extend(scaled.map(|scaled| (key, scaled)));
     }
     for change in &previewed.scores {
-        let key =
-            key2(&assignment(class, &change.assignment_slug).assignment_id, &change.student.as_ref().unwrap().user_id);
+        let key = tables::Grades
+            .key((assignment(class, &change.assignment_slug).id(), change.student.as_ref().unwrap().user_id()));
         expected.remove(&key);
         expected.extend(change.after.map(|after| (key, after)));
     }
@@ -237,5 +240,5 @@ pub(super) fn apply(class: &mut Class, request: impl FnOnce(&Class) -> Request) 
 /// Returns the rows of the tables in which a grade recalculation stores its results.
 pub(super) fn caches(class: &Class) -> [Rows; 5] {
     [Table::Grades, Table::Submissions, Table::Counted, Table::GradebookRows, Table::NeedsGrading]
-        .map(|table| class.world.store.prefix(table, &[], None, Order::Ascending, usize::MAX).unwrap())
+        .map(|table| class.world.store.prefix(table, (), None, Order::Ascending, usize::MAX).unwrap())
 }

@@ -29,7 +29,7 @@ use crate::access::context::{Tx, View};
 use crate::records::assignment::points_possible;
 use crate::records::grade;
 use crate::records::gradebook_rows::Row;
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
@@ -57,14 +57,14 @@ pub(crate) fn enter(
     record: GradeRecord,
     cause: Cause,
 ) -> Result<GradeRecord> {
-    let user_id = record.user_id.clone();
+    let user_id = record.user_id().to_owned();
     settle_one(tx, course, assignment, &user_id, &Trigger::Given(&record, cause))?;
     if assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some()) {
         // Scoring a retake that has no submission (e.g. one on paper) charges its cost to the student's allowance, such
         // as tokens. Fewer tokens are then left to pay for late work, so recalculate the grades again.
         settle_one(tx, course, assignment, &user_id, &Trigger::Refresh)?;
     }
-    Ok(grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.unwrap_or(record))
+    Ok(grade::grade(&*tx.store, assignment.id(), &user_id)?.unwrap_or(record))
 }
 
 /// Updates a student's grades after a change to their attempts, their chosen attempt or a quiz result.
@@ -73,10 +73,10 @@ pub(crate) fn enter(
 pub(crate) fn work_changed(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     cause: Cause,
 ) -> Result<()> {
-    let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
+    let course = tx.store.get(tables::Courses, assignment.course_id())?.unwrap_or_default();
     settle_one(tx, &course, assignment, user_id, &Trigger::Work { cause, replace_person: false })
 }
 
@@ -85,10 +85,10 @@ pub(crate) fn work_changed(
 pub(crate) fn answers_scored(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     cause: Cause,
 ) -> Result<()> {
-    let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
+    let course = tx.store.get(tables::Courses, assignment.course_id())?.unwrap_or_default();
     settle_one(tx, &course, assignment, user_id, &Trigger::Work { cause, replace_person: true })
 }
 
@@ -98,7 +98,7 @@ pub(crate) fn rules_changed_now(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<()> {
     settle_one(tx, course, assignment, user_id, &Trigger::Rules(RuleChange::default()))
 }
@@ -107,7 +107,7 @@ fn settle_one(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     trigger: &Trigger<'_>,
 ) -> Result<()> {
     let rules = Rules::read(&*tx.store, course)?;
@@ -120,7 +120,7 @@ fn settle_one(
     if student.affects_teammates(assignment) && !(rules.has_causes && student.cells.iter().any(is_rescored)) {
         // Queue a recalculation for this student only. `batches::take` later adds one for the teammates.
         let assignment_ids = vec![assignment.assignment_id.clone()];
-        let job = ScheduledRecalculation { assignment_ids, scores_only: true, ..batches::job(&course.course_id) };
+        let job = ScheduledRecalculation { assignment_ids, scores_only: true, ..batches::job(course.id()) };
         batches::queue(tx, job, Some(&[user_id.to_owned()].into()))?;
     }
     let mut summary = Summary::default();
@@ -207,7 +207,7 @@ fn try_score(
         view,
         &rules,
         &mut TeamLimits::default(),
-        &record.user_id,
+        record.user_id(),
         &[assignment],
         &Trigger::Given(record, cause),
     )?;
@@ -222,15 +222,15 @@ pub(crate) fn units_for_new_attempt(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<Option<u32>> {
-    let cell = Row::read(view.store, &course.course_id, user_id)?.cell(assignment.number);
+    let cell = Row::read(view.store, course.id(), user_id)?.cell(assignment.number);
     let moves_units = (cell.frozen && cell.late_days > 0) || (cell.late && cell.late_waived);
     if !moves_units || !levels::has_score_causes(view.store)? {
         return Ok(None);
     }
     let rules = Rules::read(view.store, course)?;
-    let waived = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|it| it.late_waived);
+    let waived = grade::grade(view.store, assignment.id(), user_id)?.filter(|it| it.late_waived);
     let charged = waived.map(|it| GradeRecord { late_waived: false, ..it });
     let trigger = charged.as_ref().map_or(Trigger::Refresh, |it| Trigger::Given(it, Cause::Attempt));
     let student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, &[assignment], &trigger)?;
@@ -243,7 +243,7 @@ pub(crate) fn explain(
     view: &View<'_>,
     course: &CourseRecord,
     assignments: &[&AssignmentRecord],
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<Vec<Vec<ScoreStep>>> {
     let rules = Rules::read(view.store, course)?;
     let mut student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, assignments, &Trigger::Explain)?;

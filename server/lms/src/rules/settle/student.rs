@@ -12,6 +12,7 @@ use crate::records::{grade, retention};
 use crate::rules::settle::Cause;
 use crate::rules::settle::facts::{Facts, RuleChange, Rules, Trigger};
 use crate::rules::settle::team_limits::TeamLimits;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Restricts how a recalculation may change a stored grade.
@@ -33,7 +34,7 @@ enum Guard {
 ///
 /// The lists have one entry for each assignment, in the order of the gradebook.
 pub(super) struct Student<'a> {
-    pub user_id: String,
+    pub user_id: UserIdBuf,
     pub cells: Vec<Facts<'a>>,
     pub works: Vec<Work>,
     /// The number of the assignment whose attempts or quiz result have just changed, or 0 if there is none. Its
@@ -55,11 +56,11 @@ impl<'a> Student<'a> {
         view: &View<'_>,
         rules: &'a Rules<'_>,
         teams: &mut TeamLimits,
-        user_id: &str,
+        user_id: &UserId,
         targets: &[&'a AssignmentRecord],
         trigger: &Trigger<'_>,
     ) -> Result<Self> {
-        let course_id = &rules.course.course_id;
+        let course_id = rules.course.id();
         let row = Row::read(view.store, course_id, user_id)?;
         let mut all = Vec::new();
         for &target in targets {

@@ -14,7 +14,7 @@ use crate::access::context::View;
 use crate::records::gradebook_rows::Row;
 use crate::records::{assignment, late_rules, policy, team};
 use crate::rules::settle::facts::{Facts, Rules, Trigger};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, limits, tables};
 
@@ -61,8 +61,8 @@ struct Member {
 }
 
 impl Member {
-    fn read(view: &View<'_>, rules: &Rules<'_>, user_id: &str) -> Result<Self> {
-        let row = Row::read(view.store, &rules.course.course_id, user_id)?;
+    fn read(view: &View<'_>, rules: &Rules<'_>, user_id: &UserId) -> Result<Self> {
+        let row = Row::read(view.store, rules.course.id(), user_id)?;
         let (mut works, mut team_attempts) = (BTreeMap::new(), BTreeSet::new());
         let mut bank = rules.bank(view.store, user_id)?;
         // Don't filter by the gradebook's `late` flags. They are stale until the recalculation reaches this member.
@@ -130,7 +130,7 @@ impl TeamLimits {
             }
             for user_id in &attempt.member_ids {
                 if !self.members.contains_key(user_id) {
-                    self.members.insert(user_id.clone(), Member::read(view, rules, user_id)?);
+                    self.members.insert(user_id.clone(), Member::read(view, rules, UserId::new(user_id))?);
                 }
                 pending.extend(self.members[user_id].team_attempts.range(..&attempt).cloned());
             }
@@ -148,13 +148,13 @@ impl TeamLimits {
 /// Returns `None` if `job` already covers the whole course, or if no team assignment charges every member.
 pub(super) fn follow_up(store: &dyn Store, job: &ScheduledRecalculation) -> Result<Option<ScheduledRecalculation>> {
     let covers_course = job.user_ids.is_empty() && job.assignment_ids.is_empty();
-    if covers_course || store.records(tables::TeamSets, &key1(&job.course_id), None, Order::Ascending, 1)?.is_empty() {
+    if covers_course || store.records(tables::TeamSets, job.course_id(), None, Order::Ascending, 1)?.is_empty() {
         return Ok(None);
     }
-    let policy = policy::read(store, &job.course_id)?.policy.unwrap_or_default();
+    let policy = policy::read(store, job.course_id())?.policy.unwrap_or_default();
     let mut assignment_ids = Vec::new();
-    for assignment in assignment::published_assignments(store, &job.course_id)? {
-        if team::set_of(store, &assignment.assignment_id)?.is_some()
+    for assignment in assignment::published_assignments(store, job.course_id())? {
+        if team::set_of(store, assignment.id())?.is_some()
             && late_rules::settings(store, &policy, &assignment)?.all_members_pay
         {
             assignment_ids.push(assignment.assignment_id);
@@ -186,8 +186,8 @@ fn affected_students(store: &dyn Store, assignment_ids: &[String], user_ids: &[S
             return Ok(Vec::new());
         }
         for assignment_id in assignment_ids {
-            let (prefix, limit) = (key2(assignment_id, &user_id), limits::ATTEMPTS_SCANNED);
-            for (_, attempt) in store.records(tables::Submissions, &prefix, None, Order::Descending, limit)? {
+            let (prefix, limit) = ((AssignmentId::new(assignment_id), UserId::new(&user_id)), limits::ATTEMPTS_SCANNED);
+            for (_, attempt) in store.records(tables::Submissions, prefix, None, Order::Descending, limit)? {
                 if attempt.late && attempt.submitted_at_ms >= since_ms {
                     pending.extend(attempt.member_user_ids.into_iter().map(|id| (attempt.submitted_at_ms, id)));
                 }

@@ -19,8 +19,8 @@ use crate::rules::settle::cause::{Cause, Verdict};
 use crate::rules::settle::facts::Facts;
 use crate::rules::settle::student::Student;
 use crate::rules::{anonymity, audit, checks, counts, deadline_sweep, gradebook_cells, missing, stored_files, usage};
-use crate::store::keys::{key2, key3};
 use crate::store::phrases::{Value, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::Table;
 use crate::store::{Order, StoreResult, decode, levels, lookup, tables};
@@ -59,7 +59,7 @@ fn store(
     before: Option<&GradeRecord>,
     after: &GradeRecord,
 ) -> StoreResult<()> {
-    tx.put(tables::Grades, key2(&assignment.assignment_id, &after.user_id), after);
+    tx.put(tables::Grades, (assignment.id(), after.user_id()), after);
     // Skip the gradebook update if nothing that it shows has changed, e.g. if only the feedback files differ.
     let shown = |grade: &GradeRecord| (grade.revision, grade.posted, grade.frozen, grade.points_possible);
     if before.map(shown) == Some(shown(after)) {
@@ -75,7 +75,7 @@ fn store(
 pub(crate) fn remove_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     before: Option<&GradeRecord>,
     cause: Cause,
 ) -> Result<bool> {
@@ -87,10 +87,10 @@ pub(crate) fn remove_grade(
             stored_files::delete_file(tx, file_id)?;
         }
     }
-    let assignment_id = &*assignment.assignment_id;
+    let assignment_id = assignment.id();
     let revision = grade::next_revision(&*tx.store, assignment_id, user_id, before)?;
-    tx.delete(tables::Grades, key2(assignment_id, user_id));
-    tx.put_raw(tables::RemovedGrades, key2(assignment_id, user_id), revision.to_be_bytes().into());
+    tx.delete(tables::Grades, (assignment_id, user_id));
+    tx.put_raw(tables::RemovedGrades, (assignment_id, user_id), revision.to_be_bytes().into());
     counts::grade_removed(tx, assignment, user_id, before)?;
     let has_work = effective_attempt::attempt(&*tx.store, assignment_id, user_id)? > 0;
     counts::set_needs_grading(tx, assignment, user_id, has_work)?;
@@ -159,7 +159,7 @@ pub(super) fn student<'a>(
 /// Stores the recalculated result of one student's work on one assignment.
 struct Writer<'w, 'a> {
     course: &'w CourseRecord,
-    user_id: &'w str,
+    user_id: &'w UserId,
     facts: &'w Facts<'a>,
     work: &'w Work,
     outcome: Outcome,
@@ -178,9 +178,9 @@ impl<'a> Writer<'_, 'a> {
         let assignment = facts.assignment;
         let attempts: Vec<SubmissionRecord> = self.changed_attempts().collect();
         let is_eased = attempts.iter().any(|after| after.eased != facts.submissions[&after.attempt].eased);
-        let described = is_eased.then(|| effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id));
+        let described = is_eased.then(|| effective_attempt::of(&*tx.store, assignment.id(), user_id));
         for attempt in &attempts {
-            tx.put(tables::Submissions, key3(&assignment.assignment_id, user_id, attempt.attempt), attempt);
+            tx.put(tables::Submissions, (assignment.id(), user_id, attempt.attempt), attempt);
         }
         self.write_counted(tx);
         self.write_cell(tx)?;
@@ -208,7 +208,7 @@ impl<'a> Writer<'_, 'a> {
         }
 
         if let Some(before) = described.transpose()? {
-            let after = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+            let after = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
             let (before, after) =
                 (effective_attempt::describe_lateness(&before), effective_attempt::describe_lateness(&after));
             if before != after {
@@ -218,7 +218,7 @@ impl<'a> Writer<'_, 'a> {
         }
         if (is_switched || !attempts.is_empty()) && !self.is_new_work && facts.given.is_none() {
             let audience = Audience::UserAndStaff(user_id.into());
-            tx.event(EventKind::Submission, &assignment.course_id, &assignment.assignment_id, audience);
+            tx.event(EventKind::Submission, assignment.course_id(), &assignment.assignment_id, audience);
         }
         if let Some(time_ms) = facts.recheck_at_ms {
             let earliest = &mut summary.of(assignment).recheck_at_ms;
@@ -255,7 +255,7 @@ impl<'a> Writer<'_, 'a> {
         if is_chosen || record == self.facts.counted {
             return;
         }
-        let key = key2(&self.facts.assignment.assignment_id, self.user_id);
+        let key = (self.facts.assignment.id(), self.user_id);
         match record {
             Some(record) => tx.put(tables::Counted, key, &record),
             None => tx.delete(tables::Counted, key),
@@ -295,8 +295,8 @@ impl<'a> Writer<'_, 'a> {
         }
         let feedback = [before, after.as_ref()].map(|grade| grade.map_or(0, |grade| grade.feedback.len()));
         if feedback[0] != feedback[1] {
-            usage::free_text(tx, &assignment.course_id, None, feedback[0])?;
-            usage::add_text(tx, &assignment.course_id, None, feedback[1])?;
+            usage::free_text(tx, assignment.course_id(), None, feedback[0])?;
+            usage::add_text(tx, assignment.course_id(), None, feedback[1])?;
         }
         let is_missing = |grade: &GradeRecord| Origin::of(grade) == Origin::Missing;
         match (before, &after) {
@@ -405,7 +405,7 @@ impl<'a> Writer<'_, 'a> {
             graded_at_ms: tx.now_ms(),
             posted,
             posted_at_ms,
-            revision: grade::next_revision(&*tx.store, &assignment.assignment_id, self.user_id, before)?,
+            revision: grade::next_revision(&*tx.store, assignment.id(), self.user_id, before)?,
             automatic: true,
             feedback,
             feedback_file_ids: before.map(|grade| grade.feedback_file_ids.clone()).unwrap_or_default(),
@@ -430,7 +430,7 @@ pub(crate) fn backdate_freezes(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     for mut grade in grades {
         if let Some(frozen) = grade.frozen.as_mut().filter(|frozen| frozen.index == index) {
             frozen.index = index.saturating_sub(1);
-            tx.put(tables::Grades, key2(&grade.assignment_id, &grade.user_id), &grade);
+            tx.put(tables::Grades, (grade.assignment_id(), grade.user_id()), &grade);
         }
     }
     Ok(())
@@ -460,8 +460,8 @@ pub(super) fn report_grade(
         _ => trail::by_the_current_rules(),
     };
     let [before, after] = [before, after].map(|grade| grade.map_or_else(trail::no_grade, grade::describe));
-    write_audit(tx, course, assignment, &grade.user_id, (action, &before, &after), &reason)?;
-    emit_event(tx, assignment, &grade.user_id, grade.posted && new != old);
+    write_audit(tx, course, assignment, grade.user_id(), (action, &before, &after), &reason)?;
+    emit_event(tx, assignment, grade.user_id(), grade.posted && new != old);
     Ok(())
 }
 
@@ -469,17 +469,17 @@ fn write_audit(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     (action, before, after): (&str, &dyn Value, &dyn Value),
     reason: &dyn Value,
 ) -> StoreResult<()> {
     let subject = format!("{}/{} {}", course.slug, assignment.slug, lookup::person(&*tx.store, user_id)?.username);
-    let entry = audit::Entry { course_id: &course.course_id, action, subject: &subject, before, after, reason };
+    let entry = audit::Entry { course_id: course.id(), action, subject: &subject, before, after, reason };
     anonymity::write_audit(tx, assignment, user_id, entry)
 }
 
 /// Emits a grade event. A student must not learn that an unposted grade exists.
-fn emit_event(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, to_student: bool) {
+fn emit_event(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId, to_student: bool) {
     let audience = if to_student { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
-    tx.event(EventKind::Grade, &assignment.course_id, &assignment.assignment_id, audience);
+    tx.event(EventKind::Grade, assignment.course_id(), &assignment.assignment_id, audience);
 }

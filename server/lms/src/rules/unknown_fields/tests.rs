@@ -12,6 +12,7 @@ use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::criterion;
 use crate::requests::quizzes::fixture::{Exam, add_items, item};
 use crate::store::lookup;
+use crate::store::prelude::*;
 
 /// The request fields on which handlers call [`keep`]. The call also protects all nested fields, at any depth.
 /// `handlers_keep_all_fields` tests each listed field.
@@ -161,7 +162,7 @@ fn update_group(class: &mut Class, settings: v1::AssignmentGroupSettings) -> v1:
 fn update_item(class: &mut Class, number: u32, content: ItemContent) -> ItemContent {
     let request = v1::UpdateItemRequest { course: "cs101".into(), number, content: Some(content), version: 1 };
     class.world.run::<v1::UpdateItemResponse>("ines", Body::UpdateItem(request)).unwrap();
-    let item = bank::read(&class.world.store, &class.course_id, number).unwrap().unwrap();
+    let item = bank::read(&class.world.store, class.course_id(), number).unwrap().unwrap();
     bank::version(&class.world.store, &item.item_id, 2).unwrap()
 }
 
@@ -213,7 +214,7 @@ fn handlers_keep_all_fields() {
     forget_all(&mut class, "UpdateAssignmentGroupRequest.settings", &mut tested);
     assert_eq!(update_group(&mut class, Default::default()), before);
 
-    let before = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap();
+    let before = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap();
     forget_all(&mut class, "UpdateAssignmentRequest.settings", &mut tested);
     let request = v1::UpdateAssignmentRequest {
         course: course(),

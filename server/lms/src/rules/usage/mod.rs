@@ -16,8 +16,9 @@
 use lectern_proto::internal::v1::{CourseRecord, FileRecord, FileUse, UploadPurpose, UploadRecord, UsageRecord};
 
 use crate::access::context::Tx;
-use crate::store::keys::{NO_ID, key2};
+use crate::store::keys::NO_ID;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
@@ -29,8 +30,8 @@ pub(crate) fn open_session(tx: &mut Tx<'_, '_>, course: &CourseRecord, session: 
         return Ok(());
     }
     let bytes = declared_bytes(session);
-    let mut user_usage = read(tx.store, &course.course_id, &session.user_id)?;
-    let mut course_usage = read(tx.store, &course.course_id, NO_ID)?;
+    let mut user_usage = read(tx.store, course.id(), session.user_id())?;
+    let mut course_usage = read(tx.store, course.id(), UserId::NONE)?;
     if user_usage.open_uploads as usize >= limits::OPEN_UPLOADS {
         let limit = limits::OPEN_UPLOADS;
         return refuse(because::too_many_uploads(&limit, &course.slug));
@@ -41,8 +42,8 @@ pub(crate) fn open_session(tx: &mut Tx<'_, '_>, course: &CourseRecord, session: 
     course_usage.bytes = charge("course", course_usage.bytes, bytes, course.course_quota_bytes)?;
     user_usage.open_uploads += 1;
     course_usage.open_uploads += 1;
-    tx.put(tables::Usage, key2(&course.course_id, &session.user_id), &user_usage);
-    tx.put(tables::Usage, key2(&course.course_id, NO_ID), &course_usage);
+    tx.put(tables::Usage, (course.id(), session.user_id()), &user_usage);
+    tx.put(tables::Usage, (course.id(), UserId::NONE), &course_usage);
     Ok(())
 }
 
@@ -51,17 +52,17 @@ pub(crate) fn open_session(tx: &mut Tx<'_, '_>, course: &CourseRecord, session: 
 pub(crate) fn try_reserve(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
-    student: &str,
+    student: &UserId,
     bytes: u64,
     spare: u64,
 ) -> StoreResult<bool> {
-    for (user_id, quota) in [(student, course.student_quota_bytes), (NO_ID, course.course_quota_bytes)] {
-        if read(tx.store, &course.course_id, user_id)?.bytes.saturating_add(bytes + spare) > quota {
+    for (user_id, quota) in [(student, course.student_quota_bytes), (UserId::NONE, course.course_quota_bytes)] {
+        if read(tx.store, course.id(), user_id)?.bytes.saturating_add(bytes + spare) > quota {
             return Ok(false);
         }
     }
-    for user_id in [student, NO_ID] {
-        change(tx, &course.course_id, user_id, |usage| usage.bytes += bytes)?;
+    for user_id in [student, UserId::NONE] {
+        change(tx, course.id(), user_id, |usage| usage.bytes += bytes)?;
     }
     Ok(true)
 }
@@ -73,8 +74,8 @@ pub(crate) fn close_session(tx: &mut Tx<'_, '_>, session: &UploadRecord, files_s
     }
     let bytes = if files_stored { 0 } else { declared_bytes(session) };
     let user_bytes = if session.purpose() == UploadPurpose::Submission { bytes } else { 0 };
-    for (user_id, freed) in [(&*session.user_id, user_bytes), (NO_ID, bytes)] {
-        change(tx, &session.course_id, user_id, |usage| {
+    for (user_id, freed) in [(session.user_id(), user_bytes), (UserId::NONE, bytes)] {
+        change(tx, session.course_id(), user_id, |usage| {
             usage.open_uploads = usage.open_uploads.saturating_sub(1);
             usage.bytes = usage.bytes.saturating_sub(freed);
         })?;
@@ -88,19 +89,19 @@ pub(crate) fn close_session(tx: &mut Tx<'_, '_>, session: &UploadRecord, files_s
 pub(crate) fn charge_text(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
-    student: Option<&str>,
+    student: Option<&UserId>,
     bytes: usize,
 ) -> Result<()> {
     let bytes = bytes as u64;
-    let course_id = &course.course_id;
+    let course_id = course.id();
     if let Some(user_id) = student {
         let mut user_usage = read(tx.store, course_id, user_id)?;
         user_usage.bytes = charge("student", user_usage.bytes, bytes, course.student_quota_bytes)?;
-        tx.put(tables::Usage, key2(course_id, user_id), &user_usage);
+        tx.put(tables::Usage, (course_id, user_id), &user_usage);
     }
-    let mut course_usage = read(tx.store, course_id, NO_ID)?;
+    let mut course_usage = read(tx.store, course_id, UserId::NONE)?;
     course_usage.bytes = charge("course", course_usage.bytes, bytes, course.course_quota_bytes)?;
-    tx.put(tables::Usage, key2(course_id, NO_ID), &course_usage);
+    tx.put(tables::Usage, (course_id, UserId::NONE), &course_usage);
     Ok(())
 }
 
@@ -116,9 +117,9 @@ pub(crate) enum Post {
 /// Counts a student's post, refusing it if they have reached the hourly limit.
 ///
 /// Each counting period lasts an hour. A new period starts with the first post after the previous period has ended.
-pub(crate) fn count_post(tx: &mut Tx<'_, '_>, course: &CourseRecord, student: &str, post: Post) -> Result<()> {
+pub(crate) fn count_post(tx: &mut Tx<'_, '_>, course: &CourseRecord, student: &UserId, post: Post) -> Result<()> {
     const HOUR_MS: i64 = 60 * 60 * 1000;
-    let mut user_usage = read(tx.store, &course.course_id, student)?;
+    let mut user_usage = read(tx.store, course.id(), student)?;
     if tx.now_ms() - user_usage.posting_since_ms >= HOUR_MS {
         (user_usage.posting_since_ms, user_usage.threads_posted, user_usage.messages_posted) = (tx.now_ms(), 0, 0);
     }
@@ -136,21 +137,31 @@ pub(crate) fn count_post(tx: &mut Tx<'_, '_>, course: &CourseRecord, student: &s
         return Err(refusal.with("limit", limit).with("until_ms", until_ms).into());
     }
     *posted += 1;
-    tx.put(tables::Usage, key2(&course.course_id, student), &user_usage);
+    tx.put(tables::Usage, (course.id(), student), &user_usage);
     Ok(())
 }
 
 /// Adds text to the usage without checking quotas, so that a full quota never blocks grading.
-pub(crate) fn add_text(tx: &mut Tx<'_, '_>, course_id: &str, student: Option<&str>, bytes: usize) -> StoreResult<()> {
-    for user_id in student.into_iter().chain([NO_ID]) {
+pub(crate) fn add_text(
+    tx: &mut Tx<'_, '_>,
+    course_id: &CourseId,
+    student: Option<&UserId>,
+    bytes: usize,
+) -> StoreResult<()> {
+    for user_id in student.into_iter().chain([UserId::NONE]) {
         change(tx, course_id, user_id, |usage| usage.bytes = usage.bytes.saturating_add(bytes as u64))?;
     }
     Ok(())
 }
 
 /// Subtracts deleted text from the usage.
-pub(crate) fn free_text(tx: &mut Tx<'_, '_>, course_id: &str, student: Option<&str>, bytes: usize) -> StoreResult<()> {
-    for user_id in student.into_iter().chain([NO_ID]) {
+pub(crate) fn free_text(
+    tx: &mut Tx<'_, '_>,
+    course_id: &CourseId,
+    student: Option<&UserId>,
+    bytes: usize,
+) -> StoreResult<()> {
+    for user_id in student.into_iter().chain([UserId::NONE]) {
         change(tx, course_id, user_id, |usage| usage.bytes = usage.bytes.saturating_sub(bytes as u64))?;
     }
     Ok(())
@@ -158,7 +169,7 @@ pub(crate) fn free_text(tx: &mut Tx<'_, '_>, course_id: &str, student: Option<&s
 
 /// Adds a file to its owner's usage. The course's usage already includes the file.
 pub(crate) fn add_owned_file(tx: &mut Tx<'_, '_>, file: &FileRecord) -> StoreResult<()> {
-    change(tx, &file.course_id, &file.owner_user_id, |usage| usage.bytes = usage.bytes.saturating_add(file.size))
+    change(tx, file.course_id(), file.owner_user_id(), |usage| usage.bytes = usage.bytes.saturating_add(file.size))
 }
 
 /// Subtracts a deleted file from the usage.
@@ -168,34 +179,34 @@ pub(crate) fn delete_file(tx: &mut Tx<'_, '_>, file: &FileRecord) -> StoreResult
     }
     let free = |usage: &mut UsageRecord| usage.bytes = usage.bytes.saturating_sub(file.size);
     if matches!(file.r#use(), FileUse::Submission | FileUse::ExtensionRequest) {
-        change(tx, &file.course_id, &file.owner_user_id, free)?;
+        change(tx, file.course_id(), file.owner_user_id(), free)?;
     }
-    change(tx, &file.course_id, NO_ID, free)
+    change(tx, file.course_id(), UserId::NONE, free)
 }
 
 /// Returns the number of bytes that a course uses.
-pub(crate) fn course_bytes(store: &dyn Store, course_id: &str) -> StoreResult<u64> {
-    Ok(read(store, course_id, NO_ID)?.bytes)
+pub(crate) fn course_bytes(store: &dyn Store, course_id: &CourseId) -> StoreResult<u64> {
+    Ok(read(store, course_id, UserId::NONE)?.bytes)
 }
 
 /// Returns the number of bytes that a student uses in a course.
-pub(crate) fn student_bytes(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<u64> {
+pub(crate) fn student_bytes(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<u64> {
     Ok(read(store, course_id, user_id)?.bytes)
 }
 
-fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<UsageRecord> {
-    Ok(store.record(tables::Usage, &key2(course_id, user_id))?.unwrap_or_default())
+fn read(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<UsageRecord> {
+    Ok(store.get(tables::Usage, (course_id, user_id))?.unwrap_or_default())
 }
 
 fn change(
     tx: &mut Tx<'_, '_>,
-    course_id: &str,
-    user_id: &str,
+    course_id: &CourseId,
+    user_id: &UserId,
     update: impl FnOnce(&mut UsageRecord),
 ) -> StoreResult<()> {
     let mut usage = read(tx.store, course_id, user_id)?;
     update(&mut usage);
-    tx.put(tables::Usage, key2(course_id, user_id), &usage);
+    tx.put(tables::Usage, (course_id, user_id), &usage);
     Ok(())
 }
 

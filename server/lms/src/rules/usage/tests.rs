@@ -5,7 +5,7 @@ use super::*;
 use crate::fixture::{Class, HOUR_MS};
 
 fn used(class: &Class, who: &str) -> u64 {
-    read(&class.world.store, &class.course_id, who).unwrap().bytes
+    read(&class.world.store, class.course_id(), UserId::new(who)).unwrap().bytes
 }
 
 /// Returns the bytes used by Ada and by the whole course.

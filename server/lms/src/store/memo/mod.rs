@@ -198,9 +198,9 @@ impl Tracker<'_> {
 }
 
 impl Store for Tracker<'_> {
-    fn get(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
+    fn value(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
         self.note(table, key, |_| true);
-        self.store.get(table, key)
+        self.store.value(table, key)
     }
 
     fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> StoreResult<()> {

@@ -2,7 +2,7 @@ use std::cell::Cell;
 
 use super::*;
 use crate::store::StoreExt;
-use crate::store::keys::{NO_ID, key2};
+use crate::store::keys::{NO_ID, Parts as _};
 use crate::store::memory::MemoryStore;
 
 const OTHER_ID: &str = "11111111111111111111111111";
@@ -16,7 +16,7 @@ impl Memo for Count {
 }
 
 fn row(table: Table, id: &str, number: u64) -> Change {
-    Change { table, key: key2(id, number), value: Some(Vec::new()) }
+    Change { table, key: (id, number).encode(), value: Some(Vec::new()) }
 }
 
 /// Counts the rows under `prefix`. Also returns true if it had to read them.

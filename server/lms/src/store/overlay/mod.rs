@@ -174,10 +174,10 @@ fn in_range<'a>(
 }
 
 impl Store for Overlay<'_> {
-    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         match self.changed(table, key) {
             Some((_, value)) => Ok(value.map(<[u8]>::to_vec)),
-            None => self.base.get(table, key),
+            None => self.base.value(table, key),
         }
     }
 

@@ -77,7 +77,7 @@ proptest! {
         }
         for (table, from, to, ascending, limit) in &reads {
             let order = if *ascending { Order::Ascending } else { Order::Descending };
-            prop_assert_eq!(overlay.get(*table, from), model.get(*table, from));
+            prop_assert_eq!(overlay.value(*table, from), model.value(*table, from));
             prop_assert_eq!(
                 overlay.range(*table, from, to.as_deref(), order, *limit),
                 model.range(*table, from, to.as_deref(), order, *limit)
@@ -126,7 +126,7 @@ fn cached_feature_level_follows_cluster_record() {
     let mut overlay = Overlay::new(&store);
     let raise = |overlay: &mut Overlay<'_>, feature_level: u32| {
         let record = ClusterRecord { feature_level, ..ClusterRecord::default() };
-        overlay.put(Table::Cluster, lookup::CLUSTER_KEY.to_vec(), encode(&record));
+        overlay.put(Table::Cluster, lookup::CLUSTER_KEY.into(), encode(&record));
     };
     assert_eq!(overlay.feature_level(), Ok(0));
     raise(&mut overlay, 7);

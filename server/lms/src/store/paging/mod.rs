@@ -5,7 +5,7 @@ use prost::Message;
 use crate::store::hex::{self, to_hex};
 use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{Holds, Table};
+use crate::store::tables::{Holds, Keyed, Prefix, Table};
 use crate::store::{Order, Store, StoreExt, decode};
 
 /// The maximum number of rows scanned for one page. At this limit, a short page is returned with a token to continue.
@@ -18,26 +18,26 @@ const BATCH: usize = 50;
 /// Returns one page of the records under `prefix`, and the token for the next page. The token is empty at the end.
 ///
 /// `filter_map` converts each record into a list item, or returns `None` to skip it.
-pub(crate) fn scan<M: Message + Default, T: Message>(
+pub(crate) fn scan<M: Message + Default, K: Holds<M>, T: Message>(
     store: &dyn Store,
-    (table, prefix, order): (impl Holds<M>, &[u8], Order),
+    (table, prefix, order): (K, impl Prefix<K>, Order),
     page: &PageRequest,
     mut filter_map: impl FnMut(M) -> Result<Option<T>>,
 ) -> Result<(Vec<T>, String)> {
-    let table: Table = table.into();
-    collect(store, table, prefix, order, page, |_, value| filter_map(decode(table, value)?))
+    collect(store, table, prefix, order, page, |_, value| filter_map(decode(table.into(), value)?))
 }
 
 /// Like [`scan`], but passes the raw key and value to `filter_map`. Used for tables without records, such as indexes.
-pub(crate) fn collect<T: Message>(
+pub(crate) fn collect<K: Keyed, T: Message>(
     store: &dyn Store,
-    table: impl Into<Table>,
-    prefix: &[u8],
+    table: K,
+    prefix: impl Prefix<K>,
     order: Order,
     page: &PageRequest,
     mut filter_map: impl FnMut(&[u8], &[u8]) -> Result<Option<T>>,
 ) -> Result<(Vec<T>, String)> {
     let table: Table = table.into();
+    let prefix = &*prefix.into_bytes();
     let mut after = page.after.clone();
     if after.as_ref().is_some_and(|key| !key.starts_with(prefix)) {
         return refuse(because::page_of_another_list());
@@ -68,15 +68,16 @@ fn next_token(last_key: Option<&[u8]>) -> String {
 }
 
 /// Calls `visit` for up to `limit` records under `prefix`, in ascending key order. Reads in small batches.
-pub(crate) fn each<M: Message + Default>(
+pub(crate) fn each<M: Message + Default, K: Holds<M>>(
     store: &dyn Store,
-    table: impl Holds<M>,
-    prefix: &[u8],
+    table: K,
+    prefix: impl Prefix<K>,
     limit: usize,
     mut visit: impl FnMut(M) -> Result<()>,
 ) -> Result<()> {
     let mut after: Option<Vec<u8>> = None;
     let table: Table = table.into();
+    let prefix = &*prefix.into_bytes();
     let mut remaining = limit;
     while remaining > 0 {
         let batch_size = remaining.min(BATCH);

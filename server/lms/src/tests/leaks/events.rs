@@ -4,6 +4,7 @@
 use lectern_proto::v1;
 
 use crate::access::watch;
+use crate::store::prelude::*;
 use crate::tests::leaks::limit_tom;
 use crate::tests::leaks::scene::Scene;
 
@@ -15,7 +16,8 @@ fn watchers_receive_only_permitted_events() {
     let scene = Scene::new();
     let store = &scene.class.world.store;
     let seen = |user_id: &str| -> Vec<v1::EventKind> {
-        let seen = scene.events.iter().filter(|event| watch::may_see(store, user_id, false, event).unwrap());
+        let seen =
+            scene.events.iter().filter(|event| watch::may_see(store, UserId::new(user_id), false, event).unwrap());
         seen.map(|event| event.kind).collect()
     };
     let ada_events = seen(&scene.class.ada);

@@ -13,16 +13,16 @@ use crate::fixture_files::{declare, submit_body};
 use crate::requests::admin::own_records;
 use crate::requests::coursework::files;
 use crate::rules::disk_purge;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::tables::ALL_TABLES;
 #[allow(clippy::enum_glob_use, reason = "the policy names every table")]
 use crate::store::tables::Table::{self, *};
-use crate::tests::leaks::scene::Scene;
-use crate::tests::leaks::{BOB_SECRETS, COURSE, GRADER_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, contains};
 use Export::{Derived, Listed, Separately, Unneeded, Withheld};
 use Fate::{Deleted, Kept};
 
 use crate::store::{Order, StoreExt, levels};
+use crate::tests::leaks::scene::Scene;
+use crate::tests::leaks::{BOB_SECRETS, COURSE, GRADER_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, contains};
 
 /// What happens to a table's rows when a person is erased or a course is deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -169,10 +169,10 @@ fn class_with_late_team(level: u32) -> Class {
     class.world.set_feature_level(level);
     let set = v1::CreateTeamSetRequest { course: COURSE.into(), name: "labs".into(), ..Default::default() };
     class.world.run::<v1::CreateTeamSetResponse>("ines", Body::CreateTeamSet(set)).unwrap();
-    let sets = class.world.store.records(crate::store::tables::TeamSets, &[], None, Order::Ascending, 1).unwrap();
+    let sets = class.world.store.records(crate::store::tables::TeamSets, (), None, Order::Ascending, 1).unwrap();
     let set_id = sets[0].1.set_id.clone();
     let lab = class.assignment("lab", 10, |settings| settings.team_set.clone_from(&set_id));
-    class.put_raw(TeamAssignments, key1(&lab), set_id.into_bytes());
+    class.put_raw(TeamAssignments, lab.clone().into_bytes(), set_id.into_bytes());
     save_draft(&mut class, "ada", "lab", "draft-of-ada-alone");
     class.submit("ada", "lab", "words-of-ada-alone", "").unwrap();
     let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into(), "bob".into()]);
@@ -447,7 +447,7 @@ fn several_erasures_share_one_scan_of_idempotency_records() {
     let caller_id = class.world.id();
     let record = IdempotencyRecord { at_ms: class.world.now_ms, ..IdempotencyRecord::default() };
     for number in 0..2_500 {
-        class.put(Idempotency, key2(&caller_id, &number.to_string()), &record);
+        class.put(Idempotency, format!("{caller_id}{number}").into_bytes(), &record);
     }
     erase(&mut class, "bob", false);
     erase(&mut class, "eve", false);

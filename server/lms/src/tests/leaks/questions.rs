@@ -16,6 +16,7 @@ use crate::requests::people::{enrollments, join_codes, sections, teams};
 use crate::requests::quizzes::proctoring;
 use crate::requests::results::{course_grade, gradebook, grading_policy, registrar, statistics};
 use crate::requests::{checks, quizzes};
+use crate::store::prelude::*;
 use crate::store::refusal;
 use crate::tests::leaks::COURSE;
 use crate::tests::leaks::scene::Scene;
@@ -269,9 +270,9 @@ impl Scene {
     fn search_everything(&self, view: &View<'_>) -> refusal::Result<Vec<u8>> {
         let (store, course_id) = (view.store, &self.class.course_id);
         let mut candidates = Vec::new();
-        for thing in search::documents(store, course_id)? {
-            let Some(head) = search::document_meta(store, course_id, &thing)? else { continue };
-            let pages = match search::text(store, course_id, &thing)? {
+        for thing in search::documents(store, CourseId::new(course_id))? {
+            let Some(head) = search::document_meta(store, CourseId::new(course_id), &thing)? else { continue };
+            let pages = match search::text(store, CourseId::new(course_id), &thing)? {
                 Some(search::Text::Pages(pages)) => pages,
                 Some(search::Text::File(_, file)) => vec![v1::Page { number: 1, text: file.name, scanned: false }],
                 None => Vec::new(),

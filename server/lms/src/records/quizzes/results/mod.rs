@@ -20,6 +20,7 @@ use crate::records::quizzes::{attempt, bank, quiz, regrade, score, time, written
 use crate::records::{assignment, grade};
 use crate::store::lookup;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// The parts of an attempt that the caller may see.
@@ -37,7 +38,7 @@ pub(crate) fn summary(
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
 ) -> Result<v1::QuizAttempt> {
-    view.record_read(access, &assignment.assignment_id, &attempt.user_id);
+    view.record_read(access, assignment.id(), attempt.user_id());
     let quiz = quiz::read(view.store, assignment)?.unwrap_or_default();
     let visible = visibility(view, access, assignment, &quiz, attempt)?;
     let running = attempt::is_in_progress(attempt);
@@ -49,7 +50,7 @@ pub(crate) fn summary(
         assignment_id: assignment.assignment_id.clone(),
         course_slug: access.course.slug.clone(),
         assignment_slug: assignment.slug.clone(),
-        student: Some(lookup::person(view.store, &attempt.user_id)?),
+        student: Some(lookup::person(view.store, attempt.user_id())?),
         attempt: attempt.attempt,
         state: attempt.state,
         started_at_ms: attempt.started_at_ms,
@@ -125,7 +126,7 @@ fn visibility(
         // The student continues a reopened attempt, so showing its results would give away the answers.
         return Ok(Visibility::default());
     }
-    student_visibility(view, &access.course, assignment, quiz, &attempt.user_id)
+    student_visibility(view, &access.course, assignment, quiz, attempt.user_id())
 }
 
 /// Returns whether a student may see the scores of their submitted attempts.
@@ -133,7 +134,7 @@ pub(crate) fn are_scores_shown(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<bool> {
     let quiz = quiz::read(view.store, assignment)?.unwrap_or_default();
     Ok(student_visibility(view, course, assignment, &quiz, user_id)?.scores)
@@ -144,10 +145,10 @@ fn student_visibility(
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<Visibility> {
     let post_manually = assignment.settings.as_ref().is_none_or(|settings| settings.post_manually);
-    let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
+    let grade = grade::grade(view.store, assignment.id(), user_id)?;
     let is_posted = grade.as_ref().is_some_and(|grade| grade.posted);
     let was_hidden = grade.is_some_and(|grade| grade.posted_at_ms.is_some());
     if !is_posted && (post_manually || was_hidden) {

@@ -9,7 +9,7 @@ use lectern_proto::v1::{ItemContent, ItemKind};
 use crate::access::context::View;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{limits, paging, tables};
 
@@ -34,7 +34,7 @@ pub(crate) fn guard(
     let reserved = ReservedItems::read(view, course)?;
     let mut guarded = GuardedAnswers { fingerprint: Fingerprint::new(key), ..GuardedAnswers::default() };
     let limit = limits::ITEMS_PER_COURSE;
-    paging::each(view.store, tables::Items, &key1(&course.course_id), limit, |item| {
+    paging::each(view.store, tables::Items, course.id(), limit, |item| {
         let quizzes: Vec<&str> = reserved.quizzes(&item).collect();
         if quizzes.is_empty() {
             return Ok(());

@@ -19,10 +19,10 @@ use crate::requests::admin::{auth, identities};
 use crate::requests::people::enrollments;
 use crate::rules::audit::{self, Entry};
 use crate::rules::unknown_fields;
-use crate::store::keys::key1;
 use crate::store::lookup::{self, CLUSTER_KEY};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::{Order, Store, StoreExt, levels, phrases, tables, validate};
 
@@ -47,7 +47,7 @@ pub(crate) fn found_cluster(tx: &mut Tx<'_, '_>, request: &FoundCluster) -> Resu
         now_ms: before.now_ms,
         founded_at_ms: tx.now_ms(),
     };
-    tx.put(tables::Cluster, CLUSTER_KEY.to_vec(), &cluster);
+    tx.put(tables::Cluster, CLUSTER_KEY, &cluster);
     let mut record = create_admin(tx, account::validate_username(&request.admin_username)?, &trail::cluster_founded());
     record.code_hash.clone_from(&request.admin_code_hash);
     record.code_expires_at_ms = tx.now_ms() + BOOTSTRAP_CODE_LIFETIME_MS;
@@ -76,7 +76,7 @@ pub(crate) fn create_user(tx: &mut Tx<'_, '_>, request: &CreateUserRequest) -> R
     };
     validate::time_zone(&user.time_zone)?;
     check_service_account_rights(user.rights.unwrap_or_default())?;
-    if tx.store.contains(tables::UsersByName, &key1(&user.username))? {
+    if tx.store.contains(tables::UsersByName, &user.username)? {
         return refuse(because::username_taken(&user.username));
     }
     require_free_sis_id(tx.store, &user)?;
@@ -103,7 +103,7 @@ pub(crate) fn create(tx: &mut Tx<'_, '_>, user: User, reason: &dyn Value) -> Use
         created_at_ms: tx.now_ms(),
         ..user
     };
-    tx.put_raw(tables::UsersByName, key1(&user.username), user.user_id.clone().into_bytes());
+    tx.put_raw(tables::UsersByName, &user.username, user.user_id.clone().into_bytes());
     index_sis_id(tx, "", &user);
     let after = phrases::joined(", ", [names::state_invited()].into_iter().chain(right_names(user.rights)).collect());
     let subject = user.username.clone();
@@ -118,10 +118,10 @@ pub(crate) fn create(tx: &mut Tx<'_, '_>, user: User, reason: &dyn Value) -> Use
 
 /// Stores an account and notifies its owner and the admins.
 pub(crate) fn save(tx: &mut Tx<'_, '_>, record: &UserRecord) {
-    let id = record.user.as_ref().expect("every account record holds its user").user_id.clone();
-    tx.put(tables::Users, key1(&id), record);
-    tx.event(EventKind::Account, "", &id, Audience::Admins);
-    tx.event(EventKind::Account, "", &id, Audience::User(id.clone()));
+    let id = record.user.as_ref().expect("every account record holds its user").id().to_owned();
+    tx.put(tables::Users, &id, record);
+    tx.event(EventKind::Account, CourseId::new(""), &id, Audience::Admins);
+    tx.event(EventKind::Account, CourseId::new(""), &id, Audience::User(id.to_string()));
 }
 
 /// Updates an account's username, name, email address, SIS id, time zone, rights or state.
@@ -169,7 +169,7 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
         user.set_state(next_state(&record, request.state())?);
     }
     if is_active_admin(&before) && !is_active_admin(&user) {
-        require_another_admin(tx.store, &user.user_id)?;
+        require_another_admin(tx.store, user.id())?;
     }
     write_audit(tx, &before, &user, &reason);
     if user.sis_user_id != before.sis_user_id {
@@ -193,12 +193,12 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
     if request.state.is_some() && matches!(state, UserState::Suspended | UserState::Deleted) {
         record.code_hash.clear();
         record.code_expires_at_ms = 0;
-        auth::revoke_all(tx, &user.user_id, None)?;
+        auth::revoke_all(tx, user.id(), None)?;
     }
     if state == UserState::Deleted {
         record.password_hash.clear();
         record.password_version += 1;
-        enrollments::leave_all(tx, &user.user_id)?;
+        enrollments::leave_all(tx, user.id())?;
     }
     save(tx, &record);
     Ok(UpdateUserResponse { user: Some(user) })
@@ -210,11 +210,11 @@ fn rename(tx: &mut Tx<'_, '_>, record: &mut UserRecord, user: &mut User, usernam
     if username == user.username {
         return Ok(());
     }
-    if tx.store.contains(tables::UsersByName, &key1(&username))? {
+    if tx.store.contains(tables::UsersByName, &username)? {
         return refuse(because::username_taken(&username));
     }
-    tx.delete(tables::UsersByName, key1(&user.username));
-    tx.put_raw(tables::UsersByName, key1(&username), user.user_id.clone().into_bytes());
+    tx.delete(tables::UsersByName, &user.username);
+    tx.put_raw(tables::UsersByName, &username, user.user_id.clone().into_bytes());
     record.former_usernames.retain(|former| *former != username);
     record.former_usernames.push(std::mem::replace(&mut user.username, username));
     Ok(())
@@ -233,10 +233,10 @@ fn only_changes_own_time_zone(tx: &Tx<'_, '_>, request: &UpdateUserRequest) -> R
 /// Updates the SIS id index, replacing the old id with the user's current one.
 pub(crate) fn index_sis_id(tx: &mut Tx<'_, '_>, old_sis_id: &str, user: &User) {
     if !old_sis_id.is_empty() {
-        tx.delete(tables::UsersBySis, key1(old_sis_id));
+        tx.delete(tables::UsersBySis, old_sis_id);
     }
     if !user.sis_user_id.is_empty() {
-        tx.put_raw(tables::UsersBySis, key1(&user.sis_user_id), user.user_id.clone().into_bytes());
+        tx.put_raw(tables::UsersBySis, &user.sis_user_id, user.user_id.clone().into_bytes());
     }
 }
 
@@ -282,7 +282,7 @@ pub(crate) fn write_audit(tx: &mut Tx<'_, '_>, before: &User, after: &User, reas
     for (action, before_text, after_text) in changes.into_iter().filter(|(_, before, after)| before != after) {
         let subject = before.username.clone();
         let (before, after) = (&before_text, &after_text);
-        audit::write(tx, Entry { course_id: "", action, subject: &subject, before, after, reason });
+        audit::write(tx, Entry { course_id: CourseId::new(""), action, subject: &subject, before, after, reason });
     }
 }
 
@@ -290,16 +290,16 @@ fn is_active_admin(user: &User) -> bool {
     user.state() == UserState::Active && user.rights.unwrap_or_default().admin
 }
 
-fn require_another_admin(store: &dyn Store, user_id: &str) -> Result<()> {
+fn require_another_admin(store: &dyn Store, user_id: &UserId) -> Result<()> {
     if has_other_admin(store, user_id, |_| true)? { Ok(()) } else { refuse(because::last_administrator()) }
 }
 
 /// Returns true if an active admin other than `user_id` matches `filter`.
-pub(crate) fn has_other_admin(store: &dyn Store, user_id: &str, filter: fn(&UserRecord) -> bool) -> Result<bool> {
+pub(crate) fn has_other_admin(store: &dyn Store, user_id: &UserId, filter: fn(&UserRecord) -> bool) -> Result<bool> {
     const BATCH: usize = 500;
     let mut after: Option<Vec<u8>> = None;
     loop {
-        let rows = store.records(tables::Users, b"", after.as_deref(), Order::Ascending, BATCH)?;
+        let rows = store.records(tables::Users, (), after.as_deref(), Order::Ascending, BATCH)?;
         let is_other = |user: &User| user.user_id != user_id && is_active_admin(user);
         if rows.iter().any(|(_, record)| record.user.as_ref().is_some_and(is_other) && filter(record)) {
             return Ok(true);
@@ -320,7 +320,7 @@ pub fn get_user(view: &View<'_>, request: &GetUserRequest) -> Result<GetUserResp
     let user = record.user.clone().unwrap_or_default();
     let visible = user.user_id == me.user_id
         || view.actor.rights().admin
-        || (!view.actor.is_guest() && is_staff_of(view.store, &me.user_id, &user.user_id)?);
+        || (!view.actor.is_guest() && is_staff_of(view.store, me.user_id(), user.id())?);
     if !visible {
         return Err(not_found().into());
     }
@@ -330,7 +330,7 @@ pub fn get_user(view: &View<'_>, request: &GetUserRequest) -> Result<GetUserResp
     links.retain(|link| admin || (user.user_id == me.user_id && link.state() != LinkState::Blocked));
     Ok(GetUserResponse {
         links,
-        enrollments: visible_enrollments(view, &user.user_id)?,
+        enrollments: visible_enrollments(view, user.id())?,
         code_expires_at_ms: (admin && !record.code_hash.is_empty()).then_some(code_expires_at_ms),
         user: Some(user),
     })
@@ -338,7 +338,7 @@ pub fn get_user(view: &View<'_>, request: &GetUserRequest) -> Result<GetUserResp
 
 /// Returns the user's enrolments that the caller can see. Users see their own enrolments, staff see those in their
 /// courses, and admins see all. Courses that the caller can't open are skipped.
-fn visible_enrollments(view: &View<'_>, user_id: &str) -> Result<Vec<UserEnrollment>> {
+fn visible_enrollments(view: &View<'_>, user_id: &UserId) -> Result<Vec<UserEnrollment>> {
     let own = view.actor.user_id() == user_id;
     let mut visible = Vec::new();
     for enrollment in enrollment::of_user(view.store, user_id)? {
@@ -361,7 +361,7 @@ fn visible_enrollments(view: &View<'_>, user_id: &str) -> Result<Vec<UserEnrollm
 }
 
 /// Returns true if `staff_id` is on the staff of one of `member_id`'s courses and can see that member there.
-fn is_staff_of(store: &dyn Store, staff_id: &str, member_id: &str) -> Result<bool> {
+fn is_staff_of(store: &dyn Store, staff_id: &UserId, member_id: &UserId) -> Result<bool> {
     for enrollment in enrollment::of_user(store, member_id)? {
         if enrollment.state() == EnrollmentState::Deleted {
             continue;
@@ -380,12 +380,11 @@ pub fn list_users(view: &View<'_>, request: &ListUsersRequest) -> Result<ListUse
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let search_text = request.contains.to_lowercase();
     let pick = |_: &[u8], user_id: &[u8]| {
-        let record = view.store.record(tables::Users, user_id)?;
+        let record = view.store.get(tables::Users, UserId::decode(user_id))?;
         let user = record.and_then(|record| record.user);
         Ok(user.filter(|user| user.username.contains(&search_text) || user.name.to_lowercase().contains(&search_text)))
     };
-    let (users, next_page_token) =
-        paging::collect(view.store, tables::UsersByName, b"", Order::Ascending, &page, pick)?;
+    let (users, next_page_token) = paging::collect(view.store, tables::UsersByName, (), Order::Ascending, &page, pick)?;
     Ok(ListUsersResponse { users, next_page_token })
 }
 

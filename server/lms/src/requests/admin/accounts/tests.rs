@@ -5,7 +5,6 @@ use super::*;
 use crate::records::account::{by_sis_id, by_username};
 use crate::requests::grading::audit;
 use crate::store::levels;
-use crate::store::tables::Table;
 use crate::testing::World;
 
 const ADMIN: AccountRights =
@@ -204,9 +203,9 @@ fn deleting_account_keeps_record_but_deactivates_enrollments() {
     let ada = lookup::user(&world.store, "ada").unwrap().unwrap().user.unwrap().user_id;
     world.enroll(&course_id, &ada, EnrollmentType::Student);
     run_update(&mut world, "root", update("ada", UserState::Deleted)).unwrap();
-    let record: UserRecord = world.store.record(Table::Users, &key1(&ada)).unwrap().unwrap();
+    let record: UserRecord = world.store.get(tables::Users, UserId::new(&ada)).unwrap().unwrap();
     assert_eq!(record.password_hash, "");
-    let enrollment = enrollment::find(&world.store, &course_id, &ada).unwrap().unwrap();
+    let enrollment = enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&ada)).unwrap().unwrap();
     assert_eq!(enrollment.state(), EnrollmentState::Inactive);
     assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().student_count, 0);
     assert_eq!(run_update(&mut world, "root", update("ada", UserState::Active)), Err("WRONG_STATE".into()));

@@ -26,10 +26,11 @@ use crate::requests::people::enrollments;
 use crate::rules::audit::{self, Entry};
 use crate::rules::schedule;
 use crate::store::hex::{from_hex, to_hex};
-use crate::store::keys::{ID_BYTES, key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, refuse};
+use crate::store::tables::Key;
 use crate::store::{Order, Store, StoreError, StoreExt, limits, lookup, tables, validate};
 
 /// The length of a token id or a code hash.
@@ -47,7 +48,7 @@ pub fn credentials(store: &dyn Store, username: &str) -> std::result::Result<Opt
 pub(crate) fn issue_token(tx: &mut Tx<'_, '_>, request: &IssueToken) -> Result<SignInResponse> {
     let sign_in = request.password_version > 0;
     let user = if sign_in {
-        let record = tx.store.record(tables::Users, &key1(&request.user_id))?;
+        let record = tx.store.get(tables::Users, UserId::new(&request.user_id))?;
         let record = record.ok_or_else(bad_credentials)?;
         let user = record.user.clone().unwrap_or_default();
         if record.password_version != request.password_version {
@@ -60,7 +61,7 @@ pub(crate) fn issue_token(tx: &mut Tx<'_, '_>, request: &IssueToken) -> Result<S
     } else {
         tx.actor.user()?.clone()
     };
-    let token = add_token(tx, &user.user_id, (&request.new_token_id, &request.name), request.lifetime_ms, sign_in)?;
+    let token = add_token(tx, user.id(), (&request.new_token_id, &request.name), request.lifetime_ms, sign_in)?;
     Ok(sign_in_response(&token, user))
 }
 
@@ -79,7 +80,7 @@ pub(crate) fn sign_in_response(token: &TokenRecord, user: User) -> SignInRespons
 
 pub(crate) fn add_token(
     tx: &mut Tx<'_, '_>,
-    user_id: &str,
+    user_id: &UserId,
     (token_id, name): (&[u8], &str),
     lifetime_ms: i64,
     sign_in: bool,
@@ -111,8 +112,8 @@ pub(crate) fn add_token(
     if let Some(key) = key_by_gate(&token) {
         tx.put_raw(tables::TokensByGate, key, Vec::new());
     }
-    tx.put(tables::Tokens, key1(token_id), &token);
-    tx.put_raw(tables::TokensByUser, key2(user_id, token_id), Vec::new());
+    tx.put(tables::Tokens, token_id, &token);
+    tx.put_raw(tables::TokensByUser, (user_id, token_id), Vec::new());
     let expiry = ScheduleRecord { what: Some(schedule_record::What::TokenId(token_id.to_vec())) };
     schedule::at(tx, token.expires_at_ms, token_id, expiry);
     Ok(token)
@@ -127,7 +128,7 @@ pub(crate) fn require_lifetime(lifetime_ms: i64) -> Result<()> {
 
 /// Makes space for a new token by removing expired ones. If the user is still at the limit, a new sign-in evicts the
 /// least recently used sign-in token, but a new named token is refused.
-fn enforce_token_limit(tx: &mut Tx<'_, '_>, user_id: &str, sign_in: bool) -> Result<()> {
+fn enforce_token_limit(tx: &mut Tx<'_, '_>, user_id: &UserId, sign_in: bool) -> Result<()> {
     let now_ms = tx.now_ms();
     let (expired, valid): (Vec<_>, Vec<_>) =
         tokens_of(tx.store, user_id)?.into_iter().partition(|token| token.expires_at_ms <= now_ms);
@@ -150,30 +151,31 @@ fn enforce_token_limit(tx: &mut Tx<'_, '_>, user_id: &str, sign_in: bool) -> Res
     Ok(())
 }
 
-pub(crate) fn tokens_of(store: &dyn Store, user_id: &str) -> std::result::Result<Vec<TokenRecord>, StoreError> {
-    let rows = store.prefix(tables::TokensByUser, user_id.as_bytes(), None, Order::Ascending, usize::MAX)?;
+pub(crate) fn tokens_of(store: &dyn Store, user_id: &UserId) -> std::result::Result<Vec<TokenRecord>, StoreError> {
+    let rows = store.prefix(tables::TokensByUser, user_id, None, Order::Ascending, usize::MAX)?;
     let mut tokens = Vec::with_capacity(rows.len());
     for (key, _) in rows {
-        tokens.extend(store.record(tables::Tokens, &key[ID_BYTES..])?);
+        let (_, token_id) = tables::TokensByUser.parts(&key);
+        tokens.extend(store.get(tables::Tokens, token_id)?);
     }
     Ok(tokens)
 }
 
 pub(crate) fn drop_token(tx: &mut Tx<'_, '_>, token: &TokenRecord) {
-    tx.delete(tables::Tokens, key1(&*token.token_id));
-    tx.delete(tables::TokensByUser, key2(&token.user_id, &*token.token_id));
+    tx.delete(tables::Tokens, &token.token_id);
+    tx.delete(tables::TokensByUser, (token.user_id(), &token.token_id));
     if let Some(key) = key_by_gate(token) {
         tx.delete(tables::TokensByGate, key);
     }
 }
 
-fn key_by_gate(token: &TokenRecord) -> Option<Vec<u8>> {
-    token.gate.as_ref().map(|connection| key3(&connection.gate_id, &connection.connection_id, &*token.token_id))
+fn key_by_gate(token: &TokenRecord) -> Option<Key<'_, tables::TokensByGate>> {
+    token.gate.as_ref().map(|connection| (&*connection.gate_id, &*connection.connection_id, &*token.token_id))
 }
 
 /// Revokes all of an account's tokens other than `except`. Also removes its ssh keys, since an attacker with a stolen
 /// password may have added one.
-pub(crate) fn revoke_all(tx: &mut Tx<'_, '_>, user_id: &str, except: Option<&[u8]>) -> Result<()> {
+pub(crate) fn revoke_all(tx: &mut Tx<'_, '_>, user_id: &UserId, except: Option<&[u8]>) -> Result<()> {
     ssh_keys::remove_all(tx, user_id)?;
     for token in tokens_of(tx.store, user_id)? {
         if except != Some(token.token_id.as_slice()) {
@@ -189,12 +191,12 @@ pub(crate) fn revoke_all(tx: &mut Tx<'_, '_>, user_id: &str, except: Option<&[u8
 /// On first use, enrolments that were waiting for the account's activation become active. The user must still accept
 /// any other invitations.
 pub(crate) fn activate_account(tx: &mut Tx<'_, '_>, request: &ActivateAccount) -> Result<SignInResponse> {
-    let mut record = verify_code(tx, &request.user_id, &request.code_hash)?;
+    let mut record = verify_code(tx, UserId::new(&request.user_id), &request.code_hash)?;
     let mut user = record.user.clone().unwrap_or_default();
     if request.password_hash.is_empty() {
         return refuse(because::no_password_hash());
     }
-    revoke_all(tx, &user.user_id, None)?;
+    revoke_all(tx, user.id(), None)?;
     let is_first = !record.ever_activated;
     let action = if is_first { "account.activate" } else { "account.reset" };
     let (before, after) = (state_label(user.state()), state_label(UserState::Active));
@@ -208,16 +210,16 @@ pub(crate) fn activate_account(tx: &mut Tx<'_, '_>, request: &ActivateAccount) -
     record.ever_activated = true;
     accounts::save(tx, &record);
     if is_first {
-        enrollments::activate_invited(tx, &user.user_id)?;
+        enrollments::activate_invited(tx, user.id())?;
     }
     let id_and_name = (&*request.new_token_id, &*request.token_name);
-    let token = add_token(tx, &user.user_id, id_and_name, request.token_lifetime_ms, true)?;
+    let token = add_token(tx, user.id(), id_and_name, request.token_lifetime_ms, true)?;
     Ok(sign_in_response(&token, user))
 }
 
-fn verify_code(tx: &Tx<'_, '_>, user_id: &str, code_hash: &[u8]) -> Result<UserRecord> {
+fn verify_code(tx: &Tx<'_, '_>, user_id: &UserId, code_hash: &[u8]) -> Result<UserRecord> {
     let bad_code = because::bad_code;
-    let record = tx.store.record(tables::Users, &key1(user_id))?;
+    let record = tx.store.get(tables::Users, user_id)?;
     let record = record.ok_or_else(bad_code)?;
     if record.code_hash.is_empty() || record.code_hash != code_hash {
         return Err(bad_code().into());
@@ -244,7 +246,7 @@ pub(crate) fn sign_out(tx: &mut Tx<'_, '_>, _request: &SignOutRequest) -> Result
 fn own_token(store: &dyn Store, actor: &Actor) -> Result<TokenRecord> {
     let missing = because::not_signed_in;
     let Actor::Person { token_id, .. } = actor else { return Err(missing().into()) };
-    Ok(store.record(tables::Tokens, token_id)?.ok_or_else(missing)?)
+    Ok(store.get(tables::Tokens, token_id)?.ok_or_else(missing)?)
 }
 
 /// Changes the caller's password. The API layer has verified the old password, and that password must still be current.
@@ -263,7 +265,7 @@ pub(crate) fn set_password(tx: &mut Tx<'_, '_>, request: &SetPassword) -> Result
     record.code_hash.clear();
     record.code_expires_at_ms = 0;
     accounts::save(tx, &record);
-    revoke_all(tx, &current.user_id, Some(&current.token_id))?;
+    revoke_all(tx, current.user_id(), Some(&current.token_id))?;
     Ok(ChangePasswordResponse {})
 }
 
@@ -272,12 +274,12 @@ pub(crate) fn revoke_token(tx: &mut Tx<'_, '_>, request: &RevokeTokenRequest) ->
     let me = tx.actor.user()?.user_id.clone();
     let not_found = because::no_token;
     let token_id = from_hex(&request.token_id).ok_or_else(not_found)?;
-    let token: TokenRecord = tx.store.record(tables::Tokens, &token_id)?.ok_or_else(not_found)?;
+    let token: TokenRecord = tx.store.get(tables::Tokens, &token_id)?.ok_or_else(not_found)?;
     if token.user_id != me && !tx.actor.rights().admin {
         return Err(not_found().into());
     }
     if token.user_id != me {
-        let subject = lookup::person(tx.store, &token.user_id)?.username;
+        let subject = lookup::person(tx.store, token.user_id())?.username;
         let before = token.name.clone();
         audit::write(tx, Entry { action: "token.revoke", subject: &subject, before: &before, ..Entry::default() });
     }
@@ -289,7 +291,7 @@ pub(crate) fn revoke_token(tx: &mut Tx<'_, '_>, request: &RevokeTokenRequest) ->
 pub(crate) fn touch_token(tx: &mut Tx<'_, '_>, _request: &TouchToken) -> Result<()> {
     let mut token = own_token(tx.store, &tx.actor)?;
     token.last_used_at_ms = Some(tx.now_ms());
-    tx.put(tables::Tokens, key1(&*token.token_id), &token);
+    tx.put(tables::Tokens, &token.token_id, &token);
     Ok(())
 }
 
@@ -309,7 +311,8 @@ pub fn list_tokens(view: &View<'_>, request: &ListTokensRequest) -> Result<ListT
     let current = own_token(view.store, view.actor)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let pick = |key: &[u8], _: &[u8]| {
-        let token = view.store.record(tables::Tokens, &key[ID_BYTES..])?;
+        let (_, token_id) = tables::TokensByUser.parts(key);
+        let token = view.store.get(tables::Tokens, token_id)?;
         let is_shown = |token: &TokenRecord| !view.actor.is_guest() || token.token_id == current.token_id;
         let valid = token.filter(|token| token.expires_at_ms > view.now_ms && is_shown(token));
         Ok(valid.map(|token| Token {
@@ -321,9 +324,8 @@ pub fn list_tokens(view: &View<'_>, request: &ListTokensRequest) -> Result<ListT
             last_used_at_ms: token.last_used_at_ms,
         }))
     };
-    let prefix = key1(&current.user_id);
     let (tokens, next_page_token) =
-        paging::collect(view.store, tables::TokensByUser, &prefix, Order::Ascending, &page, pick)?;
+        paging::collect(view.store, tables::TokensByUser, current.user_id(), Order::Ascending, &page, pick)?;
     Ok(ListTokensResponse { tokens, next_page_token })
 }
 

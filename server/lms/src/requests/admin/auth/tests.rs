@@ -185,7 +185,8 @@ fn activation_consumes_code_and_activates_enrollments() {
     assert_eq!(response.user.unwrap().state(), UserState::Active);
     let bob = record(&world, "bob");
     assert!(bob.ever_activated && bob.password_version == 1 && bob.password_hash == "$argon2id$new");
-    let enrollment = enrollment::find(&world.store, &course_id, &id(&world, "bob")).unwrap().unwrap();
+    let enrollment =
+        enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&id(&world, "bob"))).unwrap().unwrap();
     assert_eq!(enrollment.state(), lectern_proto::v1::EnrollmentState::Active);
     assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().student_count, 1);
     assert_eq!(activate(&mut world, "bob", vec![9; 32], vec![2; 32]), Err("BAD_CREDENTIALS".into()), "used already");
@@ -230,7 +231,8 @@ fn password_reset_leaves_invitations_pending() {
     world.run::<lectern_proto::v1::EnrollResponse>("root", Body::Enroll(invite)).unwrap();
     set_code(&mut world, "ada", vec![9; 32]);
     activate(&mut world, "ada", vec![9; 32], vec![1; 32]).unwrap();
-    let enrollment = enrollment::find(&world.store, &course_id, &id(&world, "ada")).unwrap().unwrap();
+    let enrollment =
+        enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&id(&world, "ada"))).unwrap().unwrap();
     assert_eq!(enrollment.state(), lectern_proto::v1::EnrollmentState::Invited);
 }
 

@@ -18,8 +18,8 @@ use crate::records::link;
 use crate::requests::admin::accounts;
 use crate::requests::admin::auth::{HASH_BYTES, require_lifetime};
 use crate::rules::audit::{self, Entry};
-use crate::store::keys::key2;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreExt, lookup, tables};
 
@@ -59,7 +59,7 @@ pub(crate) fn set_admin_code(tx: &mut Tx<'_, '_>, request: &SetAdminCode) -> Res
             return refuse(because::no_administrator(&username));
         }
     };
-    let code = set_code(tx, record, &request.code_hash, request.lifetime_ms, "")?;
+    let code = set_code(tx, record, &request.code_hash, request.lifetime_ms, CourseId::new(""))?;
     Ok(IssueAdminCodeResponse { code: Some(code) })
 }
 
@@ -74,7 +74,7 @@ fn set_code(
     mut record: UserRecord,
     code_hash: &[u8],
     lifetime_ms: i64,
-    course_id: &str,
+    course_id: &CourseId,
 ) -> Result<IssuedCode> {
     require_lifetime(lifetime_ms)?;
     if code_hash.len() != HASH_BYTES {
@@ -87,7 +87,7 @@ fn set_code(
     let action = if record.ever_activated { "account.reset-code" } else { "account.code" };
     audit::write(tx, Entry { course_id, action, subject: &user.username, ..Entry::default() });
     Ok(IssuedCode {
-        person: Some(lookup::person(tx.store, &user.user_id)?),
+        person: Some(lookup::person(tx.store, user.id())?),
         sis_user_id: user.sis_user_id,
         email: user.email,
         code: String::new(),
@@ -146,22 +146,22 @@ fn awaits_activation(record: &UserRecord) -> bool {
 
 /// The user who issues codes, and the course that they issue them for.
 struct Issuer {
-    user_id: String,
+    user_id: UserIdBuf,
     admin: bool,
     /// Empty if an administrator issues codes without specifying a course.
-    course_id: String,
+    course_id: CourseIdBuf,
 }
 
 impl Issuer {
     fn new(store: &dyn Store, actor: &Actor, course: &str) -> Result<Self> {
-        let (user_id, admin) = (actor.user()?.user_id.clone(), actor.rights().admin);
+        let (user_id, admin) = (actor.user()?.id().to_owned(), actor.rights().admin);
         if course.is_empty() {
             actor.require_admin()?;
-            return Ok(Self { user_id, admin, course_id: String::new() });
+            return Ok(Self { user_id, admin, course_id: CourseIdBuf::default() });
         }
         let access = CourseAccess::open(store, actor, course)?;
         access.require_instructor()?;
-        Ok(Self { user_id, admin, course_id: access.course.course_id })
+        Ok(Self { user_id, admin, course_id: access.course.id().to_owned() })
     }
 
     /// Refuses unless this issuer may issue a code for the account.
@@ -184,7 +184,7 @@ impl Issuer {
     /// user whom an administrator invited, and then take over the account with a code.
     fn may_issue_in_course(&self, store: &dyn Store, record: &UserRecord) -> Result<bool> {
         let user = record.user.clone().unwrap_or_default();
-        let member = store.record(tables::Enrollments, &key2(&self.course_id, &user.user_id))?;
+        let member = store.get(tables::Enrollments, (&self.course_id, user.id()))?;
         let member = member.is_some_and(|enrollment| enrollment::is_current(enrollment.state()));
         if !member || !awaits_activation(record) {
             return Ok(false);
@@ -195,20 +195,20 @@ impl Issuer {
         if user.rights.unwrap_or_default() != AccountRights::default() {
             return Ok(false);
         }
-        if !self.teaches(store, &record.made_by_course_id)? {
+        if !self.teaches(store, CourseId::new(&record.made_by_course_id))? {
             return Ok(false);
         }
-        for enrollment in enrollment::of_user(store, &user.user_id)? {
+        for enrollment in enrollment::of_user(store, user.id())? {
             // Students of a completed course can still read their grades there.
             let grants_access = enrollment::grants_access(&enrollment) || enrollment::is_current(enrollment.state());
-            if grants_access && !self.teaches(store, &enrollment.course_id)? {
+            if grants_access && !self.teaches(store, enrollment.course_id())? {
                 return Ok(false);
             }
         }
         Ok(true)
     }
 
-    fn teaches(&self, store: &dyn Store, course_id: &str) -> Result<bool> {
+    fn teaches(&self, store: &dyn Store, course_id: &CourseId) -> Result<bool> {
         let Some(course) = lookup::course(store, course_id)? else { return Ok(false) };
         Ok(CourseAccess::from_record(store, &self.user_id, false, course)?.is_instructor())
     }

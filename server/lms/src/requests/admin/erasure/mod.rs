@@ -21,8 +21,9 @@ use crate::records::account;
 use crate::requests::admin::{accounts, identities};
 use crate::rules::deletion::{self, Scope};
 use crate::rules::{audit, disk_purge, schedule, usage};
-use crate::store::keys::{NO_ID, key1, key2};
+use crate::store::keys::{NO_ID, Parts as _};
 use crate::store::phrases::{names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, levels, limits, phrases, tables, validate};
 
@@ -62,7 +63,7 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     tx.actor.require_admin()?;
     let reason = validate::line("reason", &request.reason)?;
     let before = account::existing(tx.store, &request.user)?.user.unwrap_or_default();
-    let courses = enrollment::of_user(tx.store, &before.user_id)?.into_iter().map(|enrollment| enrollment.course_id);
+    let courses = enrollment::of_user(tx.store, before.user_id())?.into_iter().map(|enrollment| enrollment.course_id);
     let scopes: Vec<String> = courses.chain([NO_ID.to_owned()]).collect();
     if before.state() != UserState::Deleted {
         let state = Some(UserState::Deleted.into());
@@ -76,8 +77,8 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     (user.name, user.email, user.sis_user_id, user.time_zone) =
         (ERASED_NAME.into(), String::new(), String::new(), String::new());
     user.sortable_name.clear();
-    tx.delete(tables::UsersByName, key1(&before.username));
-    tx.put_raw(tables::UsersByName, key1(&user.username), user.user_id.clone().into_bytes());
+    tx.delete(tables::UsersByName, &before.username);
+    tx.put_raw(tables::UsersByName, &user.username, user.user_id.clone().into_bytes());
     accounts::index_sis_id(tx, &before.sis_user_id, &user);
     record.user = Some(user.clone());
     // Erase former usernames too, unless another account now has the name. That account's audit entries must keep it.
@@ -88,12 +89,12 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     identities::unlink_all(tx, &mut record)?;
     accounts::save(tx, &record);
     // The mail record can contain an address that the mail server rejected, so delete that record too.
-    if tx.store.contains(tables::MailPeople, &key1(&user.user_id))? {
-        tx.delete(tables::MailPeople, key1(&user.user_id));
+    if tx.store.contains(tables::MailPeople, user.id())? {
+        tx.delete(tables::MailPeople, user.id());
     }
     let (erased, with_work) = (trail::erased(), trail::erased_with_work());
     let entry = audit::Entry {
-        course_id: "",
+        course_id: CourseId::new(""),
         action: "account.erase",
         subject: &user.username,
         before: &"",
@@ -102,16 +103,11 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     };
     audit::write(tx, entry);
     let index = tx.context.index;
-    deletion::answers::begin(
-        tx,
-        &user.user_id,
-        scopes.iter().filter(|scope| *scope != NO_ID).cloned().collect(),
-        index,
-    )?;
+    deletion::answers::begin(tx, user.id(), scopes.iter().filter(|scope| *scope != NO_ID).cloned().collect(), index)?;
     disk_purge::schedule_next(tx);
     if request.with_work {
         for course_id in scopes.iter().filter(|scope| *scope != NO_ID).map(String::as_str).chain([""]) {
-            deletion::begin(tx, &Scope::Person { course_id, user_id: &user.user_id });
+            deletion::begin(tx, &Scope::Person { course_id: CourseId::new(course_id), user_id: user.id() });
         }
         if before.state() == UserState::Deleted && before.name == ERASED_NAME {
             return Ok(v1::EraseUserResponse { user: Some(user) });
@@ -134,7 +130,7 @@ fn is_small_number(name: &str) -> bool {
 
 fn schedule_batch(tx: &mut Tx<'_, '_>, erasure: ScheduledErasure) {
     let now_ms = tx.now_ms();
-    let mut id = key2(&erasure.scope, &erasure.user_id);
+    let mut id = (&*erasure.scope, erasure.user_id()).encode();
     if erasure.everywhere {
         // Give this job a distinct id. If the user was enrolled in this course, another erasure job may already be
         // running for the course.
@@ -148,7 +144,7 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, erasure: ScheduledErasure) {
 /// the number of rows processed.
 pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Result<usize> {
     let after = Some(&*erasure.after).filter(|after| !after.is_empty());
-    let rows = tx.store.records(tables::Audit, &key1(&erasure.scope), after, Order::Ascending, BATCH_SIZE)?;
+    let rows = tx.store.records(tables::Audit, CourseId::new(&erasure.scope), after, Order::Ascending, BATCH_SIZE)?;
     let (count, last) = (rows.len(), rows.last().map(|(key, _)| key.clone()));
     let mut everywhere = erasure.everywhere;
     for (key, entry) in rows {
@@ -175,7 +171,7 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Resu
         }
         everywhere |= changed.subject == erasure.by && records_admin_rights(&entry);
         if changed != entry {
-            tx.put(tables::Audit, key, &changed);
+            tx.put(tables::Audit, tables::Audit.parts(&key), &changed);
         }
     }
     match last {
@@ -185,7 +181,7 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Resu
         }
         _ if everywhere => schedule_next_course(tx, erasure).map(|()| count),
         _ if erasure.scope == NO_ID => Ok(count),
-        _ => Ok(count + delete_drafts(tx, &erasure.scope, &erasure.user_id)?),
+        _ => Ok(count + delete_drafts(tx, CourseId::new(&erasure.scope), erasure.user_id())?),
     }
 }
 
@@ -200,7 +196,7 @@ fn records_admin_rights(entry: &AuditRecord) -> bool {
 fn schedule_next_course(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Result<()> {
     // The scope id of the global audit log sorts before every course id. So after the global log, the job continues
     // with the first course.
-    let next = tx.store.prefix(tables::Courses, &[], Some(erasure.scope.as_bytes()), Order::Ascending, 1)?;
+    let next = tx.store.prefix(tables::Courses, (), Some(erasure.scope.as_bytes()), Order::Ascending, 1)?;
     if let Some((course_id, _)) = next.first() {
         let scope = String::from_utf8_lossy(course_id).into_owned();
         schedule_batch(tx, ScheduledErasure { scope, after: Vec::new(), everywhere: true, ..erasure.clone() });
@@ -233,26 +229,20 @@ fn continues_word(mut next: impl Iterator<Item = char>) -> bool {
     first.is_some_and(|c| c.is_alphanumeric() || matches!(c, '_' | '@' | '+' | '-'))
 }
 
-fn delete_drafts(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> Result<usize> {
-    let assignments = tx.store.records(
-        tables::Assignments,
-        &key1(course_id),
-        None,
-        Order::Ascending,
-        limits::ASSIGNMENTS_PER_COURSE,
-    )?;
+fn delete_drafts(tx: &mut Tx<'_, '_>, course_id: &CourseId, user_id: &UserId) -> Result<usize> {
+    let assignments = tx.store.scan(tables::Assignments, course_id, limits::ASSIGNMENTS_PER_COURSE)?;
     let mut deleted = 0;
-    for (_, assignment) in assignments {
-        let head = key2(&assignment.assignment_id, user_id);
-        if !tx.store.contains(tables::Drafts, &head)? {
+    for assignment in assignments {
+        let head = (assignment.id(), user_id);
+        if !tx.store.contains(tables::Drafts, head)? {
             continue;
         }
         let latest = usize::try_from(limits::DRAFT_REVISIONS).unwrap_or(usize::MAX);
         let limit = latest.saturating_add(limits::DIVERGED_REVISIONS);
-        let revisions = tx.store.records(tables::DraftRevisions, &head, None, Order::Ascending, limit)?;
+        let revisions = tx.store.records(tables::DraftRevisions, head, None, Order::Ascending, limit)?;
         for (key, revision) in revisions {
             usage::free_text(tx, course_id, Some(user_id), revision.text.len())?;
-            tx.delete(tables::DraftRevisions, key);
+            tx.delete_row(tables::DraftRevisions, key);
             deleted += 1;
         }
         tx.delete(tables::Drafts, head);

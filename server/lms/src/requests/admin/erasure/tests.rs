@@ -66,7 +66,7 @@ fn erasure_removes_names_but_keeps_grades() {
     class.advance(1_000);
 
     let audit_log: Vec<(Vec<u8>, AuditRecord)> =
-        class.world.store.records(Table::Audit, &[], None, Order::Ascending, 2_000).unwrap();
+        class.world.store.records(tables::Audit, (), None, Order::Ascending, 2_000).unwrap();
     assert!(audit_log.len() > BATCH_SIZE);
     for (_, entry) in &audit_log {
         let entry = audit::render(entry.clone());
@@ -78,9 +78,10 @@ fn erasure_removes_names_but_keeps_grades() {
     assert!(audit_log.iter().any(|(_, entry)| entry.subject == format!("cs101/hw1 {}", erased.username)));
     assert_eq!(lookup::user(&class.world.store, "ada").unwrap(), None, "the name is free again");
     let drafts =
-        class.world.store.records::<DraftRevisionRecord>(Table::DraftRevisions, &[], None, Order::Ascending, 9);
+        class.world.store.records::<DraftRevisionRecord, _>(Table::DraftRevisions, &[], None, Order::Ascending, 9);
     assert!(drafts.unwrap().is_empty());
-    let record = crate::records::grade::grade(&class.world.store, &hw1, &ada).unwrap().unwrap();
+    let record =
+        crate::records::grade::grade(&class.world.store, AssignmentId::new(&hw1), UserId::new(&ada)).unwrap().unwrap();
     assert_eq!(record.revision, u64::try_from(BATCH_SIZE + 50).unwrap(), "the grade stays");
 }
 
@@ -96,7 +97,7 @@ fn erasure_deletes_conflicting_draft_revisions() {
     erase(&mut class, "root", "ada").unwrap();
     class.advance(1_000);
     let drafts =
-        class.world.store.records::<DraftRevisionRecord>(Table::DraftRevisions, &[], None, Order::Ascending, 9);
+        class.world.store.records::<DraftRevisionRecord, _>(Table::DraftRevisions, &[], None, Order::Ascending, 9);
     assert!(drafts.unwrap().is_empty());
 }
 
@@ -112,7 +113,7 @@ fn erasing_numeric_username_keeps_logged_scores() {
     erase(&mut class, "root", "7").unwrap();
     class.advance(1_000);
     let audit_log: Vec<(Vec<u8>, AuditRecord)> =
-        class.world.store.records(Table::Audit, &[], None, Order::Ascending, 2_000).unwrap();
+        class.world.store.records(tables::Audit, (), None, Order::Ascending, 2_000).unwrap();
     assert!(audit_log.iter().any(|(_, entry)| audit::render(entry.clone()).after == "7, hidden"), "{audit_log:?}");
 }
 
@@ -127,7 +128,7 @@ fn erasing_user_named_admin_keeps_logged_rights() {
     erase(&mut class, "root", "admin").unwrap();
     class.advance(1_000);
     let audit_log: Vec<(Vec<u8>, AuditRecord)> =
-        class.world.store.records(Table::Audit, &[], None, Order::Ascending, 2_000).unwrap();
+        class.world.store.records(tables::Audit, (), None, Order::Ascending, 2_000).unwrap();
     let carl_entry = audit_log.iter().find(|(_, entry)| entry.subject == "carl").unwrap();
     assert_eq!(audit::render(carl_entry.1.clone()).after, "invited, admin");
 }
@@ -139,7 +140,7 @@ fn erases_former_usernames() {
     class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(rename)).unwrap();
     erase(&mut class, "root", "countess").unwrap();
     class.advance(1_000);
-    let rows: Vec<(_, AuditRecord)> = class.world.store.records(Table::Audit, &[], None, Order::Ascending, 99).unwrap();
+    let rows: Vec<(_, AuditRecord)> = class.world.store.records(tables::Audit, (), None, Order::Ascending, 99).unwrap();
     let entries: Vec<_> = rows.into_iter().map(|(_, entry)| audit::render(entry)).collect();
     let renamed = entries.iter().find(|entry| entry.action == "account.username").unwrap();
     assert!(renamed.subject.starts_with("deleted-") && renamed.before.is_empty() && renamed.after.is_empty());

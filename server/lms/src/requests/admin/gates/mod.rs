@@ -6,9 +6,9 @@ use lectern_proto::v1::{self, Gate};
 use crate::access::context::{Tx, View};
 use crate::requests::admin::auth;
 use crate::rules::audit::{self, Entry};
-use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::phrases::because;
 use crate::store::refusal::{Failure, Result, refuse};
+use crate::store::tables::Prefix;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables, validate};
 
 /// Adds a gate. The response's `secret` is left empty, because only the API layer knows the secret.
@@ -24,7 +24,7 @@ pub(crate) fn add_gate(tx: &mut Tx<'_, '_>, request: &AddGate) -> Result<v1::Add
     }
     let gate = Gate { gate_id: tx.ids.next_id(), name: request.name.clone(), added_at_ms: tx.now_ms() };
     let record = GateRecord { gate: Some(gate.clone()), secret_hash: request.secret_hash.clone() };
-    tx.put(tables::Gates, key1(&gate.gate_id), &record);
+    tx.put(tables::Gates, &gate.gate_id, &record);
     audit::write(tx, Entry { action: "gate.add", subject: &gate.name, ..Entry::default() });
     Ok(v1::AddGateResponse { gate: Some(gate), secret: String::new() })
 }
@@ -34,8 +34,8 @@ pub(crate) fn remove_gate(tx: &mut Tx<'_, '_>, request: &v1::RemoveGateRequest) 
     tx.actor.require_admin()?;
     let gate = all_gates(tx.store)?.into_iter().find(|gate| gate.name == request.name);
     let gate = gate.ok_or_else(|| because::no_gate(&request.name))?;
-    tx.delete(tables::Gates, key1(&gate.gate_id));
-    end_sign_ins(tx, &key1(&gate.gate_id))?;
+    tx.delete(tables::Gates, &gate.gate_id);
+    end_sign_ins(tx, &*gate.gate_id)?;
     audit::write(tx, Entry { action: "gate.remove", subject: &gate.name, ..Entry::default() });
     Ok(v1::RemoveGateResponse {})
 }
@@ -47,14 +47,14 @@ pub fn list_gates(view: &View<'_>, _request: &v1::ListGatesRequest) -> Result<v1
 }
 
 fn all_gates(store: &dyn Store) -> StoreResult<Vec<Gate>> {
-    let records = store.records(tables::Gates, b"", None, Order::Ascending, usize::MAX)?;
-    Ok(records.into_iter().filter_map(|(_, record)| record.gate).collect())
+    let records = store.scan(tables::Gates, (), usize::MAX)?;
+    Ok(records.into_iter().filter_map(|record| record.gate).collect())
 }
 
 /// Returns the gate if `is_valid` accepts the stored hash of the gate's secret. The refusal is the same for an unknown
 /// gate and for a rejected hash.
 pub fn authenticate(store: &dyn Store, gate_id: &str, is_valid: impl FnOnce(&[u8]) -> bool) -> Result<Gate> {
-    let record = store.record(tables::Gates, &key1(gate_id))?;
+    let record = store.get(tables::Gates, gate_id)?;
     record.filter(|record| is_valid(&record.secret_hash)).and_then(|record| record.gate).ok_or_else(unknown_gate)
 }
 
@@ -70,8 +70,8 @@ pub fn require_unexpired(until_ms: i64, now_ms: i64) -> Result<()> {
 
 /// Returns true if a user is signed in on the given gate connection.
 pub fn has_sign_ins(store: &dyn Store, connection: &GateConnection) -> StoreResult<bool> {
-    let prefix = key2(&connection.gate_id, &connection.connection_id);
-    Ok(!store.prefix(tables::TokensByGate, &prefix, None, Order::Ascending, 1)?.is_empty())
+    let prefix = (&*connection.gate_id, &*connection.connection_id);
+    Ok(store.contains_prefix(tables::TokensByGate, prefix)?)
 }
 
 /// Ends all sign-ins made on a gate connection.
@@ -79,13 +79,14 @@ pub(crate) fn end_gate_connection(
     tx: &mut Tx<'_, '_>,
     connection: &GateConnection,
 ) -> Result<v1::EndGateConnectionResponse> {
-    end_sign_ins(tx, &key2(&connection.gate_id, &connection.connection_id))?;
+    end_sign_ins(tx, (&*connection.gate_id, &*connection.connection_id))?;
     Ok(v1::EndGateConnectionResponse {})
 }
 
-fn end_sign_ins(tx: &mut Tx<'_, '_>, prefix: &[u8]) -> StoreResult<()> {
-    for (key, _) in tx.store.prefix(tables::TokensByGate, prefix, None, Order::Ascending, usize::MAX)? {
-        if let Some(token) = tx.store.record(tables::Tokens, &key[2 * ID_BYTES..])? {
+fn end_sign_ins(tx: &mut Tx<'_, '_>, prefix: impl Prefix<tables::TokensByGate>) -> StoreResult<()> {
+    for key in tx.store.keys(tables::TokensByGate, prefix, usize::MAX)? {
+        let (.., token_id) = tables::TokensByGate.parts(&key);
+        if let Some(token) = tx.store.get(tables::Tokens, token_id)? {
             auth::drop_token(tx, &token);
         }
     }

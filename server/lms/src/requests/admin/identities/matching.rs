@@ -10,6 +10,7 @@ use lectern_proto::v1::User;
 use crate::records::{account, link};
 use crate::store::Store;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 
 /// Returns the account that matches the person described by `claims`, or `None` if there is none. `signed_in` is the
@@ -17,7 +18,7 @@ use crate::store::refusal::{Result, refuse};
 pub(super) fn find(
     store: &dyn Store,
     claims: &SignInWithClaims,
-    signed_in: Option<&str>,
+    signed_in: Option<&UserId>,
 ) -> Result<Option<UserRecord>> {
     let username = link::provider_username(&claims.username);
     if let Some(record) = link::by_pending_username(store, &claims.provider, &username)? {
@@ -41,9 +42,9 @@ fn by_id_or_username(
     store: &dyn Store,
     claims: &SignInWithClaims,
     username: &str,
-    signed_in: Option<&str>,
+    signed_in: Option<&UserId>,
 ) -> Result<Option<UserRecord>> {
-    let is_own = |record: &UserRecord| signed_in == Some(user(record).user_id.as_str());
+    let is_own = |record: &UserRecord| signed_in == Some(user(record).id());
     let by_id = account::by_sis_id(store, &claims.sis_user_id)?.filter(|record| !is_blocked(record, claims));
     let by_name = if username.is_ascii() { account::by_username(store, username)? } else { None };
     if let Some(record) = by_id {

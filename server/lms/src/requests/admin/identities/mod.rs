@@ -23,8 +23,8 @@ use crate::records::link;
 use crate::requests::admin::{accounts, auth};
 use crate::requests::people::enrollments;
 use crate::rules::audit::{self, Entry};
-use crate::store::keys::key1;
 use crate::store::phrases::{Value, because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreExt, levels, tables, validate};
 
@@ -82,10 +82,10 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
         accounts::save(tx, &record);
     }
     if is_first {
-        enrollments::activate_invited(tx, &user.user_id)?;
+        enrollments::activate_invited(tx, user.id())?;
     }
     let named = (&*claims.new_token_id, &*claims.token_name);
-    let token = auth::add_token(tx, &user.user_id, named, claims.token_lifetime_ms, true)?;
+    let token = auth::add_token(tx, user.id(), named, claims.token_lifetime_ms, true)?;
     Ok(auth::sign_in_response(&token, user))
 }
 
@@ -139,7 +139,7 @@ fn link_first_match(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<Us
 
 fn create(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
     let username = account::validate_username(&claims.username)?;
-    if has_link_rules(tx) && tx.store.contains(tables::UsersByName, &key1(&username))? {
+    if has_link_rules(tx) && tx.store.contains(tables::UsersByName, &username)? {
         return refuse(because::account_of_another(&username));
     }
     let name = validate::line("name", &claims.name).unwrap_or_else(|_| username.clone());
@@ -157,7 +157,7 @@ fn end_earlier_access(
     let is_new = link::find(record, &claims.provider).is_some_and(|link| link.linked_at_ms > 0 && !link.secured);
     let has_password = !record.password_hash.is_empty();
     if is_new && has_password {
-        reset_mail_settings(tx, &user.user_id)?;
+        reset_mail_settings(tx, user.id())?;
     }
     // The account's email address may belong to someone else. An instructor may have put their own address in the
     // roster, or the address may come from a person who was linked by mistake.
@@ -199,22 +199,22 @@ pub(crate) fn secure(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn 
 pub(crate) fn revoke_credentials(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn Value) -> Result<()> {
     let user = record.user.clone().unwrap_or_default();
     clear_code(record);
-    revoke_others(tx, &user.user_id)?;
+    revoke_others(tx, user.id())?;
     audit::write(tx, Entry { action: "account.sign-out", subject: &user.username, reason, ..Entry::default() });
     Ok(())
 }
 
 /// Revokes an account's tokens and keys. The token that authenticated the current command is kept, so that
 /// administrators don't lock themselves out.
-pub(crate) fn revoke_others(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
+pub(crate) fn revoke_others(tx: &mut Tx<'_, '_>, user_id: &UserId) -> Result<()> {
     let own = if let Actor::Person { token_id, .. } = &tx.actor { Some(token_id.clone()) } else { None };
     auth::revoke_all(tx, user_id, own.as_deref())
 }
 
 /// Turns all kinds of mail on again.
-pub(crate) fn reset_mail_settings(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
-    if tx.store.contains(tables::MailPeople, &key1(user_id))? {
-        tx.delete(tables::MailPeople, key1(user_id));
+pub(crate) fn reset_mail_settings(tx: &mut Tx<'_, '_>, user_id: &UserId) -> Result<()> {
+    if tx.store.contains(tables::MailPeople, user_id)? {
+        tx.delete(tables::MailPeople, user_id);
     }
     Ok(())
 }
@@ -280,7 +280,8 @@ fn can_remove_password(store: &dyn Store, record: &UserRecord) -> Result<bool> {
         return Ok(false);
     }
     let user_id = record.user.as_ref().map_or("", |user| &user.user_id);
-    Ok(!is_admin(record) || accounts::has_other_admin(store, user_id, |other| !other.password_hash.is_empty())?)
+    Ok(!is_admin(record)
+        || accounts::has_other_admin(store, UserId::new(user_id), |other| !other.password_hash.is_empty())?)
 }
 
 fn is_admin(record: &UserRecord) -> bool {
@@ -297,7 +298,7 @@ pub(crate) fn is_provider_sign_in_expired(record: &UserRecord, now_ms: i64) -> b
 /// saves the record.
 pub(crate) fn put_link(tx: &mut Tx<'_, '_>, record: &mut UserRecord, identity: Identity) {
     if let Some((table, key)) = link::index_row(&identity) {
-        tx.put_raw(table, key, record.user.clone().unwrap_or_default().user_id.into_bytes());
+        tx.put_raw(table, &key, record.user.clone().unwrap_or_default().user_id.into_bytes());
     }
     record.identities.push(identity);
 }
@@ -312,9 +313,9 @@ pub(crate) fn take_link(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: 
     let user_id = record.user.clone().unwrap_or_default().user_id;
     // After a relink, two accounts can have pending links for the same username. Only one of them owns the index row.
     if let Some((table, key)) = link::index_row(&identity)
-        && tx.store.get(table, &key)?.is_some_and(|owner| owner == user_id.as_bytes())
+        && tx.store.get_raw(table, &key)?.is_some_and(|owner| owner == user_id.as_bytes())
     {
-        tx.delete(table, key);
+        tx.delete_row(table, key);
     }
     Ok(Some(identity))
 }

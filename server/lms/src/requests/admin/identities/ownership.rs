@@ -10,8 +10,8 @@ use super::matching;
 use crate::access::context::Tx;
 use crate::records::likeness::{self, Likeness};
 use crate::records::{account, link};
-use crate::store::keys::key1;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreExt, tables};
 
@@ -30,7 +30,7 @@ pub(super) fn find(tx: &Tx<'_, '_>, claims: &SignInWithClaims) -> Result<Option<
         pending.by_admin && !link::was_used(pending) && is_recent && names_person
     });
     if is_confirmed
-        || signed_in.as_ref() == Some(&user.user_id)
+        || signed_in.as_deref() == Some(user.id())
         || facts_suffice(&record, &user, account::is_staff(&*tx.store, &user)?, claims)
     {
         return Ok(Some(record));
@@ -40,13 +40,13 @@ pub(super) fn find(tx: &Tx<'_, '_>, claims: &SignInWithClaims) -> Result<Option<
 
 /// Returns the account that the person is already signed in to. Scripts' tokens and ssh sessions don't count, because
 /// they have fewer rights than the link would give.
-fn signed_in_user_id(tx: &Tx<'_, '_>, claims: &SignInWithClaims) -> Result<Option<String>> {
+fn signed_in_user_id(tx: &Tx<'_, '_>, claims: &SignInWithClaims) -> Result<Option<UserIdBuf>> {
     if claims.current_token_id.is_empty() {
         return Ok(None);
     }
-    let token = tx.store.record(tables::Tokens, &key1(&*claims.current_token_id))?;
+    let token = tx.store.get(tables::Tokens, &claims.current_token_id)?;
     let token = token.filter(|token| token.sign_in && token.gate.is_none() && token.expires_at_ms > tx.now_ms());
-    Ok(token.map(|token| token.user_id))
+    Ok(token.map(|token| token.user_id().to_owned()))
 }
 
 fn facts_suffice(record: &UserRecord, user: &User, is_staff: bool, claims: &SignInWithClaims) -> bool {

@@ -60,7 +60,7 @@ fn record(world: &World, username: &str) -> UserRecord {
 fn change(world: &mut World, username: &str, change: impl FnOnce(&mut UserRecord)) {
     let mut changed = record(world, username);
     change(&mut changed);
-    let key = key1(&changed.user.as_ref().unwrap().user_id);
+    let key = tables::Users.key(changed.user.as_ref().unwrap().id());
     world.store.commit(vec![crate::Change { table: Table::Users, key, value: Some(crate::store::encode(&changed)) }]);
 }
 
@@ -70,9 +70,9 @@ fn first_sign_in_activates_account_and_enrollment() {
     let course_id = world.course("cs101");
     let ada = record(&world, "ada").user.unwrap().user_id;
     world.enroll(&course_id, &ada, EnrollmentType::Student);
-    let mut enrollment = enrollment::find(&world.store, &course_id, &ada).unwrap().unwrap();
+    let mut enrollment = enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&ada)).unwrap().unwrap();
     enrollment.set_state(EnrollmentState::Invited);
-    let key = crate::store::keys::key2(&course_id, &ada);
+    let key = tables::Enrollments.key((CourseId::new(&course_id), UserId::new(&ada)));
     let value = Some(crate::store::encode(&enrollment));
     world.store.commit(vec![crate::Change { table: Table::Enrollments, key, value }]);
     let codes = vec![UserCode { user_id: ada.clone(), code_hash: vec![7; 32] }];
@@ -84,7 +84,7 @@ fn first_sign_in_activates_account_and_enrollment() {
         sign_in(&mut world, SignInWithClaims { name: "Name of Ada".into(), ..claims("uuid-1", "a.lovelace", "4711") })
             .unwrap();
     assert_eq!((&*user.username, &*user.name, &*user.email), ("ada", "Name of ada", "a.lovelace@uni.example"));
-    let state = enrollment::find(&world.store, &course_id, &ada).unwrap().unwrap().state();
+    let state = enrollment::find(&world.store, CourseId::new(&course_id), UserId::new(&ada)).unwrap().unwrap().state();
     assert_eq!((user.state(), state), (UserState::Active, EnrollmentState::Active));
     assert!(record(&world, "ada").code_hash.is_empty(), "the one-time code is revoked");
 }

@@ -13,6 +13,7 @@ use crate::rules::audit::{self, Entry};
 use crate::store::hex::to_hex;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, StoreExt, tables, validate};
 
@@ -25,11 +26,11 @@ pub fn list_links(view: &View<'_>, request: &v1::ListLinksRequest) -> Result<v1:
     view.actor.require_admin()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let pick = |_: &[u8], user_id: &[u8]| {
-        let links = link::list(&view.store.record(tables::Users, user_id)?.unwrap_or_default());
+        let links = link::list(&view.store.get(tables::Users, UserId::decode(user_id))?.unwrap_or_default());
         Ok((!links.is_empty()).then(|| v1::ListLinksResponse { links, ..Default::default() }))
     };
     let (accounts, next_page_token) =
-        paging::collect(view.store, tables::UsersByName, b"", Order::Ascending, &page, pick)?;
+        paging::collect(view.store, tables::UsersByName, (), Order::Ascending, &page, pick)?;
     Ok(v1::ListLinksResponse {
         links: accounts.into_iter().flat_map(|account| account.links).collect(),
         next_page_token,
@@ -114,7 +115,7 @@ pub(crate) fn unlink_account(
 /// Unlinks a person who was linked by mistake, and blocks them from being linked again automatically.
 fn unlink_and_block(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: &str) -> Result<()> {
     let Some(identity) = unlink(tx, record, provider, reason)?.filter(link::was_used) else { return Ok(()) };
-    identities::reset_mail_settings(tx, &record.user.clone().unwrap_or_default().user_id)?;
+    identities::reset_mail_settings(tx, record.user.clone().unwrap_or_default().user_id())?;
     if link::index_row(&identity).is_some() {
         record.blocked_identities.push(link::to_block(identity));
     }
@@ -132,7 +133,7 @@ fn unlink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: 
     let (subject, removed) = (&before.username, &link::describe(&identity));
     audit::write(tx, Entry { action: "account.unlink", subject, before: removed, reason: &reason, ..Entry::default() });
     if link::was_used(&identity) {
-        identities::revoke_others(tx, &before.user_id)?;
+        identities::revoke_others(tx, before.user_id())?;
     }
     let mut user = before.clone();
     if identity.gave_course_creator {
@@ -199,7 +200,14 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
     let subject = &record.user.clone().unwrap_or_default().username;
     audit::write(
         tx,
-        Entry { course_id: "", action: "account.link", subject, before: &before, after: &after, reason: &reason },
+        Entry {
+            course_id: CourseId::new(""),
+            action: "account.link",
+            subject,
+            before: &before,
+            after: &after,
+            reason: &reason,
+        },
     );
     Ok(true)
 }
@@ -257,7 +265,7 @@ fn update_batch(
     mut update: impl FnMut(&mut Tx<'_, '_>, &mut UserRecord) -> Result<bool>,
 ) -> Result<(u32, String)> {
     let after = PageRequest::new(0, page_token)?.after;
-    let rows = tx.store.records(tables::Users, b"", after.as_deref(), Order::Ascending, BATCH)?;
+    let rows = tx.store.records(tables::Users, (), after.as_deref(), Order::Ascending, BATCH)?;
     let next_page_token = rows.get(BATCH - 1).map(|(key, _)| to_hex(key)).unwrap_or_default();
     let mut count = 0;
     for (_, before) in rows {

@@ -5,7 +5,6 @@ use lectern_proto::v1::{AccountRights, EnrollmentType, LinkState, SignInResponse
 use super::*;
 use crate::requests::admin::ssh_keys;
 use crate::requests::messages::mail;
-use crate::store::keys::{NO_ID, key1};
 use crate::store::tables::Table;
 use crate::store::{Store, encode, levels};
 use crate::testing::{World, token};
@@ -36,7 +35,7 @@ impl Campus {
         let mut alma = campus.record("alma");
         alma.made_by_course_id.clone_from(&course);
         let alma_id = campus.user("alma").user_id;
-        campus.world.put(Table::Users, key1(&alma_id), encode(&alma));
+        campus.world.put(tables::Users, UserId::new(&alma_id), encode(&alma));
         campus.world.enroll(&course, &alma_id, EnrollmentType::Student);
         campus
     }
@@ -157,7 +156,7 @@ impl Campus {
 
     /// Returns the old and new values from each audit entry for `action`.
     fn audit(&self, action: &str) -> Vec<String> {
-        let rows = self.world.store.records(tables::Audit, &key1(NO_ID), None, Order::Ascending, usize::MAX).unwrap();
+        let rows = self.world.store.records(tables::Audit, CourseId::NONE, None, Order::Ascending, usize::MAX).unwrap();
         let entries = rows.into_iter().map(|(_, entry)| audit::render(entry)).filter(|entry| entry.action == action);
         entries.map(|entry| format!("{}>{}", entry.before, entry.after)).collect()
     }

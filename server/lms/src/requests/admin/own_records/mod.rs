@@ -15,9 +15,10 @@ use crate::access::context::View;
 use crate::access::{cases, enrollment};
 use crate::records::team;
 use crate::store::hex::{from_hex, to_hex};
-use crate::store::keys::{ID_BYTES, NO_ID, key1, key2};
+use crate::store::keys::{ID_BYTES, NO_ID, Parts as _};
 use crate::store::paging::{self, PAGE_BYTES};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt};
@@ -94,20 +95,20 @@ struct Scope {
 /// A page token starts with the id of the course to list, or `NO_ID` for the caller's account. If the page starts
 /// partway through that course or account, the token also holds a table number and the last key read.
 pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) -> Result<v1::ListOwnRecordsResponse> {
-    let user_id = &view.actor.user()?.user_id;
-    let mut scope_ids = vec![NO_ID.to_owned()];
+    let user_id = view.actor.user()?.id();
+    let mut scope_ids = vec![CourseId::NONE.to_owned()];
     let course_ids = enrollment::courses_of(view.store, user_id, usize::MAX)?;
     scope_ids.extend(course_ids.into_iter().filter(|id| !view.actor.is_course_hidden(id)));
 
-    let token = if request.page_token.is_empty() { Some(key1(NO_ID)) } else { from_hex(&request.page_token) };
+    let token = if request.page_token.is_empty() { Some(NO_ID.into()) } else { from_hex(&request.page_token) };
     let token = token.ok_or_else(because::bad_page_token)?;
     let position = scope_ids.iter().position(|id| token.starts_with(id.as_bytes()));
     let position = position.ok_or_else(because::bad_page_token)?;
     let scope = Scope::read(view, &scope_ids[position])?;
     let (records, cursor) = scope.page(view, &token[ID_BYTES..])?;
     let next = match cursor {
-        Some(cursor) => key2(&scope_ids[position], &*cursor),
-        None => scope_ids.get(position + 1).map(key1).unwrap_or_default(),
+        Some(cursor) => (&*scope_ids[position], &*cursor).encode(),
+        None => scope_ids.get(position + 1).map(|id| id.encode()).unwrap_or_default(),
     };
     Ok(v1::ListOwnRecordsResponse { records, next_page_token: to_hex(&next) })
 }
@@ -119,35 +120,36 @@ fn is_hidden_case(view: &View<'_>, thread: &ThreadRecord) -> Result<bool> {
 }
 
 impl Scope {
-    fn read(view: &View<'_>, id: &str) -> Result<Self> {
+    fn read(view: &View<'_>, id: &CourseId) -> Result<Self> {
         let (mut scope, user_id) = (Self::default(), view.actor.user_id());
-        if id == NO_ID {
-            scope.add(BY_PERSON, &key1(user_id), Owner::None);
+        if id == CourseId::NONE {
+            scope.add(BY_PERSON, user_id.as_bytes(), Owner::None);
             return Ok(scope);
         }
-        scope.course = view.store.record(tables::Courses, &key1(id))?.unwrap_or_default();
+        scope.course = view.store.get(tables::Courses, id)?.unwrap_or_default();
         if scope.course.state() == CourseState::Deleted {
             // In a deleted course, all data except the enrolment has been deleted or soon will be.
-            scope.add(&[Table::Enrollments], &key2(id, user_id), Owner::None);
+            scope.add(&[Table::Enrollments], &(id, user_id).encode(), Owner::None);
             return Ok(scope);
         }
-        scope.add(BY_COURSE_AND_PERSON, &key2(id, user_id), Owner::None);
-        scope.add(BY_COURSE, &key1(id), Owner::None);
-        scope.add(&[Table::Threads], &key1(id), Owner::None);
-        paging::each(view.store, tables::Threads, &key1(id), usize::MAX, |thread| {
+        scope.add(BY_COURSE_AND_PERSON, &(id, user_id).encode(), Owner::None);
+        scope.add(BY_COURSE, id.as_bytes(), Owner::None);
+        scope.add(&[Table::Threads], id.as_bytes(), Owner::None);
+        paging::each(view.store, tables::Threads, id, usize::MAX, |thread| {
             if !is_hidden_case(view, &thread)? {
-                scope.add(&[Table::ThreadMessages], &key1(&thread.thread_id), Owner::Thread(thread.number));
+                scope.add(&[Table::ThreadMessages], thread.thread_id.as_bytes(), Owner::Thread(thread.number));
             }
             Ok(())
         })?;
-        for (_, assignment) in view.store.records(tables::Assignments, &key1(id), None, Order::Ascending, usize::MAX)? {
-            let (assignment_id, owner) = (&assignment.assignment_id, Owner::Assignment(scope.assignments.len()));
-            scope.add(BY_ASSIGNMENT_AND_PERSON, &key2(assignment_id, user_id), owner);
+        for assignment in view.store.scan(tables::Assignments, id, usize::MAX)? {
+            let (assignment_id, owner) = (assignment.id(), Owner::Assignment(scope.assignments.len()));
+            scope.add(BY_ASSIGNMENT_AND_PERSON, &(assignment_id, user_id).encode(), owner);
             if let Some(set_id) = team::set_of(view.store, assignment_id)? {
                 // Scan the drafts of every team, because the caller may have contributed to one and then left that
                 // team.
-                for (key, _) in view.store.prefix(tables::Teams, &key1(&set_id), None, Order::Ascending, usize::MAX)? {
-                    scope.add(&[Table::DraftRevisions], &key2(assignment_id, &key[ID_BYTES..]), owner);
+                for key in view.store.keys(tables::Teams, &*set_id, usize::MAX)? {
+                    let (_, team_id) = tables::Teams.parts(&key);
+                    scope.add(&[Table::DraftRevisions], &(assignment_id, team_id).encode(), owner);
                 }
             }
             scope.assignments.push(assignment);

@@ -15,7 +15,8 @@ use crate::access::context::View;
 use crate::records::{
     anonymous, assignment, effective_attempt, file, git_history, grade, line_comments, submission, team,
 };
-use crate::store::keys::{ID_BYTES, key2};
+use crate::store::keys::ID_BYTES;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{StoreExt, decode};
@@ -154,7 +155,8 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             Some(Record::new("saved_comment").text("text", comment.text).time("saved_at", comment.saved_at_ms))
         }
         Table::MaterialsOpened if is_caller_at(2 * ID_BYTES) => {
-            let material = view.store.record(tables::Materials, &key[..2 * ID_BYTES])?.unwrap_or_default();
+            let (course_id, material_id, _) = tables::MaterialsOpened.parts(key);
+            let material = view.store.get(tables::Materials, (course_id, material_id))?.unwrap_or_default();
             Some(Record::new("material_opened").text("material", material.slug).time("at", time_of(value)))
         }
         Table::Accesses if is_caller_at(STUDENT_OF_ACCESS) => {
@@ -206,7 +208,7 @@ fn final_grade(record: &FinalGradeRecord) -> Option<Record> {
 fn enrollment(view: &View<'_>, enrollment: &EnrollmentRecord) -> Result<Record> {
     let mut sections = Vec::new();
     for id in [&enrollment.section_id].into_iter().chain(&enrollment.more_section_ids) {
-        sections.extend(view.store.record(tables::Sections, &key2(&enrollment.course_id, id))?.map(|it| it.name));
+        sections.extend(view.store.get(tables::Sections, (enrollment.course_id(), id))?.map(|it| it.name));
     }
     Ok(Record::new("enrollment")
         .variant("role", enrollment.r#type().as_str_name(), "ENROLLMENT_TYPE_")
@@ -342,8 +344,8 @@ fn posted_grade(view: &View<'_>, assignment: &AssignmentRecord, stored: &GradeRe
         let record = Record::new("rubric_score").text("criterion", mark.criterion);
         record.points("points", mark.points).text("comment", mark.comment)
     }));
-    let place = line_comments::key_prefix(view.store, assignment, &stored.user_id, stored.attempt)?;
-    for comment in line_comments::all(view.store, &place)? {
+    let holder = line_comments::holder(view.store, assignment, stored.user_id(), stored.attempt)?;
+    for comment in line_comments::all(view.store, (assignment.id(), &holder, stored.attempt))? {
         let record = Record::new("line_comment").text("file", file::file_ref(view.store, &comment.file_id)?.name);
         records.push(record.number("cell", comment.cell).number("line", comment.line).text("text", comment.text));
     }

@@ -10,10 +10,10 @@ use crate::records::gradebook_rows::Row;
 use crate::records::{account, retention, submission};
 use crate::rules::audit::{self, Entry};
 use crate::rules::{disk_purge, retention as watching, usage};
-use crate::store::keys::key1;
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, paging, tables};
+use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
 
 /// The maximum number of threads per course that a deletion preview counts.
 const MAX_THREADS: usize = 100_000;
@@ -43,11 +43,11 @@ pub(crate) fn set_retention(
     if before.months != request.months {
         let set_at_ms = tx.now_ms();
         course.retention = Some(CourseRetentionRecord { months: request.months, set_at_ms, ..before });
-        tx.put(tables::Courses, key1(&course.course_id), &course);
+        tx.put(tables::Courses, course.id(), &course);
         watching::schedule_deletion(tx, &course)?;
-        tx.event(EventKind::Course, &course.course_id, &course.course_id, Audience::Staff);
+        tx.event(EventKind::Course, course.id(), &course.course_id, Audience::Staff);
         let (before, after) = (describe_months(before.months), describe_months(request.months));
-        let (course_id, subject) = (&*course.course_id, course.slug.clone());
+        let (course_id, subject) = (course.id(), course.slug.clone());
         let entry = Entry {
             course_id,
             action: "course.retention",
@@ -73,7 +73,7 @@ fn set_rule(tx: &mut Tx<'_, '_>, request: &v1::SetRetentionRequest) -> Result<v1
     check_months(Some(least_months), 0)?;
     if (months, least_months) != (before.months, before.least_months) {
         let rule = RetentionRecord { months, least_months, set_at_ms: tx.now_ms() };
-        tx.put(tables::Retention, retention::RULE.to_vec(), &rule);
+        tx.put(tables::Retention, retention::RULE, &rule);
         watching::reschedule_all(tx);
         let describe =
             |rule: &RetentionRecord| trail::work_kept_at_least(&describe_months(Some(rule.months)), &rule.least_months);
@@ -140,7 +140,7 @@ pub fn preview_deletion(view: &View<'_>, request: &v1::PreviewDeletionRequest) -
     if !request.user.is_empty() {
         view.actor.require_admin()?;
         let user = account::existing(view.store, &request.user)?.user.unwrap_or_default();
-        return preview_for_user(view.store, &user.user_id);
+        return preview_for_user(view.store, user.id());
     }
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_instructor()?;
@@ -152,11 +152,11 @@ pub fn preview_deletion(view: &View<'_>, request: &v1::PreviewDeletionRequest) -
         course.retention = Some(CourseRetentionRecord { months: request.months, set_at_ms, ..course_setting });
     }
     let mut preview = v1::PreviewDeletionResponse::default();
-    let assignments = assignments(view.store, &course.course_id)?;
-    for enrollment in enrollment::of_course(view.store, &course.course_id)? {
-        add_student_to_preview(view.store, &course.course_id, &assignments, &enrollment.user_id, &mut preview)?;
+    let assignments = assignments(view.store, course.id())?;
+    for enrollment in enrollment::of_course(view.store, course.id())? {
+        add_student_to_preview(view.store, course.id(), &assignments, enrollment.user_id(), &mut preview)?;
     }
-    preview.threads = count_threads(view.store, &course.course_id, |_| true)?;
+    preview.threads = count_threads(view.store, course.id(), |_| true)?;
     if retention::is_deleted(&course) {
         // The deletion may still be in progress, so ignore any remaining submissions.
         (preview.submissions, preview.people) = (0, 0);
@@ -165,14 +165,14 @@ pub fn preview_deletion(view: &View<'_>, request: &v1::PreviewDeletionRequest) -
     Ok(preview)
 }
 
-fn preview_for_user(store: &dyn Store, user_id: &str) -> Result<v1::PreviewDeletionResponse> {
+fn preview_for_user(store: &dyn Store, user_id: &UserId) -> Result<v1::PreviewDeletionResponse> {
     let mut preview = v1::PreviewDeletionResponse::default();
     for enrollment in enrollment::of_user(store, user_id)? {
-        let course = store.record(tables::Courses, &key1(&enrollment.course_id))?.unwrap_or_default();
+        let course = store.get(tables::Courses, enrollment.course_id())?.unwrap_or_default();
         if !retention::is_deleted(&course) {
-            let assignments = assignments(store, &course.course_id)?;
-            add_student_to_preview(store, &course.course_id, &assignments, user_id, &mut preview)?;
-            preview.threads += count_threads(store, &course.course_id, |author| author == user_id)?;
+            let assignments = assignments(store, course.id())?;
+            add_student_to_preview(store, course.id(), &assignments, user_id, &mut preview)?;
+            preview.threads += count_threads(store, course.id(), |author| author == user_id)?;
         }
     }
     preview.people = preview.people.min(1);
@@ -180,24 +180,24 @@ fn preview_for_user(store: &dyn Store, user_id: &str) -> Result<v1::PreviewDelet
 }
 
 /// Returns the ids and numbers of a course's assignments.
-fn assignments(store: &dyn Store, course_id: &str) -> StoreResult<Vec<(String, u32)>> {
-    let (prefix, limit) = (key1(course_id), limits::ASSIGNMENTS_PER_COURSE);
-    let assignments = store.records(tables::Assignments, &prefix, None, Order::Ascending, limit)?;
-    Ok(assignments.into_iter().map(|(_, assignment)| (assignment.assignment_id, assignment.number)).collect())
+fn assignments(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<(String, u32)>> {
+    let (prefix, limit) = (course_id, limits::ASSIGNMENTS_PER_COURSE);
+    let assignments = store.scan(tables::Assignments, prefix, limit)?;
+    Ok(assignments.into_iter().map(|assignment| (assignment.assignment_id, assignment.number)).collect())
 }
 
 fn add_student_to_preview(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     assignments: &[(String, u32)],
-    user_id: &str,
+    user_id: &UserId,
     preview: &mut v1::PreviewDeletionResponse,
 ) -> StoreResult<()> {
     let row = Row::read(store, course_id, user_id)?;
     let mut attempts = 0;
     for (assignment_id, _) in assignments.iter().filter(|(_, number)| row.cell(*number).attempts > 0) {
         // The gradebook row still counts deleted attempts, so count the stored submissions instead.
-        attempts += submission::attempts_used(store, assignment_id, user_id)?;
+        attempts += submission::attempts_used(store, AssignmentId::new(assignment_id), user_id)?;
     }
     preview.submissions += attempts;
     preview.people += u32::from(attempts > 0);
@@ -205,9 +205,9 @@ fn add_student_to_preview(
     Ok(())
 }
 
-fn count_threads(store: &dyn Store, course_id: &str, matches_author: impl Fn(&str) -> bool) -> Result<u32> {
+fn count_threads(store: &dyn Store, course_id: &CourseId, matches_author: impl Fn(&str) -> bool) -> Result<u32> {
     let mut count = 0;
-    paging::each(store, tables::Threads, &key1(course_id), MAX_THREADS, |thread| {
+    paging::each(store, tables::Threads, course_id, MAX_THREADS, |thread| {
         count += u32::from(matches_author(&thread.author_user_id));
         Ok(())
     })?;

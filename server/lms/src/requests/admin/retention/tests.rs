@@ -144,7 +144,7 @@ fn work_row_counts(class: &Class) -> Vec<(Table, usize)> {
 
 fn audit_trail(class: &Class) -> Vec<(String, String)> {
     let rows: Vec<(Vec<u8>, AuditRecord)> =
-        class.world.store.records(Table::Audit, &[], None, Order::Ascending, 1_000).unwrap();
+        class.world.store.records(tables::Audit, (), None, Order::Ascending, 1_000).unwrap();
     rows.into_iter().map(|(_, entry)| audit::render(entry)).map(|entry| (entry.action, entry.after)).collect()
 }
 
@@ -184,9 +184,9 @@ fn deletes_expired_work_but_keeps_grades() {
     }
     assert_eq!(work_row_counts(&class), []);
     let kept: Vec<(Vec<u8>, GradeRecord)> =
-        class.world.store.records(Table::Grades, &[], None, Order::Ascending, 9).unwrap();
+        class.world.store.records(tables::Grades, (), None, Order::Ascending, 9).unwrap();
     assert!(!kept.is_empty() && kept.iter().all(|(_, grade)| grade.feedback.is_empty()));
-    assert_eq!(usage::student_bytes(&class.world.store, &class.course_id, &class.ada), Ok(0));
+    assert_eq!(usage::student_bytes(&class.world.store, class.course_id(), UserId::new(&class.ada)), Ok(0));
     let last = audit_trail(&class).pop().unwrap();
     assert_eq!(last, ("course.work".into(), "3 submissions and 2 threads deleted".into()));
     assert_eq!(set_state(&mut class, "ines", CourseState::Available, false), Err("WRONG_STATE".into()));
@@ -258,7 +258,7 @@ fn erasing_user_deletes_only_their_work() {
     class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(erase)).unwrap();
     class.advance(1_000);
     let store = &class.world.store;
-    let submissions = store.prefix(Table::Submissions, &[], None, Order::Ascending, 9).unwrap();
+    let submissions = store.prefix(tables::Submissions, (), None, Order::Ascending, 9).unwrap();
     assert_eq!(submissions.len(), 2, "the team's work stays, for each of its members");
     let remaining = preview(&class, "ines", "cs101", "").unwrap();
     assert_eq!(remaining.submissions, 2, "deleted submissions are not counted");
@@ -266,10 +266,10 @@ fn erasing_user_deletes_only_their_work() {
     let tables = [Table::Files, Table::QuizAttempts, Table::Threads, Table::Drafts].map(|table| store.len(table));
     assert_eq!(tables, [0, 0, 1, 1]);
     let messages: Vec<(_, ThreadMessageRecord)> =
-        store.records(Table::ThreadMessages, &[], None, Order::Ascending, 9).unwrap();
+        store.records(tables::ThreadMessages, (), None, Order::Ascending, 9).unwrap();
     let bodies: Vec<&str> = messages.iter().map(|(_, message)| &*message.body).collect();
     assert_eq!(bodies, ["Nor do I.", ""]);
-    let kept = store.prefix(Table::Grades, &[], None, Order::Ascending, 9).unwrap();
+    let kept = store.prefix(tables::Grades, (), None, Order::Ascending, 9).unwrap();
     assert!(kept.iter().any(|(key, _)| key.ends_with(ada.as_bytes())), "grades stay");
 }
 

@@ -9,12 +9,11 @@ use lectern_proto::v1::{self, EventKind};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::{dates, term};
 use crate::rules::audit;
-use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, limits, validate};
+use crate::store::{Order, Store, StoreExt, limits, tables, validate};
 
 /// Creates a term. Only administrators can call this.
 pub(crate) fn create_term(tx: &mut Tx<'_, '_>, request: &v1::CreateTermRequest) -> Result<v1::CreateTermResponse> {
@@ -54,11 +53,11 @@ pub(crate) fn update_term(tx: &mut Tx<'_, '_>, request: &v1::UpdateTermRequest) 
 pub(crate) fn delete_term(tx: &mut Tx<'_, '_>, request: &v1::DeleteTermRequest) -> Result<v1::DeleteTermResponse> {
     tx.actor.require_admin()?;
     let term = require_term(tx.store, &request.term)?;
-    let names = tx.store.prefix(tables::TermsByName, &[], None, Order::Ascending, usize::MAX)?;
+    let names = tx.store.prefix(tables::TermsByName, (), None, Order::Ascending, usize::MAX)?;
     for (name, _) in names.into_iter().filter(|(_, id)| **id == *term.term_id.as_bytes()) {
-        tx.delete(tables::TermsByName, name);
+        tx.delete_row(tables::TermsByName, name);
     }
-    tx.delete(tables::Terms, key1(&term.term_id));
+    tx.delete(tables::Terms, &term.term_id);
     emit_term_event(tx, &term);
     write_audit(tx, "term.delete", &describe_term(&term), &"");
     Ok(v1::DeleteTermResponse {})
@@ -71,17 +70,17 @@ fn validate_and_store(tx: &mut Tx<'_, '_>, term: &v1::Term) -> Result<()> {
         return refuse(because::term_ends_before_it_starts());
     }
     let name = term::name_key(&term.name);
-    if tx.store.get(Table::TermsByName, &name)?.is_some_and(|id| id != term.term_id.as_bytes()) {
+    if tx.store.get_raw(tables::TermsByName, &name)?.is_some_and(|id| id != term.term_id.as_bytes()) {
         return refuse(because::term_exists(&term.name));
     }
-    tx.put_raw(tables::TermsByName, name, term.term_id.clone().into_bytes());
-    tx.put(tables::Terms, key1(&term.term_id), &TermRecord { term: Some(term.clone()) });
+    tx.put_raw(tables::TermsByName, &name, term.term_id.clone().into_bytes());
+    tx.put(tables::Terms, &term.term_id, &TermRecord { term: Some(term.clone()) });
     emit_term_event(tx, term);
     Ok(())
 }
 
 fn emit_term_event(tx: &mut Tx<'_, '_>, term: &v1::Term) {
-    tx.event(EventKind::Course, "", &term.term_id, Audience::Admins);
+    tx.event(EventKind::Course, CourseId::new(""), &term.term_id, Audience::Admins);
 }
 
 fn write_audit(tx: &mut Tx<'_, '_>, action: &str, before: &dyn Value, after: &dyn Value) {
@@ -103,7 +102,7 @@ fn require_term(store: &dyn Store, name_or_id: &str) -> Result<v1::Term> {
 pub fn list_terms(view: &View<'_>, request: &v1::ListTermsRequest) -> Result<v1::ListTermsResponse> {
     view.actor.user()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let rows = (Table::Terms, &[][..], Order::Ascending);
+    let rows = (tables::Terms, (), Order::Ascending);
     let (terms, next_page_token) = paging::scan(view.store, rows, &page, |record: TermRecord| Ok(record.term))?;
     Ok(v1::ListTermsResponse { terms, next_page_token })
 }

@@ -16,8 +16,9 @@ use crate::records::{assignment, dates, submission};
 use crate::rules::checks::leases;
 use crate::rules::level9::{lateness_recalc, what_counts};
 use crate::rules::{audit, deadline_sweep, missing, outage, schedule, settle};
-use crate::store::keys::{key1, key2};
+use crate::store::keys::Parts as _;
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, StoreResult, limits, lookup, tables};
 
@@ -50,7 +51,7 @@ pub(crate) fn correct_time(tx: &mut Tx<'_, '_>, command: &CorrectTime) -> Result
 }
 
 fn schedule_batch(tx: &mut Tx<'_, '_>, entry: ScheduledTimeMark) {
-    let id = [b"time ", &*key1(entry.before_index)].concat();
+    let id = ("time ", entry.before_index).encode();
     schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::TimeMark(entry)) });
 }
 
@@ -62,8 +63,7 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Resul
 
 /// Marks and corrects the wrong timestamps in one batch of submissions, then schedules the next batch.
 fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
-    let rows =
-        tx.store.records(tables::Submissions, &[], resume_key(entry), Order::Ascending, SUBMISSIONS_PER_BATCH)?;
+    let rows = tx.store.records(tables::Submissions, (), resume_key(entry), Order::Ascending, SUBMISSIONS_PER_BATCH)?;
     let (count, last) = (rows.len(), rows.last().map(|(key, _)| key.clone()));
     let (mut students, mut changed) = (Vec::new(), Vec::new());
     for (key, mut work) in rows {
@@ -74,14 +74,14 @@ fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result
         work.stamped_at_ms = work.stamped_at_ms.min(entry.corrected_ms);
         work.submitted_at_ms = work.submitted_at_ms.min(entry.corrected_ms);
         let user_id = submission::user_of(work.submitter.as_ref()).to_owned();
-        students.push((work.course_id.clone(), work.assignment_id.clone(), user_id));
-        tx.put(tables::Submissions, key.clone(), &work);
+        students.push((work.course_id().to_owned(), work.assignment_id().to_owned(), user_id));
+        tx.put(tables::Submissions, tables::Submissions.parts(&key), &work);
         changed.push(key);
     }
     students.dedup();
     for (course_id, assignment_id, user_id) in students {
-        let course = tx.store.record(tables::Courses, &key1(&course_id))?;
-        let assignment = tx.store.record(tables::Assignments, &key2(&course_id, &assignment_id))?;
+        let course = tx.store.get(tables::Courses, &course_id)?;
+        let assignment = tx.store.get(tables::Assignments, (&course_id, &assignment_id))?;
         let (Some(course), Some(assignment)) = (course, assignment) else { continue };
         if settle::is_active(&*tx.store)? {
             settle::rules_changed_now(tx, &course, &assignment, &user_id)?;
@@ -93,11 +93,11 @@ fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result
     // Clear the `late` flags so that receipts are correct. This must come last, because the loop above needs the old
     // flags to restore grades and late days.
     for key in changed {
-        let work = tx.store.record(tables::Submissions, &key)?;
+        let work = tx.store.get(tables::Submissions, tables::Submissions.parts(&key))?;
         if let Some(work) =
             work.filter(|work| work.late && work.due_at_ms.is_none_or(|due| work.submitted_at_ms <= due))
         {
-            tx.put(tables::Submissions, key, &SubmissionRecord { late: false, ..work });
+            tx.put(tables::Submissions, tables::Submissions.parts(&key), &SubmissionRecord { late: false, ..work });
         }
     }
     let next = match last.filter(|_| count == SUBMISSIONS_PER_BATCH) {
@@ -111,15 +111,15 @@ fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result
 /// For one batch of courses, reschedules the jobs for release dates and due dates that are still in the future.
 fn reschedule_courses(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
     let rows: Vec<(Vec<u8>, CourseRecord)> =
-        tx.store.records(tables::Courses, &[], resume_key(entry), Order::Ascending, COURSES_PER_BATCH)?;
+        tx.store.records(tables::Courses, (), resume_key(entry), Order::Ascending, COURSES_PER_BATCH)?;
     let mut count = 0;
     for (_, course) in &rows {
-        let assignments = assignment::published_assignments(&*tx.store, &course.course_id)?;
+        let assignments = assignment::published_assignments(&*tx.store, course.id())?;
         count += 1 + assignments.len();
         for assignment in &assignments {
             reschedule_assignment(tx, assignment)?;
         }
-        count += reschedule_releases(tx, &course.course_id)?;
+        count += reschedule_releases(tx, course.id())?;
     }
     if let Some((after_key, _)) = rows.last().filter(|_| rows.len() == COURSES_PER_BATCH) {
         schedule_batch(tx, ScheduledTimeMark { after_key: after_key.clone(), ..entry.clone() });
@@ -130,7 +130,7 @@ fn reschedule_courses(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<
 fn reschedule_assignment(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
     let settings = assignment.settings.as_ref();
     let (unlock, due) = settings.map_or((None, None), |settings| (settings.unlock_at_ms, settings.due_at_ms));
-    schedule::release(tx, unlock, &assignment.course_id, &assignment.assignment_id);
+    schedule::release(tx, unlock, assignment.course_id(), &assignment.assignment_id);
     if due.is_some_and(|due| due > tx.now_ms()) {
         missing::schedule_sweep(tx, assignment, due)?;
         deadline_sweep::sweep_assignment(tx, assignment, None)?;
@@ -138,12 +138,12 @@ fn reschedule_assignment(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> 
     Ok(())
 }
 
-fn reschedule_releases(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<usize> {
-    let prefix = key1(course_id);
+fn reschedule_releases(tx: &mut Tx<'_, '_>, course_id: &CourseId) -> StoreResult<usize> {
+    let prefix = course_id;
     let modules: Vec<(_, ModuleRecord)> =
-        tx.store.records(tables::Modules, &prefix, None, Order::Ascending, limits::MODULES_PER_COURSE)?;
+        tx.store.records(tables::Modules, prefix, None, Order::Ascending, limits::MODULES_PER_COURSE)?;
     let materials: Vec<(_, MaterialRecord)> =
-        tx.store.records(tables::Materials, &prefix, None, Order::Ascending, limits::MATERIALS_PER_COURSE)?;
+        tx.store.records(tables::Materials, prefix, None, Order::Ascending, limits::MATERIALS_PER_COURSE)?;
     for module in modules.iter().filter_map(|(_, record)| record.module.as_ref()) {
         schedule::release(tx, module.release_at_ms, course_id, &module.module_id);
     }

@@ -8,9 +8,7 @@ use super::*;
 use crate::fixture::{Class, HOUR_MS};
 use crate::requests::coursework::attempts;
 use crate::requests::grading::audit as trail;
-use crate::store::keys::key3;
 use crate::store::levels;
-use crate::store::tables::Table;
 
 /// Returns Ada's attempt at `hw1` with the given number. If the number is 0, returns the attempt that counts.
 fn attempt(class: &Class, attempt: u32) -> Submission {
@@ -86,7 +84,7 @@ fn correction_rewinds_time_and_marks_future_submissions() {
     assert_eq!(times(&class, 4), (corrected_ms, None));
     assert_eq!(attempt(&class, 0).attempt, 4, "the new attempt supersedes future-dated ones");
     let outages: Vec<(Vec<u8>, OutageRecord)> =
-        class.world.store.records(Table::Outages, &[], None, Order::Ascending, 10).unwrap();
+        class.world.store.records(tables::Outages, (), None, Order::Ascending, 10).unwrap();
     assert!(outages.iter().all(|(_, outage)| outage.ended_at_ms <= corrected_ms), "{outages:?}");
     let entries =
         class.world.query("root", |view| trail::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
@@ -102,8 +100,9 @@ fn correction_clears_wrong_late_and_missing_status() {
     let hw1 = class.assignment("hw1", 10, |_| {});
     let (real_ms, bob) = (class.world.now_ms, class.bob.clone());
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..GradingPolicy::default() }).unwrap();
-    let score =
-        |class: &Class| -> Option<GradeRecord> { class.world.store.record(Table::Grades, &key2(&hw1, &bob)).unwrap() };
+    let score = |class: &Class| -> Option<GradeRecord> {
+        class.world.store.get(tables::Grades, (AssignmentId::new(&hw1), UserId::new(&bob))).unwrap()
+    };
     class.world.now_ms = real_ms + 2 * HOUR_MS;
     submit(&mut class);
     class.advance(0);
@@ -111,8 +110,8 @@ fn correction_clears_wrong_late_and_missing_status() {
     class.world.now_ms = real_ms + 60_000;
     correct(&mut class, None, None);
     assert!(!attempt(&class, 1).late);
-    let key = key3(&hw1, &class.ada, 1_u32);
-    let record: SubmissionRecord = class.world.store.record(Table::Submissions, &key).unwrap().unwrap();
+    let key = (AssignmentId::new(&hw1), UserId::new(&class.ada), 1_u32);
+    let record: SubmissionRecord = class.world.store.get(tables::Submissions, key).unwrap().unwrap();
     assert!(!record.late, "the stored record is not late either");
     assert_eq!(score(&class), None, "the work is not due after the correction");
     class.world.now_ms = real_ms + 2 * HOUR_MS;

@@ -22,8 +22,9 @@ use crate::requests::checks;
 use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
 use crate::requests::coursework::files;
 use crate::requests::grading::rubrics::fixture::{criterion, mark};
+use crate::store::prelude::*;
 use crate::store::tables::Table;
-use crate::store::{Order, StoreExt};
+use crate::store::{Order, StoreExt, tables};
 
 /// A duration after which a silent runner has lost its lease.
 const LEASE_EXPIRY_MS: i64 = 13 * 60 * 1000;
@@ -128,8 +129,8 @@ fn queue_is_fair_to_courses_and_students() {
     let (check_id, course_id) = (checked.class.world.id(), checked.class.other_course_id.clone());
     let other_course_check = CheckRecord { check_id, course_id, lane: 0, since_ms: checked.class.world.now_ms, ..one };
     let key = crate::records::checks::queue::key(&other_course_check);
-    checked.class.put(Table::Checks, other_course_check.check_id.clone().into_bytes(), &other_course_check);
-    checked.class.put_raw(Table::CheckQueue, key, Vec::new());
+    checked.class.put(Table::Checks, tables::Checks.key(&other_course_check.check_id), &other_course_check);
+    checked.class.put_raw(Table::CheckQueue, tables::CheckQueue.key(key), Vec::new());
     let order: Vec<String> = checked.lease("robin", 9).into_iter().map(|lease| lease.check_id).collect();
     assert_eq!(order.len(), 6);
     assert_eq!(order.iter().position(|id| *id == other_course_check.check_id), Some(1));
@@ -240,9 +241,9 @@ fn checker_does_not_overwrite_manual_grade() {
     checked.submit("bob", "1");
     checked.check_all();
     assert_eq!(checked.score(&bob), Some((9, 2)));
-    let needs_grading_key = crate::store::keys::key2(&checked.assignment_id, &bob);
+    let needs_grading_key = (AssignmentId::new(&checked.assignment_id), UserId::new(&bob));
     assert!(
-        checked.class.world.store.contains(Table::NeedsGrading, &needs_grading_key).unwrap(),
+        checked.class.world.store.contains(tables::NeedsGrading, needs_grading_key).unwrap(),
         "the new attempt needs manual grading"
     );
     let choose = v1::ChooseAttemptRequest {
@@ -524,7 +525,7 @@ fn team_work_and_accepted_late_work_are_checked() {
     assert_eq!(lease.iter().map(|lease| &*lease.text).collect::<Vec<_>>(), ["6"]);
     checked.report("robin", &lease[0], report(6));
     let grades: Vec<(_, lectern_proto::internal::v1::GradeRecord)> =
-        checked.class.world.store.records(Table::Grades, &[], None, Order::Ascending, 9).unwrap();
+        checked.class.world.store.records(tables::Grades, (), None, Order::Ascending, 9).unwrap();
     assert_eq!(grades.iter().map(|(_, grade)| grade.entered_score / POINT).collect::<Vec<_>>(), [6, 6]);
 
     let now_ms = checked.class.world.now_ms;
@@ -578,7 +579,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
 /// Returns all check records, keyed by check id.
 fn all_checks(checked: &CheckFixture) -> BTreeMap<String, CheckRecord> {
     let rows: Vec<(_, CheckRecord)> =
-        checked.class.world.store.records(Table::Checks, &[], None, Order::Ascending, 1_000).unwrap();
+        checked.class.world.store.records(tables::Checks, (), None, Order::Ascending, 1_000).unwrap();
     rows.into_iter().map(|(_, check)| (check.check_id.clone(), check)).collect()
 }
 
@@ -633,13 +634,13 @@ proptest! {
             checked.report("robin", &lease, report(1));
         }
         let store = &checked.class.world.store;
-        prop_assert!(store.prefix(Table::CheckQueue, &[], None, Order::Ascending, 1).unwrap().is_empty());
+        prop_assert!(store.prefix(tables::CheckQueue, (), None, Order::Ascending, 1).unwrap().is_empty());
         let checks = all_checks(&checked);
         prop_assert!(checks.values().all(crate::records::checks::has_ended));
         let submissions: Vec<(Vec<u8>, SubmissionRecord)> =
-            store.records(Table::Submissions, &[], None, Order::Ascending, 1_000).unwrap();
+            store.records(tables::Submissions, (), None, Order::Ascending, 1_000).unwrap();
         for (key, _) in &submissions {
-            let row: CheckedAttemptRecord = store.record(Table::CheckedAttempts, key).unwrap().expect("the attempt has a check");
+            let row: CheckedAttemptRecord = store.get(Table::CheckedAttempts, key).unwrap().expect("the attempt has a check");
             prop_assert!(checks.contains_key(&row.check_id));
         }
         let [waiting, running, done, failed] = checked.counts();

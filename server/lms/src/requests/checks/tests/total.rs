@@ -10,10 +10,9 @@ use lectern_proto::v1::{
 use crate::requests::checks::fixture::{CheckFixture, RequestResult, graded, report_of, test};
 use crate::requests::grading::rubrics::fixture::criterion;
 use crate::requests::messages::notifications::list_notifications;
-use crate::store::StoreExt;
-use crate::store::keys::key2;
 use crate::store::levels::{self, CHECKER_TOTALS};
-use crate::store::tables::Table;
+use crate::store::prelude::*;
+use crate::store::{StoreExt, tables};
 
 /// Returns a visible test with the tag `unit`.
 fn scored(name: &str, score: i64, max_score: i64) -> TestResult {
@@ -63,7 +62,11 @@ impl CheckFixture {
     }
 
     fn needs_grading(&self) -> bool {
-        self.class.world.store.contains(Table::NeedsGrading, &key2(&self.assignment_id, &self.class.ada)).unwrap()
+        self.class
+            .world
+            .store
+            .contains(tables::NeedsGrading, (AssignmentId::new(&self.assignment_id), UserId::new(&self.class.ada)))
+            .unwrap()
     }
 
     fn is_notified(&self, who: &str, kind: NotificationKind) -> bool {

@@ -12,8 +12,9 @@ use crate::access::enrollment;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{assignment, audience, submission};
 use crate::store::hex::to_hex;
-use crate::store::keys::{key1, key3};
+use crate::store::keys::Parts as _;
 use crate::store::paging::{self, PageRequest};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables;
 
@@ -31,7 +32,7 @@ pub fn list_dates(view: &View<'_>, request: &v1::ListDatesRequest) -> Result<v1:
             continue;
         }
         for date in course_dates(view, &access, request)? {
-            let key = key3(date.at_ms, &date.assignment_id, date.kind.unsigned_abs());
+            let key = (date.at_ms, &*date.assignment_id, date.kind.unsigned_abs()).encode();
             if date.at_ms >= from_ms && page.after.as_ref().is_none_or(|after| key > *after) {
                 rows.push((key, date));
             }
@@ -50,8 +51,7 @@ pub fn list_dates(view: &View<'_>, request: &v1::ListDatesRequest) -> Result<v1:
 
 fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesRequest) -> Result<Vec<CalendarDate>> {
     let mut found = Vec::new();
-    let prefix = key1(&access.course.course_id);
-    paging::each(view.store, tables::Assignments, &prefix, assignment::MAX_ASSIGNMENTS, |it| {
+    paging::each(view.store, tables::Assignments, access.course.id(), assignment::MAX_ASSIGNMENTS, |it| {
         if !assignment::is_published(&it) || (it.deleted && !request.cancelled) {
             return Ok(());
         }
@@ -76,7 +76,7 @@ fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesR
             return Ok(());
         }
         let submitted = match student {
-            Some(user_id) => submission::attempts_used(view.store, &it.assignment_id, user_id)? > 0,
+            Some(user_id) => submission::attempts_used(view.store, it.assignment_id(), user_id)? > 0,
             None => false,
         };
         for (kind, at_ms) in shown {

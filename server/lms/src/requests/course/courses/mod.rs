@@ -25,9 +25,10 @@ use crate::rules::audit::{self, Entry};
 use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, formulas, missing, preview, purge, retention, settle, usage};
-use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::keys::ID_BYTES;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, decode, levels, limits, lookup, validate};
@@ -44,11 +45,11 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
     validate::slug("slug", &request.slug)?;
     validate::time_zone(&request.time_zone)?;
     validate::body("syllabus", &request.syllabus, limits::BODY_BYTES)?;
-    if tx.store.contains(tables::CoursesBySlug, &key1(&request.slug))? {
+    if tx.store.contains(tables::CoursesBySlug, &request.slug)? {
         return refuse(because::course_exists(&request.slug));
     }
     let instructor_name = match request.instructor.as_str() {
-        "" => tx.actor.user_id().to_owned(),
+        "" => tx.actor.user_id().to_string(),
         name => name.to_owned(),
     };
     let instructor = account::existing(tx.store, &instructor_name)?;
@@ -77,11 +78,16 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
         name: lectern_proto::DEFAULT_SECTION.into(),
         ..SectionRecord::default()
     };
-    tx.put(tables::Courses, key1(&course_id), &course);
-    tx.put_raw(tables::CoursesBySlug, key1(&course.slug), course_id.clone().into_bytes());
-    tx.put(tables::Sections, key2(&course_id, &section_id), &section);
-    tx.event(EventKind::Course, &course_id, &course_id, Audience::Staff);
-    let entry = Entry { course_id: &course_id, action: "course.create", subject: &course.slug, ..Entry::default() };
+    tx.put(tables::Courses, CourseId::new(&course_id), &course);
+    tx.put_raw(tables::CoursesBySlug, &course.slug, course_id.clone().into_bytes());
+    tx.put(tables::Sections, (CourseId::new(&course_id), &section_id), &section);
+    tx.event(EventKind::Course, CourseId::new(&course_id), &course_id, Audience::Staff);
+    let entry = Entry {
+        course_id: CourseId::new(&course_id),
+        action: "course.create",
+        subject: &course.slug,
+        ..Entry::default()
+    };
     audit::write(tx, entry);
     let enrollment = EnrollmentRecord {
         course_id: course_id.clone(),
@@ -93,7 +99,7 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
         ..EnrollmentRecord::default()
     };
     enrollments::write(tx, None, &enrollment, &trail::first_instructor())?;
-    Ok(CreateCourseResponse { course: Some(reload_course(&tx.view(), &course_id)?) })
+    Ok(CreateCourseResponse { course: Some(reload_course(&tx.view(), CourseId::new(&course_id))?) })
 }
 
 /// Checks, without changing anything, that the caller could create the course and add content to it. If `add` is set,
@@ -114,7 +120,7 @@ pub fn check_course(view: &View<'_>, request: &CheckCourseRequest) -> Result<Che
 }
 
 /// Reloads the course after a write, and returns it as the caller sees it.
-fn reload_course(view: &View<'_>, course_id: &str) -> Result<Course> {
+fn reload_course(view: &View<'_>, course_id: &CourseId) -> Result<Course> {
     let course = lookup::course(view.store, course_id)?.unwrap_or_default();
     let access = CourseAccess::from_record(view.store, view.actor.user_id(), view.actor.rights().admin, course)?;
     // The response to a command is stored, so it must not depend on the Markdown parser.
@@ -155,30 +161,30 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
     }
     if course != before {
         course.revision += 1;
-        tx.put(tables::Courses, key1(&course.course_id), &course);
+        tx.put(tables::Courses, course.id(), &course);
         if course.state() == CourseState::Deleted {
-            tx.delete(tables::CoursesBySlug, key1(&course.slug));
-            purge::begin(tx, &course.course_id);
+            tx.delete(tables::CoursesBySlug, &course.slug);
+            purge::begin(tx, course.id());
             // A course without submissions and grades can still have threads and drafts.
             if request.with_work || deletion::is_complete(tx) {
-                deletion::begin(tx, &Scope::Everybody { course_id: &course.course_id, with_grades: true });
+                deletion::begin(tx, &Scope::Everybody { course_id: course.id(), with_grades: true });
                 let index = tx.context.index;
-                deletion::answers::begin(tx, "", vec![course.course_id.clone()], index)?;
+                deletion::answers::begin(tx, UserId::new(""), vec![course.course_id.clone()], index)?;
             }
         }
-        tx.event(EventKind::Course, &course.course_id, &course.course_id, Audience::Course);
+        tx.event(EventKind::Course, course.id(), &course.course_id, Audience::Course);
         write_audit(tx, &before, &course);
         let is_stricter = course.grace_seconds < before.grace_seconds && settle::is_active(&*tx.store)?;
         // Deadlines that passed while the course was completed have had no effect yet.
         let is_reopened = (before.state(), course.state()) == (CourseState::Completed, CourseState::Available)
             && tx.context.feature_level >= levels::SCORE_CAUSES;
         if is_reopened {
-            missing::schedule_all_sweeps(tx, &course.course_id)?;
+            missing::schedule_all_sweeps(tx, course.id())?;
         }
         if course.grace_seconds > before.grace_seconds || is_stricter {
-            deadline_sweep::sweep_assignments(tx, &course.course_id, None, |_| true)?;
+            deadline_sweep::sweep_assignments(tx, course.id(), None, |_| true)?;
         } else if course.time_zone != before.time_zone {
-            settle::late_rules_changed(tx, &course.course_id, None)?;
+            settle::late_rules_changed(tx, course.id(), None)?;
         }
         if course.state() == CourseState::Completed {
             closing::reschedule_completed_course(tx, &course)?;
@@ -188,7 +194,7 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
     let keeps_times =
         request.keep_times && course.time_zone != before.time_zone && course.state() != CourseState::Deleted;
     let moved_dates = if keeps_times { zone_change::keep_times(tx, &course, &before.time_zone)? } else { 0 };
-    Ok(UpdateCourseResponse { course: Some(reload_course(&tx.view(), &course.course_id)?), moved_dates })
+    Ok(UpdateCourseResponse { course: Some(reload_course(&tx.view(), course.id())?), moved_dates })
 }
 
 fn update_details(store: &dyn Store, course: &mut CourseRecord, request: &UpdateCourseRequest) -> Result<()> {
@@ -273,7 +279,7 @@ fn require_deletable(tx: &Tx<'_, '_>, course: &CourseRecord, with_work: bool) ->
         return Ok(());
     }
     let store = &*tx.store;
-    if assignment::course_has_work(store, &course.course_id)? || final_grade::any_set(store, &course.course_id)? {
+    if assignment::course_has_work(store, course.id())? || final_grade::any_set(store, course.id())? {
         return refuse(because::course_has_work(&course.slug));
     }
     Ok(())
@@ -290,7 +296,7 @@ fn write_audit(tx: &mut Tx<'_, '_>, before: &CourseRecord, after: &CourseRecord)
     ];
     for (action, from, to) in changes.into_iter().filter(|(_, from, to)| from != to) {
         let subject = after.slug.clone();
-        let course_id = &after.course_id;
+        let course_id = after.id();
         audit::write(tx, Entry { course_id, action, subject: &subject, before: &from, after: &to, reason: &"" });
     }
 }
@@ -327,14 +333,14 @@ pub fn list_courses(view: &View<'_>, request: &ListCoursesRequest) -> Result<Lis
     let admin = view.actor.rights().admin;
     let wanted_term = term::find(view.store, &request.term)?.map_or_else(|| request.term.clone(), |term| term.name);
     let if_visible = |course: CourseRecord| -> Result<Option<Course>> {
-        if view.actor.is_course_hidden(&course.course_id) {
+        if view.actor.is_course_hidden(course.id()) {
             return Ok(None);
         }
         if request.left {
-            let access = CourseAccess::for_former_student(view.store, &me.user_id, course)?;
+            let access = CourseAccess::for_former_student(view.store, me.user_id(), course)?;
             return access.map(|access| to_proto(view.store, &access)).transpose();
         }
-        let access = CourseAccess::from_record(view.store, &me.user_id, admin, course)?;
+        let access = CourseAccess::from_record(view.store, me.user_id(), admin, course)?;
         let visible = match access.course.state() {
             CourseState::Deleted => false,
             CourseState::Unpublished => access.is_staff(),
@@ -350,14 +356,14 @@ pub fn list_courses(view: &View<'_>, request: &ListCoursesRequest) -> Result<Lis
     let (courses, next_page_token) = if request.all {
         view.actor.require_admin()?;
         let pick = |_: &[u8], bytes: &[u8]| if_visible(decode(Table::Courses, bytes)?);
-        paging::collect(view.store, tables::Courses, b"", Order::Ascending, &page, pick)?
+        paging::collect(view.store, tables::Courses, (), Order::Ascending, &page, pick)?
     } else {
-        let pick = |key: &[u8], _: &[u8]| match view.store.record(tables::Courses, &key[ID_BYTES..])? {
-            Some(course) => if_visible(course),
-            None => Ok(None),
-        };
-        let prefix = key1(&me.user_id);
-        paging::collect(view.store, tables::EnrollmentsByUser, &prefix, Order::Ascending, &page, pick)?
+        let pick =
+            |key: &[u8], _: &[u8]| match view.store.get(tables::Courses, tables::EnrollmentsByUser.parts(key).1)? {
+                Some(course) => if_visible(course),
+                None => Ok(None),
+            };
+        paging::collect(view.store, tables::EnrollmentsByUser, me.id(), Order::Ascending, &page, pick)?
     };
     Ok(ListCoursesResponse { courses, next_page_token })
 }
@@ -386,7 +392,7 @@ fn to_proto(store: &dyn Store, access: &CourseAccess) -> Result<Course> {
         student_count,
         default_section_id: course.default_section_id.clone(),
         tutor_mode: course.tutor_mode,
-        used_bytes: if access.is_staff() { usage::course_bytes(store, &course.course_id)? } else { 0 },
+        used_bytes: if access.is_staff() { usage::course_bytes(store, course.id())? } else { 0 },
         revision: course.revision,
         sis_course_id: if access.is_staff() { course.sis_course_id.clone() } else { String::new() },
     })

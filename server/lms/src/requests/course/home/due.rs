@@ -11,6 +11,7 @@ use crate::records::quizzes::{attempt, quiz};
 use crate::records::submission;
 use crate::requests::checks::summary;
 use crate::requests::coursework::drafts;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// The maximum number of due items to show.
@@ -36,7 +37,7 @@ impl Candidate {
         score: Option<i64>,
         has_pending_late_work: bool,
     ) -> Result<Option<Self>> {
-        let (id, user_id) = (&assignment.assignment_id, view.actor.user_id());
+        let (id, user_id) = (assignment.id(), view.actor.user_id());
         let candidate = Self {
             dates: dates::effective(view.store, &access.course, &assignment, user_id)?,
             score,
@@ -64,11 +65,11 @@ impl Candidate {
 
     fn to_item(&self, view: &View<'_>, access: &CourseAccess) -> Result<v1::DueItem> {
         let Self { assignment, dates, .. } = self;
-        let (id, user_id) = (&assignment.assignment_id, view.actor.user_id());
+        let (id, user_id) = (assignment.id(), view.actor.user_id());
         let uploading = submission::is_uploading(view, id, user_id)?;
         let is_overdue = assignment.settings.as_ref().is_some_and(|settings| dates.is_missing(settings, view.now_ms));
         Ok(v1::DueItem {
-            assignment_id: id.clone(),
+            assignment_id: id.into(),
             unlock_at_ms: dates.unlock_at_ms,
             points_possible: points_possible(assignment),
             course_slug: access.course.slug.clone(),

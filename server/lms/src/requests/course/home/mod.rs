@@ -18,9 +18,9 @@ use crate::requests::deadlines::late_work;
 use crate::requests::grading::regrades;
 use crate::requests::messages::{announcements, notifications, threads};
 use crate::requests::people::invitations;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result};
-use crate::store::{Order, Store, StoreExt, tables};
+use crate::store::{Store, StoreExt, tables};
 
 /// The maximum number of courses to show. The most recent ones are kept.
 const MAX_COURSES: usize = 100;
@@ -39,7 +39,7 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
     let mut home =
         v1::GetHomeResponse { now_ms: view.now_ms, user: Some(user.clone()), ..v1::GetHomeResponse::default() };
     let mut standings = Vec::new();
-    for course_id in enrollment::courses_of(view.store, &user.user_id, MAX_COURSES)? {
+    for course_id in enrollment::courses_of(view.store, user.id(), MAX_COURSES)? {
         let access = match CourseAccess::open(view.store, view.actor, &course_id) {
             Ok(access) if access.enrollment.is_some() => access,
             Ok(_) | Err(Failure::Refused(_)) => {
@@ -117,7 +117,7 @@ fn course_summary(
         unread.extend(counts.unread);
     }
     if access.is_staff() {
-        let published = Ledger::open(view.store, &access.course.course_id)?.assignments;
+        let published = Ledger::open(view.store, access.course.id())?.assignments;
         let assignments = assignment::only_visible(view.store, access, published)?;
         course.open_threads = counts.open_threads;
         course.needs_grading = match SectionView::for_caller(view.store, access)? {
@@ -135,11 +135,10 @@ fn course_summary(
 fn needs_grading(store: &dyn Store, assignments: &[AssignmentRecord]) -> Result<u32> {
     let mut waiting = 0;
     for assignment in assignments {
-        let prefix = key1(&assignment.assignment_id);
-        for (key, _) in store.prefix(tables::NeedsGrading, &prefix, None, Order::Ascending, MAX_COUNTED - waiting)? {
+        for key in store.keys(tables::NeedsGrading, assignment.id(), MAX_COUNTED - waiting)? {
             // Don't count work by students who have left the course.
-            let key = key2(&assignment.course_id, &key[prefix.len()..]);
-            let enrollment = store.record(tables::Enrollments, &key)?;
+            let (_, user_id) = tables::NeedsGrading.parts(&key);
+            let enrollment = store.get(tables::Enrollments, (assignment.course_id(), user_id))?;
             waiting += usize::from(enrollment.is_some_and(|it| enrollment::is_graded_student(&it)));
         }
         if waiting == MAX_COUNTED {

@@ -18,8 +18,9 @@ use crate::records::{grade, late_work};
 use crate::requests::messages::announcements;
 use crate::requests::messages::notifications::{self, fresh};
 use crate::store::Store;
-use crate::store::keys::key2;
+use crate::store::keys::Parts as _;
 use crate::store::memo::{self, Memo};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// The newest unread items of one kind, and how many there are in all.
@@ -73,14 +74,14 @@ impl Standing {
         let digest = access_digest(access);
         memo::remember(
             view.store,
-            &key2(&access.course.course_id, view.actor.user_id()),
+            &(access.course.id(), view.actor.user_id()).encode(),
             |standing: &Self| standing.access_digest == digest && standing.valid_ms.contains(&view.now_ms),
             |store: &dyn Store| Self::calculate(&View { store, ..*view }, access, digest),
         )
     }
 
     fn calculate(view: &View<'_>, access: &CourseAccess, access_digest: blake3::Hash) -> Result<Self> {
-        let (course_id, user_id) = (&access.course.course_id, view.actor.user_id());
+        let (course_id, user_id) = (access.course.id(), view.actor.user_id());
         let mut ledger = Ledger::open(view.store, course_id)?;
         let marks = grade::posted_marks(view.store, &ledger, course_id, user_id)?;
         let totals = ledger.totals(&marks);
@@ -96,7 +97,7 @@ impl Standing {
         let late_work = late_work::pending_assignment_ids(view.store, course_id, user_id)?;
         let (mut grades, mut due) = (Vec::new(), Vec::new());
         for assignment in assignments {
-            let posted = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
+            let posted = grade::grade(view.store, assignment.id(), user_id)?.filter(|grade| grade.posted);
             let score = posted.as_ref().map(grade::score);
             grades.extend(posted.map(|posted| {
                 let posted_at_ms = posted.posted_at_ms.unwrap_or(posted.graded_at_ms);

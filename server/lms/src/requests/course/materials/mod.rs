@@ -22,11 +22,12 @@ use crate::records::{dates, document};
 use crate::requests::coursework::{files, uploads};
 use crate::rules::{purge, schedule, stored_files};
 use crate::store::hex::to_hex;
-use crate::store::keys::{key1, key2, key3};
+use crate::store::keys::Parts as _;
 use crate::store::paging::PageRequest;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, check_revision, refuse};
-use crate::store::tables::{self, Table};
+use crate::store::tables::{self, Keyed, Prefix, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, ids, levels, limits, validate};
 
 pub use openings::list_openings;
@@ -41,7 +42,7 @@ pub(crate) fn create_module(
     let mut access = tx.course(&request.course, Role::Staff)?;
     let name = validate::line("name", &request.name)?;
     dates::check_time("release_at_ms", request.release_at_ms)?;
-    require_capacity(tx, &access, Table::Modules, limits::MODULES_PER_COURSE)?;
+    require_capacity(tx, &access, tables::Modules, limits::MODULES_PER_COURSE)?;
     access.course.last_module_position += 1;
     let module = v1::Module {
         module_id: tx.ids.next_id(),
@@ -51,8 +52,8 @@ pub(crate) fn create_module(
         revision: 0,
         released_by_hand: false,
     };
-    let course_id = access.course.course_id.clone();
-    tx.put(tables::Courses, key1(&course_id), &access.course);
+    let course_id = access.course.id().to_owned();
+    tx.put(tables::Courses, &course_id, &access.course);
     put_module(tx, &course_id, &module);
     Ok(v1::CreateModuleResponse { module: Some(module) })
 }
@@ -63,7 +64,7 @@ pub(crate) fn update_module(
     request: &v1::UpdateModuleRequest,
 ) -> Result<v1::UpdateModuleResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let mut module =
         find_module(&*tx.store, course_id, &request.module_id)?.ok_or_else(|| no_module(&request.module_id))?;
     module.revision = next_revision(tx, request.base_revision, module.revision, &module.name)?;
@@ -86,15 +87,15 @@ pub(crate) fn delete_module(
     request: &v1::DeleteModuleRequest,
 ) -> Result<v1::DeleteModuleResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let module =
         find_module(&*tx.store, course_id, &request.module_id)?.ok_or_else(|| no_module(&request.module_id))?;
-    let (prefix, limit) = (key1(course_id), limits::MATERIALS_PER_COURSE);
-    let materials = tx.store.records(tables::Materials, &prefix, None, Order::Ascending, limit)?;
+    let (prefix, limit) = (course_id, limits::MATERIALS_PER_COURSE);
+    let materials = tx.store.records(tables::Materials, prefix, None, Order::Ascending, limit)?;
     if let Some((_, inside)) = materials.iter().find(|(_, material)| material.module_id == module.module_id) {
         return refuse(because::module_in_use(&inside.slug, &module.name));
     }
-    tx.delete(tables::Modules, key2(course_id, &module.module_id));
+    tx.delete(tables::Modules, (course_id, &module.module_id));
     emit_module_event(tx, course_id, &module);
     Ok(v1::DeleteModuleResponse {})
 }
@@ -105,7 +106,7 @@ pub fn list_modules(view: &View<'_>, request: &v1::ListModulesRequest) -> Result
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let modules = modules(view.store, &access.course)?;
     let visible = modules.into_iter().filter(|module| access.is_staff() || is_released(view, module.release_at_ms));
-    let sorted = visible.map(|module| (key2(module.position, &module.module_id), module)).collect();
+    let sorted = visible.map(|module| ((module.position, &*module.module_id).encode(), module)).collect();
     let (modules, next_page_token) = paginate(sorted, &page);
     Ok(v1::ListModulesResponse { modules, next_page_token })
 }
@@ -116,24 +117,24 @@ pub(crate) fn create_material(
     request: &v1::CreateMaterialRequest,
 ) -> Result<v1::CreateMaterialResponse> {
     let mut access = tx.course(&request.course, Role::Staff)?;
-    let course_id = access.course.course_id.clone();
+    let course_id = access.course.id().to_owned();
     validate::slug("slug", &request.slug)?;
     let title = validate::line("title", &request.title)?;
     dates::check_time("release_at_ms", request.release_at_ms)?;
     require_module(tx, &course_id, &request.module_id)?;
-    require_capacity(tx, &access, Table::Materials, limits::MATERIALS_PER_COURSE)?;
-    let slug_key = key2(&course_id, &request.slug);
-    if tx.store.contains(tables::MaterialsBySlug, &slug_key)? {
+    require_capacity(tx, &access, tables::Materials, limits::MATERIALS_PER_COURSE)?;
+    let slug_key = (&*course_id, &*request.slug);
+    if tx.store.contains(tables::MaterialsBySlug, slug_key)? {
         let (course, slug) = (&access.course.slug, &request.slug);
         return refuse(because::material_exists(&course, &slug));
     }
     let material_id = tx.ids.next_id();
     let file = take_upload(tx, &course_id, &request.upload_id, &material_id)?;
     access.course.last_material_position += 1;
-    tx.put(tables::Courses, key1(&course_id), &access.course);
+    tx.put(tables::Courses, &course_id, &access.course);
     tx.put_raw(tables::MaterialsBySlug, slug_key, material_id.clone().into_bytes());
     let material = MaterialRecord {
-        course_id,
+        course_id: course_id.into(),
         slug: request.slug.clone(),
         title,
         kind: kind_of(&file.name).into(),
@@ -157,7 +158,7 @@ pub(crate) fn update_material(
     request: &v1::UpdateMaterialRequest,
 ) -> Result<v1::UpdateMaterialResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let mut material = find(&*tx.store, course_id, &request.material)?.ok_or_else(|| no_material(&request.material))?;
     material.revision = next_revision(tx, request.base_revision, material.revision, &material.slug)?;
     let had_date = material.release_at_ms.is_some();
@@ -194,12 +195,12 @@ pub(crate) fn delete_material(
     request: &v1::DeleteMaterialRequest,
 ) -> Result<v1::DeleteMaterialResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let material = find(&*tx.store, course_id, &request.material)?.ok_or_else(|| no_material(&request.material))?;
     let id = &material.material_id;
     stored_files::delete_file(tx, &material.file_id)?;
-    tx.delete(tables::Materials, key2(course_id, id));
-    tx.delete(tables::MaterialsBySlug, key2(course_id, &material.slug));
+    tx.delete(tables::Materials, (course_id, id));
+    tx.delete(tables::MaterialsBySlug, (course_id, &material.slug));
     let is_batched = tx.context.feature_level >= levels::BATCHED_OPENINGS;
     let opened = material.opened_count as usize;
     purge::delete_openings(tx, course_id, id, if is_batched { purge::OPENINGS_PER_BATCH } else { opened })?;
@@ -221,9 +222,9 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let modules = modules(view.store, &access.course)?;
-    let course_prefix = key1(&access.course.course_id);
+    let course_prefix = access.course.id();
     let limit = limits::MATERIALS_PER_COURSE;
-    let all = view.store.records(tables::Materials, &course_prefix, None, Order::Ascending, limit)?;
+    let all = view.store.records(tables::Materials, course_prefix, None, Order::Ascending, limit)?;
     let mut picture_keys = BTreeMap::new();
     for (_, material) in &all {
         picture_keys.extend(pictures::key_of(view.store, material)?.map(|key| (material.material_id.clone(), key)));
@@ -237,8 +238,9 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
             && !picture_keys.get(&material.material_id).is_some_and(|key| uses.hides(key));
         let wanted = request.module_id.is_empty() || request.module_id == material.module_id;
         if wanted && (released || access.is_staff()) {
-            let module_key = key2(module.map_or(0, |module| module.position), &material.module_id);
-            sorted.push((key3(&*module_key, material.position, &material.material_id), material));
+            let module_position = module.map_or(0, |module| module.position);
+            let key = (module_position, &*material.module_id, material.position, &*material.material_id).encode();
+            sorted.push((key, material));
         }
     }
     let (records, next_page_token) = paginate(sorted, &page);
@@ -275,9 +277,9 @@ pub(crate) fn release_times(view: &View<'_>, access: &CourseAccess) -> StoreResu
     let modules = modules(view.store, &access.course)?;
     let module_times: BTreeMap<&str, i64> =
         modules.iter().filter_map(|module| Some((&*module.module_id, module.release_at_ms?))).collect();
-    let (prefix, limit) = (key1(&access.course.course_id), limits::MATERIALS_PER_COURSE);
-    let all = view.store.records(tables::Materials, &prefix, None, Order::Ascending, limit)?;
-    let dated = all.into_iter().map(|(_, material)| {
+    let (prefix, limit) = (access.course.id(), limits::MATERIALS_PER_COURSE);
+    let all = view.store.scan(tables::Materials, prefix, limit)?;
+    let dated = all.into_iter().map(|material| {
         let release_at_ms = material.release_at_ms.max(module_times.get(&*material.module_id).copied());
         let at_ms = material.created_at_ms.max(release_at_ms.unwrap_or(0));
         (material, at_ms)
@@ -295,7 +297,7 @@ pub fn material_file(view: &View<'_>, request: &v1::ReadPagesRequest) -> Result<
 
 /// Returns true if the material exists and the caller may see it.
 pub(crate) fn is_visible(view: &View<'_>, access: &CourseAccess, material_id: &str) -> Result<bool> {
-    match view.store.record(tables::Materials, &key2(&access.course.course_id, material_id))? {
+    match view.store.get(tables::Materials, (access.course.id(), material_id))? {
         Some(material) => Ok(may_see(view, access, &material)? && !is_hidden_picture(view, access, &material)?),
         None => Ok(false),
     }
@@ -323,31 +325,30 @@ fn is_hidden_picture(view: &View<'_>, access: &CourseAccess, material: &Material
 
 /// Looks up a material, and checks only its release dates. Commands use this, because they must not parse texts.
 fn open_released(view: &View<'_>, access: &CourseAccess, slug_or_id: &str) -> Result<MaterialRecord> {
-    let material = find(view.store, &access.course.course_id, slug_or_id)?.ok_or_else(|| no_material(slug_or_id))?;
+    let material = find(view.store, access.course.id(), slug_or_id)?.ok_or_else(|| no_material(slug_or_id))?;
     if may_see(view, access, &material)? { Ok(material) } else { Err(no_material(slug_or_id)) }
 }
 
-fn find(store: &dyn Store, course_id: &str, slug_or_id: &str) -> StoreResult<Option<MaterialRecord>> {
+fn find(store: &dyn Store, course_id: &CourseId, slug_or_id: &str) -> StoreResult<Option<MaterialRecord>> {
     if ids::is_id(slug_or_id)
-        && let Some(material) = store.record(tables::Materials, &key2(course_id, slug_or_id))?
+        && let Some(material) = store.get(tables::Materials, (course_id, slug_or_id))?
     {
         return Ok(Some(material));
     }
-    match store.get(Table::MaterialsBySlug, &key2(course_id, slug_or_id))? {
-        Some(id) => store.record(tables::Materials, &key2(course_id, &*id)),
+    match store.get_raw(tables::MaterialsBySlug, (course_id, slug_or_id))? {
+        Some(id) => store.get(tables::Materials, (course_id, &String::from_utf8_lossy(&id))),
         None => Ok(None),
     }
 }
 
-fn find_module(store: &dyn Store, course_id: &str, module_id: &str) -> StoreResult<Option<v1::Module>> {
-    let record = store.record(tables::Modules, &key2(course_id, module_id))?;
+fn find_module(store: &dyn Store, course_id: &CourseId, module_id: &str) -> StoreResult<Option<v1::Module>> {
+    let record = store.get(tables::Modules, (course_id, module_id))?;
     Ok(record.and_then(|record| record.module))
 }
 
 fn modules(store: &dyn Store, course: &CourseRecord) -> StoreResult<Vec<v1::Module>> {
-    let prefix = key1(&course.course_id);
-    let records = store.records(tables::Modules, &prefix, None, Order::Ascending, limits::MODULES_PER_COURSE)?;
-    Ok(records.into_iter().filter_map(|(_, record)| record.module).collect())
+    let records = store.scan(tables::Modules, course.id(), limits::MODULES_PER_COURSE)?;
+    Ok(records.into_iter().filter_map(|record| record.module).collect())
 }
 
 fn may_see(view: &View<'_>, access: &CourseAccess, material: &MaterialRecord) -> StoreResult<bool> {
@@ -359,7 +360,7 @@ fn released_with_module(view: &View<'_>, material: &MaterialRecord) -> StoreResu
     if !is_released(view, material.release_at_ms) {
         return Ok(false);
     }
-    let module = find_module(view.store, &material.course_id, &material.module_id)?;
+    let module = find_module(view.store, material.course_id(), &material.module_id)?;
     Ok(is_released(view, module.and_then(|module| module.release_at_ms)))
 }
 
@@ -367,22 +368,22 @@ fn is_released(view: &View<'_>, release_at_ms: Option<i64>) -> bool {
     release_at_ms.is_none_or(|release| release <= view.now_ms)
 }
 
-fn put_module(tx: &mut Tx<'_, '_>, course_id: &str, module: &v1::Module) {
+fn put_module(tx: &mut Tx<'_, '_>, course_id: &CourseId, module: &v1::Module) {
     let record = ModuleRecord { course_id: course_id.into(), module: Some(module.clone()) };
-    tx.put(tables::Modules, key2(course_id, &module.module_id), &record);
+    tx.put(tables::Modules, (course_id, &module.module_id), &record);
     schedule::release(tx, module.release_at_ms, course_id, &module.module_id);
     emit_module_event(tx, course_id, module);
 }
 
-fn emit_module_event(tx: &mut Tx<'_, '_>, course_id: &str, module: &v1::Module) {
+fn emit_module_event(tx: &mut Tx<'_, '_>, course_id: &CourseId, module: &v1::Module) {
     let released = is_released(&tx.view(), module.release_at_ms);
     let audience = if released { Audience::Course } else { Audience::Staff };
     tx.event(EventKind::Module, course_id, &module.module_id, audience);
 }
 
 fn put_material(tx: &mut Tx<'_, '_>, material: &MaterialRecord) -> Result<()> {
-    let (course_id, id) = (&material.course_id, &material.material_id);
-    tx.put(tables::Materials, key2(course_id, id), material);
+    let (course_id, id) = (material.course_id(), &material.material_id);
+    tx.put(tables::Materials, (course_id, id), material);
     schedule::release(tx, material.release_at_ms, course_id, id);
     let audience = audience(tx, material)?;
     tx.event(EventKind::Material, course_id, id, audience);
@@ -390,7 +391,7 @@ fn put_material(tx: &mut Tx<'_, '_>, material: &MaterialRecord) -> Result<()> {
 }
 
 /// Finishes an upload for a material and returns its file. Refuses unless the upload has exactly one file.
-fn take_upload(tx: &mut Tx<'_, '_>, course_id: &str, upload_id: &str, material_id: &str) -> Result<FileRecord> {
+fn take_upload(tx: &mut Tx<'_, '_>, course_id: &CourseId, upload_id: &str, material_id: &str) -> Result<FileRecord> {
     let session = uploads::course_session(tx, course_id, upload_id)?;
     let files = stored_files::finish_upload(tx, &session, FileUse::Material, material_id)?;
     match <[FileRecord; 1]>::try_from(files) {
@@ -399,7 +400,7 @@ fn take_upload(tx: &mut Tx<'_, '_>, course_id: &str, upload_id: &str, material_i
     }
 }
 
-fn require_module(tx: &Tx<'_, '_>, course_id: &str, module_id: &str) -> Result<()> {
+fn require_module(tx: &Tx<'_, '_>, course_id: &CourseId, module_id: &str) -> Result<()> {
     if module_id.is_empty() || find_module(&*tx.store, course_id, module_id)?.is_some() {
         return Ok(());
     }
@@ -407,9 +408,11 @@ fn require_module(tx: &Tx<'_, '_>, course_id: &str, module_id: &str) -> Result<(
 }
 
 /// Refuses if the course already has `limit` rows in `table`.
-fn require_capacity(tx: &Tx<'_, '_>, access: &CourseAccess, table: Table, limit: usize) -> Result<()> {
-    let prefix = key1(&access.course.course_id);
-    if tx.store.prefix(table, &prefix, None, Order::Ascending, limit)?.len() < limit {
+fn require_capacity<T: Keyed>(tx: &Tx<'_, '_>, access: &CourseAccess, table: T, limit: usize) -> Result<()>
+where
+    for<'a> &'a CourseId: Prefix<T>,
+{
+    if tx.store.keys(table, access.course.id(), limit)?.len() < limit {
         return Ok(());
     }
     let course = &access.course.slug;
@@ -470,9 +473,9 @@ fn to_proto_with(
         Some(sections) => sections.opened(view.store, &material)?,
         None => former.others_opened(view.store, &material)?,
     };
-    let opened_key = key3(&material.course_id, &material.material_id, view.actor.user_id());
+    let opened_key = (material.course_id(), &*material.material_id, view.actor.user_id());
     Ok(v1::Material {
-        opened: view.store.contains(tables::MaterialsOpened, &opened_key)?,
+        opened: view.store.contains(tables::MaterialsOpened, opened_key)?,
         file: Some(document::file_ref_for(view.store, access, &material.file_id)?),
         kind: material.kind,
         opened_count,

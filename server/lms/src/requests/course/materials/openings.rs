@@ -6,8 +6,9 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
 use crate::records::former_students::is_former;
 use crate::requests::course::materials::{open, open_released};
-use crate::store::keys::{key1, key2, key3};
+use crate::store::keys::time_value;
 use crate::store::paging::{self, PageRequest};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, lookup, tables};
 
@@ -16,13 +17,18 @@ pub(crate) fn mark_opened(tx: &mut Tx<'_, '_>, request: &v1::MarkOpenedRequest) 
     let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
     let mut material = open_released(&tx.view(), &access, &request.material)?;
     let user_id = tx.actor.user_id().to_owned();
-    let key = key3(&access.course.course_id, &material.material_id, &user_id);
-    if access.is_student() && !tx.store.contains(tables::MaterialsOpened, &key)? {
+    let key = (access.course.id(), &*material.material_id, &*user_id);
+    if access.is_student() && !tx.store.contains(tables::MaterialsOpened, key)? {
         let now_ms = tx.now_ms();
-        tx.put_raw(tables::MaterialsOpened, key, key1(now_ms));
+        tx.put_raw(tables::MaterialsOpened, key, time_value(now_ms));
         material.opened_count += 1;
-        tx.put(tables::Materials, key2(&material.course_id, &material.material_id), &material);
-        tx.event(EventKind::Material, &material.course_id, &material.material_id, Audience::UserAndStaff(user_id));
+        tx.put(tables::Materials, (material.course_id(), &material.material_id), &material);
+        tx.event(
+            EventKind::Material,
+            material.course_id(),
+            &material.material_id,
+            Audience::UserAndStaff(user_id.into()),
+        );
     }
     Ok(v1::MarkOpenedResponse {})
 }
@@ -34,10 +40,10 @@ pub fn list_openings(view: &View<'_>, request: &v1::ListOpeningsRequest) -> Resu
     access.require_staff()?;
     let material = open(view, &access, &request.material)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key2(&material.course_id, &material.material_id);
+    let prefix = (material.course_id(), &*material.material_id);
     let pick = |key: &[u8], opened_at: &[u8]| {
-        let user_id = String::from_utf8_lossy(&key[prefix.len()..]);
-        if !access.sees_user(view.store, &user_id)? || is_former(view.store, &material.course_id, &user_id)? {
+        let (.., user_id) = tables::MaterialsOpened.parts(key);
+        if !access.sees_user(view.store, &user_id)? || is_former(view.store, material.course_id(), &user_id)? {
             return Ok(None);
         }
         let opened_at = opened_at.try_into().map_or(0, u64::from_be_bytes);
@@ -47,6 +53,6 @@ pub fn list_openings(view: &View<'_>, request: &v1::ListOpeningsRequest) -> Resu
         }))
     };
     let (openings, next_page_token) =
-        paging::collect(view.store, tables::MaterialsOpened, &prefix, Order::Ascending, &page, pick)?;
+        paging::collect(view.store, tables::MaterialsOpened, prefix, Order::Ascending, &page, pick)?;
     Ok(v1::ListOpeningsResponse { openings, next_page_token })
 }

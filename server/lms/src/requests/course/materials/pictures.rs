@@ -16,7 +16,7 @@ use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, results};
 use crate::records::{assignment, document, file};
 use crate::requests::messages::announcements;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
 
@@ -49,18 +49,18 @@ impl PictureUses {
     pub(super) fn read(view: &View<'_>, access: &CourseAccess) -> Result<Self> {
         let mut uses = Self::default();
         let store = view.store;
-        let course = key1(&access.course.course_id);
-        paging::each(store, tables::Materials, &course, limits::MATERIALS_PER_COURSE, |it| {
+        let course = access.course.id();
+        paging::each(store, tables::Materials, course, limits::MATERIALS_PER_COURSE, |it| {
             uses.add_material(view, &it)
         })?;
         uses.add("syllabus", &Pictures::of(&access.course.syllabus, Format::Page), true);
-        paging::each(store, tables::Announcements, &course, usize::MAX, |it: AnnouncementRecord| {
+        paging::each(store, tables::Announcements, course, usize::MAX, |it: AnnouncementRecord| {
             let name = format!("announcement/{}", it.announcement_id);
             uses.add(&name, &Pictures::of(&it.body, Format::Page), announcements::is_visible(access, &it));
             Ok(())
         })?;
         let reserved = ReservedItems::read(view, &access.course)?;
-        paging::each(store, tables::Items, &course, limits::ITEMS_PER_COURSE, |item: ItemRecord| {
+        paging::each(store, tables::Items, course, limits::ITEMS_PER_COURSE, |item: ItemRecord| {
             let is_practice = item.practice && !item.archived && reserved.reserved_by(&item).is_none();
             // An earlier version's picture stays hidden, because it may differ only in a detail.
             for version in 1..=item.version {
@@ -73,7 +73,7 @@ impl PictureUses {
         })?;
         let in_questions =
             uses.by_name.values().flat_map(|it| it.texts.keys()).any(|name| name.starts_with("question/"));
-        paging::each(store, tables::Assignments, &course, usize::MAX, |it: AssignmentRecord| {
+        paging::each(store, tables::Assignments, course, usize::MAX, |it: AssignmentRecord| {
             if !it.deleted {
                 uses.add_task(view, access, &it)?;
             }
@@ -123,7 +123,7 @@ impl PictureUses {
     }
 
     fn add_material(&mut self, view: &View<'_>, material: &MaterialRecord) -> Result<()> {
-        let file = view.store.record(tables::Files, &key1(&material.file_id))?.unwrap_or_default();
+        let file = view.store.get(tables::Files, &material.file_id)?.unwrap_or_default();
         if is_picture(&file.name) {
             self.by_name.entry(picture_key(&file.name)).or_default().materials += 1;
             self.by_path.entry(linked_path("", &file.name)).or_default().materials += 1;
@@ -148,8 +148,8 @@ impl PictureUses {
 
     /// Adds the questions and feedback that the caller can read in their own attempts at a quiz.
     fn add_attempts(&mut self, view: &View<'_>, access: &CourseAccess, quiz: &AssignmentRecord) -> Result<()> {
-        let own = key2(&quiz.assignment_id, view.actor.user_id());
-        paging::each(view.store, tables::QuizAttempts, &own, usize::MAX, |attempt| {
+        let own = (quiz.id(), view.actor.user_id());
+        paging::each(view.store, tables::QuizAttempts, own, usize::MAX, |attempt| {
             let shown = results::with_questions(view, access, quiz, &attempt)?.questions;
             for (question, asked) in shown.iter().zip(&attempt.questions) {
                 let feedback = question.result.iter().map(|result| &result.feedback);

@@ -24,7 +24,7 @@ use crate::requests::course::materials;
 use crate::requests::messages::{announcements, threads};
 use crate::store::hex::to_hex;
 use crate::store::ids::is_id;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, lookup, paging};
@@ -258,7 +258,7 @@ fn check_candidate(
     document: &DocumentId,
     candidate: Candidate,
 ) -> Result<Option<v1::SearchHit>> {
-    let Some(meta) = document_meta(view.store, &access.course.course_id, document)? else { return Ok(None) };
+    let Some(meta) = document_meta(view.store, access.course.id(), document)? else { return Ok(None) };
     let in_text = candidate.page > 0;
     if meta.stamp != candidate.stamp || (in_text && meta.text_stamp != candidate.text_stamp) {
         return Ok(None);
@@ -274,11 +274,11 @@ fn check_candidate(
     let visible = match document {
         DocumentId::Material(id) => {
             hit.id.clone_from(id);
-            let record = view.store.record(tables::Materials, &key2(&access.course.course_id, id))?;
+            let record = view.store.get(tables::Materials, (access.course.id(), id))?;
             hit.slug = record.unwrap_or_default().slug;
             materials::is_visible(view, access, id)?
         }
-        DocumentId::Assignment(id) => match lookup::assignment(view.store, &access.course.course_id, id)? {
+        DocumentId::Assignment(id) => match lookup::assignment(view.store, access.course.id(), id)? {
             Some(assignment) => {
                 hit.slug.clone_from(&assignment.slug);
                 assignment::is_visible(view.store, access, &assignment)?
@@ -292,7 +292,7 @@ fn check_candidate(
         }
         DocumentId::Announcement(id) => {
             hit.id.clone_from(id);
-            let record = view.store.record(tables::Announcements, &key2(&access.course.course_id, id))?;
+            let record = view.store.get(tables::Announcements, (access.course.id(), id))?;
             record.is_some_and(|record| announcements::is_visible(access, &record))
         }
     };
@@ -309,26 +309,26 @@ pub fn touched(store: &dyn Store, event: &Event) -> StoreResult<Touched> {
         EventKind::Announcement => vec![DocumentId::Announcement(id())],
         // An empty id means that many threads were deleted at once.
         EventKind::Thread if event.id.is_empty() => return Ok(Touched::Course),
-        EventKind::Thread => find_thread(store, &event.course_id, &event.id)?.into_iter().collect(),
+        EventKind::Thread => find_thread(store, event.course_id(), &event.id)?.into_iter().collect(),
         // A module's release time also applies to its materials.
         EventKind::Module => return Ok(Touched::Course),
         // A course event only affects the index if the course was deleted.
-        EventKind::Course if is_deleted(store, &event.course_id)? => return Ok(Touched::Course),
+        EventKind::Course if is_deleted(store, event.course_id())? => return Ok(Touched::Course),
         _ => return Ok(Touched::Nothing),
     };
     Ok(Touched::Documents(documents))
 }
 
-fn is_deleted(store: &dyn Store, course_id: &str) -> StoreResult<bool> {
+fn is_deleted(store: &dyn Store, course_id: &CourseId) -> StoreResult<bool> {
     Ok(lookup::course(store, course_id)?.is_none_or(|course| course.state() == CourseState::Deleted))
 }
 
 /// Finds a thread by its id, which is how events refer to threads. Threads are keyed by number, so this scans the
 /// course's threads. The scan starts with the newest threads, which change most often.
-pub(crate) fn find_thread(store: &dyn Store, course_id: &str, thread_id: &str) -> StoreResult<Option<DocumentId>> {
-    let (prefix, mut after) = (key1(course_id), None);
+pub(crate) fn find_thread(store: &dyn Store, course_id: &CourseId, thread_id: &str) -> StoreResult<Option<DocumentId>> {
+    let (prefix, mut after) = (course_id, None);
     for _ in 0..MAX_THREADS / BATCH_SIZE {
-        let rows = store.records(tables::Threads, &prefix, after.as_deref(), Order::Descending, BATCH_SIZE)?;
+        let rows = store.records(tables::Threads, prefix, after.as_deref(), Order::Descending, BATCH_SIZE)?;
         let last_batch = rows.len() < BATCH_SIZE;
         for (key, thread) in rows {
             if thread.thread_id == thread_id {
@@ -345,33 +345,33 @@ pub(crate) fn find_thread(store: &dyn Store, course_id: &str, thread_id: &str) -
 
 /// Returns up to `limit` of the server's course ids, starting after the id `after`.
 pub fn courses(store: &dyn Store, after: Option<&str>, limit: usize) -> StoreResult<Vec<String>> {
-    let rows = store.prefix(tables::Courses, &[], after.map(str::as_bytes), Order::Ascending, limit)?;
+    let rows = store.prefix(tables::Courses, (), after.map(str::as_bytes), Order::Ascending, limit)?;
     Ok(rows.into_iter().map(|(key, _)| String::from_utf8_lossy(&key).into_owned()).collect())
 }
 
 /// Returns all searchable documents in a course. A deleted course has none.
-pub fn documents(store: &dyn Store, course_id: &str) -> Result<Vec<DocumentId>> {
+pub fn documents(store: &dyn Store, course_id: &CourseId) -> Result<Vec<DocumentId>> {
     let mut documents = Vec::new();
     if is_deleted(store, course_id)? {
         return Ok(documents);
     }
-    let prefix = key1(course_id);
+    let prefix = course_id;
     let all = usize::MAX;
-    paging::each(store, tables::Materials, &prefix, all, |it| {
+    paging::each(store, tables::Materials, prefix, all, |it| {
         documents.push(DocumentId::Material(it.material_id));
         Ok(())
     })?;
-    paging::each(store, tables::Assignments, &prefix, all, |it| {
+    paging::each(store, tables::Assignments, prefix, all, |it| {
         if !it.deleted {
             documents.push(DocumentId::Assignment(it.assignment_id));
         }
         Ok(())
     })?;
-    paging::each(store, tables::Threads, &prefix, all, |it| {
+    paging::each(store, tables::Threads, prefix, all, |it| {
         documents.push(DocumentId::Thread(it.number));
         Ok(())
     })?;
-    paging::each(store, tables::Announcements, &prefix, all, |it| {
+    paging::each(store, tables::Announcements, prefix, all, |it| {
         documents.push(DocumentId::Announcement(it.announcement_id));
         Ok(())
     })?;
@@ -379,12 +379,12 @@ pub fn documents(store: &dyn Store, course_id: &str) -> Result<Vec<DocumentId>> 
 }
 
 /// Returns a document's current metadata, or `None` if the document no longer exists.
-pub fn document_meta(store: &dyn Store, course_id: &str, document: &DocumentId) -> Result<Option<DocumentMeta>> {
+pub fn document_meta(store: &dyn Store, course_id: &CourseId, document: &DocumentId) -> Result<Option<DocumentMeta>> {
     let fields = match document {
         DocumentId::Material(id) => material_meta(store, course_id, id)?,
         DocumentId::Assignment(id) => assignment_meta(store, course_id, id)?,
         DocumentId::Thread(number) => {
-            let record = store.record(tables::Threads, &key2(course_id, *number))?;
+            let record = store.get(tables::Threads, (course_id, *number))?;
             record.map(|it| {
                 let visible_to = match it.visibility() {
                     ThreadVisibility::Course => VisibleTo::ByCourse { from_ms: 0 },
@@ -397,7 +397,7 @@ pub fn document_meta(store: &dyn Store, course_id: &str, document: &DocumentId) 
             })
         }
         DocumentId::Announcement(id) => {
-            let record = store.record(tables::Announcements, &key2(course_id, id))?;
+            let record = store.get(tables::Announcements, (course_id, id))?;
             record.map(|it| {
                 // The creation time is fixed and every edit increments the revision, so the sum changes with every
                 // edit.
@@ -420,14 +420,14 @@ fn digest(text: &str) -> String {
 /// A document's title, visibility, `text_from_ms` and text stamp.
 type MetaFields = (String, VisibleTo, i64, String);
 
-fn material_meta(store: &dyn Store, course_id: &str, id: &str) -> Result<Option<MetaFields>> {
-    let Some(it) = store.record(tables::Materials, &key2(course_id, id))? else { return Ok(None) };
-    let module = store.record(tables::Modules, &key2(course_id, &it.module_id))?;
+fn material_meta(store: &dyn Store, course_id: &CourseId, id: &str) -> Result<Option<MetaFields>> {
+    let Some(it) = store.get(tables::Materials, (course_id, id))? else { return Ok(None) };
+    let module = store.get(tables::Modules, (course_id, &it.module_id))?;
     let module_release_ms = module.and_then(|record| record.module).and_then(|module| module.release_at_ms);
     let from_ms = it.release_at_ms.max(module_release_ms).unwrap_or(0);
     // Earlier releases indexed Word documents and notebooks without their text. A different stamp makes the index read
     // them again.
-    let file = if it.kind() == MaterialKind::Other { store.record(tables::Files, &key1(&it.file_id))? } else { None };
+    let file = if it.kind() == MaterialKind::Other { store.get(tables::Files, &it.file_id)? } else { None };
     let stamp = match it.kind() {
         // Earlier releases garbled the formulas of PDFs.
         MaterialKind::Pdf => format!("{}.formulas", it.file_id),
@@ -447,7 +447,7 @@ fn extension_with_text(file_name: &str) -> Option<&'static str> {
     ["docx", "ipynb"].into_iter().find(|it| it.eq_ignore_ascii_case(extension))
 }
 
-fn assignment_meta(store: &dyn Store, course_id: &str, id: &str) -> Result<Option<MetaFields>> {
+fn assignment_meta(store: &dyn Store, course_id: &CourseId, id: &str) -> Result<Option<MetaFields>> {
     let Some(it) = lookup::assignment(store, course_id, id)? else { return Ok(None) };
     let settings = it.settings.clone().unwrap_or_default();
     let visible_to =
@@ -462,15 +462,15 @@ fn assignment_meta(store: &dyn Store, course_id: &str, id: &str) -> Result<Optio
 }
 
 /// Returns a document's current text, or `None` if the document no longer exists or has no text.
-pub fn text(store: &dyn Store, course_id: &str, document: &DocumentId) -> Result<Option<Text>> {
+pub fn text(store: &dyn Store, course_id: &CourseId, document: &DocumentId) -> Result<Option<Text>> {
     let one_page = |text: String| {
         Text::Pages(vec![v1::Page { number: 1, text: without_comments(&text).into_owned(), scanned: false }])
     };
     Ok(match document {
         DocumentId::Material(id) => {
-            let record = store.record(tables::Materials, &key2(course_id, id))?;
+            let record = store.get(tables::Materials, (course_id, id))?;
             let Some(record) = record else { return Ok(None) };
-            let file = store.record(tables::Files, &key1(&record.file_id))?;
+            let file = store.get(tables::Files, &record.file_id)?;
             let file =
                 file.filter(|file| record.kind() != MaterialKind::Other || extension_with_text(&file.name).is_some());
             file.map(|file| Text::File(record.kind(), file))
@@ -479,7 +479,7 @@ pub fn text(store: &dyn Store, course_id: &str, document: &DocumentId) -> Result
             .and_then(|it| it.settings)
             .map(|settings| one_page(settings.description)),
         DocumentId::Thread(number) => {
-            let record = store.record(tables::Threads, &key2(course_id, *number))?;
+            let record = store.get(tables::Threads, (course_id, *number))?;
             record.map(|thread| messages(store, &thread.thread_id)).transpose()?.map(Text::Pages)
         }
         DocumentId::Announcement(id) => announcements::body(store, course_id, id)?.map(one_page),
@@ -488,10 +488,10 @@ pub fn text(store: &dyn Store, course_id: &str, document: &DocumentId) -> Result
 
 /// Returns a thread's latest messages, oldest first. Omits messages that are hidden or await the staff's approval.
 fn messages(store: &dyn Store, thread_id: &str) -> StoreResult<Vec<v1::Page>> {
-    let (prefix, mut after) = (key1(thread_id), None);
+    let (prefix, mut after) = (thread_id, None);
     let (mut pages, mut bytes) = (Vec::new(), 0);
     loop {
-        let rows = store.prefix(tables::ThreadMessages, &prefix, after.as_deref(), Order::Descending, BATCH_SIZE)?;
+        let rows = store.prefix(tables::ThreadMessages, prefix, after.as_deref(), Order::Descending, BATCH_SIZE)?;
         let last_batch = rows.len() < BATCH_SIZE;
         for (key, value) in rows {
             let message: ThreadMessageRecord = decode(Table::ThreadMessages, &value)?;

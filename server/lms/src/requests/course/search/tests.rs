@@ -14,10 +14,10 @@ fn found(class: &Class, who: &str) -> Vec<(SearchKind, String, bool)> {
 /// Returns two candidates for each document in the course: a title match and a text match.
 fn candidates(class: &Class) -> Vec<Candidate> {
     let (store, course_id) = (&class.world.store, &class.course_id);
-    let metas = documents(store, course_id)
+    let metas = documents(store, CourseId::new(course_id))
         .unwrap()
         .into_iter()
-        .map(|it| document_meta(store, course_id, &it).unwrap().unwrap());
+        .map(|it| document_meta(store, CourseId::new(course_id), &it).unwrap().unwrap());
     let both = metas.flat_map(|meta| {
         [0, 1].map(|page| Candidate {
             course_id: course_id.clone(),
@@ -98,7 +98,7 @@ fn user_can_search_only_own_courses() {
     let (now_ms, later) = (class.world.now_ms, class.world.now_ms + HOUR_MS);
     let id = class.assignment("hw1", 1, |it| (it.unlock_at_ms, it.due_at_ms) = (Some(later), Some(later)));
     let opens = |class: &Class| {
-        document_meta(&class.world.store, &class.course_id, &DocumentId::Assignment(id.clone()))
+        document_meta(&class.world.store, class.course_id(), &DocumentId::Assignment(id.clone()))
             .unwrap()
             .unwrap()
             .text_from_ms
@@ -166,7 +166,7 @@ fn hidden_messages_are_not_searchable() {
     class.world.run::<v1::HideMessageResponse>("tom", Body::HideMessage(hide)).unwrap();
     assert_eq!(hit_pages(&class), [0], "the thread matches but the hidden message doesn't");
     let thread = DocumentId::Thread(1);
-    assert_eq!(text(&class.world.store, &class.course_id, &thread).unwrap(), Some(Text::Pages(Vec::new())));
+    assert_eq!(text(&class.world.store, class.course_id(), &thread).unwrap(), Some(Text::Pages(Vec::new())));
     let make_private = v1::MakeThreadPrivateRequest { course: "cs101".into(), number: 1, ..Default::default() };
     class.world.run::<v1::MakeThreadPrivateResponse>("tom", Body::MakeThreadPrivate(make_private)).unwrap();
     assert_eq!((hit_pages(&class), found(&class, "ada")), (vec![], vec![]));

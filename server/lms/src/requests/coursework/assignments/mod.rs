@@ -35,9 +35,9 @@ use crate::rules::{
     anonymity, audit, checks, deadline_sweep, formulas, missing, schedule, settle, starter_versions, stored_files,
     unknown_fields,
 };
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, limits, validate};
@@ -48,17 +48,17 @@ pub(crate) fn create_assignment(
     request: &v1::CreateAssignmentRequest,
 ) -> Result<v1::CreateAssignmentResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     validate::slug("slug", &request.slug)?;
     let mut settings = check_settings(request.settings.as_ref())?;
     settings.group = group::resolve_id(&*tx.store, course_id, &settings.group)?;
-    let slug_key = key2(course_id, &request.slug);
-    if tx.store.contains(tables::AssignmentsBySlug, &slug_key)? {
+    let slug_key = (course_id, &*request.slug);
+    if tx.store.contains(tables::AssignmentsBySlug, slug_key)? {
         let (course, slug) = (&access.course.slug, &request.slug);
         return refuse(because::assignment_exists(&course, &slug));
     }
     let limit = limits::ASSIGNMENTS_PER_COURSE;
-    if tx.store.prefix(tables::Assignments, &key1(course_id), None, Order::Ascending, limit)?.len() >= limit {
+    if tx.store.prefix(tables::Assignments, course_id, None, Order::Ascending, limit)?.len() >= limit {
         return refuse(because::too_many_assignments(&access.course.slug, &limit));
     }
     check_quiz(&*tx.store, None, &settings)?;
@@ -69,9 +69,10 @@ pub(crate) fn create_assignment(
     formulas::check_prerequisite(&*tx.store, &access, &request.slug, None, &mut settings)?;
     let number = next_number(tx, course_id)?;
     let assignment_id = tx.ids.next_id();
-    let attachment_file_ids = take_attachments(tx, course_id, &request.attachments_upload_id, &assignment_id)?;
+    let attachment_file_ids =
+        take_attachments(tx, course_id, &request.attachments_upload_id, AssignmentId::new(&assignment_id))?;
     let mut assignment = AssignmentRecord {
-        course_id: course_id.clone(),
+        course_id: course_id.into(),
         slug: request.slug.clone(),
         settings: Some(settings),
         attachment_file_ids,
@@ -111,7 +112,7 @@ pub(crate) fn update_assignment(
     check_revision(request.revision, before.revision, || Ok(because::assignment_changed(&before.slug)))?;
     let settings = unknown_fields::keep_optional(tx, request.settings.as_ref(), before.settings.as_ref())?;
     let mut settings = check_settings(settings.as_ref())?;
-    settings.group = group::resolve_id(&*tx.store, &access.course.course_id, &settings.group)?;
+    settings.group = group::resolve_id(&*tx.store, access.course.id(), &settings.group)?;
     check_quiz(&*tx.store, Some(&before), &settings)?;
     check_late_settings(&*tx.store, &access, before.settings.as_ref(), &settings)?;
     settings.sections = resolve_audience(&*tx.store, &access, audience::section_ids(&before), &settings.sections)?;
@@ -147,8 +148,7 @@ pub(crate) fn update_assignment(
     }
     record_publish_time(tx, Some(&before), &mut assignment);
     if let Some(upload_id) = &request.attachments_upload_id {
-        assignment.attachment_file_ids =
-            take_attachments(tx, &access.course.course_id, upload_id, &assignment.assignment_id)?;
+        assignment.attachment_file_ids = take_attachments(tx, access.course.id(), upload_id, assignment.id())?;
     }
     starter_versions::update(tx, &before, &mut assignment, request.forget_starters)?;
     audit_changes(tx, &access, &before, &assignment, &request.reason);
@@ -176,10 +176,10 @@ fn recalculate(tx: &mut Tx<'_, '_>, before: &AssignmentRecord, after: &Assignmen
     } else if (&old.late_rule, &old.group, old.points_for_submitting, old.published, &old.sections)
         != (&new.late_rule, &new.group, new.points_for_submitting, new.published, &new.sections)
     {
-        settle::rules_changed(tx, &after.course_id, vec![after.assignment_id.clone()], None)?;
+        settle::rules_changed(tx, after.course_id(), vec![after.assignment_id.clone()], None)?;
     }
     if old.retake != new.retake {
-        settle::late_rules_changed(tx, &after.course_id, None)?;
+        settle::late_rules_changed(tx, after.course_id(), None)?;
     }
     Ok(())
 }
@@ -206,7 +206,7 @@ fn audit_audience(
     after: &AssignmentRecord,
     reason: &str,
 ) -> StoreResult<()> {
-    let (course_id, old, new) = (&*after.course_id, audience::section_ids(before), audience::section_ids(after));
+    let (course_id, old, new) = (after.course_id(), audience::section_ids(before), audience::section_ids(after));
     if old == new {
         return Ok(());
     }
@@ -232,7 +232,7 @@ fn check_late_settings(
         return Ok(());
     }
     access.require_instructor()?;
-    late_settings::check_assignment(store, &access.course.course_id, after)
+    late_settings::check_assignment(store, access.course.id(), after)
 }
 
 /// Deletes an assignment that has no submissions or grades. Its slug can then be reused.
@@ -247,18 +247,18 @@ pub(crate) fn delete_assignment(
         let slug = &assignment.slug;
         return refuse(because::cannot_delete_assignment(&slug));
     }
-    formulas::check_deletion(&*tx.store, &assignment.course_id, &assignment.assignment_id)?;
+    formulas::check_deletion(&*tx.store, assignment.course_id(), &assignment.assignment_id)?;
     for file_id in std::mem::take(&mut assignment.attachment_file_ids) {
         stored_files::delete_file(tx, &file_id)?;
     }
-    starter_versions::delete(tx, &assignment.assignment_id)?;
+    starter_versions::delete(tx, assignment.id())?;
     checks::bundle::delete_checker(tx, &assignment)?;
-    tx.delete(tables::AssignmentsBySlug, key2(&assignment.course_id, &assignment.slug));
+    tx.delete(tables::AssignmentsBySlug, (assignment.course_id(), &assignment.slug));
     assignment.deleted = true;
     audit::write(
         tx,
         audit::Entry {
-            course_id: &access.course.course_id,
+            course_id: access.course.id(),
             action: "assignment.delete",
             subject: &format!("{}/{}", access.course.slug, assignment.slug),
             before: &assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default(),
@@ -291,9 +291,8 @@ pub fn list_assignments(view: &View<'_>, request: &v1::ListAssignmentsRequest) -
     let former = FormerStudents::for_caller(view.store, &access)?;
     let terms = Terms::of_caller(view, &access)?;
     let mut headcount = Headcount::default();
-    let prefix = key1(&access.course.course_id);
     let (assignments, next_page_token) =
-        paging::collect(view.store, tables::Assignments, &prefix, Order::Ascending, &page, |_, bytes| {
+        paging::collect(view.store, tables::Assignments, access.course.id(), Order::Ascending, &page, |_, bytes| {
             let assignment: AssignmentRecord = decode(Table::Assignments, bytes)?;
             if !assignment::is_visible(view.store, &access, &assignment)? {
                 return Ok(None);
@@ -320,17 +319,16 @@ fn my_submission_state(
     let user_id = view.actor.user_id();
     let effective_attempt::EffectiveAttempt { submission, attempts, .. } =
         effective_attempt::visible(view, access, assignment, user_id)?;
-    let key = key2(&assignment.assignment_id, user_id);
-    let grade = view.store.record(tables::Grades, &key)?;
+    let key = (assignment.id(), user_id);
+    let grade = view.store.get(tables::Grades, key)?;
     let unset = v1::AssignmentSettings::default();
     let settings = assignment.settings.as_ref().unwrap_or(&unset);
-    let uploading = submission::is_uploading(view, &assignment.assignment_id, user_id)?;
-    let is_taking_quiz =
-        quiz::is_quiz(assignment) && attempt::has_open_attempt(view.store, &assignment.assignment_id, user_id)?;
+    let uploading = submission::is_uploading(view, assignment.id(), user_id)?;
+    let is_taking_quiz = quiz::is_quiz(assignment) && attempt::has_open_attempt(view.store, assignment.id(), user_id)?;
     let can_be_late = dates.due_at_ms.is_some() && !dates.excused && dates::takes_submissions(settings);
-    let policy = if can_be_late { policy::read(view.store, &assignment.course_id)?.policy } else { None };
+    let policy = if can_be_late { policy::read(view.store, assignment.course_id())?.policy } else { None };
     let policy = policy.unwrap_or_default();
-    let late_work = late_work::pending_assignment_ids(view.store, &assignment.course_id, user_id)?;
+    let late_work = late_work::pending_assignment_ids(view.store, assignment.course_id(), user_id)?;
     Ok(v1::MySubmissionState {
         late_work_waits: late_work.contains(&assignment.assignment_id),
         resubmission_needs_staff: attempt_lock::holds_all(view.store, assignment, user_id)?,
@@ -342,16 +340,16 @@ fn my_submission_state(
         due_at_ms: dates.due_at_ms,
         lock_at_ms: dates.lock_at_ms,
         score: grade.filter(|grade| grade.posted).map(|grade| grade.entered_score - grade.points_deducted),
-        has_draft: drafts::has_any(view.store, &assignment.assignment_id, user_id)?,
+        has_draft: drafts::has_any(view.store, assignment.id(), user_id)?,
         uploading,
         excused: dates.excused,
         allowed_attempts: dates.allowed_attempts(settings),
         late_policy: policy.late.filter(|late| late.deduct > 0),
-        late_days_left: lateness::late_days_left(view.store, &assignment.course_id, user_id, &policy)?,
+        late_days_left: lateness::late_days_left(view.store, assignment.course_id(), user_id, &policy)?,
         under_way: is_taking_quiz,
         tests: None,
         over: !is_taking_quiz && is_over(view, assignment, dates)?,
-        joined_later: submission.is_none() && team::attempts_used(view.store, &assignment.assignment_id, user_id)? > 0,
+        joined_later: submission.is_none() && team::attempts_used(view.store, assignment.id(), user_id)? > 0,
     })
 }
 
@@ -366,8 +364,7 @@ fn is_over(view: &View<'_>, assignment: &AssignmentRecord, dates: &EffectiveDate
     }
     let accepts_late_work = accepts_submissions(assignment) && !is_locked;
     Ok(dates.is_late(view.now_ms)
-        && (!accepts_late_work
-            || team::attempts_used(view.store, &assignment.assignment_id, view.actor.user_id())? > 0))
+        && (!accepts_late_work || team::attempts_used(view.store, assignment.id(), view.actor.user_id())? > 0))
 }
 
 /// Records the publication time if the assignment has just been published. Student notifications use this time.
@@ -393,10 +390,10 @@ fn accepts_submissions(assignment: &AssignmentRecord) -> bool {
 }
 
 /// Allocates the course's next assignment number.
-fn next_number(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<u32> {
-    let mut course: CourseRecord = tx.store.record(tables::Courses, &key1(course_id))?.unwrap_or_default();
+fn next_number(tx: &mut Tx<'_, '_>, course_id: &CourseId) -> StoreResult<u32> {
+    let mut course: CourseRecord = tx.store.get(tables::Courses, course_id)?.unwrap_or_default();
     course.last_assignment_number += 1;
-    tx.put(tables::Courses, key1(course_id), &course);
+    tx.put(tables::Courses, course_id, &course);
     Ok(course.last_assignment_number)
 }
 
@@ -420,22 +417,27 @@ fn check_quiz(store: &dyn Store, before: Option<&AssignmentRecord>, settings: &v
 }
 
 fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, notify_students: bool) -> Result<()> {
-    tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), assignment);
+    tx.put(tables::Assignments, (assignment.course_id(), assignment.id()), assignment);
     teams::update_team_set_index(tx, assignment)?;
     let has_formulas = !admission::prerequisite(assignment).is_empty()
-        || policy::read(&*tx.store, &assignment.course_id)?.bindings.is_some();
+        || policy::read(&*tx.store, assignment.course_id())?.bindings.is_some();
     if has_formulas {
-        formulas::bind(tx, &assignment.course_id, Occasion::OtherChange)?;
+        formulas::bind(tx, assignment.course_id(), Occasion::OtherChange)?;
     }
     if let Some(settings) = assignment.settings.as_ref().filter(|settings| settings.published && !assignment.deleted) {
-        schedule::release(tx, settings.unlock_at_ms, &assignment.course_id, &assignment.assignment_id);
+        schedule::release(tx, settings.unlock_at_ms, assignment.course_id(), &assignment.assignment_id);
     }
     let audience = if notify_students { Audience::Course } else { Audience::Staff };
-    tx.event(EventKind::Assignment, &assignment.course_id, &assignment.assignment_id, audience);
+    tx.event(EventKind::Assignment, assignment.course_id(), &assignment.assignment_id, audience);
     Ok(())
 }
 
-fn take_attachments(tx: &mut Tx<'_, '_>, course_id: &str, upload_id: &str, assignment_id: &str) -> Result<Vec<String>> {
+fn take_attachments(
+    tx: &mut Tx<'_, '_>,
+    course_id: &CourseId,
+    upload_id: &str,
+    assignment_id: &AssignmentId,
+) -> Result<Vec<String>> {
     if upload_id.is_empty() {
         return Ok(Vec::new());
     }
@@ -473,7 +475,7 @@ fn audit_changes(
         ("assignment.anonymous", describe_anonymity(&old), describe_anonymity(&new)),
     ] {
         if before != after {
-            let (course_id, subject) = (&*access.course.course_id, subject.clone());
+            let (course_id, subject) = (access.course.id(), subject.clone());
             audit::write(
                 tx,
                 audit::Entry { course_id, action, subject: &subject, before: &before, after: &after, reason: &reason },
@@ -493,7 +495,7 @@ fn describe_anonymity(settings: &v1::AssignmentSettings) -> Words {
 fn to_proto(view: &View<'_>, access: &CourseAccess, assignment: AssignmentRecord) -> Result<v1::Assignment> {
     // Finding the former students takes a scan of the class, which an assignment without work doesn't need.
     let has_counts = access.is_staff() && {
-        let counts = assignment_counts::of(view.store, &assignment.assignment_id)?;
+        let counts = assignment_counts::of(view.store, assignment.id())?;
         counts.submitted > 0 || counts.graded > 0 || counts.posted > 0
     };
     let former = if has_counts { FormerStudents::for_caller(view.store, access)? } else { FormerStudents::default() };
@@ -506,7 +508,7 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, assignment: AssignmentRecord
 fn to_proto_with(
     view: &View<'_>,
     access: &CourseAccess,
-    assignment: AssignmentRecord,
+    mut assignment: AssignmentRecord,
     section_view: Option<&SectionView>,
     former: &FormerStudents,
     headcount: &mut Headcount,
@@ -521,7 +523,7 @@ fn to_proto_with(
         let (students, counts) = if let Some(section_view) = section_view {
             (section_view.students(), section_view.counts(assignment.number))
         } else {
-            let stored = assignment_counts::of(view.store, &assignment.assignment_id)?;
+            let stored = assignment_counts::of(view.store, assignment.id())?;
             (access.course.student_count, former.subtract(stored, assignment.number))
         };
         Some(v1::AssignmentCounts {
@@ -537,9 +539,10 @@ fn to_proto_with(
     let admission = if mine.is_some() { admission::of(view.store, &assignment, view.actor.user_id())? } else { None };
     let content_hidden = dates.is_some_and(|dates| !dates.is_unlocked(view.now_ms));
     let names_hidden = access.is_staff() && anonymous::is_active(&assignment);
-    let (mut settings, mut attachments) = (assignment.settings, assignment.attachment_file_ids);
+    let mut settings = assignment.settings.take();
+    let mut attachments = std::mem::take(&mut assignment.attachment_file_ids);
     if let Some(settings) = &mut settings {
-        settings.sections = sections::names(view.store, &access.course.course_id, &settings.sections)?;
+        settings.sections = sections::names(view.store, access.course.id(), &settings.sections)?;
         settings.description = document::text_for(access, &settings.description);
     }
     if content_hidden {
@@ -552,10 +555,10 @@ fn to_proto_with(
     let team = if team_set.is_empty() {
         None
     } else {
-        team::visible_team(view.store, access, &assignment.assignment_id, view.actor.user_id())?
+        team::visible_team(view.store, access, assignment.id(), view.actor.user_id())?
     };
     Ok(v1::Assignment {
-        team_set: team::set_name(view.store, &access.course.course_id, team_set)?,
+        team_set: team::set_name(view.store, access.course.id(), team_set)?,
         team,
         attachments: file::file_refs(view.store, &attachments)?,
         assignment_id: assignment.assignment_id,

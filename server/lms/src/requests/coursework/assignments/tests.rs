@@ -64,7 +64,7 @@ fn get(class: &Class, who: &str) -> RequestResult<v1::Assignment> {
 }
 
 fn audit_records(class: &Class) -> Vec<AuditRecord> {
-    let rows = class.world.store.records(Table::Audit, &[], None, Order::Ascending, 100).unwrap();
+    let rows = class.world.store.records(tables::Audit, (), None, Order::Ascending, 100).unwrap();
     rows.into_iter().map(|(_, record)| crate::rules::audit::render(record)).collect()
 }
 

@@ -11,9 +11,11 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::missed_work::MeetingTimes;
 use crate::records::{dates, effective_attempt, extension, grade};
 use crate::rules::audit;
-use crate::store::keys::{NO_ID, key1, key2, key3};
+use crate::store::keys::NO_ID;
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
+use crate::store::tables::Prefix;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
 /// How long a code works by default. A short lifetime makes it harder to share the code with absent students.
@@ -40,13 +42,13 @@ pub(crate) fn open_room_code(
     let score = request.score.unwrap_or(points_possible(&assignment));
     grade::check_score(&assignment, score)?;
 
-    let (course_id, now_ms) = (&*assignment.course_id, tx.now_ms());
+    let (course_id, now_ms) = (assignment.course_id(), tx.now_ms());
     let mut taken = Vec::new();
-    for (key, other) in all(&*tx.store, &key1(course_id))? {
+    for (key, other) in all(&*tx.store, course_id)? {
         if is_valid(&*tx.store, &other, now_ms)? {
             taken.push(other.code);
         } else {
-            tx.delete(tables::RoomCodes, key);
+            tx.delete_row(tables::RoomCodes, key);
         }
     }
     // Students can't predict the code. It is derived from an id generated from the Raft leader's random seed, and no
@@ -61,10 +63,10 @@ pub(crate) fn open_room_code(
         assignment::is_meeting(&assignment) && !(access.is_limited() && score > points_possible(&assignment));
     let members_only = !admits_guests(&*tx.store, &access, &assignment)?
         || (section_id.is_some() && !is_for_guests && tx.context.feature_level >= levels::REACH);
-    let key = key3(course_id, &assignment.assignment_id, section_id.as_deref().unwrap_or(NO_ID));
+    let key = (course_id, assignment.id(), section_id.as_deref().unwrap_or(NO_ID));
     let record = RoomCodeRecord {
         assignment_id: assignment.assignment_id.clone(),
-        section_id: section_id.unwrap_or_default(),
+        section_id: section_id.clone().unwrap_or_default(),
         code,
         opened_by_user_id: tx.actor.user_id().into(),
         opened_at_ms: now_ms,
@@ -94,13 +96,13 @@ pub(crate) fn close_room_code(
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = open_meeting(&*tx.store, &access, &request.assignment)?;
     let section_id = room(&*tx.store, &access, &request.section)?;
-    let (course_id, assignment_id) = (&assignment.course_id, &assignment.assignment_id);
+    let (course_id, assignment_id) = (assignment.course_id(), assignment.id());
     let mut response = v1::CloseRoomCodeResponse::default();
     let times = MeetingTimes::read(&*tx.store, &assignment)?;
-    for (key, code) in all(&*tx.store, &key2(course_id, assignment_id))? {
+    for (key, code) in all(&*tx.store, (course_id, assignment_id))? {
         if assists_in(&access, &code.section_id) && section_id.as_ref().is_none_or(|id| *id == code.section_id) {
             response.closed += u32::from(is_valid(&*tx.store, &code, tx.now_ms())?);
-            tx.delete(tables::RoomCodes, key);
+            tx.delete_row(tables::RoomCodes, key);
         }
     }
     tx.event(EventKind::Grading, course_id, assignment_id, Audience::Staff);
@@ -108,7 +110,7 @@ pub(crate) fn close_room_code(
         return Ok(response);
     }
     for student in enrollment::of_course(&*tx.store, course_id)? {
-        let (store, user_id) = (&*tx.store, &student.user_id);
+        let (store, user_id) = (&*tx.store, student.user_id());
         let was_expected = enrollment::is_current_student(&student)
             && access.sees(&student)
             && section_id.as_ref().is_none_or(|id| sections::contains(&student, id))
@@ -119,7 +121,7 @@ pub(crate) fn close_room_code(
         if was_expected {
             let mark = CheckInRecord { section_id: section_id.clone().unwrap_or_default(), ..CheckInRecord::default() };
             let grader_id = tx.actor.user_id().to_owned();
-            record(tx, &access, &assignment, user_id, (mark, 0), grader_id)?;
+            record(tx, &access, &assignment, user_id, (mark, 0), grader_id.into())?;
             response.marked_absent += 1;
         }
     }
@@ -138,7 +140,7 @@ pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Res
     {
         return refuse(because::room_code_of_other_section());
     }
-    let before = grade::grade(&*tx.store, &assignment.assignment_id, &student.user_id)?;
+    let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
     let repeated = before.as_ref().is_some_and(|grade| grade.check_in.as_ref().is_some_and(|mark| mark.present));
     let grade = match before {
         Some(before) if repeated => before,
@@ -158,10 +160,10 @@ pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Res
         }
         _ => {
             let mark = CheckInRecord { present: true, by_code: true, section_id: code.section_id };
-            record(tx, &access, &assignment, &student.user_id, (mark, code.score), code.opened_by_user_id)?
+            record(tx, &access, &assignment, student.user_id(), (mark, code.score), code.opened_by_user_id)?
         }
     };
-    let host = host_section(&grade, &student).map(|id| sections::name(&*tx.store, &student.course_id, id));
+    let host = host_section(&grade, &student).map(|id| sections::name(&*tx.store, student.course_id(), id));
     Ok(v1::CheckInResponse {
         course_slug: access.course.slug.clone(),
         assignment_slug: assignment.slug.clone(),
@@ -176,9 +178,9 @@ pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Res
 /// Returns an assignment's unexpired check-in codes, for the sections in which the caller may take attendance.
 pub(super) fn list(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<Vec<v1::RoomCode>> {
     let mut codes = Vec::new();
-    for (_, code) in all(view.store, &key2(&assignment.course_id, &assignment.assignment_id))? {
+    for (_, code) in all(view.store, (assignment.course_id(), assignment.id()))? {
         if assists_in(access, &code.section_id) && is_valid(view.store, &code, view.now_ms)? {
-            codes.push(to_proto(view.store, &assignment.course_id, code)?);
+            codes.push(to_proto(view.store, assignment.course_id(), code)?);
         }
     }
     Ok(codes)
@@ -191,7 +193,7 @@ fn find(view: &View<'_>, request: &v1::CheckInRequest) -> Result<(CourseAccess, 
         if !access.is_student() {
             continue;
         }
-        for (_, code) in all(view.store, &key1(&access.course.course_id))? {
+        for (_, code) in all(view.store, access.course.id())? {
             if code.code == typed && is_valid(view.store, &code, view.now_ms)? {
                 return Ok((access, code));
             }
@@ -200,7 +202,7 @@ fn find(view: &View<'_>, request: &v1::CheckInRequest) -> Result<(CourseAccess, 
     refuse(because::wrong_room_code())
 }
 
-fn all(store: &dyn Store, prefix: &[u8]) -> StoreResult<Vec<(Vec<u8>, RoomCodeRecord)>> {
+fn all(store: &dyn Store, prefix: impl Prefix<tables::RoomCodes>) -> StoreResult<Vec<(Vec<u8>, RoomCodeRecord)>> {
     store.records(tables::RoomCodes, prefix, None, Order::Ascending, usize::MAX)
 }
 
@@ -215,7 +217,7 @@ fn digits(id: &str) -> String {
     format!("{:06}", u32::from_be_bytes([a, b, c, d]) % 1_000_000)
 }
 
-fn to_proto(store: &dyn Store, course_id: &str, record: RoomCodeRecord) -> StoreResult<v1::RoomCode> {
+fn to_proto(store: &dyn Store, course_id: &CourseId, record: RoomCodeRecord) -> StoreResult<v1::RoomCode> {
     let section = match &*record.section_id {
         "" => String::new(),
         id => sections::name(store, course_id, id)?,

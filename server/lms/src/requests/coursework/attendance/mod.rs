@@ -23,12 +23,11 @@ use crate::rules::checks::scores;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
 use crate::rules::{audit, counts, settle};
-use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::Table;
-use crate::store::{Order, Store, StoreResult, levels, limits, lookup};
+use crate::store::{Order, Store, StoreResult, levels, limits, lookup, tables};
 
 pub(crate) use codes::{check_in, close_room_code, open_room_code};
 
@@ -42,17 +41,16 @@ pub fn list_attendance(view: &View<'_>, request: &v1::ListAttendanceRequest) -> 
     let has_guests = admits_guests(view.store, &access, &assignment)?;
     let times = MeetingTimes::read(view.store, &assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key1(&access.course.course_id);
-    let rows = (Table::Enrollments, &*prefix, Order::Ascending);
+    let rows = (tables::Enrollments, access.course.id(), Order::Ascending);
     let (rows, next_page_token) = paging::scan(view.store, rows, &page, |student: EnrollmentRecord| {
         if !enrollment::is_graded_student(&student) {
             return Ok(None);
         }
-        let grade = grade::grade(view.store, &assignment.assignment_id, &student.user_id)?;
+        let grade = grade::grade(view.store, assignment.id(), student.user_id())?;
         let host = grade.as_ref().and_then(|grade| host_section(grade, &student));
         let is_listed = (access.sees(&student) || (has_guests && host.is_some_and(|id| assists_in(&access, id))))
             && section_id.as_deref().is_none_or(|id| sections::contains(&student, id) || host == Some(id))
-            && audience::includes(view.store, &assignment, &student.user_id)?;
+            && audience::includes(view.store, &assignment, student.user_id())?;
         if !is_listed {
             return Ok(None);
         }
@@ -87,8 +85,8 @@ pub(crate) fn mark_attendance(
     let mut rows = Vec::new();
     for name in &request.users {
         let student = find_attendee(&*tx.store, &access, &assignment, name)?;
-        let username = lookup::person(&*tx.store, &student.user_id)?.username;
-        let before = grade::grade(&*tx.store, &assignment.assignment_id, &student.user_id)?;
+        let username = lookup::person(&*tx.store, student.user_id())?.username;
+        let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
         if !access.sees(&student) {
             if score > points_possible(&assignment) && tx.context.feature_level >= levels::REACH {
                 return refuse(because::extra_credit_for_guest(&username));
@@ -105,11 +103,11 @@ pub(crate) fn mark_attendance(
             return refuse(because::grade_is_not_attendance(&username, &assignment.slug));
         }
         if presence == Presence::Unspecified {
-            clear(tx, &access, &assignment, &student.user_id)?;
+            clear(tx, &access, &assignment, student.user_id())?;
         } else {
             let mark = CheckInRecord { present, by_code: false, section_id: room_id.clone() };
             let grader_id = tx.actor.user_id().to_owned();
-            record(tx, &access, &assignment, &student.user_id, (mark, score), grader_id)?;
+            record(tx, &access, &assignment, student.user_id(), (mark, score), grader_id.into())?;
         }
         rows.push(row(&*tx.store, &assignment, &student)?);
     }
@@ -161,7 +159,7 @@ fn admits_guests(store: &dyn Store, access: &CourseAccess, assignment: &Assignme
 
 /// Returns true if a student can attend. Being a guest gives nobody an assignment that is only for other sections.
 fn can_attend(store: &dyn Store, assignment: &AssignmentRecord, student: &EnrollmentRecord) -> StoreResult<bool> {
-    Ok(store.feature_level()? < levels::REACH || audience::includes(store, assignment, &student.user_id)?)
+    Ok(store.feature_level()? < levels::REACH || audience::includes(store, assignment, student.user_id())?)
 }
 
 /// Looks up a student by name. The student must be visible to the caller, unless the caller may check in guests from
@@ -173,7 +171,7 @@ fn find_attendee(
     name: &str,
 ) -> Result<EnrollmentRecord> {
     if let Some(user) = lookup::user(store, name)?.and_then(|record| record.user)
-        && let Some(student) = enrollment::find(store, &access.course.course_id, &user.user_id)?
+        && let Some(student) = enrollment::find(store, access.course.id(), user.id())?
         && enrollment::is_graded_student(&student)
         && (access.sees(&student)
             || (admits_guests(store, access, assignment)? && can_attend(store, assignment, &student)?))
@@ -199,13 +197,13 @@ fn record(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     (mark, score): (CheckInRecord, i64),
     grader_user_id: String,
 ) -> Result<GradeRecord> {
-    late_terms::require_graded_retakes_paid(&*tx.store, &assignment.course_id, [(assignment, user_id)].into_iter())?;
+    late_terms::require_graded_retakes_paid(&*tx.store, assignment.course_id(), [(assignment, user_id)].into_iter())?;
     let student = lookup::person(&*tx.store, user_id)?;
-    let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let reason = match (mark.present, mark.by_code) {
         (true, true) => trail::present_by_code(),
         (true, false) => trail::present(),
@@ -214,7 +212,7 @@ fn record(
     let new_grade = NewGrade {
         score,
         feedback: before.as_ref().map(|grade| grade.feedback.clone()).unwrap_or_default(),
-        attempt: effective_attempt::attempt(&*tx.store, &assignment.assignment_id, user_id)?,
+        attempt: effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?,
         waive_late: false,
         grader_user_id,
         adjusted_by_user_id: String::new(),
@@ -234,8 +232,8 @@ fn record(
 }
 
 /// Removes a student's check-in or absence.
-fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
-    let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentRecord, user_id: &UserId) -> Result<()> {
+    let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let Some(before) = before.filter(|grade| grade.check_in.is_some()) else { return Ok(()) };
     if !before.feedback.is_empty() || !before.feedback_file_ids.is_empty() {
         let username = lookup::person(&*tx.store, user_id)?.username;
@@ -245,7 +243,7 @@ fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentReco
     settle::work_changed(tx, assignment, user_id, Cause::Grader)?;
     scores::restore_grade(tx, &access.course, assignment, user_id)?;
     let entry = audit::Entry {
-        course_id: &assignment.course_id,
+        course_id: assignment.course_id(),
         action: "grade.attendance",
         subject: &format!(
             "{}/{} {}",
@@ -259,8 +257,9 @@ fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentReco
     };
     audit::write(tx, entry);
     let student = user_id.to_owned();
-    let audience = if before.posted { Audience::UserAndStaff(student) } else { Audience::StaffOf(student) };
-    tx.event(EventKind::Grade, &assignment.course_id, &assignment.assignment_id, audience);
+    let audience =
+        if before.posted { Audience::UserAndStaff(student.into()) } else { Audience::StaffOf(student.into()) };
+    tx.event(EventKind::Grade, assignment.course_id(), &assignment.assignment_id, audience);
     notify_all_staff(tx, assignment);
     Ok(())
 }
@@ -268,11 +267,11 @@ fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentReco
 /// Notifies all staff that attendance changed. The usual grade event only reaches the staff of the student's own
 /// sections. If the student attended another section, that section's TA would miss it.
 fn notify_all_staff(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) {
-    tx.event(EventKind::Grading, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
+    tx.event(EventKind::Grading, assignment.course_id(), &assignment.assignment_id, Audience::Staff);
 }
 
 fn row(store: &dyn Store, assignment: &AssignmentRecord, student: &EnrollmentRecord) -> Result<v1::AttendanceRow> {
-    let grade = grade::grade(store, &assignment.assignment_id, &student.user_id)?;
+    let grade = grade::grade(store, assignment.id(), student.user_id())?;
     let grade = grade.as_ref();
     let mark = grade.and_then(|grade| grade.check_in.as_ref());
     let presence = match grade {
@@ -282,14 +281,14 @@ fn row(store: &dyn Store, assignment: &AssignmentRecord, student: &EnrollmentRec
     };
     let host = grade.and_then(|grade| host_section(grade, student));
     Ok(v1::AttendanceRow {
-        student: Some(lookup::person(store, &student.user_id)?),
-        sections: sections::names(store, &student.course_id, sections::ids(student))?,
+        student: Some(lookup::person(store, student.user_id())?),
+        sections: sections::names(store, student.course_id(), sections::ids(student))?,
         presence: presence.into(),
         score: grade.map(grade::score),
         marked_at_ms: grade.map(grade::given_at_ms),
         by_code: mark.is_some_and(|mark| mark.by_code),
-        guest_in: host.map(|id| sections::name(store, &student.course_id, id)).transpose()?.unwrap_or_default(),
-        excused: extension::in_effect(store, assignment, &student.user_id)?.excused,
+        guest_in: host.map(|id| sections::name(store, student.course_id(), id)).transpose()?.unwrap_or_default(),
+        excused: extension::in_effect(store, assignment, student.user_id())?.excused,
         away: false,
     })
 }

@@ -15,9 +15,9 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::{assignment, team};
 use crate::rules::quizzes::exams;
 use crate::rules::{team_work, usage};
-use crate::store::keys::{key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, limits, lookup, validate};
@@ -34,9 +34,9 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
     if team.is_some() {
         exams::require_no_running_exam(&*tx.store, &user_id)?;
     }
-    let owner = team.as_ref().map_or(&user_id, |team| &team.team_id).clone();
-    let head_key = key2(&assignment_id, &owner);
-    let head = tx.store.record(tables::Drafts, &head_key)?;
+    let owner = team.as_ref().map_or(&*user_id, |team| UserId::new(&team.team_id)).to_owned();
+    let head_key = (&*assignment_id, &*owner);
+    let head = tx.store.get(tables::Drafts, head_key)?;
     let mut head =
         head.unwrap_or(DraftHeadRecord { latest_revision: 0, oldest_revision: 1, apart_revisions: Vec::new() });
     let previous_latest = head.latest_revision;
@@ -50,25 +50,25 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
         saved_at_ms: tx.now_ms(),
         device_label,
         text: request.text.clone(),
-        writer_user_id: if team.is_some() { user_id.clone() } else { String::new() },
+        writer_user_id: if team.is_some() { user_id.to_string() } else { String::new() },
     };
     for number in pruned {
-        let key = key3(&assignment_id, &owner, number);
-        let old = tx.store.record(tables::DraftRevisions, &key)?;
+        let key = (&*assignment_id, &*owner, number);
+        let old = tx.store.get(tables::DraftRevisions, key)?;
         let old = old.unwrap_or_default();
-        let writer = if old.writer_user_id.is_empty() { &user_id } else { &old.writer_user_id };
-        usage::free_text(tx, &access.course.course_id, Some(writer), old.text.len())?;
+        let writer = if old.writer_user_id.is_empty() { &*user_id } else { old.writer_user_id() };
+        usage::free_text(tx, access.course.id(), Some(writer), old.text.len())?;
         tx.delete(tables::DraftRevisions, key);
     }
     usage::charge_text(tx, &access.course, Some(&user_id), revision.text.len())?;
-    tx.put(tables::DraftRevisions, key3(&assignment_id, &owner, revision.revision), &revision);
+    tx.put(tables::DraftRevisions, (&assignment_id, &owner, revision.revision), &revision);
     tx.put(tables::Drafts, head_key, &head);
     if let Some(team) = &team {
         let stays_open = tx.context.feature_level >= levels::JOIN_AFTER_DRAFT;
         team_work::mark_started(tx, &assignment_id, team, stays_open)?;
     }
-    for member in team.map_or_else(|| vec![user_id], |team| team.member_user_ids) {
-        tx.event(EventKind::Draft, &access.course.course_id, &assignment_id, Audience::User(member));
+    for member in team.map_or_else(|| vec![user_id.into()], |team| team.member_user_ids) {
+        tx.event(EventKind::Draft, access.course.id(), &assignment_id, Audience::User(member));
     }
     // Leave the text out of the response. The client already has the text, and the response is stored for retries.
     let saved = Some(to_proto(&*tx.store, revision, false)?);
@@ -105,10 +105,10 @@ pub fn get_draft(view: &View<'_>, request: &v1::GetDraftRequest) -> Result<v1::G
     let user_id = view.actor.user_id();
     let shared = readable_draft_owner(view, &access, &assignment_id)?;
     let owner = if request.own { user_id.to_owned() } else { shared };
-    let head = view.store.record(tables::Drafts, &key2(&assignment_id, &owner))?;
+    let head = view.store.get(tables::Drafts, (&assignment_id, &owner))?;
     let latest = head.as_ref().map_or(0, |head| head.latest_revision);
     let revision = if request.revision == 0 { latest } else { request.revision };
-    let found = view.store.record(tables::DraftRevisions, &key3(&assignment_id, &owner, revision))?;
+    let found = view.store.get(tables::DraftRevisions, (&assignment_id, &owner, revision))?;
     let found = found.ok_or_else(|| match &head {
         None => because::no_draft(&request.assignment),
         Some(head) => because::no_draft_revision(&revision, &head.oldest_revision, &head.latest_revision),
@@ -118,7 +118,7 @@ pub fn get_draft(view: &View<'_>, request: &v1::GetDraftRequest) -> Result<v1::G
         draft.apart_revisions = head.unwrap_or_default().apart_revisions;
     }
     if owner != user_id {
-        let own = view.store.record(tables::Drafts, &key2(&assignment_id, user_id))?;
+        let own = view.store.get(tables::Drafts, (&assignment_id, user_id))?;
         draft.own_revision = own.unwrap_or_default().latest_revision;
     }
     Ok(v1::GetDraftResponse { draft: Some(draft) })
@@ -133,9 +133,9 @@ pub fn list_draft_revisions(
     let assignment_id = find_assignment(view.store, &access, &request.assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let owner = readable_draft_owner(view, &access, &assignment_id)?;
-    let prefix = key2(&assignment_id, &owner);
+    let prefix = (&*assignment_id, &*owner);
     let (revisions, next_page_token) =
-        paging::collect(view.store, tables::DraftRevisions, &prefix, Order::Descending, &page, |_, bytes| {
+        paging::collect(view.store, tables::DraftRevisions, prefix, Order::Descending, &page, |_, bytes| {
             Ok(Some(to_proto(view.store, decode(Table::DraftRevisions, bytes)?, false)?))
         })?;
     Ok(v1::ListDraftRevisionsResponse { revisions, next_page_token })
@@ -143,26 +143,30 @@ pub fn list_draft_revisions(
 
 /// Returns the id that the caller's draft is stored under: their team's id, or else their user id. A user who has left
 /// the course can't read the team's draft, so their user id is returned.
-fn readable_draft_owner(view: &View<'_>, access: &CourseAccess, assignment_id: &str) -> StoreResult<String> {
+fn readable_draft_owner(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignment_id: &AssignmentId,
+) -> StoreResult<UserIdBuf> {
     let user_id = view.actor.user_id();
-    if access.has_left() { Ok(user_id.to_owned()) } else { team::draft_owner(view.store, assignment_id, user_id) }
+    if access.has_left() { Ok(user_id.into()) } else { team::draft_owner(view.store, assignment_id, user_id) }
 }
 
-fn find_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<String> {
+fn find_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentIdBuf> {
     access.require_student()?;
-    Ok(assignment::open(store, access, name)?.assignment_id)
+    Ok(assignment::open(store, access, name)?.id().to_owned())
 }
 
 /// Returns true if the student, or their team, has a draft for the assignment.
-pub(crate) fn has_any(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<bool> {
+pub(crate) fn has_any(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<bool> {
     let owner = team::draft_owner(store, assignment_id, user_id)?;
-    store.contains(tables::Drafts, &key2(assignment_id, &owner))
+    store.contains(tables::Drafts, (assignment_id, &owner))
 }
 
 fn to_proto(store: &dyn Store, record: DraftRevisionRecord, with_text: bool) -> StoreResult<v1::DraftRevision> {
     let writer = match &*record.writer_user_id {
         "" => None,
-        user_id => Some(lookup::person(store, user_id)?),
+        user_id => Some(lookup::person(store, UserId::new(user_id))?),
     };
     Ok(v1::DraftRevision {
         writer,

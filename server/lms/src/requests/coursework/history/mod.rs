@@ -8,9 +8,9 @@ use prost::Message as _;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{anonymous, assignment, file, git_history, starter, submission, team};
-use crate::store::keys::key3;
 use crate::store::paging::PAGE_BYTES;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreExt, StoreResult, levels, tables};
 
@@ -30,7 +30,7 @@ pub fn get_history(view: &View<'_>, request: &v1::GetHistoryRequest) -> Result<v
     if request.before == 0 && assignment::is_open_to(view, &access, &assignment)? {
         response.starters = starter::versions(view.store, &assignment)?;
     }
-    let team = team::team_for_assignment(view.store, &assignment.assignment_id, &user_id)?;
+    let team = team::team_for_assignment(view.store, assignment.id(), &user_id)?;
     let is_of_team = |attempt: &SubmissionRecord| team.as_ref().is_some_and(|team| team.team_id == attempt.team_id);
     let mut next = first_attempt(view, &assignment, &user_id, request.attempt)?;
     response.shared =
@@ -46,7 +46,7 @@ pub fn get_history(view: &View<'_>, request: &v1::GetHistoryRequest) -> Result<v
         }
         next = git_history::previous(view.store, &attempt)?;
         if request.before == 0 || attempt.attempt < request.before {
-            view.record_read(&access, &assignment.assignment_id, &user_id);
+            view.record_read(&access, assignment.id(), &user_id);
             let entry = to_proto(view, attempt, &user_id)?;
             bytes += entry.encoded_len();
             is_full = bytes >= PAGE_BYTES || entry.git.as_ref().is_some_and(|git| !git.packs.is_empty());
@@ -60,14 +60,14 @@ pub fn get_history(view: &View<'_>, request: &v1::GetHistoryRequest) -> Result<v
 fn first_attempt(
     view: &View<'_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> Result<Option<SubmissionRecord>> {
-    let id = &assignment.assignment_id;
+    let id = assignment.id();
     if attempt == 0 {
         return Ok(git_history::head(view.store, id, user_id)?);
     }
-    let Some(found) = view.store.record(tables::Submissions, &key3(id, user_id, attempt))? else {
+    let Some(found) = view.store.get(tables::Submissions, (id, user_id, attempt))? else {
         let attempts = submission::attempts_used(view.store, id, user_id)?;
         return refuse(because::no_such_attempt(&attempt, &assignment.slug, &attempts));
     };
@@ -82,7 +82,7 @@ fn may_read(
     view: &View<'_>,
     access: &CourseAccess,
     attempt: &SubmissionRecord,
-    user_id: &str,
+    user_id: &UserId,
     is_of_current_team: bool,
 ) -> StoreResult<bool> {
     if attempt.team_id.is_empty() || attempt.member_user_ids.iter().any(|member| member == user_id) {
@@ -91,7 +91,7 @@ fn may_read(
     if !access.is_staff() {
         return Ok(is_of_current_team);
     }
-    for member in &attempt.member_user_ids {
+    for member in attempt.member_user_ids() {
         if access.oversees(view.store, member)? {
             return Ok(true);
         }
@@ -99,7 +99,7 @@ fn may_read(
     Ok(false)
 }
 
-fn to_proto(view: &View<'_>, attempt: SubmissionRecord, user_id: &str) -> StoreResult<v1::HistoryAttempt> {
+fn to_proto(view: &View<'_>, attempt: SubmissionRecord, user_id: &UserId) -> StoreResult<v1::HistoryAttempt> {
     let attempt = team::with_text(view.store, attempt)?;
     Ok(v1::HistoryAttempt {
         extendable: git_history::is_extendable(view.store, &attempt, user_id)?,

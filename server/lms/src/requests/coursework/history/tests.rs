@@ -54,7 +54,7 @@ fn update(
     change: impl FnOnce(&mut v1::UpdateAssignmentRequest),
 ) -> Result<()> {
     class.world.now_ms += 1_000;
-    let before = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap();
+    let before = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap();
     let mut request = v1::UpdateAssignmentRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),
@@ -127,7 +127,7 @@ fn can_read(class: &Class, who: &str, file_id: &str) -> bool {
 }
 
 fn used_bytes(class: &Class, user_id: &str) -> u64 {
-    usage::student_bytes(&class.world.store, &class.course_id, user_id).unwrap()
+    usage::student_bytes(&class.world.store, class.course_id(), UserId::new(user_id)).unwrap()
 }
 
 fn is_notified(class: &Class, who: &str) -> bool {
@@ -257,9 +257,10 @@ fn anonymous_grading_hides_history_from_staff() {
     update(&mut class, None, |request| request.settings.as_mut().unwrap().anonymous_grading = true).unwrap();
     push(&mut class, "ada", 1);
     let (pack, assignment) =
-        (&packs(&class, "ada")[0], lookup::assignment(&class.world.store, &class.course_id, "hw1"));
+        (&packs(&class, "ada")[0], lookup::assignment(&class.world.store, class.course_id(), "hw1"));
     let number =
-        anonymous::number(&class.world.store, &assignment.unwrap().unwrap().assignment_id, &class.ada).unwrap();
+        anonymous::number(&class.world.store, assignment.unwrap().unwrap().assignment_id(), UserId::new(&class.ada))
+            .unwrap();
     let student = anonymous::by_number(number).username;
     assert_eq!(history_before(&class, "ines", &student, 0).unwrap_err(), "WRONG_ROLE");
     assert_eq!(["ada", "ines", "tom", "root"].map(|who| can_read(&class, who, pack)), [true, false, false, false]);

@@ -16,8 +16,8 @@ use crate::access::context::{Tx, View};
 use crate::records::{anonymous, receipt_key};
 use crate::requests::coursework::attempts;
 use crate::rules::audit;
-use crate::store::keys::{key1, key3};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
@@ -40,7 +40,7 @@ pub struct ReceiptData {
 
 /// Returns the current key's salt. If the previous key was retired after `since_ms`, its salt is returned second.
 pub fn salts(store: &dyn Store, since_ms: i64) -> StoreResult<Vec<Vec<u8>>> {
-    let latest = store.records(tables::ReceiptKeys, &[], None, Order::Descending, 2)?;
+    let latest = store.records(tables::ReceiptKeys, (), None, Order::Descending, 2)?;
     let is_valid = |key: &ReceiptKeyRecord| key.retired_at_ms.is_none_or(|retired_at_ms| retired_at_ms > since_ms);
     Ok(latest.into_iter().map(|(_, key)| key).filter(is_valid).map(|key| key.salt).collect())
 }
@@ -58,8 +58,8 @@ pub fn get_receipt(view: &View<'_>, request: &v1::GetReceiptRequest) -> Result<R
     // A receipt must never change, so use the due date and lateness recorded at submission, even if the due date has
     // moved since.
     let student = submission.submitter.as_ref().map_or("", |student| &*student.user_id);
-    let key = key3(&submission.assignment_id, student, submission.attempt);
-    let record: SubmissionRecord = view.store.record(tables::Submissions, &key)?.unwrap_or_default();
+    let key = (submission.assignment_id(), UserId::new(student), submission.attempt);
+    let record: SubmissionRecord = view.store.get(tables::Submissions, key)?.unwrap_or_default();
     (submission.due_at_ms, submission.late) = (record.due_at_ms, record.late);
     let key = receipt_key::current_key(view.store)?.ok_or_else(no_signing_key)?;
     Ok(ReceiptData { cluster_id: lookup::cluster(view.store)?.cluster_id, submission, key })
@@ -72,8 +72,8 @@ pub fn no_signing_key() -> Refusal {
 
 /// Returns all public keys. Anyone may call this.
 pub fn list_receipt_keys(store: &dyn Store) -> Result<v1::ListReceiptKeysResponse> {
-    let rows = store.records(tables::ReceiptKeys, &[], None, Order::Ascending, MAX_KEYS)?;
-    let keys = rows.into_iter().map(|(_, key)| to_proto(key)).collect();
+    let rows = store.scan(tables::ReceiptKeys, (), MAX_KEYS)?;
+    let keys = rows.into_iter().map(|key| to_proto(key)).collect();
     Ok(v1::ListReceiptKeysResponse { cluster_id: lookup::cluster(store)?.cluster_id, keys })
 }
 
@@ -86,12 +86,12 @@ pub(crate) fn set_receipt_key(tx: &mut Tx<'_, '_>, request: &SetReceiptKey) -> R
     let reason = validate::optional_line("reason", &request.reason)?;
     let keys = tx.store.range(Table::ReceiptKeys, &[], None, Order::Ascending, MAX_KEYS)?;
     if keys.len() == MAX_KEYS {
-        tx.delete(tables::ReceiptKeys, keys[0].0.clone());
+        tx.delete_row(tables::ReceiptKeys, keys[0].0.clone());
     }
     let before = receipt_key::last(&*tx.store)?;
     if let Some((row_key, key)) = &before {
         let retired = ReceiptKeyRecord { retired_at_ms: Some(tx.now_ms()), ..key.clone() };
-        tx.put(tables::ReceiptKeys, row_key.clone(), &retired);
+        tx.put(tables::ReceiptKeys, tables::ReceiptKeys.parts(row_key), &retired);
     }
     let key = ReceiptKeyRecord {
         key_id: request.key_id.clone(),
@@ -101,7 +101,7 @@ pub(crate) fn set_receipt_key(tx: &mut Tx<'_, '_>, request: &SetReceiptKey) -> R
         retired_at_ms: None,
         departed_nodes: request.departed_nodes,
     };
-    tx.put(tables::ReceiptKeys, key1(tx.context.index), &key);
+    tx.put(tables::ReceiptKeys, tx.context.index, &key);
     let entry = audit::Entry {
         action: "receipt_key.set",
         subject: &trail::receipt_key(),

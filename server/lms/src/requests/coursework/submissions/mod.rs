@@ -24,11 +24,11 @@ use crate::requests::coursework::uploads::{self, NewSession};
 use crate::requests::deadlines::late_work;
 use crate::rules::new_attempt::Work;
 use crate::rules::{late_cost, pushes, reused_files, stored_files, team_work, usage};
-use crate::store::keys::{key1, key3};
 use crate::store::phrases::{because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreExt, StoreResult, limits, validate};
+use crate::store::{StoreExt, StoreResult, limits, validate};
 
 pub(crate) use by_staff::submit_for_student;
 
@@ -62,7 +62,7 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
         &NewSession {
             course: &target.access.course,
             purpose: UploadPurpose::Submission,
-            assignment_id: &target.assignment.assignment_id,
+            assignment_id: target.assignment.id(),
             pledge_id: &pledge_id,
             directory: request.directory,
             files: &request.files,
@@ -84,10 +84,10 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
         unconfirmed_at_ms: tx.context.unconfirmed_at_ms,
         pledge_id,
     };
-    let key = key3(&pledge.assignment_id, &user_id, &pledge.pledge_id);
-    tx.put_raw(tables::PledgesById, key1(&pledge.pledge_id), key.clone());
+    let key = (pledge.assignment_id(), &*user_id, &*pledge.pledge_id);
+    tx.put_raw(tables::PledgesById, &pledge.pledge_id, tables::Pledges.key(key));
     tx.put(tables::Pledges, key, &pledge);
-    tx.event(EventKind::Pledge, &pledge.course_id, &pledge.assignment_id, Audience::UserAndStaff(user_id));
+    tx.event(EventKind::Pledge, pledge.course_id(), &pledge.assignment_id, Audience::UserAndStaff(user_id.into()));
     Ok(v1::PledgeResponse { pledge: Some(submission::pledge_to_proto(&*tx.store, &pledge)?) })
 }
 
@@ -152,7 +152,7 @@ pub(crate) fn withdraw_pledge(
         because::no_open_pledge(&id)
     })?;
     delete_pledge(tx, &pledge.pledge_id)?;
-    if let Some(session) = tx.store.record(tables::Uploads, &key1(&pledge.upload_id))? {
+    if let Some(session) = tx.store.get(tables::Uploads, &pledge.upload_id)? {
         uploads::drop_session(tx, &session)?;
     }
     Ok(v1::WithdrawPledgeResponse {})
@@ -161,15 +161,15 @@ pub(crate) fn withdraw_pledge(
 /// Deletes a pledge that has been submitted or withdrawn, or has expired. The caller must clean up the pledge's upload
 /// session.
 pub(crate) fn delete_pledge(tx: &mut Tx<'_, '_>, pledge_id: &str) -> StoreResult<()> {
-    let by_id = key1(pledge_id);
-    let Some(key) = tx.store.get(Table::PledgesById, &by_id)? else {
+    let by_id = pledge_id;
+    let Some(key) = tx.store.get_raw(tables::PledgesById, by_id)? else {
         return Ok(());
     };
-    if let Some(pledge) = tx.store.record(tables::Pledges, &key)? {
+    if let Some(pledge) = tx.store.get(tables::Pledges, tables::Pledges.parts(&key))? {
         let audience = Audience::UserAndStaff(submission::user_of(pledge.submitter.as_ref()).into());
-        tx.event(EventKind::Pledge, &pledge.course_id, &pledge.assignment_id, audience);
+        tx.event(EventKind::Pledge, pledge.course_id(), &pledge.assignment_id, audience);
     }
-    tx.delete(tables::Pledges, key);
+    tx.delete_row(tables::Pledges, key);
     tx.delete(tables::PledgesById, by_id);
     Ok(())
 }
@@ -223,7 +223,7 @@ fn require_attempts_left(tx: &Tx<'_, '_>, target: &SubmissionTarget) -> Result<(
         return Ok(());
     }
     // Attempts by teammates count too.
-    let used = team::attempts_used(&*tx.store, &target.assignment.assignment_id, tx.actor.user_id())?;
+    let used = team::attempts_used(&*tx.store, target.assignment.id(), tx.actor.user_id())?;
     if used < allowed {
         return Ok(());
     }
@@ -316,10 +316,10 @@ fn require_pledged(field: &str, text: &str, pledged_digest: &[u8]) -> Result<()>
 }
 
 fn own_pledge(tx: &Tx<'_, '_>, pledge_id: &str) -> StoreResult<Option<PledgeRecord>> {
-    let Some(key) = tx.store.get(Table::PledgesById, &key1(pledge_id))? else {
+    let Some(key) = tx.store.get_raw(tables::PledgesById, pledge_id)? else {
         return Ok(None);
     };
-    let pledge = tx.store.record(tables::Pledges, &key)?;
+    let pledge = tx.store.get(tables::Pledges, tables::Pledges.parts(&key))?;
     Ok(pledge.filter(|pledge| submission::user_of(pledge.submitter.as_ref()) == tx.actor.user_id()))
 }
 

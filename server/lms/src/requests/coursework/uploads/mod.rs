@@ -19,8 +19,8 @@ use crate::access::context::{Tx, View};
 use crate::records::file_tree::{chaining_value, chunk_count, chunk_length};
 use crate::records::{dates, file, file_names, upload};
 use crate::rules::{schedule, stored_files, usage};
-use crate::store::keys::{key1, key2, key3};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::{Store, StoreExt, StoreResult, levels, limits, tables};
 
@@ -31,7 +31,7 @@ pub(crate) struct NewSession<'a> {
     /// Whether the upload is course material from staff or a student's submission.
     pub purpose: UploadPurpose,
     /// The assignment's id for a submission, otherwise empty.
-    pub assignment_id: &'a str,
+    pub assignment_id: &'a AssignmentId,
     /// The pledge's id for a submission, otherwise empty.
     pub pledge_id: &'a str,
     /// Whether file names may contain directories.
@@ -58,7 +58,7 @@ pub(crate) fn open_session(tx: &mut Tx<'_, '_>, params: &NewSession<'_>) -> Resu
     usage::open_session(tx, params.course, &session)?;
     let what = What::UploadId(session.upload_id.clone());
     schedule::at(tx, session.expires_at_ms, session.upload_id.as_bytes(), ScheduleRecord { what: Some(what) });
-    tx.put(tables::Uploads, key1(&session.upload_id), &session);
+    tx.put(tables::Uploads, &session.upload_id, &session);
     Ok(session)
 }
 
@@ -70,7 +70,7 @@ pub(crate) fn begin_upload(tx: &mut Tx<'_, '_>, request: &v1::BeginUploadRequest
         &NewSession {
             course: &access.course,
             purpose: UploadPurpose::Course,
-            assignment_id: "",
+            assignment_id: AssignmentId::new(""),
             pledge_id: "",
             directory: request.directory,
             files: &request.files,
@@ -95,7 +95,7 @@ pub(crate) fn put_chunk(tx: &mut Tx<'_, '_>, request: &v1::PutChunkRequest) -> R
         has_changed |= add_chunk(tx, &mut session, chunk)?;
     }
     if has_changed {
-        tx.put(tables::Uploads, key1(&session.upload_id), &session);
+        tx.put(tables::Uploads, &session.upload_id, &session);
     }
     let file_index = request.file_index as usize;
     let missing_in_file = chunk_count(session.files[file_index].size) - session.stored_chunks[file_index];
@@ -109,12 +109,11 @@ fn add_chunk(tx: &mut Tx<'_, '_>, session: &mut UploadRecord, chunk: &v1::Packed
         return refuse(because::no_file_in_upload(&file_index));
     };
     check_chunk(declaration, chunk, tx.chunk_is_checked)?;
-    let key = key3(&session.upload_id, chunk.file_index, chunk.chunk_index);
-    match tx.store.record(tables::UploadChunks, &key)? {
+    match tx.store.get(tables::UploadChunks, (&session.upload_id, chunk.file_index, chunk.chunk_index))? {
         Some(stored) if stored.digest == chunk.digest => {
             if stored.reused {
                 // The client sends a reused chunk if a node has found its copy damaged.
-                tx.put_raw(tables::Chunks, stored.digest, chunk.data.to_vec());
+                tx.put_raw(tables::Chunks, &stored.digest, chunk.data.to_vec());
             }
             Ok(false)
         }
@@ -122,7 +121,7 @@ fn add_chunk(tx: &mut Tx<'_, '_>, session: &mut UploadRecord, chunk: &v1::Packed
         None => {
             session.stored_chunks[file_index] += 1;
             extend_session(tx, session)?;
-            store_chunk(tx, session, chunk, key)?;
+            store_chunk(tx, session, chunk)?;
             Ok(true)
         }
     }
@@ -131,7 +130,7 @@ fn add_chunk(tx: &mut Tx<'_, '_>, session: &mut UploadRecord, chunk: &v1::Packed
 /// Returns one of the caller's sessions, with the chunks that are still missing. These include reused chunks whose copy
 /// on this node is damaged, so that new work never depends on such a copy.
 pub fn get_upload(view: &View<'_>, request: &v1::GetUploadRequest) -> Result<v1::GetUploadResponse> {
-    let session = find_own(view.store, view.actor.user()?.user_id.as_str(), &request.upload_id)?;
+    let session = find_own(view.store, view.actor.user()?.id(), &request.upload_id)?;
     let mut upload = upload::to_proto(view.store, &session)?;
     for (key, chunk) in upload::chunks(view.store, &session)? {
         if chunk.reused
@@ -146,7 +145,7 @@ pub fn get_upload(view: &View<'_>, request: &v1::GetUploadRequest) -> Result<v1:
 
 /// Returns one of the caller's sessions. Refuses if it has expired.
 pub(crate) fn own_session(tx: &Tx<'_, '_>, upload_id: &str) -> Result<UploadRecord> {
-    let session = find_own(&*tx.store, &tx.actor.user()?.user_id, upload_id)?;
+    let session = find_own(&*tx.store, tx.actor.user()?.id(), upload_id)?;
     if dates::after_outages(&*tx.store, session.expires_at_ms)? < tx.now_ms() {
         return refuse(because::upload_expired());
     }
@@ -155,7 +154,7 @@ pub(crate) fn own_session(tx: &Tx<'_, '_>, upload_id: &str) -> Result<UploadReco
 
 /// Returns one of the caller's sessions. Refuses unless the session was opened for this course's materials or
 /// attachments.
-pub(crate) fn course_session(tx: &Tx<'_, '_>, course_id: &str, upload_id: &str) -> Result<UploadRecord> {
+pub(crate) fn course_session(tx: &Tx<'_, '_>, course_id: &CourseId, upload_id: &str) -> Result<UploadRecord> {
     let session = own_session(tx, upload_id)?;
     if session.purpose() == UploadPurpose::Course && session.course_id == course_id {
         return Ok(session);
@@ -168,15 +167,15 @@ pub(crate) fn drop_session(tx: &mut Tx<'_, '_>, session: &UploadRecord) -> Store
     let chunks = upload::chunks(tx.store, session)?;
     for (key, chunk) in &chunks {
         stored_files::drop_hold(tx, &chunk.digest, &session.upload_id)?;
-        tx.delete(tables::UploadChunks, key.clone());
+        tx.delete_row(tables::UploadChunks, key.clone());
     }
-    tx.delete(tables::Uploads, key1(&session.upload_id));
+    tx.delete(tables::Uploads, &session.upload_id);
     usage::close_session(tx, session, false)?;
     Ok(chunks.len())
 }
 
-fn find_own(store: &dyn Store, user_id: &str, upload_id: &str) -> Result<UploadRecord> {
-    let session = store.record(tables::Uploads, &key1(upload_id))?;
+fn find_own(store: &dyn Store, user_id: &UserId, upload_id: &str) -> Result<UploadRecord> {
+    let session = store.get(tables::Uploads, upload_id)?;
     session.filter(|session| session.user_id == user_id).ok_or_else(|| not_found(upload_id))
 }
 
@@ -265,30 +264,25 @@ fn extend_session(tx: &mut Tx<'_, '_>, session: &mut UploadRecord) -> StoreResul
         return Ok(());
     }
     session.expires_at_ms = until_ms;
-    let key = key3(&session.assignment_id, &session.user_id, &session.pledge_id);
-    if let Some(mut pledge) = tx.store.record(tables::Pledges, &key)? {
+    let key = (session.assignment_id(), session.user_id(), &*session.pledge_id);
+    if let Some(mut pledge) = tx.store.get(tables::Pledges, key)? {
         pledge.expires_at_ms = until_ms;
         tx.put(tables::Pledges, key, &pledge);
     }
     Ok(())
 }
 
-fn store_chunk(
-    tx: &mut Tx<'_, '_>,
-    session: &UploadRecord,
-    request: &v1::PackedChunk,
-    key: Vec<u8>,
-) -> StoreResult<()> {
+fn store_chunk(tx: &mut Tx<'_, '_>, session: &UploadRecord, request: &v1::PackedChunk) -> StoreResult<()> {
     let chunk = UploadChunkRecord {
         digest: request.digest.clone(),
         chaining_value: chaining_value(request.chunk_index, &request.data).to_vec(),
         reused: false,
     };
-    tx.put(tables::UploadChunks, key, &chunk);
-    tx.put_raw(tables::ChunkHolds, key2(&*chunk.digest, &session.upload_id), Vec::new());
+    tx.put(tables::UploadChunks, (&session.upload_id, request.file_index, request.chunk_index), &chunk);
+    tx.put_raw(tables::ChunkHolds, (&chunk.digest, &session.upload_id), Vec::new());
     // The stored copy may be damaged, and new work must not depend on it.
     if tx.context.feature_level >= levels::PACKED_CHUNKS || !tx.store.contains(tables::Chunks, &chunk.digest)? {
-        tx.put_raw(tables::Chunks, chunk.digest, request.data.to_vec());
+        tx.put_raw(tables::Chunks, &chunk.digest, request.data.to_vec());
     }
     Ok(())
 }

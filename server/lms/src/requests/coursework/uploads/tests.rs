@@ -26,7 +26,7 @@ fn missing_chunks(class: &Class, user: &str, upload_id: &str) -> std::result::Re
 }
 
 fn usage_record(class: &Class, user: &str) -> UsageRecord {
-    class.world.store.record(Table::Usage, &key2(&class.course_id, user)).unwrap().unwrap_or_default()
+    class.world.store.get(tables::Usage, (class.course_id(), UserId::new(user))).unwrap().unwrap_or_default()
 }
 
 #[test]
@@ -279,10 +279,10 @@ fn inactive_user_cannot_continue_upload() {
     let mut class = class();
     let upload = class.begin_upload("tom", &[("a", b"x")]).unwrap();
     let tom = lookup_id(&class, "tom");
-    let key = key2(&class.course_id, &tom);
-    let mut enrollment: EnrollmentRecord = class.world.store.record(Table::Enrollments, &key).unwrap().unwrap();
+    let key = (class.course_id(), UserId::new(&tom));
+    let mut enrollment: EnrollmentRecord = class.world.store.get(tables::Enrollments, key).unwrap().unwrap();
     enrollment.set_state(EnrollmentState::Inactive);
-    class.put(Table::Enrollments, key, &enrollment);
+    class.put(Table::Enrollments, tables::Enrollments.key(key), &enrollment);
     assert_eq!(class.put_chunk("tom", chunk(&upload.upload_id, 0, 0, b"x")), Err("NOT_FOUND".into()));
 }
 

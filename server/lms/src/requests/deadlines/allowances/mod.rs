@@ -11,17 +11,16 @@ use crate::records::allowances::{self, Book};
 use crate::records::late_settings::{self, MAX_UNITS};
 use crate::records::policy;
 use crate::rules::{audit, settle};
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreResult, lookup, validate};
+use crate::store::{Order, Store, StoreResult, lookup, tables, validate};
 
 /// Lists the allowances of the students whom the caller can see.
 pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> Result<v1::ListAllowancesResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    let (store, course_id) = (view.store, &access.course.course_id);
+    let (store, course_id) = (view.store, access.course.id());
     let book = Book::open(store, course_id, &policy::read(store, course_id)?.policy.unwrap_or_default())?;
     let book = if access.is_staff() { book } else { book.for_students() };
     let withheld = allowances::are_withheld(store, &access)?;
@@ -42,13 +41,13 @@ pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> 
     if !request.user.is_empty() {
         return only(enrollment::require_student(store, &access, &request.user)?);
     }
-    let (page, prefix) = (PageRequest::new(request.page_size, &request.page_token)?, key1(course_id));
-    let rows = (Table::Enrollments, &*prefix, Order::Ascending);
+    let (page, prefix) = (PageRequest::new(request.page_size, &request.page_token)?, course_id);
+    let rows = (tables::Enrollments, prefix, Order::Ascending);
     let (students, next_page_token) = paging::scan(store, rows, &page, |record: EnrollmentRecord| {
         if !enrollment::is_graded_student(&record) || !access.sees(&record) {
             return Ok(None);
         }
-        Ok(Some(row(lookup::person(store, &record.user_id)?)?))
+        Ok(Some(row(lookup::person(store, record.user_id())?)?))
     })?;
     Ok(v1::ListAllowancesResponse { students, next_page_token, withheld })
 }
@@ -56,13 +55,13 @@ pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> 
 /// Gives a student extra units of an allowance, such as late days. A negative number removes extra units given earlier.
 pub(crate) fn give_units(tx: &mut Tx<'_, '_>, request: &v1::GiveUnitsRequest) -> Result<v1::GiveUnitsResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
-    let (course_id, name) = (&access.course.course_id, &request.allowance);
+    let (course_id, name) = (access.course.id(), &request.allowance);
     let reason = validate::optional_line("reason", &request.reason)?;
     let student = enrollment::require_student(&*tx.store, &access, &request.user)?;
     let policy = policy::read(&*tx.store, course_id)?.policy.unwrap_or_default();
     late_settings::require_allowance(&policy, name)?;
 
-    let mut record = allowances::read(&*tx.store, course_id, &student.user_id)?;
+    let mut record = allowances::read(&*tx.store, course_id, student.user_id())?;
     let before = record.extra.iter().find(|extra| extra.name == *name).map_or(0, |extra| extra.units);
     let Some(after) = before.checked_add_signed(request.units) else {
         return refuse(because::too_few_extra_units(&student.username, name, &before));
@@ -72,8 +71,8 @@ pub(crate) fn give_units(tx: &mut Tx<'_, '_>, request: &v1::GiveUnitsRequest) ->
     }
     record.extra.retain(|extra| extra.name != *name);
     record.extra.extend((after > 0).then(|| Allowance { name: name.clone(), units: after }));
-    tx.put(tables::StudentAllowances, key2(course_id, &student.user_id), &record);
-    settle::late_rules_changed(tx, course_id, Some(&[student.user_id.clone()].into()))?;
+    tx.put(tables::StudentAllowances, (course_id, student.user_id()), &record);
+    settle::late_rules_changed(tx, course_id, Some(&[student.user_id().to_owned()].into()))?;
 
     let entry = audit::Entry {
         course_id,
@@ -90,7 +89,7 @@ pub(crate) fn give_units(tx: &mut Tx<'_, '_>, request: &v1::GiveUnitsRequest) ->
 }
 
 fn balances(store: &dyn Store, book: &Book, student: PersonRef) -> StoreResult<v1::StudentAllowances> {
-    Ok(v1::StudentAllowances { allowances: book.account(store, &student.user_id)?.balances(), student: Some(student) })
+    Ok(v1::StudentAllowances { allowances: book.account(store, student.user_id())?.balances(), student: Some(student) })
 }
 
 #[cfg(test)]

@@ -132,10 +132,10 @@ fn importing_grades_cannot_exceed_retake_allowance() {
         let submission_types = vec![v1::SubmissionType::OnPaper.into()];
         class.assignment(slug, 10, |it| (it.retake, it.submission_types) = (Some(retake()), submission_types))
     });
-    let papers = ids.map(|id| lookup::assignment(&class.world.store, &class.course_id, &id).unwrap().unwrap());
+    let papers = ids.map(|id| lookup::assignment(&class.world.store, class.course_id(), &id).unwrap().unwrap());
     let is_paid = |count: usize| {
-        let grades = papers[..count].iter().map(|paper| (paper, class.ada.as_str()));
-        late_terms::require_graded_retakes_paid(&class.world.store, &class.course_id, grades).is_ok()
+        let grades = papers[..count].iter().map(|paper| (paper, UserId::new(&class.ada)));
+        late_terms::require_graded_retakes_paid(&class.world.store, class.course_id(), grades).is_ok()
     };
     assert_eq!([is_paid(1), is_paid(2)], [true, false]);
 }

@@ -20,11 +20,11 @@ use crate::records::{
 };
 use crate::requests::deadlines::postponing;
 use crate::rules::{audit, settle};
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
+use crate::store::tables::{self, Key, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, validate};
 
 /// The maximum size of a student's reason or an instructor's answer.
@@ -43,7 +43,7 @@ pub(crate) fn request_time(tx: &mut Tx<'_, '_>, request: &v1::RequestTimeRequest
     }
     late_settings::check_duration(request.seconds)?;
     validate::body("reason", &request.reason, MAX_TEXT_BYTES)?;
-    let policy = policy::read(&*tx.store, &assignment.course_id)?.policy.unwrap_or_default();
+    let policy = policy::read(&*tx.store, assignment.course_id())?.policy.unwrap_or_default();
     let rule = late_rules::of(&*tx.store, &access.course, &policy, &assignment)?;
     let extensions = rule.settings.extensions.unwrap_or_default();
     if extensions.no_requests {
@@ -55,7 +55,7 @@ pub(crate) fn request_time(tx: &mut Tx<'_, '_>, request: &v1::RequestTimeRequest
     }
     let mut record = TimeRequestRecord {
         assignment_id: assignment.assignment_id.clone(),
-        user_id,
+        user_id: user_id.into(),
         state: TimeRequestState::Pending.into(),
         requested_at_ms: tx.now_ms(),
         seconds: request.seconds,
@@ -66,7 +66,7 @@ pub(crate) fn request_time(tx: &mut Tx<'_, '_>, request: &v1::RequestTimeRequest
     };
     // Once a grade is posted, new attempts may no longer count. In that case, don't grant the extension automatically:
     // it would let a new attempt replace the posted grade, which only staff may allow.
-    if !attempt_lock::holds_all(&*tx.store, &assignment, &record.user_id)?
+    if !attempt_lock::holds_all(&*tx.store, &assignment, record.user_id())?
         && is_short(&*tx.store, &assignment, &extensions, &rule.calendar, &record)?
         && pay(tx, &assignment, &policy, &extensions, &mut record)?
     {
@@ -87,14 +87,14 @@ pub(crate) fn decide_time_request(
     let student = enrollment::require_student(&*tx.store, &access, &request.user)?;
     validate::body("answer", &request.answer, MAX_TEXT_BYTES)?;
     late_settings::check_duration(request.seconds)?;
-    let mut record = pending(&*tx.store, &assignment, &student.user_id)?;
+    let mut record = pending(&*tx.store, &assignment, student.user_id())?;
     if request.requested_at_ms.is_some_and(|at_ms| at_ms != record.requested_at_ms) {
         return refuse(because::time_request_changed(&student.username));
     }
     record.decided_by_user_id = tx.actor.user_id().into();
     record.answer = request.answer.trim().into();
     if request.grant {
-        let policy = policy::read(&*tx.store, &assignment.course_id)?.policy.unwrap_or_default();
+        let policy = policy::read(&*tx.store, assignment.course_id())?.policy.unwrap_or_default();
         let calendar = late_rules::calendar(&access.course, &policy);
         if request.seconds > 0 {
             record.due_at_ms = calendar.add(record.from_due_at_ms, request.seconds);
@@ -104,7 +104,7 @@ pub(crate) fn decide_time_request(
         record.set_state(TimeRequestState::Declined);
         record.decided_at_ms = Some(tx.now_ms());
         let entry = audit::Entry {
-            course_id: &assignment.course_id,
+            course_id: assignment.course_id(),
             action: "override.decline",
             subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
             before: &format!("+{}", late_text::format_duration(record.seconds)),
@@ -122,17 +122,23 @@ pub fn list_time_requests(
     request: &v1::ListTimeRequestsRequest,
 ) -> Result<v1::ListTimeRequestsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    let (store, course_id) = (view.store, &access.course.course_id);
+    let (store, course_id) = (view.store, access.course.id());
     if access.is_staff() {
         access.require_instructor()?;
     }
     let only = Some(&request.assignment).filter(|name| !name.is_empty());
     let only = only.map(|name| assignment::open(store, &access, name)).transpose()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = if access.is_staff() { key1(course_id) } else { key2(course_id, view.actor.user_id()) };
+    let prefix = if access.is_staff() {
+        tables::TimeRequests.prefix(course_id)
+    } else {
+        tables::TimeRequests.prefix((course_id, view.actor.user_id()))
+    };
     let table = if request.pending_only { Table::PendingTimeRequests } else { Table::TimeRequests };
     let (requests, next_page_token) = paging::collect(store, table, &prefix, Order::Ascending, &page, |key, _| {
-        let Some((record, assignment)) = with_assignment(store, &access, key)? else { return Ok(None) };
+        let Some((record, assignment)) = with_assignment(store, &access, tables::TimeRequests.parts(key))? else {
+            return Ok(None);
+        };
         if only.as_ref().is_some_and(|only| only.number != assignment.number) {
             return Ok(None);
         }
@@ -145,24 +151,24 @@ pub fn list_time_requests(
 pub(crate) fn with_assignment(
     store: &dyn Store,
     access: &CourseAccess,
-    key: &[u8],
+    key: Key<'_, tables::TimeRequests>,
 ) -> StoreResult<Option<(TimeRequestRecord, AssignmentRecord)>> {
-    let course_id = &access.course.course_id;
-    let Some(record) = store.record(tables::TimeRequests, key)? else { return Ok(None) };
+    let course_id = access.course.id();
+    let Some(record) = store.get(tables::TimeRequests, key)? else { return Ok(None) };
     let is_student =
-        enrollment::find(store, course_id, &record.user_id)?.is_some_and(|it| enrollment::is_graded_student(&it));
+        enrollment::find(store, course_id, record.user_id())?.is_some_and(|it| enrollment::is_graded_student(&it));
     let assignment = assignment::find_visible(store, access, &record.assignment_id)?;
     Ok(assignment.filter(|_| is_student).map(|it| (record, it)))
 }
 
-fn pending(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<TimeRequestRecord> {
+fn pending(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> Result<TimeRequestRecord> {
     match time_request::read(store, assignment, user_id)? {
         Some(record) if record.state() == TimeRequestState::Pending => Ok(record),
         _ => refuse(because::no_pending_time_request(&lookup::person(store, user_id)?.username, &assignment.slug)),
     }
 }
 
-fn current_due_ms(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<i64> {
+fn current_due_ms(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> Result<i64> {
     let (due, _) = dates::configured_due_and_lock(assignment, &extension::in_effect(store, assignment, user_id)?);
     due.ok_or_else(|| because::no_due_date_to_move(&assignment.slug).into())
 }
@@ -178,7 +184,7 @@ fn is_short(
     calendar: &Calendar,
     record: &TimeRequestRecord,
 ) -> StoreResult<bool> {
-    let inherited = extension::inherited(store, assignment, &record.user_id)?;
+    let inherited = extension::inherited(store, assignment, record.user_id())?;
     let (due, _) = dates::configured_due_and_lock(assignment, &inherited);
     let latest_ms = due.map(|due| calendar.add(due, rule.automatic_seconds));
     Ok(record.seconds <= rule.automatic_seconds && latest_ms.is_some_and(|latest_ms| record.due_at_ms <= latest_ms))
@@ -196,9 +202,9 @@ fn pay(
     if rule.allowance.is_empty() {
         return Ok(true);
     }
-    let (course_id, user_id) = (&assignment.course_id, &record.user_id);
+    let (course_id, user_id) = (assignment.course_id(), record.user_id());
     let units = if rule.costs_per_day { record.seconds.div_ceil(DAY_SECONDS) } else { 1 };
-    let mut payers = BTreeSet::from([user_id.clone()]);
+    let mut payers = BTreeSet::from([user_id.to_owned()]);
     if tx.context.feature_level >= levels::SCORE_CAUSES {
         payers.extend(late_terms::submitters(&*tx.store, assignment, user_id)?);
     }
@@ -212,7 +218,7 @@ fn pay(
         let mut stored = allowances::read(&*tx.store, course_id, payer)?;
         let (assignment_id, allowance) = (assignment.assignment_id.clone(), rule.allowance.clone());
         stored.payments.push(ExtensionPaymentRecord { assignment_id, allowance, units });
-        tx.put(tables::StudentAllowances, key2(course_id, payer), &stored);
+        tx.put(tables::StudentAllowances, (course_id, payer), &stored);
     }
     settle::late_rules_changed(tx, course_id, Some(&payers))?;
     record.paid = Some(Allowance { name: rule.allowance.clone(), units });
@@ -227,7 +233,7 @@ fn grant(
     calendar: &Calendar,
     record: &mut TimeRequestRecord,
 ) -> Result<()> {
-    let due_ms = current_due_ms(&*tx.store, assignment, &record.user_id)?;
+    let due_ms = current_due_ms(&*tx.store, assignment, record.user_id())?;
     let seconds = u32::try_from((calendar.elapsed_ms(due_ms, record.due_at_ms) + 999) / 1000).unwrap_or(u32::MAX);
     if seconds > 0 {
         let whom = v1::SetOverrideRequest { user: record.user_id.clone(), ..Default::default() };
@@ -245,7 +251,7 @@ fn put(
     assignment: &AssignmentRecord,
     record: TimeRequestRecord,
 ) -> StoreResult<v1::TimeRequest> {
-    let key = time_request::key(assignment, &record.user_id);
+    let key = time_request::key(assignment, record.user_id());
     tx.put(tables::TimeRequests, key.clone(), &record);
     if record.state() == TimeRequestState::Pending {
         tx.put_raw(tables::PendingTimeRequests, key, Vec::new());
@@ -253,7 +259,7 @@ fn put(
         tx.delete(tables::PendingTimeRequests, key);
     }
     let audience = Audience::UserAndStaff(record.user_id.clone());
-    tx.event(EventKind::ExtensionRequest, &assignment.course_id, &assignment.assignment_id, audience);
+    tx.event(EventKind::ExtensionRequest, assignment.course_id(), &assignment.assignment_id, audience);
     time_request::to_proto(&*tx.store, &access.course, assignment, record)
 }
 

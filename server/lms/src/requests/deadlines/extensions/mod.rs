@@ -21,9 +21,9 @@ use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, attempt_lock, dates, extension};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, settle, unknown_fields};
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, phrases, validate};
@@ -49,8 +49,8 @@ pub(crate) fn save_override(
     let reason = validate::optional_line("reason", &request.reason)?;
     let assignment = assignment::open(&*tx.store, access, &request.assignment)?;
     let target = Target::from_request(&*tx.store, access, request)?;
-    let key = key2(&assignment.assignment_id, target.id());
-    let before = tx.store.record(tables::Overrides, &key)?;
+    let key = (assignment.id(), target.id());
+    let before = tx.store.get(tables::Overrides, key)?;
     require_revision(request.base_revision, before.as_ref())?;
     let stored = before.as_ref().and_then(|before| before.settings.as_ref());
     let settings = unknown_fields::keep(tx, &request.settings.unwrap_or_default(), stored)?;
@@ -65,13 +65,13 @@ pub(crate) fn save_override(
 pub(crate) fn set_excused(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     student: PersonRef,
     excused: bool,
     reason: &str,
 ) -> Result<()> {
     let assignment = assignment::open(&*tx.store, access, assignment_id)?;
-    let before = tx.store.record(tables::Overrides, &key2(assignment_id, &student.user_id))?;
+    let before = tx.store.get(tables::Overrides, (assignment_id, &student.user_id))?;
     let settings = OverrideSettings { excused, ..before.and_then(|it| it.settings).unwrap_or_default() };
     write(tx, access, assignment, &Target::Student(student), settings, &reason).map(drop)
 }
@@ -80,12 +80,12 @@ pub(crate) fn set_excused(
 pub(crate) fn keep_dates(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
-    assignment_id: &str,
+    assignment_id: &AssignmentId,
     student: PersonRef,
     shared: OverrideSettings,
 ) -> Result<()> {
     let assignment = assignment::open(&*tx.store, access, assignment_id)?;
-    let before = tx.store.record(tables::Overrides, &key2(assignment_id, &student.user_id))?;
+    let before = tx.store.get(tables::Overrides, (assignment_id, &student.user_id))?;
     let own = before.and_then(|it| it.settings).unwrap_or_default();
     let settings = OverrideSettings { due: shared.due, lock: shared.lock, ..own };
     write(tx, access, assignment, &Target::Student(student), settings, &trail::kept_from_team()).map(drop)
@@ -99,8 +99,7 @@ fn write(
     settings: OverrideSettings,
     reason: &dyn Value,
 ) -> Result<v1::SetOverrideResponse> {
-    let key = key2(&assignment.assignment_id, target.id());
-    let before = tx.store.record(tables::Overrides, &key)?;
+    let before = tx.store.get(tables::Overrides, (assignment.id(), target.id()))?;
     let is_removal = settings == OverrideSettings::default();
     let dates_of = |it: &OverrideSettings| [it.unlock, it.due, it.lock];
     let old = before.as_ref().and_then(|before| before.settings).unwrap_or_default();
@@ -131,27 +130,28 @@ fn write(
         (false, false) => assignment.overrides += 1,
         (true, false) => {}
     }
+    let key = (record.assignment_id(), target.id());
     if is_removal {
         tx.delete(tables::Overrides, key);
         assignment.ended_override_revision = assignment.ended_override_revision.max(record.revision);
     } else {
         tx.put(tables::Overrides, key, &record);
-        schedule::release(tx, overridden_at_ms(settings.unlock.as_ref()), &record.course_id, &record.assignment_id);
+        schedule::release(tx, overridden_at_ms(settings.unlock.as_ref()), record.course_id(), &record.assignment_id);
     }
     let own_due = assignment.settings.as_ref().and_then(|own| own.due_at_ms);
     missing::schedule_sweep(tx, &assignment, overridden_at_ms(settings.due.as_ref()).or(own_due))?;
     if let Target::Student(student) = target {
-        gradebook_cells::change(tx, &assignment, &student.user_id, |cell| cell.excused = settings.excused)?;
+        gradebook_cells::change(tx, &assignment, student.user_id(), |cell| cell.excused = settings.excused)?;
     } else {
         assignment.excused_section_ids.retain(|id| id != target.id());
         assignment.excused_section_ids.extend(settings.excused.then(|| target.id().to_owned()));
     }
-    tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), &assignment);
+    tx.put(tables::Assignments, (assignment.course_id(), assignment.id()), &assignment);
     deadline_sweep::sweep_assignment(tx, &assignment, target.students().as_ref())?;
     settle::excuses_changed(tx, &assignment, target.students().as_ref())?;
     closing::reschedule(tx, &access.course, &assignment, None)?;
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "override.set",
         subject: &format!("{}/{} {}", access.course.slug, assignment.slug, target.name()),
         before: &audit_text(before.as_ref().and_then(|before| before.settings)),
@@ -166,7 +166,7 @@ fn write(
         Target::Section(_) => Audience::Course,
     };
     for kind in [EventKind::Assignment, EventKind::Grading] {
-        tx.event(kind, &record.course_id, &record.assignment_id, audience.clone());
+        tx.event(kind, record.course_id(), &record.assignment_id, audience.clone());
     }
     Ok(v1::SetOverrideResponse { r#override: Some(to_proto(&*tx.store, &assignment, record)?) })
 }
@@ -182,10 +182,9 @@ pub fn list_overrides(view: &View<'_>, request: &v1::ListOverridesRequest) -> Re
         access.require_instructor()?;
     }
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key1(&assignment.assignment_id);
-    let rows = (Table::Overrides, &*prefix, Order::Ascending);
+    let rows = (tables::Overrides, assignment.id(), Order::Ascending);
     let (overrides, next_page_token) = paging::scan(view.store, rows, &page, |record: OverrideRecord| {
-        let is_visible = record.user_id.is_empty() || access.sees_user(view.store, &record.user_id)?;
+        let is_visible = record.user_id.is_empty() || access.sees_user(view.store, record.user_id())?;
         Ok(is_visible.then(|| to_proto(view.store, &assignment, record)).transpose()?)
     })?;
     Ok(v1::ListOverridesResponse { overrides, next_page_token })
@@ -212,7 +211,7 @@ impl Target {
     }
 
     fn section(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<Self> {
-        let found = sections::all(store, &access.course.course_id)?.into_iter().find(|section| {
+        let found = sections::all(store, access.course.id())?.into_iter().find(|section| {
             [&section.name, &section.section_id, &section.sis_section_id].into_iter().any(|it| it == name)
         });
         found.map(Self::Section).ok_or_else(|| because::no_section_in_roster(&name, &access.course.slug).into())
@@ -225,14 +224,14 @@ impl Target {
         }
     }
 
-    fn user_id(&self) -> &str {
-        if let Self::Student(student) = self { &student.user_id } else { "" }
+    fn user_id(&self) -> &UserId {
+        if let Self::Student(student) = self { student.user_id() } else { UserId::new("") }
     }
 
     /// Returns the id of the affected student. Returns `None` for a section's override, which may affect any student.
-    fn students(&self) -> Option<BTreeSet<String>> {
+    fn students(&self) -> Option<BTreeSet<UserIdBuf>> {
         match self {
-            Self::Student(student) => Some(BTreeSet::from([student.user_id.clone()])),
+            Self::Student(student) => Some(BTreeSet::from([student.user_id().to_owned()])),
             Self::Section(_) => None,
         }
     }
@@ -317,18 +316,18 @@ fn audit_text(settings: Option<OverrideSettings>) -> Words {
 fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRecord) -> StoreResult<v1::Override> {
     let student = match &*record.user_id {
         "" => None,
-        user_id => Some(lookup::person(store, user_id)?),
+        user_id => Some(lookup::person(store, UserId::new(user_id))?),
     };
     let section = match &*record.section_id {
         "" => None,
-        section_id => store.record(tables::Sections, &key2(&record.course_id, section_id))?,
+        section_id => store.get(tables::Sections, (record.course_id(), section_id))?,
     };
     Ok(v1::Override {
-        assignment_id: record.assignment_id,
+        assignment_id: record.assignment_id.clone(),
         assignment_slug: assignment.slug.clone(),
         student,
         section: section.unwrap_or_default().name,
-        time_limit_seconds: time_limit_seconds(store, assignment, &record.user_id)?,
+        time_limit_seconds: time_limit_seconds(store, assignment, record.user_id())?,
         gives_more_time: record.due_is_later,
         settings: record.settings,
         revision: record.revision,
@@ -336,7 +335,7 @@ fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRe
 }
 
 /// Returns a student's quiz time limit, including all extra time. Returns 0 if `user_id` is empty or there is no limit.
-fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
+fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<u32> {
     // Responses are stored with their idempotency key, so they are part of the state. Below feature level
     // `EXTRA_TIME_ADDS_UP`, the response must therefore match the response of older releases.
     if user_id.is_empty() || !quiz::is_quiz(assignment) || store.feature_level()? < levels::EXTRA_TIME_ADDS_UP {

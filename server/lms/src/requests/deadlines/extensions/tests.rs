@@ -41,14 +41,14 @@ fn class() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.allowed_attempts = 1);
     let course: lectern_proto::internal::v1::CourseRecord =
-        class.world.store.record(Table::Courses, &key1(&class.course_id)).unwrap().unwrap();
+        class.world.store.get(tables::Courses, class.course_id()).unwrap().unwrap();
     let section = SectionRecord {
         section_id: course.default_section_id.clone(),
         course_id: course.course_id.clone(),
         name: "Monday".into(),
         ..SectionRecord::default()
     };
-    class.put(Table::Sections, key2(&course.course_id, &course.default_section_id), &section);
+    class.put(Table::Sections, tables::Sections.key((course.id(), &course.default_section_id)), &section);
     class
 }
 

@@ -10,9 +10,9 @@ use crate::records::{anonymous, assignment, effective_attempt, git_history, late
 use crate::requests::coursework::submissions;
 use crate::rules::new_attempt::Work;
 use crate::rules::{anonymity, audit, counts, level9, pushes, stored_files, team_work, usage};
-use crate::store::keys::{ID_BYTES, key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
@@ -49,13 +49,13 @@ pub(crate) fn create_request(
         ..ExtensionRequestRecord::default()
     };
     anonymity::assign_number(tx, assignment, &user_id)?;
-    let (course_id, id) = (&record.course_id, &record.request_id);
-    tx.put(tables::ExtensionRequests, key2(course_id, id), &record);
-    let by_user = key3(course_id, &user_id, id);
+    let (course_id, id) = (record.course_id(), &record.request_id);
+    tx.put(tables::ExtensionRequests, (course_id, id), &record);
+    let by_user = (course_id, &*user_id, &**id);
     tx.put_raw(tables::ExtensionRequestsByUser, by_user, record.assignment_id.clone().into_bytes());
-    tx.put_raw(tables::PendingExtensionRequests, key2(course_id, id), Vec::new());
-    counts::extension_request(tx, &record.assignment_id)?;
-    tx.event(EventKind::ExtensionRequest, course_id, id, Audience::UserAndStaff(user_id));
+    tx.put_raw(tables::PendingExtensionRequests, (course_id, id), Vec::new());
+    counts::extension_request(tx, record.assignment_id())?;
+    tx.event(EventKind::ExtensionRequest, course_id, id, Audience::UserAndStaff(user_id.into()));
     Ok(record)
 }
 
@@ -67,9 +67,9 @@ pub(crate) fn decide_extension_request(
 ) -> Result<v1::DecideExtensionRequestResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let reason = validate::optional_line("reason", &request.reason)?;
-    let course_id = &access.course.course_id;
-    let key = key2(course_id, &request.request_id);
-    let found = tx.store.record(tables::ExtensionRequests, &key)?;
+    let course_id = access.course.id();
+    let key = (course_id, &*request.request_id);
+    let found = tx.store.get(tables::ExtensionRequests, key)?;
     let Some(mut record) = found else {
         let (id, course) = (&request.request_id, &access.course.slug);
         return refuse(because::no_late_work_request(&id, &course));
@@ -83,7 +83,7 @@ pub(crate) fn decide_extension_request(
     record.decided_by_user_id = tx.actor.user_id().into();
     record.decided_at_ms = Some(tx.now_ms());
     record.reason.clone_from(&reason);
-    tx.put(tables::ExtensionRequests, key.clone(), &record);
+    tx.put(tables::ExtensionRequests, key, &record);
     tx.delete(tables::PendingExtensionRequests, key);
     let accepted = if request.accept { Some(accept(tx, &access, &assignment, &record)?) } else { None };
     write_audit(tx, &access, &assignment, &record)?;
@@ -107,18 +107,20 @@ pub fn list_extension_requests(
         "" => String::new(),
         assignment => assignment::open(view.store, &access, assignment)?.assignment_id,
     };
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let (table, prefix) = match (access.is_staff(), request.pending_only) {
-        (true, true) => (Table::PendingExtensionRequests, key1(course_id)),
-        (true, false) => (Table::ExtensionRequests, key1(course_id)),
-        (false, _) => (Table::ExtensionRequestsByUser, key2(course_id, view.actor.user_id())),
+        (true, true) => (Table::PendingExtensionRequests, tables::PendingExtensionRequests.prefix(course_id)),
+        (true, false) => (Table::ExtensionRequests, tables::ExtensionRequests.prefix(course_id)),
+        (false, _) => {
+            (Table::ExtensionRequestsByUser, tables::ExtensionRequestsByUser.prefix((course_id, view.actor.user_id())))
+        }
     };
     let (requests, next_page_token) =
         paging::collect(view.store, table, &prefix, Order::Ascending, &page, |key, bytes| {
-            let id = &key[key.len().saturating_sub(ID_BYTES)..];
+            let id = &String::from_utf8_lossy(&key[prefix.len()..]);
             let record: Option<ExtensionRequestRecord> = match table {
                 Table::ExtensionRequests => Some(decode(table, bytes)?),
-                _ => view.store.record(tables::ExtensionRequests, &key2(course_id, id))?,
+                _ => view.store.get(tables::ExtensionRequests, (course_id, id))?,
             };
             let Some(record) = record else { return Ok(None) };
             let requester = submission::user_of(record.submitter.as_ref());
@@ -136,16 +138,16 @@ pub fn list_extension_requests(
 
 /// Counts the pending requests from students whom the caller can see. Scans at most `limit` requests.
 pub(crate) fn pending_count(store: &dyn Store, access: &CourseAccess, limit: usize) -> StoreResult<usize> {
-    let course_id = &access.course.course_id;
-    let pending = store.prefix(tables::PendingExtensionRequests, &key1(course_id), None, Order::Ascending, limit)?;
+    let course_id = access.course.id();
+    let pending = store.prefix(tables::PendingExtensionRequests, course_id, None, Order::Ascending, limit)?;
     if !access.is_limited() {
         return Ok(pending.len());
     }
     let mut visible = 0;
     for (key, _) in pending {
-        let record = store.record(tables::ExtensionRequests, &key)?;
+        let record = store.get(tables::ExtensionRequests, tables::ExtensionRequests.parts(&key))?;
         let requester = record.as_ref().map_or("", |record| submission::user_of(record.submitter.as_ref()));
-        visible += usize::from(access.sees_user(store, requester)?);
+        visible += usize::from(access.sees_user(store, UserId::new(requester))?);
     }
     Ok(visible)
 }
@@ -156,12 +158,12 @@ pub(crate) fn to_proto(
     access: &CourseAccess,
     record: ExtensionRequestRecord,
 ) -> StoreResult<v1::ExtensionRequest> {
-    let assignment = lookup::assignment(view.store, &record.course_id, &record.assignment_id)?.unwrap_or_default();
+    let assignment = lookup::assignment(view.store, record.course_id(), &record.assignment_id)?.unwrap_or_default();
     let user_id = submission::user_of(record.submitter.as_ref());
-    view.record_read(access, &record.assignment_id, user_id);
+    view.record_read(access, record.assignment_id(), user_id);
     let decided_by = match &*record.decided_by_user_id {
         "" => None,
-        user_id => Some(lookup::person(view.store, user_id)?),
+        user_id => Some(lookup::person(view.store, UserId::new(user_id))?),
     };
     Ok(v1::ExtensionRequest {
         requester: Some(anonymous::person(view, &assignment, user_id)?),
@@ -181,10 +183,10 @@ pub(crate) fn to_proto(
     })
 }
 
-fn check_request_limit(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
-    let prefix = key2(&assignment.course_id, user_id);
+fn check_request_limit(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> Result<()> {
+    let prefix = (assignment.course_id(), user_id);
     let scan_limit = limits::EXTENSION_REQUESTS * limits::ASSIGNMENTS_PER_COURSE;
-    let own = store.prefix(tables::ExtensionRequestsByUser, &prefix, None, Order::Ascending, scan_limit)?;
+    let own = store.prefix(tables::ExtensionRequestsByUser, prefix, None, Order::Ascending, scan_limit)?;
     let count = own.iter().filter(|(_, id)| **id == *assignment.assignment_id.as_bytes()).count();
     if count < limits::EXTENSION_REQUESTS {
         return Ok(());
@@ -215,7 +217,7 @@ fn accept(
     )?;
     // The request keeps its own copy of the text, so the submission's copy counts as additional storage.
     let text_bytes = record.text.len() + record.comment.len();
-    usage::add_text(tx, &record.course_id, Some(user_id), text_bytes)?;
+    usage::add_text(tx, record.course_id(), Some(user_id), text_bytes)?;
     let mut submission = SubmissionRecord {
         submission_id: tx.ids.next_id(),
         course_id: record.course_id.clone(),
@@ -239,8 +241,8 @@ fn accept(
     require_newest(&*tx.store, &submission)?;
     submission.member_user_ids = members_without_newer(&*tx.store, &submission)?;
     let (submission, counted) = team_work::submit_for_recorded_team(tx, assignment, submission)?;
-    let members = submission.member_user_ids.iter().map(String::as_str).filter(|member| *member != user_id);
-    let user_ids: Vec<&str> = members.chain([user_id]).collect();
+    let members = submission.member_user_ids().filter(|member| *member != user_id);
+    let user_ids: Vec<&UserId> = members.chain([user_id]).collect();
     // Remove the scores for missing work. From feature level 10, storing the submission has already done so.
     level9::missing::remove_scores(tx, &access.course, assignment, &user_ids, &trail::late_work_accepted())?;
     Ok((submission, counted))
@@ -258,9 +260,9 @@ fn require_newest(store: &dyn Store, work: &SubmissionRecord) -> Result<()> {
 /// team. Their newer submission continues to count.
 fn members_without_newer(store: &dyn Store, work: &SubmissionRecord) -> StoreResult<Vec<String>> {
     let mut members = Vec::new();
-    for user_id in &work.member_user_ids {
+    for user_id in work.member_user_ids() {
         if superseding_submission(store, work, user_id)?.is_none() {
-            members.push(user_id.clone());
+            members.push(user_id.into());
         }
     }
     Ok(members)
@@ -271,9 +273,9 @@ fn members_without_newer(store: &dyn Store, work: &SubmissionRecord) -> StoreRes
 fn superseding_submission(
     store: &dyn Store,
     work: &SubmissionRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<Option<SubmissionRecord>> {
-    let counted = effective_attempt::of(store, &work.assignment_id, user_id)?.submission;
+    let counted = effective_attempt::of(store, work.assignment_id(), user_id)?.submission;
     Ok(counted.filter(|it| it.submitted_at_ms > work.submitted_at_ms && lateness::is_late(it) == work.late))
 }
 
@@ -285,14 +287,14 @@ fn write_audit(
 ) -> StoreResult<()> {
     let who = lookup::person(&*tx.store, submission::user_of(record.submitter.as_ref()))?;
     let entry = audit::Entry {
-        course_id: &record.course_id,
+        course_id: record.course_id(),
         action: "extension.decide",
         subject: &format!("{}/{} {}", access.course.slug, assignment.slug, who.username),
         before: &state_label(ExtensionState::Pending),
         after: &state_label(record.state()),
         reason: &record.reason,
     };
-    anonymity::write_audit(tx, assignment, &who.user_id, entry)
+    anonymity::write_audit(tx, assignment, who.user_id(), entry)
 }
 
 fn state_label(state: ExtensionState) -> Words {

@@ -22,9 +22,10 @@ use crate::requests::coursework::assignments;
 use crate::requests::deadlines::extensions;
 use crate::rules::audit;
 use crate::store::hex::to_hex;
-use crate::store::keys::{NO_ID, key1, key2, key3};
+use crate::store::keys::NO_ID;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
@@ -41,7 +42,7 @@ const MAX_OVERRIDES: usize = 20_000;
 pub fn list_outages(view: &View<'_>, request: &v1::ListOutagesRequest) -> Result<v1::ListOutagesResponse> {
     view.actor.user()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let rows = (Table::Outages, &[][..], Order::Descending);
+    let rows = (tables::Outages, (), Order::Descending);
     let (outages, next_page_token) =
         paging::scan(view.store, rows, &page, |outage: OutageRecord| Ok(Some(to_proto(&outage))))?;
     Ok(v1::ListOutagesResponse { outages, next_page_token })
@@ -73,10 +74,10 @@ pub(crate) fn extend_for_outage(
     if !request.digest.is_empty() && request.digest != plan.digest() {
         return refuse(because::dates_changed());
     }
-    let (course_id, outage) = (&access.course.course_id, plan.outage);
+    let (course_id, outage) = (access.course.id(), plan.outage);
     for moved in &plan.moves {
         moved.apply(tx, course_id, &reason)?;
-        let key = history_key(course_id, &outage, &moved.summary.assignment_id, moved.target_id());
+        let key = (course_id, outage.started_at_ms, moved.summary.assignment_id(), moved.target_id());
         tx.put(tables::OutageExtensions, key, &moved.history);
     }
     if !plan.moves.is_empty() {
@@ -146,7 +147,7 @@ impl Plan {
         if extension.extra_seconds == 0 || extension.extra_seconds > MAX_EXTRA_SECONDS {
             return refuse(because::bad_outage_time());
         }
-        let outage = store.record(tables::Outages, &key1(extension.started_at_ms))?;
+        let outage = store.get(tables::Outages, extension.started_at_ms)?;
         let outage = outage.ok_or_else(because::no_outage)?;
         let window = Window {
             affected_range: outage.started_at_ms
@@ -155,8 +156,7 @@ impl Plan {
         };
         let mut plan = Self { outage, moves: Vec::new() };
         let mut override_budget = MAX_OVERRIDES;
-        let prefix = key1(&access.course.course_id);
-        paging::each(store, tables::Assignments, &prefix, assignment::MAX_ASSIGNMENTS, |it| {
+        paging::each(store, tables::Assignments, access.course.id(), assignment::MAX_ASSIGNMENTS, |it| {
             if it.deleted {
                 return Ok(());
             }
@@ -194,8 +194,8 @@ impl Plan {
         let moved = moved.map(|moved| moved.summary.clone()).unwrap_or_default();
         let own = Dates::of_assignment(assignment);
         let own = Dates { due: moved.new_due_at_ms.or(own.due), lock: moved.new_lock_at_ms.or(own.lock) };
-        let (prefix, override_count) = (key1(&assignment.assignment_id), assignment.overrides as usize);
-        paging::each(store, tables::Overrides, &prefix, override_count, |it| {
+        let (prefix, override_count) = (assignment.id(), assignment.overrides as usize);
+        paging::each(store, tables::Overrides, prefix, override_count, |it| {
             let settings = it.settings.unwrap_or_default();
             if settings.excused || !is_still_applicable(store, &it)? {
                 return Ok(());
@@ -230,8 +230,8 @@ impl Plan {
         assignment: &AssignmentRecord,
         target_id: &str,
     ) -> StoreResult<OutageExtensionRecord> {
-        let key = history_key(&assignment.course_id, &self.outage, &assignment.assignment_id, target_id);
-        Ok(store.record(tables::OutageExtensions, &key)?.unwrap_or_default())
+        let key = (assignment.course_id(), self.outage.started_at_ms, assignment.id(), target_id);
+        Ok(store.get(tables::OutageExtensions, key)?.unwrap_or_default())
     }
 
     /// Returns a hash of all planned changes, used to detect that the plan changed after the preview.
@@ -322,7 +322,7 @@ impl DateChange {
 
     /// Updates the assignment or override through the normal request handlers, so that the change gets the same
     /// validation, audit entries and events as an instructor's edit.
-    fn apply(&self, tx: &mut Tx<'_, '_>, course_id: &str, reason: &str) -> Result<()> {
+    fn apply(&self, tx: &mut Tx<'_, '_>, course_id: &CourseId, reason: &str) -> Result<()> {
         let (course, assignment) = (course_id.to_owned(), self.summary.assignment_id.clone());
         let reason = reason.to_owned();
         let Some(it) = &self.override_record else {
@@ -330,7 +330,7 @@ impl DateChange {
             settings.due_at_ms = self.summary.new_due_at_ms.or(settings.due_at_ms);
             settings.lock_at_ms = self.summary.new_lock_at_ms.or(settings.lock_at_ms);
             let request = v1::UpdateAssignmentRequest {
-                course,
+                course: course.into(),
                 assignment,
                 settings: Some(settings),
                 reason,
@@ -344,7 +344,7 @@ impl DateChange {
         settings.due = date(self.summary.new_due_at_ms, settings.due);
         settings.lock = date(self.summary.new_lock_at_ms, settings.lock);
         let request = v1::SetOverrideRequest {
-            course,
+            course: course.into(),
             assignment,
             user: it.user_id.clone(),
             section: it.section_id.clone(),
@@ -362,7 +362,7 @@ fn is_still_applicable(store: &dyn Store, it: &OverrideRecord) -> StoreResult<bo
     if it.user_id.is_empty() {
         return Ok(true);
     }
-    let enrollment = store.record(tables::Enrollments, &key2(&it.course_id, &it.user_id))?;
+    let enrollment = store.get(tables::Enrollments, (it.course_id(), it.user_id()))?;
     Ok(enrollment.as_ref().is_some_and(enrollment::is_graded_student))
 }
 
@@ -378,16 +378,10 @@ fn with_assignment(summary: MovedDates, assignment: &AssignmentRecord) -> MovedD
 /// Adds the override's student or section to the summary.
 fn with_target(store: &dyn Store, summary: MovedDates, it: &OverrideRecord) -> StoreResult<MovedDates> {
     if !it.user_id.is_empty() {
-        return Ok(MovedDates { student: Some(lookup::person(store, &it.user_id)?), ..summary });
+        return Ok(MovedDates { student: Some(lookup::person(store, it.user_id())?), ..summary });
     }
-    let section = store.record(tables::Sections, &key2(&it.course_id, &it.section_id))?;
+    let section = store.get(tables::Sections, (it.course_id(), &it.section_id))?;
     Ok(MovedDates { section: section.unwrap_or_default().name, ..summary })
-}
-
-fn history_key(course_id: &str, outage: &OutageRecord, assignment_id: &str, target_id: &str) -> Vec<u8> {
-    let mut key = key3(course_id, outage.started_at_ms, assignment_id);
-    key.extend_from_slice(target_id.as_bytes());
-    key
 }
 
 fn to_proto(outage: &OutageRecord) -> v1::Outage {

@@ -74,7 +74,7 @@ fn assignment_change(slug: &str, due: i64, lock: i64) -> (String, String, Option
 fn any_user_can_list_outages_newest_first() {
     let (mut class, noon) = class();
     let (started_at_ms, ended_at_ms) = (noon - 9 * HOUR_MS, noon - 8 * HOUR_MS);
-    class.put(Table::Outages, key1(started_at_ms), &OutageRecord { started_at_ms, ended_at_ms });
+    class.put(Table::Outages, tables::Outages.key(started_at_ms), &OutageRecord { started_at_ms, ended_at_ms });
     let listed = class.world.query("eve", |view| list_outages(view, &v1::ListOutagesRequest::default())).unwrap();
     let listed: Vec<i64> = listed.outages.iter().map(|outage| (outage.started_at_ms - noon) / HOUR_MS).collect();
     assert_eq!(listed, [0, -9]);

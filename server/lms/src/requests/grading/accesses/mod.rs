@@ -11,16 +11,15 @@ use lectern_proto::v1::{self, NotedAccess};
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::anonymous;
-use crate::store::keys::{ID_BYTES, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, decode, ids, limits, lookup};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// The length of the timestamp in an access log key.
-const TIME_BYTES: usize = 8;
 
 /// Records a batch of reads reported by a node. Repeated reads on the same day update a single record.
 pub(crate) fn note_accesses(
@@ -36,8 +35,14 @@ pub(crate) fn note_accesses(
         if [course_id, assignment_id, student_id, reader_id].into_iter().any(|id| !ids::is_id(id)) {
             return refuse(because::bad_reading());
         }
-        let key = [key2(course_id, day), key3(reader_id, student_id, assignment_id)].concat();
-        let before = tx.store.record(tables::Accesses, &key)?;
+        let key = (
+            CourseId::new(course_id),
+            day,
+            UserId::new(reader_id),
+            UserId::new(student_id),
+            AssignmentId::new(assignment_id),
+        );
+        let before = tx.store.get(tables::Accesses, key)?;
         let first_at_ms = before.map_or(now_ms, |before| before.first_at_ms);
         tx.put(tables::Accesses, key, &AccessRecord { first_at_ms, last_at_ms: now_ms });
     }
@@ -57,34 +62,30 @@ pub fn list_accesses(view: &View<'_>, request: &v1::ListAccessesRequest) -> Resu
         Ok(Some(user.user_id))
     };
     let (student, reader) = (resolve_user_id(&request.student)?, resolve_user_id(&request.reader)?);
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let pick = |key: &[u8], bytes: &[u8]| {
-        let id_at = |index: usize| {
-            let begin = ID_BYTES + TIME_BYTES + index * ID_BYTES;
-            String::from_utf8_lossy(&key[begin..begin + ID_BYTES]).into_owned()
-        };
-        let (reader_id, student_id, assignment_id) = (id_at(0), id_at(1), id_at(2));
+        let (_, _, reader_id, student_id, assignment_id) = tables::Accesses.parts(key);
         if student.as_ref().is_some_and(|id| *id != student_id) || reader.as_ref().is_some_and(|id| *id != reader_id) {
             return Ok(None);
         }
         let record: AccessRecord = decode(Table::Accesses, bytes)?;
-        let assignment = lookup::assignment(view.store, course_id, &assignment_id)?;
+        let assignment = lookup::assignment(view.store, course_id, assignment_id)?;
         if assignment.as_ref().is_some_and(anonymous::is_active) {
             // Skip anonymously graded assignments. Otherwise, a grader who read only one submission that day could
             // learn its author from the access log.
             return Ok(None);
         }
         Ok(Some(v1::Access {
-            reader: Some(lookup::person(view.store, &reader_id)?),
-            student: Some(lookup::person(view.store, &student_id)?),
+            reader: Some(lookup::person(view.store, reader_id)?),
+            student: Some(lookup::person(view.store, student_id)?),
             assignment_slug: assignment.map(|assignment| assignment.slug).unwrap_or_default(),
-            assignment_id,
+            assignment_id: assignment_id.into(),
             first_at_ms: record.first_at_ms,
             last_at_ms: record.last_at_ms,
         }))
     };
     let (accesses, next_page_token) =
-        paging::collect(view.store, tables::Accesses, course_id.as_bytes(), Order::Descending, &page, pick)?;
+        paging::collect(view.store, tables::Accesses, course_id, Order::Descending, &page, pick)?;
     Ok(v1::ListAccessesResponse { accesses, next_page_token })
 }
 

@@ -9,8 +9,9 @@ use crate::access::context::View;
 use crate::records::anonymous;
 use crate::requests::grading::bulk::{Plan, apply_plan};
 use crate::rules::preview;
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
+use crate::store::tables;
 
 /// Corrects and completes `rows`, which start with one row for each of the plan's changes.
 pub(super) fn play(view: &View<'_>, plan: Plan, rows: &mut Vec<GradeChange>) -> Result<()> {
@@ -18,7 +19,7 @@ pub(super) fn play(view: &View<'_>, plan: Plan, rows: &mut Vec<GradeChange>) -> 
     // The name beside another assignment's score would tell whose anonymous work has changed.
     let hides_names = plan.assignments.iter().any(anonymous::is_active);
     let planned: Vec<Vec<u8>> =
-        plan.changes.iter().map(|it| key2(&plan.assignments[it.assignment].assignment_id, &it.user_id)).collect();
+        plan.changes.iter().map(|it| tables::Grades.key((plan.assignments[it.assignment].id(), &it.user_id))).collect();
     preview::run(view, |tx| {
         apply_plan(tx, plan, "")?;
         preview::recalculate(tx)?;

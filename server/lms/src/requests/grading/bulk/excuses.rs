@@ -12,8 +12,8 @@ use crate::records::anonymous;
 use crate::records::gradebook_rows::Row;
 use crate::requests::deadlines::extensions;
 use crate::requests::grading::bulk::{Plan, check_change_limit, find_assignment};
-use crate::store::keys::key3;
 use crate::store::phrases::rows;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, lookup, phrases, tables};
 
@@ -34,7 +34,7 @@ pub(super) fn plan(view: &View<'_>, plan: &mut Plan, excuses: &[v1::ExcusedWork]
     for work in excuses {
         let assignment = find_assignment(view.store, &plan.access, &work.assignment)?;
         let student = enrollment::require_student(view.store, &plan.access, &work.user)?;
-        plan_one(view, plan, &assignment, &student.user_id, true)?;
+        plan_one(view, plan, &assignment, student.user_id(), true)?;
         check_change_limit(plan)?;
     }
     Ok(())
@@ -45,11 +45,11 @@ pub(super) fn plan_one(
     view: &View<'_>,
     plan: &mut Plan,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     begins: bool,
 ) -> Result<()> {
     plan.access.require_instructor()?;
-    let cell = Row::read(view.store, &assignment.course_id, user_id)?.cell(assignment.number);
+    let cell = Row::read(view.store, assignment.course_id(), user_id)?.cell(assignment.number);
     if cell.excused != begins && !assignment.deleted {
         let excuse = Excuse {
             slug: assignment.slug.clone(),
@@ -84,9 +84,9 @@ pub(super) fn apply(
     reason: &str,
 ) -> Result<()> {
     for ((assignment_id, user_id), excuse) in excuses {
-        extensions::set_excused(tx, access, &assignment_id, excuse.student, excuse.begins, reason)?;
-        let key = key3(change_id, &assignment_id, &user_id);
-        let saved = tx.store.record(tables::BulkGrades, &key)?;
+        extensions::set_excused(tx, access, AssignmentId::new(&assignment_id), excuse.student, excuse.begins, reason)?;
+        let key = (change_id, AssignmentId::new(&assignment_id), UserId::new(&user_id));
+        let saved = tx.store.get(tables::BulkGrades, key)?;
         let saved = saved.unwrap_or_else(|| BulkGradeRecord { only_excuse: true, ..BulkGradeRecord::default() });
         tx.put(tables::BulkGrades, key, &BulkGradeRecord { was_excused: Some(!excuse.begins), ..saved });
     }

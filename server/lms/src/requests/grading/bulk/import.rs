@@ -26,8 +26,8 @@ use crate::requests::people::sis::{self, Line};
 use crate::requests::people::sis_users::ok_or_record;
 use crate::rules::settle::{self, Cause};
 use crate::rules::team_files;
-use crate::store::keys::key3;
 use crate::store::phrases::{because, names, rows, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, bad_row};
 use crate::store::{StoreExt, levels, lookup, phrases, tables};
 
@@ -137,7 +137,7 @@ fn plan_scores(view: &View<'_>, access: CourseAccess, assignment: &str, csv: &[u
         problems: Vec::new(),
         first_lines: BTreeMap::new(),
     };
-    let published = assignment::published_assignments(view.store, &access.course.course_id)?;
+    let published = assignment::published_assignments(view.store, access.course.id())?;
     let (columns, assignments) = reader.parse_header(&access, &header, possible.as_ref(), requested, published);
     if let Some(possible) = &possible {
         reader.check_points_possible(possible, &columns, &assignments);
@@ -162,7 +162,7 @@ struct Reader<'a> {
     has_causes: bool,
     problems: Vec<RowProblem>,
     /// The line on which each student first appeared, by user id.
-    first_lines: BTreeMap<String, u64>,
+    first_lines: BTreeMap<UserIdBuf, u64>,
 }
 
 impl Reader<'_> {
@@ -287,7 +287,7 @@ impl Reader<'_> {
         columns: &Columns,
         row: &Line,
         errors: &mut Vec<Words>,
-    ) -> Result<Option<(String, PersonRef)>> {
+    ) -> Result<Option<(UserIdBuf, PersonRef)>> {
         if let Some(assignment) = anonymous_assignment(plan) {
             return self.identify_anonymous_student(plan, assignment, columns, row, errors);
         }
@@ -300,7 +300,7 @@ impl Reader<'_> {
             if let [assignment] = &plan.assignments[..]
                 && let Some(user_id) = anonymous::resolve_username(self.view.store, assignment, cell)?
             {
-                found = Some((user_id, cell));
+                found = Some((user_id.into(), cell));
                 break;
             }
             let account = match id {
@@ -320,14 +320,14 @@ impl Reader<'_> {
                     return Ok(None);
                 }
                 Some(_) => {}
-                None => found = Some((user.user_id, cell)),
+                None => found = Some((user.id().into(), cell)),
             }
         }
         let Some((user_id, cell)) = found else {
             errors.push(rows::nobody_known());
             return Ok(None);
         };
-        if !plan.access.sees_user(self.view.store, &user_id)? {
+        if !plan.access.sees_user(self.view.store, UserId::new(&user_id))? {
             errors.push(rows::outside_your_sections());
             return Ok(None);
         }
@@ -335,7 +335,7 @@ impl Reader<'_> {
             errors.push(rows::no_student_here(&cell, &plan.access.course.slug));
             return Ok(None);
         };
-        Ok(Some((user_id, student)))
+        Ok(Some((UserIdBuf::new(user_id), student)))
     }
 
     /// Identifies the row's student by anonymous number only, for anonymously graded assignments.
@@ -346,13 +346,13 @@ impl Reader<'_> {
         columns: &Columns,
         row: &Line,
         errors: &mut Vec<Words>,
-    ) -> Result<Option<(String, PersonRef)>> {
+    ) -> Result<Option<(UserIdBuf, PersonRef)>> {
         let mut ids = columns.ids.iter().filter_map(|(at, _)| row.cells.get(*at)).map(|cell| without_quote(cell));
         let number = ids.find(|cell| anonymous::is_anonymous_username(cell)).unwrap_or_default();
         let student = ok_or_record(anonymous::student_by_name(self.view, &plan.access, assignment, number), errors)?;
         let Some(student) = student else { return Ok(None) };
-        let shown = anonymous::person(self.view, assignment, &student.user_id)?;
-        Ok(Some((student.user_id, shown)))
+        let shown = anonymous::person(self.view, assignment, student.user_id())?;
+        Ok(Some((student.user_id().to_owned(), shown)))
     }
 
     fn read_scores(
@@ -360,11 +360,11 @@ impl Reader<'_> {
         plan: &mut Plan,
         columns: &Columns,
         row: &Line,
-        (user_id, student): (&str, &PersonRef),
+        (user_id, student): (&UserId, &PersonRef),
         errors: &mut Vec<Words>,
     ) -> Result<()> {
         let by_number = anonymous_assignment(plan).is_some();
-        let gradebook_row = audience::row(self.view.store, &plan.access.course.course_id, &plan.assignments, user_id)?;
+        let gradebook_row = audience::row(self.view.store, plan.access.course.id(), &plan.assignments, user_id)?;
         for (at, assignment_index) in &columns.scores {
             let assignment = plan.assignments[*assignment_index].clone();
             let cell = row.cells.get(*at).map_or("", String::as_str);
@@ -399,7 +399,7 @@ impl Reader<'_> {
                     continue;
                 }
             };
-            let read = || grade::grade(self.view.store, &assignment.assignment_id, user_id);
+            let read = || grade::grade(self.view.store, assignment.id(), user_id);
             let stored = if columns.before_deductions { read()?.map(|it| it.entered_score) } else { current.score };
             if stored == Some(score) {
                 plan.unchanged += 1;
@@ -428,7 +428,7 @@ impl Reader<'_> {
         &self,
         plan: &Plan,
         assignment: &AssignmentRecord,
-        user_id: &str,
+        user_id: &UserId,
         before: Option<&GradeRecord>,
         score: i64,
         columns: &Columns,
@@ -439,9 +439,9 @@ impl Reader<'_> {
         let is_correction = |it: &&GradeRecord| !self.has_causes || (it.attempt > 0 && !columns.before_deductions);
         let attempt = match before.filter(is_correction) {
             Some(before) => before.attempt,
-            None => effective_attempt::attempt(view.store, &assignment.assignment_id, user_id)?,
+            None => effective_attempt::attempt(view.store, assignment.id(), user_id)?,
         };
-        let graded = view.store.record(tables::Submissions, &key3(&assignment.assignment_id, user_id, attempt))?;
+        let graded = view.store.get(tables::Submissions, (assignment.id(), user_id, attempt))?;
         let late = graded.filter(lateness::is_late);
         let before = before.cloned().unwrap_or_default();
         let is_waived = before.late_waived && before.attempt == attempt;

@@ -34,9 +34,9 @@ use crate::rules::checks::scores;
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{Cause, batches};
 use crate::rules::{anonymity, audit, counts, deadline_sweep, saved_grades, settle, team_files};
-use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, rows, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, phrases, validate};
@@ -52,7 +52,7 @@ const MAX_LISTED_CONFLICTS: usize = 5;
 pub(crate) struct Change {
     /// The line number in the imported file, or 0 if there is no file.
     pub(crate) line: u64,
-    pub(crate) user_id: String,
+    pub(crate) user_id: UserIdBuf,
     /// The student as shown to the grader. Anonymized if the assignment is graded anonymously.
     pub(crate) student: PersonRef,
     /// An index into `Plan::assignments`.
@@ -153,8 +153,8 @@ fn plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {
     }?;
     check_change_limit(&plan)?;
     let first_grades = plan.changes.iter().filter(|change| change.before.is_none() && change.after.score().is_some());
-    let first_grades = first_grades.map(|change| (&plan.assignments[change.assignment], change.user_id.as_str()));
-    late_terms::require_graded_retakes_paid(view.store, &plan.access.course.course_id, first_grades)?;
+    let first_grades = first_grades.map(|change| (&plan.assignments[change.assignment], &*change.user_id));
+    late_terms::require_graded_retakes_paid(view.store, plan.access.course.id(), first_grades)?;
     if !matches!(&request.what, Some(What::Rule(rule)) if rule.users.is_empty()) {
         teams::mark_individual_grades(view, &mut plan)?;
     }
@@ -279,7 +279,7 @@ fn require_matches_preview(store: &dyn Store, plan: &Plan, preview_digest: &[u8]
         let given = points::format(grade::score(grade));
         conflicts.push(match grade::changed_by(grade) {
             "" => rows::score_changed_automatically(&who, &slug, &given),
-            user_id => rows::score_changed(&who, &slug, &given, &lookup::person(store, user_id)?.username),
+            user_id => rows::score_changed(&who, &slug, &given, &lookup::person(store, UserId::new(user_id))?.username),
         });
     }
     if conflicts.is_empty() {
@@ -291,7 +291,7 @@ fn require_matches_preview(store: &dyn Store, plan: &Plan, preview_digest: &[u8]
 /// Applies the plan and returns the id of the new bulk change.
 fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
     let change_id = tx.ids.next_id();
-    let course_id = plan.access.course.course_id.clone();
+    let course_id = plan.access.course.id().to_owned();
     let (prior_event_count, mut to_notify) = (tx.events.len(), Vec::new());
     let grades = count(plan.changes.len() + plan.excuses.len());
     let is_derived = settle::is_active(&*tx.store)?;
@@ -307,7 +307,7 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
             to_notify.push((assignment.assignment_id.clone(), change.user_id.clone()));
         }
         let saved = BulkGradeRecord { revision: after.as_ref().map_or(0, |grade| grade.revision), ..saved };
-        tx.put(tables::BulkGrades, key3(&change_id, &assignment.assignment_id, &change.user_id), &saved);
+        tx.put(tables::BulkGrades, (&change_id, assignment.id(), &change.user_id), &saved);
         if plan.undoes.is_some() {
             scores::restore_grade(tx, &plan.access.course, assignment, &change.user_id)?;
         }
@@ -322,9 +322,9 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
         anonymity::write_audit(tx, assignment, &change.user_id, entry)?;
     }
     let undone = plan.changes.iter().filter(|_| plan.undoes.is_some());
-    let restored: BTreeSet<(usize, String)> = undone.map(|it| (it.assignment, it.user_id.clone())).collect();
+    let restored: BTreeSet<(usize, UserIdBuf)> = undone.map(|it| (it.assignment, it.user_id.clone())).collect();
     for change in plan.changes.iter().filter(|_| plan.action != rule::ACTION) {
-        let is_restored = |user_id: &str| restored.contains(&(change.assignment, user_id.to_owned()));
+        let is_restored = |user_id: &UserId| restored.contains(&(change.assignment, user_id.into()));
         team_files::regroup(tx, &plan.assignments[change.assignment], &change.user_id, is_restored)?;
     }
     // Discard the events emitted for the individual grades. Instead, emit one event per student who can see a change,
@@ -332,7 +332,7 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
     tx.events.truncate(prior_event_count);
     excuses::apply(tx, &plan.access, plan.excuses, &change_id, reason)?;
     for (assignment_id, user_id) in to_notify {
-        tx.event(EventKind::Grade, &course_id, &assignment_id, Audience::User(user_id));
+        tx.event(EventKind::Grade, &course_id, &assignment_id, Audience::User(user_id.into()));
     }
     for assignment in &plan.assignments {
         tx.event(EventKind::Grade, &course_id, &assignment.assignment_id, Audience::Staff);
@@ -344,7 +344,7 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
             deadline_sweep::sweep_assignment(tx, assignment, None)?;
         }
         let undone = BulkChangeRecord { undone_at_ms: Some(tx.now_ms()), ..undone };
-        tx.put(tables::BulkChanges, key2(&course_id, &undone.change_id), &undone);
+        tx.put(tables::BulkChanges, (&course_id, &undone.change_id), &undone);
     }
     let (what, what_words) = phrases::to_stored(plan.description, tx.context.feature_level);
     let record = BulkChangeRecord {
@@ -356,14 +356,14 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
         undone_at_ms: None,
         what_words,
     };
-    tx.put(tables::BulkChanges, key2(&course_id, &change_id), &record);
+    tx.put(tables::BulkChanges, (&course_id, &change_id), &record);
     prune_history(tx, &course_id)?;
     Ok(change_id)
 }
 
 /// Writes or removes one grade. Returns the new grade, or `None` if it was removed.
 fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Change) -> Result<Option<GradeRecord>> {
-    let (assignment_id, user_id) = (&*assignment.assignment_id, &*change.user_id);
+    let (assignment_id, user_id) = (assignment.id(), &change.user_id);
     let counted = effective_attempt::attempt(&*tx.store, assignment_id, user_id)?;
     let revision = grade::next_revision(&*tx.store, assignment_id, user_id, change.before.as_ref())?;
     let me = tx.actor.user_id().to_owned();
@@ -373,7 +373,7 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
         }
         NewGrade::Restored { grade, .. } => GradeRecord {
             revision,
-            adjusted_by_user_id: me,
+            adjusted_by_user_id: me.into(),
             given_revision: grade.given_revision.map(|_| revision),
             restored_revision: Some(grade.restored_revision.or(grade.given_revision).unwrap_or(grade.revision)),
             ..(**grade).clone()
@@ -387,10 +387,10 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
                     && grade.frozen.is_some()
                     && tx.context.feature_level >= levels::SCORE_CAUSES =>
                 {
-                    (me.clone(), me, None)
+                    (me.to_string(), me.into(), None)
                 }
-                "" if !grade.automatic => (me, String::new(), None),
-                grader => (grader.to_owned(), me, change.before.as_ref().map(grade::given_at_ms)),
+                "" if !grade.automatic => (me.into(), String::new(), None),
+                grader => (grader.to_owned(), me.into(), change.before.as_ref().map(grade::given_at_ms)),
             };
             let was_rubric_graded =
                 change.before.as_ref().is_some_and(|it| it.by_rubric && it.attempt == grade.attempt);
@@ -413,7 +413,7 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
                 unscaled: None,
                 course_id: assignment.course_id.clone(),
                 assignment_id: assignment_id.into(),
-                user_id: user_id.into(),
+                user_id: user_id.to_string(),
                 grader_user_id,
                 adjusted_by_user_id,
                 given_at_ms,
@@ -456,7 +456,7 @@ fn mark_as_derived(
         }
         return Ok(());
     }
-    let graded = store.record(tables::Submissions, &key3(&assignment.assignment_id, &grade.user_id, grade.attempt))?;
+    let graded = store.get(tables::Submissions, (assignment.id(), grade.user_id(), grade.attempt))?;
     let is_priced = graded.is_some_and(|graded| graded.late) && !grade.late_waived;
     if !is_priced || change.before.is_none() || grade.points_possible.is_some() {
         grade.points_possible = Some(assignment::points_possible(assignment));
@@ -472,7 +472,7 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
     let mut students = BTreeSet::new();
     for change in &plan.changes {
         let assignment = &plan.assignments[change.assignment];
-        let cell = Row::read(&*tx.store, &assignment.course_id, &change.user_id)?.cell(assignment.number);
+        let cell = Row::read(&*tx.store, assignment.course_id(), &change.user_id)?.cell(assignment.number);
         let may_thaw = cell.frozen && tx.context.feature_level >= levels::SCORE_CAUSES;
         if is_undo || may_thaw || is_retake(assignment) || cell.late || cell.wants_late_days {
             students.insert(change.user_id.clone());
@@ -480,7 +480,7 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
     }
     let mut assignment_ids: Vec<String> = plan.assignments.iter().map(|it| it.assignment_id.clone()).collect();
     for (assignment_id, user_id) in plan.excuses.keys().filter(|_| is_undo) {
-        students.insert(user_id.clone());
+        students.insert(UserIdBuf::new(user_id.clone()));
         if !assignment_ids.contains(assignment_id) {
             assignment_ids.push(assignment_id.clone());
         }
@@ -489,27 +489,26 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
     // retake, the refund can go to any work.
     let restores_units = is_undo && tx.context.feature_level >= levels::SCORE_CAUSES;
     if restores_units && plan.assignments.iter().any(is_retake) {
-        settle::late_rules_changed(tx, &plan.access.course.course_id, Some(&students))?;
+        settle::late_rules_changed(tx, plan.access.course.id(), Some(&students))?;
     }
     let job = ScheduledRecalculation {
         assignment_ids,
         lower: restores_units,
         scores_only: !is_undo,
-        ..batches::job(&plan.access.course.course_id)
+        ..batches::job(plan.access.course.id())
     };
     batches::queue(tx, job, Some(&students))
 }
 
 /// Deletes the course's oldest bulk change and its saved grades if the history exceeds `UNDO_HISTORY_LEN`.
-fn prune_history(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<()> {
-    let newest =
-        tx.store.prefix(tables::BulkChanges, &key1(course_id), None, Order::Descending, UNDO_HISTORY_LEN + 1)?;
+fn prune_history(tx: &mut Tx<'_, '_>, course_id: &CourseId) -> StoreResult<()> {
+    let newest = tx.store.prefix(tables::BulkChanges, course_id, None, Order::Descending, UNDO_HISTORY_LEN + 1)?;
     for (key, _) in newest.into_iter().skip(UNDO_HISTORY_LEN) {
-        let change_id = key[course_id.len()..].to_vec();
-        for (row, _) in tx.store.prefix(tables::BulkGrades, &change_id, None, Order::Ascending, MAX_CHANGES)? {
-            tx.delete(tables::BulkGrades, row);
+        let (_, change_id) = tables::BulkChanges.parts(&key);
+        for row in tx.store.keys(tables::BulkGrades, change_id, MAX_CHANGES)? {
+            tx.delete_row(tables::BulkGrades, row);
         }
-        tx.delete(tables::BulkChanges, key);
+        tx.delete_row(tables::BulkChanges, key);
     }
     Ok(())
 }
@@ -522,15 +521,14 @@ pub fn list_grade_changes(
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key1(&access.course.course_id);
-    let rows = (Table::BulkChanges, &*prefix, Order::Descending);
+    let rows = (tables::BulkChanges, access.course.id(), Order::Descending);
     let (changes, next_page_token) = paging::scan(view.store, rows, &page, |record: BulkChangeRecord| {
         // Other people's changes cover other sections too.
         if access.is_limited() && record.actor_user_id != view.actor.user_id() {
             return Ok(None);
         }
         Ok(Some(v1::PastGradeChange {
-            actor: Some(lookup::person(view.store, &record.actor_user_id)?),
+            actor: Some(lookup::person(view.store, record.actor_user_id())?),
             change_id: record.change_id,
             at_ms: record.at_ms,
             what: phrases::render_stored(record.what, record.what_words.as_ref()),

@@ -17,9 +17,9 @@ use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment};
 use crate::rules::quizzes::curves;
 use crate::rules::settle;
 use crate::rules::settle::Cause;
-use crate::store::keys::{key1, key3};
 use crate::store::phrases;
 use crate::store::phrases::{Value, because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreExt, levels, limits, paging, tables, validate};
 
@@ -28,7 +28,7 @@ pub(super) const ACTION: &str = "grade.adjust";
 
 /// A student that the rule applies to, with their current grade.
 struct Student {
-    user_id: String,
+    user_id: UserIdBuf,
     grade: Option<GradeRecord>,
     /// Whether the student has left the course. A curve reaches their score, but doesn't depend on it.
     has_left: bool,
@@ -84,8 +84,7 @@ fn students(
 ) -> Result<Vec<Student>> {
     let mut user_ids: Vec<String> = Vec::new();
     if named.is_empty() {
-        let prefix = key1(&access.course.course_id);
-        paging::each(view.store, tables::Enrollments, &prefix, limits::STUDENTS_COUNTED, |it| {
+        paging::each(view.store, tables::Enrollments, access.course.id(), limits::STUDENTS_COUNTED, |it| {
             if absence::follows_class(view.store, &it)?
                 && access.sees(&it)
                 && (with_excused || !is_left_out(view, assignment, &it)?)
@@ -105,12 +104,12 @@ fn students(
             user_ids.push(user_id);
         }
     }
-    let student = |user_id: String| {
-        let grade = grade::grade(view.store, &assignment.assignment_id, &user_id)?;
-        let member = enrollment::find(view.store, &assignment.course_id, &user_id)?.unwrap_or_default();
+    let student = |user_id: UserIdBuf| {
+        let grade = grade::grade(view.store, assignment.id(), &user_id)?;
+        let member = enrollment::find(view.store, assignment.course_id(), &user_id)?.unwrap_or_default();
         Ok(Student { user_id, grade, has_left: !enrollment::is_graded_student(&member) })
     };
-    user_ids.into_iter().map(student).collect()
+    user_ids.into_iter().map(UserIdBuf::new).map(student).collect()
 }
 
 /// Returns true if a course-wide rule should skip this student because they are excused. Excused work doesn't count, so
@@ -118,10 +117,10 @@ fn students(
 ///
 /// Under anonymous grading nobody is skipped, since skipping an excused student would reveal their anonymous number.
 fn is_left_out(view: &View<'_>, assignment: &AssignmentRecord, student: &EnrollmentRecord) -> Result<bool> {
-    if !audience::includes(view.store, assignment, &student.user_id)? {
+    if !audience::includes(view.store, assignment, student.user_id())? {
         return Ok(true);
     }
-    let row = audience::row(view.store, &student.course_id, std::slice::from_ref(assignment), &student.user_id)?;
+    let row = audience::row(view.store, student.course_id(), std::slice::from_ref(assignment), student.user_id())?;
     Ok(row.cell(assignment.number).excused && !anonymous::is_active(assignment))
 }
 
@@ -130,7 +129,7 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
     let assignment = plan.assignments[0].clone();
     let class = students.iter().filter(|student| !student.has_left);
     let class: Vec<i64> = class.filter_map(|student| student.grade.as_ref().map(grade::score)).collect();
-    let graded: Vec<(String, GradeRecord, bool)> =
+    let graded: Vec<(UserIdBuf, GradeRecord, bool)> =
         students.into_iter().filter_map(|student| Some((student.user_id, student.grade?, student.has_left))).collect();
     let scores: Vec<i64> = graded.iter().map(|(_, grade, _)| grade::score(grade)).collect();
     let curve = Curve {
@@ -238,8 +237,8 @@ fn curved_at_level_10(view: &View<'_>, plan: &Plan, before: &GradeRecord, score:
 
 /// Returns true if the graded attempt was late according to its receipt.
 fn is_late(view: &View<'_>, grade: &GradeRecord) -> Result<bool> {
-    let key = key3(&grade.assignment_id, &grade.user_id, grade.attempt);
-    Ok(view.store.record(tables::Submissions, &key)?.is_some_and(|submission| submission.late))
+    let key = (grade.assignment_id(), grade.user_id(), grade.attempt);
+    Ok(view.store.get(tables::Submissions, key)?.is_some_and(|submission| submission.late))
 }
 
 /// Rescales manually typed scores from the `former` maximum to the assignment's current maximum points.
@@ -283,13 +282,13 @@ fn score_missing_work(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, 
     let assignment = plan.assignments[0].clone();
     for student in students {
         let has_submitted =
-            crate::records::submission::attempts_used(view.store, &assignment.assignment_id, &student.user_id)? > 0;
+            crate::records::submission::attempts_used(view.store, assignment.id(), &student.user_id)? > 0;
         let is_missing = student.grade.is_none()
             && !has_submitted
             && grade::is_missing(view, &plan.access.course, &assignment, &student.user_id)?;
         let is_missing =
             is_missing && (!student.has_left || absence::left_after_due(view.store, &assignment, &student.user_id)?);
-        let member = enrollment::find(view.store, &assignment.course_id, &student.user_id)?.unwrap_or_default();
+        let member = enrollment::find(view.store, assignment.course_id(), &student.user_id)?.unwrap_or_default();
         if is_missing && !missed_work::team_submitted_without(view.store, &assignment, &member)? {
             let grade = GradeRecord { entered_score: score, automatic: true, ..GradeRecord::default() };
             add_change(view, plan, student.user_id, None, grade)?;
@@ -301,7 +300,7 @@ fn score_missing_work(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, 
 fn add_change(
     view: &View<'_>,
     plan: &mut Plan,
-    user_id: String,
+    user_id: UserIdBuf,
     before: Option<GradeRecord>,
     after: GradeRecord,
 ) -> Result<()> {

@@ -15,6 +15,7 @@ use crate::access::enrollment;
 use crate::records::{anonymous, grade, team};
 use crate::requests::grading::bulk::{NewGrade, Plan, SkippedGrade, rule};
 use crate::store::phrases::rows;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Marks a planned grade as individual if it differs from a teammate's. Teammates without a planned change are added to
@@ -23,7 +24,7 @@ pub(crate) fn mark_individual_grades(view: &View<'_>, plan: &mut Plan) -> Result
     let mut planned_scores: BTreeMap<(usize, String), i64> = BTreeMap::new();
     for change in &plan.changes {
         if let NewGrade::Grade(grade) = &change.after {
-            planned_scores.insert((change.assignment, change.user_id.clone()), grade.entered_score);
+            planned_scores.insert((change.assignment, change.user_id.to_string()), grade.entered_score);
         }
     }
     let mut skipped_teammates = BTreeSet::new();
@@ -32,11 +33,11 @@ pub(crate) fn mark_individual_grades(view: &View<'_>, plan: &mut Plan) -> Result
         let (at, assignment) = (change.assignment, &plan.assignments[change.assignment]);
         let user_id = &change.user_id;
         for other in team::graded_with(view.store, &plan.access, assignment, user_id, grade.attempt)? {
-            if !team::enrollment_matches(view.store, &assignment.course_id, &other, enrollment::is_graded_student)? {
+            if !team::enrollment_matches(view.store, assignment.course_id(), &other, enrollment::is_graded_student)? {
                 continue;
             }
-            let theirs = grade::grade(view.store, &assignment.assignment_id, &other)?;
-            let after = planned_scores.get(&(at, other.clone())).copied();
+            let theirs = grade::grade(view.store, assignment.id(), &other)?;
+            let after = planned_scores.get(&(at, other.to_string())).copied();
             if after.or(theirs.as_ref().map(|theirs| theirs.entered_score)) == Some(grade.entered_score) {
                 continue;
             }

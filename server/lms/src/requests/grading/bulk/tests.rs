@@ -251,8 +251,8 @@ fn anonymous_class() -> (Class, [String; 2]) {
     }
     let number = |user_id: &str| {
         let shown = class.world.query("tom", |view| {
-            let blind = lookup::assignment(view.store, &class.course_id, "blind")?.unwrap();
-            Ok(anonymous::person(view, &blind, user_id)?.username)
+            let blind = lookup::assignment(view.store, class.course_id(), "blind")?.unwrap();
+            Ok(anonymous::person(view, &blind, UserId::new(user_id))?.username)
         });
         shown.unwrap()
     };
@@ -306,7 +306,8 @@ fn undo_sorts_skipped_grades_by_anonymous_number() {
         class.world.enroll(&course_id, &user_id, v1::EnrollmentType::Student);
         class.submit(&who, "blind", "my work", "").unwrap();
     }
-    let people = class.world.store.prefix(Table::AnonymousPeople, &key1(&id), None, Order::Ascending, 20).unwrap();
+    let people =
+        class.world.store.prefix(tables::AnonymousPeople, AssignmentId::new(&id), None, Order::Ascending, 20).unwrap();
     let numbers = people.iter().map(|(key, _)| u32::from_be_bytes(*key.last_chunk().unwrap()));
     let numbers: Vec<String> = numbers.map(|number| format!("anon~{number}")).collect();
     let scores = |score: u32| {
@@ -327,8 +328,8 @@ fn imports_anonymous_grades_by_number() {
     let previewed = preview(&class, "tom", &import).unwrap();
     assert_eq!(previewed.changes[0].student.as_ref().unwrap().user_id, ada);
     change(&mut class, "tom", import).unwrap();
-    let blind = lookup::assignment(&class.world.store, &class.course_id, "blind").unwrap().unwrap();
-    let grade = grade::grade(&class.world.store, &blind.assignment_id, &class.ada).unwrap();
+    let blind = lookup::assignment(&class.world.store, class.course_id(), "blind").unwrap().unwrap();
+    let grade = grade::grade(&class.world.store, blind.assignment_id(), UserId::new(&class.ada)).unwrap();
     assert_eq!(grade.unwrap().entered_score, 5 * POINT);
 }
 
@@ -452,7 +453,7 @@ fn undoes_several_changes_in_reverse_order() {
 #[test]
 fn rule_for_missing_work_leaves_other_work_alone() {
     let mut class = class();
-    let hw1 = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id;
+    let hw1 = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id;
     let ada = class.ada.clone();
     class.submission(&hw1, &ada, 1, false);
     assert_eq!(preview(&class, "ines", &rule(How::Missing(POINT))).unwrap().changed, 0, "it is not due yet");

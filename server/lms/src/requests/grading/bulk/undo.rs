@@ -12,15 +12,15 @@ use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, Skippe
 use crate::rules::level9::quiz_grade;
 use crate::rules::settle::Cause;
 use crate::rules::{saved_grades, settle};
-use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::phrases::{Value, because, rows, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, decode, levels, lookup};
 
 pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Result<Plan> {
-    let course_id = access.course.course_id.clone();
-    let record = view.store.record(tables::BulkChanges, &key2(&course_id, change_id))?;
+    let course_id = access.course.id().to_owned();
+    let record = view.store.get(tables::BulkChanges, (&course_id, change_id))?;
     let Some(record) = record else {
         return refuse(because::no_grade_change_to_undo(&change_id, &access.course.slug));
     };
@@ -32,9 +32,8 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Re
     }
     let description = trail::undone(&record.what_words.clone().unwrap_or_else(|| record.what.to_words()));
     let mut plan = Plan::new(access, Vec::new(), "grade.undo", description);
-    for (key, bytes) in view.store.prefix(tables::BulkGrades, &key1(change_id), None, Order::Ascending, MAX_CHANGES)? {
-        let ids = String::from_utf8_lossy(&key[ID_BYTES..]).into_owned();
-        let (assignment_id, user_id) = ids.split_at(ID_BYTES);
+    for (key, bytes) in view.store.prefix(tables::BulkGrades, change_id, None, Order::Ascending, MAX_CHANGES)? {
+        let (_, assignment_id, user_id) = tables::BulkGrades.parts(&key);
         // The assignment should always exist, since assignments with grades can't be deleted.
         let Some(assignment) = lookup::assignment(view.store, &course_id, assignment_id)? else { continue };
         let saved: BulkGradeRecord = decode(Table::BulkGrades, &bytes)?;
@@ -54,13 +53,13 @@ fn plan_restore(
     view: &View<'_>,
     plan: &mut Plan,
     assignment: AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     saved: BulkGradeRecord,
 ) -> Result<()> {
     if !plan.access.sees_user(view.store, user_id)? {
         return refuse(because::undo_outside_your_sections());
     }
-    let current = grade::grade(view.store, &assignment.assignment_id, user_id)?;
+    let current = grade::grade(view.store, assignment.id(), user_id)?;
     let student = anonymous::person(view, &assignment, user_id)?;
     let assignment_index = plan.assignments.iter().position(|it| it.assignment_id == assignment.assignment_id);
     let assignment_index = assignment_index.unwrap_or_else(|| {
@@ -74,7 +73,7 @@ fn plan_restore(
         let score = current.as_ref().map(grade::score);
         let reason = match current.as_ref().map(grade::changed_by) {
             None | Some("") => rows::changed_since(),
-            Some(grader) => rows::changed_since_by(&lookup::person(view.store, grader)?.username),
+            Some(grader) => rows::changed_since_by(&lookup::person(view.store, UserId::new(grader))?.username),
         };
         plan.skipped.push(SkippedGrade { student, assignment: assignment_index, score, reason });
         return Ok(());

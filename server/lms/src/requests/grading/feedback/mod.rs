@@ -17,8 +17,8 @@ use crate::requests::grading::grades;
 use crate::rules::feedback::Feedback;
 use crate::rules::settle::Cause;
 use crate::rules::{preview, settle, stored_files, team_files};
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Refusal, Result, bad_row, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{StoreError, StoreExt, levels, limits, lookup, validate};
@@ -49,7 +49,7 @@ pub fn preview_feedback(view: &View<'_>, request: &v1::PreviewFeedbackRequest) -
         if !anonymous::is_active(&assignment) {
             preview::recalculate(tx)?;
             let students = response.changes.iter().filter_map(|change| change.student.as_ref());
-            let listed = students.map(|student| key2(&assignment.assignment_id, &student.user_id)).collect();
+            let listed = students.map(|student| tables::Grades.key((assignment.id(), student.user_id()))).collect();
             response.other_changes = preview::other_changes(view, tx, &access, listed)?;
         }
         Ok(response)
@@ -104,8 +104,8 @@ fn apply_row(
     row: &v1::StudentFeedback,
     file_state: FileState,
 ) -> Result<v1::FeedbackChange> {
-    let shown = anonymous::person(&tx.view(), assignment, &student.user_id)?;
-    let record = grade::grade(tx.store, &assignment.assignment_id, &student.user_id)?;
+    let shown = anonymous::person(&tx.view(), assignment, student.user_id())?;
+    let record = grade::grade(tx.store, assignment.id(), student.user_id())?;
     let before = record.as_ref().map(|record| grade::to_proto(tx.store, assignment, record)).transpose()?;
     let Some(score) = row.score.or(record.as_ref().map(|record| record.entered_score)) else {
         return refuse(because::feedback_without_score());
@@ -135,7 +135,7 @@ fn apply_row(
         reason: request.reason.clone(),
         waive_late,
         // The feedback folder has a row for each team member, so don't apply this grade to the whole team.
-        only_this_student: tx.store.contains(tables::TeamAssignments, &key1(&assignment.assignment_id))?,
+        only_this_student: tx.store.contains(tables::TeamAssignments, assignment.id())?,
     };
     let mut after = if let Some(record) = same_score.filter(|_| keeps_origin) {
         validate::body("feedback", &grade.feedback, limits::BODY_BYTES)?;
@@ -148,12 +148,12 @@ fn apply_row(
     } else {
         let after = grades::set_grade(tx, &grade)?.grade;
         let is_shared = team_files::follows_team(tx.store, assignment, record.as_ref())?
-            && share_if_equal(tx, assignment, &student.user_id)?;
+            && share_if_equal(tx, assignment, student.user_id())?;
         after.map(|after| v1::Grade { own: after.own && !is_shared, ..after })
     };
     if let Some(after) = after.as_mut().filter(|_| !keeps_files) {
         after.feedback_files = match file_state {
-            FileState::Uploaded => replace_files(tx, assignment, &student.user_id, row)?,
+            FileState::Uploaded => replace_files(tx, assignment, student.user_id(), row)?,
             FileState::OnlyDeclared => row.files.iter().map(to_file_ref).collect(),
         };
     }
@@ -161,11 +161,11 @@ fn apply_row(
 }
 
 /// Makes a student's new grade the team's grade, unless a teammate has another score. Returns true if it did.
-fn share_if_equal(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<bool> {
-    let Some(given) = grade::grade(tx.store, &assignment.assignment_id, user_id)? else { return Ok(false) };
+fn share_if_equal(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<bool> {
+    let Some(given) = grade::grade(tx.store, assignment.id(), user_id)? else { return Ok(false) };
     settle::put_grade(tx, assignment, Some(&given), &GradeRecord { from_file: true, ..given.clone() }, Cause::Details)?;
     team_files::regroup(tx, assignment, user_id, |_| false)?;
-    Ok(grade::grade(tx.store, &assignment.assignment_id, user_id)?.is_some_and(|it| !it.own))
+    Ok(grade::grade(tx.store, assignment.id(), user_id)?.is_some_and(|it| !it.own))
 }
 
 /// Returns true if both lists have the same file names and digests, in any order.
@@ -183,17 +183,17 @@ fn to_file_ref(file: &FileDeclaration) -> FileRef {
 fn replace_files(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     row: &v1::StudentFeedback,
 ) -> Result<Vec<FileRef>> {
-    let Some(record) = grade::grade(tx.store, &assignment.assignment_id, user_id)? else {
+    let Some(record) = grade::grade(tx.store, assignment.id(), user_id)? else {
         let problem = "a grade that was just set".into();
         return Err(StoreError::Damaged { table: Table::Grades, problem }.into());
     };
     let new_files = if row.files.is_empty() {
         Vec::new()
     } else {
-        let session = uploads::course_session(tx, &assignment.course_id, &row.upload_id)?;
+        let session = uploads::course_session(tx, assignment.course_id(), &row.upload_id)?;
         // Ignore the `executable` flag. Below feature level 10, the upload session doesn't store the flag, and older
         // nodes can't read it from the request.
         let without_mode = |file: &FileDeclaration| FileDeclaration { executable: false, ..file.clone() };
@@ -221,7 +221,7 @@ fn replace_files(
 pub(crate) fn is_visible_to_staff(view: &View<'_>, access: &CourseAccess, file: &FileRecord) -> Result<bool> {
     let Some(sections) = SectionView::for_caller(view.store, access)? else { return Ok(true) };
     for user_id in sections.user_ids() {
-        let grade = grade::grade(view.store, &file.used_by_id, user_id)?;
+        let grade = grade::grade(view.store, AssignmentId::new(&file.used_by_id), user_id)?;
         if grade.is_some_and(|grade| grade.feedback_file_ids.contains(&file.file_id)) {
             return Ok(true);
         }
@@ -231,7 +231,7 @@ pub(crate) fn is_visible_to_staff(view: &View<'_>, access: &CourseAccess, file: 
 
 /// Returns true if the feedback file is attached to the caller's own grade, and the caller may see that grade.
 pub(crate) fn is_visible_to_student(view: &View<'_>, access: &CourseAccess, file: &FileRecord) -> Result<bool> {
-    let Some(assignment) = lookup::assignment(view.store, &file.course_id, &file.used_by_id)? else {
+    let Some(assignment) = lookup::assignment(view.store, file.course_id(), &file.used_by_id)? else {
         return Ok(false);
     };
     let grade = grade::visible_grade(view, access, &assignment, view.actor.user_id())?;

@@ -57,7 +57,7 @@ fn preview_matches_saved_result() {
     (ada.replace_files, ada.files) = (true, vec![declare(files[0].0, files[0].1)]);
     let mut request = feedback_request(vec![ada, row("bob", 0)]);
     let previewed = preview(&class, "tom", &request).unwrap();
-    assert!(class.world.store.prefix(Table::Grades, &[], None, crate::store::Order::Ascending, 1).unwrap().is_empty());
+    assert!(class.world.store.prefix(tables::Grades, (), None, crate::store::Order::Ascending, 1).unwrap().is_empty());
 
     request.students[0].upload_id = class.upload("tom", &files);
     let saved = save(&mut class, "tom", request.clone()).unwrap();
@@ -86,7 +86,7 @@ fn request_with_bad_row_is_rejected_entirely() {
     assert_eq!(preview(&class, "tom", &request).unwrap_err(), "BAD_ROWS");
     assert_eq!(save(&mut class, "tom", request).unwrap_err(), "BAD_ROWS");
     let bob: Option<GradeRecord> = {
-        let grades = class.world.store.records(Table::Grades, &[], None, crate::store::Order::Ascending, 1).unwrap();
+        let grades = class.world.store.records(tables::Grades, (), None, crate::store::Order::Ascending, 1).unwrap();
         grades.into_iter().map(|(_, grade)| grade).next()
     };
     assert_eq!(bob, None);

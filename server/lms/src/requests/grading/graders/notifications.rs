@@ -11,12 +11,12 @@ use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
 use crate::requests::grading::graders::shares::Shares;
-use crate::store::keys::{key2, key3};
+use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of students that a grader has on an assignment, and when the latest ones were assigned.
 pub(crate) struct AssignedStudents {
-    pub(crate) assignment_id: String,
+    pub(crate) assignment_id: AssignmentIdBuf,
     pub(crate) students: u32,
     pub(crate) at_ms: i64,
 }
@@ -29,26 +29,26 @@ pub(crate) fn record_shares(
     after: &Shares,
 ) -> StoreResult<()> {
     // For each grader: the number of students, and whether any of them is newly assigned.
-    let mut shares: BTreeMap<&str, (u32, bool)> = before.values().map(|grader| (&**grader, (0, false))).collect();
+    let mut shares: BTreeMap<&UserId, (u32, bool)> = before.values().map(|grader| (&**grader, (0, false))).collect();
     for (student, grader) in after {
         let (students, grew) = shares.entry(&**grader).or_default();
         *students += 1;
         *grew |= before.get(student) != Some(grader);
     }
     for (grader, (students, grew)) in shares {
-        let key = key3(&assignment.course_id, grader, &assignment.assignment_id);
+        let key = (assignment.course_id(), grader, assignment.id());
         if students == 0 {
             tx.delete(tables::GraderShares, key);
             continue;
         }
-        let previous: GraderShareRecord = tx.store.record(tables::GraderShares, &key)?.unwrap_or_default();
+        let previous: GraderShareRecord = tx.store.get(tables::GraderShares, key)?.unwrap_or_default();
         let should_notify = grew && grader != tx.actor.user_id();
         let given_at_ms = if should_notify { Some(tx.now_ms()) } else { previous.given_at_ms };
         tx.put(tables::GraderShares, key, &GraderShareRecord { students, given_at_ms });
         if should_notify {
             tx.event(
                 EventKind::Grading,
-                &assignment.course_id,
+                assignment.course_id(),
                 &assignment.assignment_id,
                 Audience::User(grader.into()),
             );
@@ -61,13 +61,13 @@ pub(crate) fn record_shares(
 /// other than the grader assigned students to the grader.
 pub(crate) fn assigned_students(
     store: &dyn Store,
-    course_id: &str,
-    grader_id: &str,
+    course_id: &CourseId,
+    grader_id: &UserId,
 ) -> StoreResult<Vec<AssignedStudents>> {
-    let prefix = key2(course_id, grader_id);
-    let rows = store.records(tables::GraderShares, &prefix, None, Order::Ascending, usize::MAX)?;
+    let prefix = (course_id, grader_id);
+    let rows = store.records(tables::GraderShares, prefix, None, Order::Ascending, usize::MAX)?;
     let assigned = rows.into_iter().filter_map(|(key, share)| {
-        let assignment_id = String::from_utf8_lossy(&key[prefix.len()..]).into_owned();
+        let assignment_id = tables::GraderShares.parts(&key).2.to_owned();
         Some(AssignedStudents { assignment_id, students: share.students, at_ms: share.given_at_ms? })
     });
     Ok(assigned.collect())

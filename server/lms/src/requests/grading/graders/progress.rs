@@ -11,7 +11,7 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::{assignment, audience, grade};
 use crate::requests::grading::graders::shares;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, limits, lookup, paging, tables};
 
@@ -41,12 +41,11 @@ pub(crate) fn compute(
     assignment: &AssignmentRecord,
 ) -> Result<v1::GetGradingProgressResponse> {
     let shares = shares::load(view.store, assignment)?;
-    let former_graders = shares::former_graders(view.store, &access.course.course_id, &shares)?;
+    let former_graders = shares::former_graders(view.store, access.course.id(), &shares)?;
     let mut tallies: BTreeMap<String, Tally> = BTreeMap::new();
-    let prefix = key1(&assignment.assignment_id);
     let mut has_grade = std::collections::BTreeSet::new();
-    paging::each(view.store, tables::Grades, &prefix, limits::STUDENTS_COUNTED, |grade| {
-        if !access.sees_user(view.store, &grade.user_id)? {
+    paging::each(view.store, tables::Grades, assignment.id(), limits::STUDENTS_COUNTED, |grade| {
+        if !access.sees_user(view.store, grade.user_id())? {
             return Ok(());
         }
         if !grade::is_machine_graded(&grade) {
@@ -56,18 +55,17 @@ pub(crate) fn compute(
         Ok(())
     })?;
     let mut unassigned = 0;
-    let members = enrollment::of_course(view.store, &access.course.course_id)?;
+    let members = enrollment::of_course(view.store, access.course.id())?;
     for enrollment in audience::only_included(view.store, assignment, members)? {
         if !enrollment::is_graded_student(&enrollment) || !access.sees(&enrollment) {
             continue;
         }
-        let Some(grader) = shares.get(&enrollment.user_id).filter(|grader| !former_graders.contains(*grader)) else {
+        let Some(grader) = shares.get(enrollment.user_id()).filter(|grader| !former_graders.contains(*grader)) else {
             unassigned += 1;
             continue;
         };
-        let needs_grading =
-            view.store.contains(tables::NeedsGrading, &key2(&assignment.assignment_id, &enrollment.user_id))?;
-        let tally = tallies.entry(grader.clone()).or_default();
+        let needs_grading = view.store.contains(tables::NeedsGrading, (assignment.id(), enrollment.user_id()))?;
+        let tally = tallies.entry(grader.to_string()).or_default();
         tally.students += 1;
         tally.waiting += u32::from(needs_grading);
         tally.graded += u32::from(!needs_grading && has_grade.contains(&enrollment.user_id));
@@ -75,7 +73,7 @@ pub(crate) fn compute(
     let progress = |(user_id, mut tally): (String, Tally)| {
         let statistics = Statistics::of(&mut tally.scores);
         Ok(v1::GraderProgress {
-            grader: Some(lookup::person(view.store, &user_id)?),
+            grader: Some(lookup::person(view.store, UserId::new(&user_id))?),
             students: tally.students,
             graded: tally.graded,
             waiting: tally.waiting,

@@ -29,8 +29,9 @@ use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, gr
 use crate::rules::team_grades::TeamGrade;
 use crate::rules::{late_cost, settle, what_if};
 use crate::store::hex::to_hex;
-use crate::store::keys::key1;
+use crate::store::keys::Parts as _;
 use crate::store::paging::{self, PageRequest};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 pub(crate) use posting::post_grades;
@@ -48,13 +49,13 @@ pub(crate) fn set_grade_with_reason(
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(tx.store, &access, &request.assignment)?;
     let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
-    let graded = [(&assignment, student.user_id.as_str())];
-    late_terms::require_graded_retakes_paid(&*tx.store, &assignment.course_id, graded.into_iter())?;
+    let graded = [(&assignment, student.user_id())];
+    late_terms::require_graded_retakes_paid(&*tx.store, assignment.course_id(), graded.into_iter())?;
     let (record, others) =
         TeamGrade { access: &access, assignment: &assignment, request, reason, limit: None }.set(tx, &student)?;
     let mut also = Vec::new();
     for other in &others {
-        also.push(anonymous::person(&tx.view(), &assignment, &other.user_id)?);
+        also.push(anonymous::person(&tx.view(), &assignment, other.user_id())?);
     }
     let mut also_scores: Vec<i64> = others.iter().map(grade::score).collect();
     if !settle::is_active(&*tx.store)? {
@@ -70,7 +71,7 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     access.require_student()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let (course_id, user_id) = (&access.course.course_id, view.actor.user_id());
+    let (course_id, user_id) = (access.course.id(), view.actor.user_id());
     let mut ledger = Ledger::open(view.store, course_id)?;
     let marks = grade::posted_marks(view.store, &ledger, course_id, user_id)?;
     let totals = ledger.totals(&marks);
@@ -85,7 +86,7 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
     };
     let (mut last_key, mut bytes): (Option<Vec<u8>>, usize) = (None, 0);
     for (index, assignment) in ledger.assignments.iter().enumerate() {
-        let key = key1(&assignment.assignment_id);
+        let key = assignment.id().encode();
         if page.after.as_ref().is_some_and(|after| &key <= after) {
             continue;
         }
@@ -149,7 +150,7 @@ fn my_grade(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecor
         (None, None) => WorkflowState::Unsubmitted,
     };
     let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
-    let late_work = late_work::pending_assignment_ids(view.store, &assignment.course_id, user_id)?;
+    let late_work = late_work::pending_assignment_ids(view.store, assignment.course_id(), user_id)?;
     Ok(v1::MyGrade {
         late_work_waits: late_work.contains(&assignment.assignment_id),
         assignment_id: assignment.assignment_id.clone(),

@@ -11,8 +11,8 @@ use crate::records::anonymous;
 use crate::records::grade::{self, gradable_assignment};
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, settle};
-use crate::store::keys::key1;
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, Store, StoreExt, limits, tables};
 
@@ -34,7 +34,7 @@ pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) 
     if chosen.is_empty() {
         return Ok(v1::PostGradesResponse { changed: 0 });
     }
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     for before in chosen.values() {
         let mut grade = GradeRecord { posted: !request.hide, ..before.clone() };
         if grade.posted {
@@ -72,13 +72,7 @@ fn grades_to_change(
     let mut chosen = BTreeMap::new();
     let mut after: Option<Vec<u8>> = None;
     loop {
-        let rows = store.records(
-            tables::Grades,
-            &key1(&assignment.assignment_id),
-            after.as_deref(),
-            Order::Ascending,
-            BATCH,
-        )?;
+        let rows = store.records(tables::Grades, assignment.id(), after.as_deref(), Order::Ascending, BATCH)?;
         let exhausted = rows.len() < BATCH;
         after = rows.last().map(|(key, _)| key.clone());
         let changing = rows.into_iter().map(|(_, grade)| grade).filter(|grade| grade.posted == hide);
@@ -103,7 +97,7 @@ fn named_grades(
     let mut chosen = BTreeMap::new();
     for name in &request.users {
         let student = anonymous::student_by_name(view, access, assignment, name)?;
-        match grade::grade(view.store, &assignment.assignment_id, &student.user_id)? {
+        match grade::grade(view.store, assignment.id(), student.user_id())? {
             Some(grade) if grade.posted == request.hide => {
                 chosen.insert(student.user_id, grade);
             }

@@ -9,7 +9,7 @@ use crate::fixture::{Class, HOUR_MS};
 use crate::records::assignment_counts;
 use crate::records::grade::visible_grade;
 use crate::requests::coursework::attempts;
-use crate::store::keys::key2;
+use crate::store::tables;
 use crate::store::tables::Table;
 use crate::store::{Order, StoreExt, limits, lookup};
 
@@ -49,14 +49,14 @@ fn seen_by(class: &Class, who: &str, student_id: &str) -> Option<Grade> {
         .world
         .query(who, |view| {
             let access = CourseAccess::open(view.store, view.actor, "cs101")?;
-            let assignment = lookup::assignment(view.store, &class.course_id, "hw1")?.unwrap();
-            visible_grade(view, &access, &assignment, student_id)
+            let assignment = lookup::assignment(view.store, class.course_id(), "hw1")?.unwrap();
+            visible_grade(view, &access, &assignment, UserId::new(student_id))
         })
         .unwrap()
 }
 
 fn audit_entries(class: &Class) -> Vec<AuditRecord> {
-    let rows = class.world.store.records(Table::Audit, &key1(&class.course_id), None, Order::Ascending, 100).unwrap();
+    let rows = class.world.store.records(tables::Audit, class.course_id(), None, Order::Ascending, 100).unwrap();
     rows.into_iter().map(|(_, entry)| crate::rules::audit::render(entry)).collect()
 }
 
@@ -238,12 +238,12 @@ fn rejects_invalid_grading_requests() {
 
     let (bob, course_id) = (class.bob.clone(), class.course_id.clone());
     let mut enrollment: EnrollmentRecord =
-        class.world.store.record(Table::Enrollments, &key2(&course_id, &bob)).unwrap().unwrap();
+        class.world.store.get(tables::Enrollments, (CourseId::new(&course_id), UserId::new(&bob))).unwrap().unwrap();
     enrollment.set_state(EnrollmentState::Completed);
-    class.put(Table::Enrollments, key2(&course_id, &bob), &enrollment);
+    class.put(Table::Enrollments, tables::Enrollments.key((CourseId::new(&course_id), UserId::new(&bob))), &enrollment);
     set(&mut class, "tom", grade_request("bob", 9, 0)).unwrap();
     enrollment.set_state(EnrollmentState::Inactive);
-    class.put(Table::Enrollments, key2(&course_id, &bob), &enrollment);
+    class.put(Table::Enrollments, tables::Enrollments.key((CourseId::new(&course_id), UserId::new(&bob))), &enrollment);
     assert_eq!(set(&mut class, "tom", grade_request("bob", 8, 1)), Err("NOT_FOUND".into()));
 
     class.set_course_state(CourseState::Completed);
@@ -297,7 +297,7 @@ fn counts_of_assignment_are_updated_when_grades_change() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let counted = |class: &Class| {
-        let counts = assignment_counts::of(&class.world.store, &hw1).unwrap();
+        let counts = assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap();
         (counts.graded, counts.posted)
     };
     set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap();
@@ -316,7 +316,7 @@ fn work_is_not_missing_right_after_outage() {
     class.assignment("hw1", 10, |_| {});
     let due_at_ms = class.world.now_ms + HOUR_MS;
     let outage = OutageRecord { started_at_ms: due_at_ms - 1, ended_at_ms: due_at_ms + HOUR_MS };
-    class.put(Table::Outages, key1(outage.started_at_ms), &outage);
+    class.put(Table::Outages, tables::Outages.key(outage.started_at_ms), &outage);
     class.world.now_ms = outage.ended_at_ms + 1;
     assert!(!my_grades(&class, "ada").unwrap().grades[0].missing);
     class.world.now_ms += HOUR_MS;
@@ -332,9 +332,13 @@ fn invited_student_can_be_graded() {
     let new = class.world.person("new", v1::AccountRights::default());
     for (user_id, state) in [(&new, EnrollmentState::Invited), (&old, EnrollmentState::Inactive)] {
         class.world.enroll(&course_id, user_id, v1::EnrollmentType::Student);
-        let key = key2(&course_id, user_id);
-        let before: EnrollmentRecord = class.world.store.record(Table::Enrollments, &key).unwrap().unwrap();
-        class.put(Table::Enrollments, key, &EnrollmentRecord { state: state.into(), ..before });
+        let key = (CourseId::new(&course_id), UserId::new(user_id));
+        let before: EnrollmentRecord = class.world.store.get(tables::Enrollments, key).unwrap().unwrap();
+        class.put(
+            Table::Enrollments,
+            tables::Enrollments.key(key),
+            &EnrollmentRecord { state: state.into(), ..before },
+        );
     }
     assert_eq!(set(&mut class, "tom", grade_request("new", 5, 0)).unwrap().attempt, 0, "submitted on paper");
     assert_eq!(set(&mut class, "tom", grade_request("old", 5, 0)).unwrap_err(), "NOT_FOUND");
@@ -353,5 +357,5 @@ fn invited_student_can_be_graded() {
     let rows =
         class.world.query("tom", |view| crate::requests::results::gradebook::get_gradebook(view, &book)).unwrap().rows;
     assert_eq!(rows.len(), listed.len(), "the gradebook has the same students");
-    assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().graded, 1);
+    assert_eq!(assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap().graded, 1);
 }

@@ -15,6 +15,7 @@ use crate::rules::checks::{outcome, walk};
 use crate::rules::rubrics::rescoring;
 use crate::rules::settle::{self, batches};
 use crate::rules::{deadline_sweep, preview};
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result};
 use crate::store::{Order, levels, tables};
 
@@ -81,9 +82,10 @@ fn run_jobs(tx: &mut Tx<'_, '_>, course: &str, is_score: bool) -> Result<()> {
     };
     let mut work = 0;
     while work < MAX_WORK
-        && let Some((key, job)) = recalculation::next_job(&*tx.store, &course_id, tx.now_ms(), Order::Ascending)?
+        && let Some((key, job)) =
+            recalculation::next_job(&*tx.store, CourseId::new(&course_id), tx.now_ms(), Order::Ascending)?
     {
-        tx.delete(tables::Schedule, key);
+        tx.delete_row(tables::Schedule, key);
         work += MIN_JOB_WORK.max(match job.what {
             Some(What::Recalculation(job)) => batches::run(tx, job)?,
             Some(What::Recheck(job)) => deadline_sweep::run(tx, tx.now_ms(), &job)? * batches::WEIGHT,

@@ -16,6 +16,7 @@ use crate::records::{anonymous, assignment, grade, submission};
 use crate::rules::audit;
 use crate::rules::settle::{self, batches};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{limits, validate};
 
@@ -32,7 +33,7 @@ pub(crate) fn recalculate_grades(
     if request.users.len() > limits::MAX_PAGE_ROWS {
         return refuse(because::too_many_to_recalculate(&limits::MAX_PAGE_ROWS));
     }
-    let mut job = ScheduledRecalculation { unfreeze: true, ..batches::job(&access.course.course_id) };
+    let mut job = ScheduledRecalculation { unfreeze: true, ..batches::job(access.course.id()) };
     let mut subject = access.course.slug.clone();
     if !request.assignment.is_empty() {
         let assignment = grade::gradable_assignment(&*tx.store, &access, &request.assignment)?;
@@ -41,11 +42,11 @@ pub(crate) fn recalculate_grades(
     }
     let mut students = BTreeSet::new();
     for name in &request.users {
-        students.insert(enrollment::require_student(&*tx.store, &access, name)?.user_id);
+        students.insert(enrollment::require_student(&*tx.store, &access, name)?.user_id().to_owned());
     }
     batches::queue(tx, job, (!students.is_empty()).then_some(&students))?;
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "grades.recalculate",
         subject: &subject,
         after: &if request.lower { trail::posted_may_fall() } else { trail::posted_stay() },
@@ -63,7 +64,7 @@ pub fn explain_scores(view: &View<'_>, request: &v1::ExplainScoresRequest) -> Re
     if !settle::is_active(view.store)? {
         return refuse(because::no_preview_yet());
     }
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let (user_id, assignments) = if request.assignment.is_empty() {
         let mut all = assignment::visible_assignments(view.store, &access)?;
         all.retain(|it| !(access.is_staff() && anonymous::is_active(it)));

@@ -32,9 +32,9 @@ use crate::rules::rubrics::rescoring;
 use crate::rules::settle::{self, batches};
 use crate::rules::{deadline_sweep, preview};
 use crate::store::hex::to_hex;
-use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::PageRequest;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, decode, lookup};
@@ -62,30 +62,30 @@ fn preview_page(view: &View<'_>, request: &v1::PreviewRuleChangesRequest) -> Res
     if request.changes.len() > MAX_CHANGES {
         return refuse(because::too_many_rule_changes(&MAX_CHANGES));
     }
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let after = PageRequest::new(0, &request.page_token)?.after.unwrap_or_default();
     let after = String::from_utf8(after).map_err(|_| because::bad_page_token())?;
-    let students = batches::next_students(view.store, course_id, &[], &after, PAGE)?;
+    let students = batches::next_students(view.store, course_id, &[], UserId::new(&after), PAGE)?;
     let last = students.last().map_or("", |last| &last.user_id);
     preview::run(view, |tx| {
         for change in &request.changes {
             tx.context.index += 1;
             let lower = Permit::preview(tx, &access, |tx| apply_change(tx, change))?;
-            run_jobs(tx, (&after, last))?;
-            let page = batches::next_students(&*tx.store, course_id, &[], &after, PAGE)?;
+            run_jobs(tx, (UserId::new(&after), UserId::new(last)))?;
+            let page = batches::next_students(&*tx.store, course_id, &[], UserId::new(&after), PAGE)?;
             // The second round covers what the first one's jobs have queued.
             for lower in [lower, false] {
                 for job in batches::take(tx, lower)?.iter().filter(|job| job.course_id == *course_id) {
                     batches::settle_students(tx, job, &page, usize::MAX)?;
                 }
-                run_jobs(tx, (&after, last))?;
+                run_jobs(tx, (UserId::new(&after), UserId::new(last)))?;
             }
         }
         let mut comparison = Comparison::new(view.store, &*tx.store, course_id)?;
         comparison.counts_all_frozen =
             request.changes.iter().any(|change| matches!(change.request, Some(Request::RecalculateGrades(_))));
         for student in students.iter().filter(|it| access.sees(it)) {
-            let changed = enrollment::find(&*tx.store, course_id, &student.user_id)?;
+            let changed = enrollment::find(&*tx.store, course_id, student.user_id())?;
             if enrollment::is_graded_student(student) || changed.as_ref().is_some_and(enrollment::is_graded_student) {
                 comparison.add(student)?;
             }
@@ -135,13 +135,13 @@ fn apply_change(tx: &mut Tx<'_, '_>, change: &v1::RuleChange) -> Result<bool> {
 
 /// Runs the rescoring jobs that the previewed changes have scheduled. Skips batches outside the current page, which
 /// covers the user ids in `(after, last]`.
-fn run_jobs(tx: &mut Tx<'_, '_>, (after, last): (&str, &str)) -> Result<()> {
+fn run_jobs(tx: &mut Tx<'_, '_>, (after, last): (&UserId, &UserId)) -> Result<()> {
     // Advances a job's cursor to the start of the page. Returns false if the cursor is already past the page's end.
-    let seek = |assignment_id: &str, cursor: &mut Vec<u8>| {
+    let seek = |assignment_id: &AssignmentId, cursor: &mut Vec<u8>| {
         if !after.is_empty() {
-            *cursor = std::mem::take(cursor).max(key3(assignment_id, after, u32::MAX));
+            *cursor = std::mem::take(cursor).max(tables::QuizAttempts.key((assignment_id, after, u32::MAX)));
         }
-        *cursor < key3(assignment_id, last, u32::MAX)
+        *cursor < tables::QuizAttempts.key((assignment_id, last, u32::MAX))
     };
     loop {
         let scheduled = tx.store.changes(Table::Schedule, &[], None, Order::Ascending);
@@ -150,21 +150,21 @@ fn run_jobs(tx: &mut Tx<'_, '_>, (after, last): (&str, &str)) -> Result<()> {
             return Ok(());
         }
         for (key, bytes) in scheduled {
-            let is_due = key < key1(tx.now_ms().saturating_add(1));
-            tx.delete(tables::Schedule, key);
+            let is_due = key < tables::Schedule.prefix(tx.now_ms().saturating_add(1));
+            tx.delete_row(tables::Schedule, key);
             match decode::<ScheduleRecord>(Table::Schedule, &bytes)?.what {
                 Some(What::Regrade(mut job)) => {
-                    if seek(&job.assignment_id, &mut job.after_key) {
+                    if seek(AssignmentId::new(&job.assignment_id), &mut job.after_key) {
                         regrade::run(tx, &job)?;
                     }
                 }
                 Some(What::Rescore(mut job)) => {
-                    if seek(&job.assignment_id, &mut job.after_key) {
+                    if seek(AssignmentId::new(&job.assignment_id), &mut job.after_key) {
                         rescoring::run(tx, &job)?;
                     }
                 }
                 Some(What::CheckWalk(mut job)) if job.walk() != CheckWalk::Rerun => {
-                    if seek(&job.assignment_id, &mut job.after_key) {
+                    if seek(AssignmentId::new(&job.assignment_id), &mut job.after_key) {
                         walk::run_batch(tx, &job)?;
                     }
                 }
@@ -187,7 +187,7 @@ struct State<'a> {
 impl State<'_> {
     fn total(&mut self, student: &EnrollmentRecord, row: &Row) -> Result<v1::CourseTotal> {
         let totals = self.ledger.totals(&self.ledger.marks(row, false));
-        Ok(self.ledger.total(&totals, final_grade::read(self.store, &student.course_id, &student.user_id)?))
+        Ok(self.ledger.total(&totals, final_grade::read(self.store, student.course_id(), student.user_id())?))
     }
 }
 
@@ -205,7 +205,7 @@ struct Comparison<'a> {
 }
 
 impl<'a> Comparison<'a> {
-    fn new(before: &'a dyn Store, after: &'a dyn Store, course_id: &str) -> Result<Self> {
+    fn new(before: &'a dyn Store, after: &'a dyn Store, course_id: &CourseId) -> Result<Self> {
         let before = State { store: before, ledger: Ledger::open(before, course_id)? };
         let after = State { store: after, ledger: Ledger::open(after, course_id)? };
         let column = |new: &AssignmentRecord| {
@@ -223,18 +223,18 @@ impl<'a> Comparison<'a> {
     }
 
     fn add(&mut self, student: &EnrollmentRecord) -> Result<()> {
-        let (course_id, user_id) = (&student.course_id, &student.user_id);
+        let (course_id, user_id) = (student.course_id(), student.user_id());
         let old_row = self.before.ledger.row(self.before.store, course_id, user_id)?;
         let new_row = self.after.ledger.row(self.after.store, course_id, user_id)?;
         let (store, response) = (self.after.store, &mut self.response);
         for (assignment, possible_before) in &self.columns {
             let (old, new) = (old_row.cell(assignment.number), new_row.cell(assignment.number));
             let (possible_before, possible_after) = (*possible_before, points_possible(assignment));
-            let key = key2(&assignment.assignment_id, user_id);
+            let key = (assignment.id(), user_id);
             // A rubric scales typed scores itself.
             if possible_before != possible_after
                 && !assignment.rubric
-                && let Some(grade) = store.record(tables::Grades, &key)?
+                && let Some(grade) = store.get(tables::Grades, key)?
             {
                 response.typed_scores += u32::from(grade::is_typed(store, assignment, &grade)?);
             }

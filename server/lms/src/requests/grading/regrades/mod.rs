@@ -33,8 +33,8 @@ use crate::requests::messages::threads;
 use crate::rules::quizzes::exams;
 use crate::rules::team_grades::TeamGrade;
 use crate::rules::{audit, settle};
-use crate::store::keys::{key2, key3};
 use crate::store::phrases::{Value, because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, Store, StoreExt, levels, lookup, tables, validate};
 
@@ -57,14 +57,15 @@ pub(crate) fn request_regrade(
     require_before_deadline(&*tx.store, &assignment, tx.now_ms())?;
     let user_id = tx.actor.user_id().to_owned();
     let slug = &assignment.slug;
-    let grade = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.filter(|grade| grade.posted);
+    let grade = grade::grade(&*tx.store, assignment.id(), &user_id)?.filter(|grade| grade.posted);
     let Some(grade) = grade else {
         return refuse(because::no_grade_to_question(&slug));
     };
     let mut criterion = validate::optional_line("criterion", &request.criterion)?;
     let mut routed_to = grade.grader_user_id.clone();
     if let Some(rubric_criterion) = rubrics::find_criterion(&*tx.store, &assignment, &criterion)? {
-        routed_to = rubrics::criterion_grader(&*tx.store, &grade, &rubric_criterion.key)?.unwrap_or(routed_to);
+        routed_to =
+            rubrics::criterion_grader(&*tx.store, &grade, &rubric_criterion.key)?.map_or(routed_to, String::from);
         criterion = rubric_criterion.title;
     }
     require_can_request(tx, &access, &assignment, &criterion)?;
@@ -82,7 +83,7 @@ pub(crate) fn request_regrade(
         visibility: ThreadVisibility::Private.into(),
         anonymous: false,
         state: ThreadState::Open.into(),
-        author_user_id: user_id.clone(),
+        author_user_id: user_id.to_string(),
         created_at_ms: tx.now_ms(),
         updated_at_ms: tx.now_ms(),
         message_count: 0,
@@ -100,7 +101,7 @@ pub(crate) fn request_regrade(
     };
     put_open(tx, &thread);
     for user_id in affected_students(&thread) {
-        tx.put_raw(tables::RegradesByStudent, key3(&assignment.assignment_id, user_id, number), Vec::new());
+        tx.put_raw(tables::RegradesByStudent, (assignment.id(), user_id, number), Vec::new());
     }
     let thread = threads::start_thread(tx, &access, thread, &request.body)?;
     Ok(v1::RequestRegradeResponse { thread: Some(threads::to_proto(&tx.view(), &access, &thread)?) })
@@ -119,19 +120,19 @@ fn teammates_sharing(store: &dyn Store, grade: &GradeRecord) -> Result<Vec<Regra
 }
 
 /// Returns the user ids of the students that a regrade request affects, starting with the requester.
-pub(crate) fn affected_students(thread: &ThreadRecord) -> impl Iterator<Item = &str> {
-    let team = thread.regrade.iter().flat_map(|regrade| &regrade.team).map(|member| &*member.user_id);
-    std::iter::once(&*thread.author_user_id).chain(team)
+pub(crate) fn affected_students(thread: &ThreadRecord) -> impl Iterator<Item = &UserId> {
+    let team = thread.regrade.iter().flat_map(|regrade| &regrade.team).map(|member| member.user_id());
+    std::iter::once(thread.author_user_id()).chain(team)
 }
 
 /// Writes the request to the `OpenRegrades` table, which is used to list and count open requests.
 fn put_open(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
     let record = OpenRegradeRecord {
         student_user_id: thread.author_user_id.clone(),
-        team_user_ids: affected_students(thread).skip(1).map(str::to_owned).collect(),
+        team_user_ids: affected_students(thread).skip(1).map(String::from).collect(),
         routed_to_user_id: thread.regrade.as_ref().map(|it| it.routed_to_user_id.clone()).unwrap_or_default(),
     };
-    tx.put(tables::OpenRegrades, key2(&thread.course_id, thread.number), &record);
+    tx.put(tables::OpenRegrades, (thread.course_id(), thread.number), &record);
 }
 
 fn require_before_deadline(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) -> Result<()> {
@@ -153,15 +154,15 @@ fn require_can_request(
     assignment: &AssignmentRecord,
     criterion: &str,
 ) -> Result<()> {
-    let prefix = key2(&assignment.assignment_id, tx.actor.user_id());
-    let existing = tx.store.prefix(tables::RegradesByStudent, &prefix, None, Order::Ascending, MAX_REQUESTS)?;
+    let prefix = (assignment.id(), tx.actor.user_id());
+    let existing = tx.store.prefix(tables::RegradesByStudent, prefix, None, Order::Ascending, MAX_REQUESTS)?;
     if existing.len() == MAX_REQUESTS {
         return refuse(because::too_many_regrades(&MAX_REQUESTS));
     }
     for (key, _) in existing {
-        let Some(number) = key[prefix.len()..].try_into().ok().map(u64::from_be_bytes) else { continue };
-        let key = key2(&access.course.course_id, number);
-        let Some(thread) = tx.store.record(tables::Threads, &key)? else { continue };
+        let (.., number) = tables::RegradesByStudent.parts(&key);
+        let key = (access.course.id(), number);
+        let Some(thread) = tx.store.get(tables::Threads, key)? else { continue };
         let regrade = thread.regrade.clone().unwrap_or_default();
         if is_active(&regrade) && regrade.criterion == criterion {
             let course = &access.course.slug;
@@ -181,7 +182,7 @@ pub(crate) fn decide_regrade(
     request: &v1::DecideRegradeRequest,
 ) -> Result<v1::DecideRegradeResponse> {
     let (access, mut thread, regrade) = load_active(tx, &request.course, request.number)?;
-    if !is_assignee(&tx.view(), &access, &regrade.routed_to_user_id, affected_students(&thread))? {
+    if !is_assignee(&tx.view(), &access, regrade.routed_to_user_id(), affected_students(&thread))? {
         access.require_instructor()?;
     }
     threads::check_message(&request.body)?;
@@ -192,7 +193,7 @@ pub(crate) fn decide_regrade(
         (Some(_), Some(_)) => return refuse(because::two_regrade_scores()),
         (Some(score), None) | (None, Some(score)) => set_score(tx, &access, &assignment, &thread, score, request)?,
     }
-    let current_grade = grade::grade(&*tx.store, &assignment.assignment_id, &thread.author_user_id)?;
+    let current_grade = grade::grade(&*tx.store, assignment.id(), thread.author_user_id())?;
     let score_after = current_grade.as_ref().map_or(regrade.score_before, grade::score);
     if request.grant && score_after == regrade.score_before {
         return refuse(because::same_score(&points::format(score_after)));
@@ -201,7 +202,7 @@ pub(crate) fn decide_regrade(
     let describe_outcome = if request.grant { trail::granted } else { trail::denied };
     resolve(tx, &mut thread, outcome, score_after)?;
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "regrade.decide",
         subject: &audit_subject(tx, &access, &assignment, &thread)?,
         before: &points::format(regrade.score_before),
@@ -224,7 +225,7 @@ fn set_score(
     score: i64,
     request: &v1::DecideRegradeRequest,
 ) -> Result<()> {
-    let grade = grade::grade(&*tx.store, &assignment.assignment_id, &thread.author_user_id)?;
+    let grade = grade::grade(&*tx.store, assignment.id(), thread.author_user_id())?;
     let grade = GradeRecord { user_id: thread.author_user_id.clone(), ..grade.unwrap_or_default() };
     let after_deduction = request.score;
     let (score, waive_late) = match after_deduction {
@@ -275,7 +276,7 @@ fn score_before_deduction(
         return Ok(entered.map_or((score, true), |entered| (entered, grade.late_waived)));
     }
     let deduction = |entered| {
-        grade::late_deduction(&*tx.store, assignment, &grade.user_id, grade.attempt, grade.late_waived, entered)
+        grade::late_deduction(&*tx.store, assignment, grade.user_id(), grade.attempt, grade.late_waived, entered)
     };
     // Scores at or below the policy's floor have no deduction. Any other score needs the full deduction added.
     let entered = if deduction(score)? == 0 { score } else { score + deduction(i64::MAX / 2)? };
@@ -290,14 +291,14 @@ pub(crate) fn route_regrade(
     request: &v1::RouteRegradeRequest,
 ) -> Result<v1::RouteRegradeResponse> {
     let (access, mut thread, mut regrade) = load_active(tx, &request.course, request.number)?;
-    if !is_assignee(&tx.view(), &access, &regrade.routed_to_user_id, affected_students(&thread))? {
+    if !is_assignee(&tx.view(), &access, regrade.routed_to_user_id(), affected_students(&thread))? {
         access.require_instructor()?;
     }
     let routed_to = match &*request.user {
         "" => String::new(),
         name => {
             let found = lookup::user(&*tx.store, name)?.and_then(|record| record.user).unwrap_or_default();
-            if !may_decide(&*tx.store, &access, &found.user_id, affected_students(&thread))? {
+            if !may_decide(&*tx.store, &access, found.user_id(), affected_students(&thread))? {
                 let course = &access.course.slug;
                 return refuse(because::cannot_route_to(&name, &course));
             }
@@ -306,11 +307,11 @@ pub(crate) fn route_regrade(
     };
     let assignment = assignment::open(&*tx.store, &access, &thread.assignment_id)?;
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "regrade.route",
         subject: &audit_subject(tx, &access, &assignment, &thread)?,
-        before: &assignee_label(&*tx.store, &regrade.routed_to_user_id)?,
-        after: &assignee_label(&*tx.store, &routed_to)?,
+        before: &assignee_label(&*tx.store, regrade.routed_to_user_id())?,
+        after: &assignee_label(&*tx.store, UserId::new(&routed_to))?,
         reason: &"",
     };
     audit::write(tx, entry);
@@ -327,8 +328,8 @@ pub(crate) fn route_regrade(
 fn is_assignee<'u>(
     view: &View<'_>,
     access: &CourseAccess,
-    routed_to: &str,
-    student_ids: impl Iterator<Item = &'u str>,
+    routed_to: &UserId,
+    student_ids: impl Iterator<Item = &'u UserId>,
 ) -> Result<bool> {
     let is_routed = may_decide(view.store, access, routed_to, student_ids)?;
     Ok(if is_routed { routed_to == view.actor.user_id() } else { access.is_instructor() })
@@ -339,13 +340,13 @@ fn is_assignee<'u>(
 fn may_decide<'u>(
     store: &dyn Store,
     access: &CourseAccess,
-    user_id: &str,
-    student_ids: impl Iterator<Item = &'u str>,
+    user_id: &UserId,
+    student_ids: impl Iterator<Item = &'u UserId>,
 ) -> Result<bool> {
     if user_id.is_empty() {
         return Ok(false);
     }
-    let enrollment = store.record(tables::Enrollments, &key2(&access.course.course_id, user_id))?;
+    let enrollment = store.get(tables::Enrollments, (access.course.id(), user_id))?;
     let on_staff = enrollment.filter(|enrollment| {
         enrollment.state() == EnrollmentState::Active
             && matches!(enrollment.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor)
@@ -380,7 +381,7 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, new_state
 fn resolve(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, outcome: RegradeOutcome, score_after: i64) -> Result<()> {
     let mut regrade = thread.regrade.clone().unwrap_or_default();
     for member in &mut regrade.team {
-        let grade = grade::grade(&*tx.store, &thread.assignment_id, &member.user_id)?;
+        let grade = grade::grade(&*tx.store, thread.assignment_id(), member.user_id())?;
         member.score_after = match outcome {
             RegradeOutcome::Withdrawn => member.score_before,
             _ => grade.as_ref().map_or(member.score_before, grade::score),
@@ -392,7 +393,7 @@ fn resolve(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, outcome: RegradeOutco
     regrade.decided_at_ms = tx.now_ms();
     thread.regrade = Some(regrade);
     thread.set_state(ThreadState::Resolved);
-    tx.delete(tables::OpenRegrades, key2(&thread.course_id, thread.number));
+    tx.delete(tables::OpenRegrades, (thread.course_id(), thread.number));
     Ok(())
 }
 
@@ -416,11 +417,11 @@ fn audit_subject(
     assignment: &AssignmentRecord,
     thread: &ThreadRecord,
 ) -> Result<String> {
-    let username = lookup::person(&*tx.store, &thread.author_user_id)?.username;
+    let username = lookup::person(&*tx.store, thread.author_user_id())?.username;
     Ok(format!("{}/{} {username}", access.course.slug, assignment.slug))
 }
 
-fn assignee_label(store: &dyn Store, user_id: &str) -> Result<Words> {
+fn assignee_label(store: &dyn Store, user_id: &UserId) -> Result<Words> {
     if user_id.is_empty() {
         return Ok(trail::to_the_instructors());
     }

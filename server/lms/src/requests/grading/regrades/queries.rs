@@ -9,8 +9,8 @@ use crate::records::assignment::points_possible;
 use crate::records::grade;
 use crate::requests::grading::regrades::{affected_students, is_active, is_assignee, may_decide};
 use crate::requests::messages::threads;
-use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, levels, lookup, tables};
 
@@ -22,7 +22,7 @@ const MAX_COUNTED: usize = 1_000;
 pub fn list_regrades(view: &View<'_>, request: &v1::ListRegradesRequest) -> Result<v1::ListRegradesResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key1(&access.course.course_id);
+    let prefix = access.course.id();
     let to_visible_proto = |thread: ThreadRecord| {
         if thread.regrade.is_none() || !threads::may_see(view, &access, &thread)? {
             return Ok(None);
@@ -30,13 +30,18 @@ pub fn list_regrades(view: &View<'_>, request: &v1::ListRegradesRequest) -> Resu
         threads::to_proto(view, &access, &thread).map(Some)
     };
     let (regrades, next_page_token) = if request.open_only || request.mine {
-        paging::collect(view.store, tables::OpenRegrades, &prefix, Order::Descending, &page, |key, _| {
-            let thread = view.store.record(tables::Threads, key)?.map(to_visible_proto).transpose()?.flatten();
+        paging::collect(view.store, tables::OpenRegrades, prefix, Order::Descending, &page, |key, _| {
+            let thread = view
+                .store
+                .get(tables::Threads, tables::OpenRegrades.parts(key))?
+                .map(to_visible_proto)
+                .transpose()?
+                .flatten();
             let is_mine = |thread: &v1::Thread| thread.regrade.as_ref().is_some_and(|regrade| regrade.mine);
             Ok(thread.filter(|thread| !request.mine || is_mine(thread)))
         })?
     } else {
-        paging::scan(view.store, (tables::Threads, &*prefix, Order::Descending), &page, to_visible_proto)?
+        paging::scan(view.store, (tables::Threads, prefix, Order::Descending), &page, to_visible_proto)?
     };
     let counts = if access.is_staff() { counts(view, &access)? } else { Counts::default() };
     Ok(v1::ListRegradesResponse { regrades, next_page_token, open: counts.open, mine: counts.mine })
@@ -53,15 +58,14 @@ pub(crate) struct Counts {
 
 /// Counts a course's open regrade requests. The caller must be on the staff.
 pub(crate) fn counts(view: &View<'_>, access: &CourseAccess) -> Result<Counts> {
-    let prefix = key1(&access.course.course_id);
-    let requests = view.store.records(tables::OpenRegrades, &prefix, None, Order::Ascending, MAX_COUNTED)?;
+    let requests = view.store.scan(tables::OpenRegrades, access.course.id(), MAX_COUNTED)?;
     let mut counts = Counts::default();
-    for (_, request) in requests {
-        if access.oversees(view.store, &request.student_user_id)? {
+    for request in requests {
+        if access.oversees(view.store, request.student_user_id())? {
             counts.open += 1;
             let student_ids =
-                std::iter::once(&request.student_user_id).chain(&request.team_user_ids).map(String::as_str);
-            let is_mine = is_assignee(view, access, &request.routed_to_user_id, student_ids)?;
+                std::iter::once(&request.student_user_id).chain(&request.team_user_ids).map(|id| UserId::new(id));
+            let is_mine = is_assignee(view, access, request.routed_to_user_id(), student_ids)?;
             counts.mine += u32::from(is_mine);
         }
     }
@@ -72,19 +76,19 @@ pub(crate) fn counts(view: &View<'_>, access: &CourseAccess) -> Result<Counts> {
 /// posted, and never see the assignee.
 pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> Result<Option<v1::Regrade>> {
     let Some(regrade) = &thread.regrade else { return Ok(None) };
-    let (me, student) = (view.actor.user_id(), &*thread.author_user_id);
+    let (me, student) = (view.actor.user_id(), thread.author_user_id());
     // Late deductions can differ within a team, so each member sees their own score.
     let own_member = regrade.team.iter().find(|member| member.user_id == me && !access.is_staff());
     let (graded_user_id, before, after) = match own_member {
         Some(member) => (me, member.score_before, member.score_after),
         None => (student, regrade.score_before, regrade.score_after),
     };
-    let grade = grade::grade(view.store, &thread.assignment_id, graded_user_id)?;
+    let grade = grade::grade(view.store, thread.assignment_id(), graded_user_id)?;
     let sees_scores = access.is_staff() || grade.as_ref().is_some_and(|grade| grade.posted);
     let active = is_active(regrade);
-    let routed_to = &*regrade.routed_to_user_id;
+    let routed_to = regrade.routed_to_user_id();
     let is_routed = access.is_staff() && may_decide(view.store, access, routed_to, affected_students(thread))?;
-    let assignment = lookup::assignment(view.store, &thread.course_id, &thread.assignment_id)?;
+    let assignment = lookup::assignment(view.store, thread.course_id(), &thread.assignment_id)?;
     let has_deductions = sees_scores && view.store.feature_level()? >= levels::DERIVED_GRADES;
     let current = grade.as_ref().filter(|_| has_deductions);
     Ok(Some(v1::Regrade {
@@ -100,7 +104,7 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
         points_possible: assignment.as_ref().map_or(0, points_possible),
         decided_by: match &*regrade.decided_by_user_id {
             "" => None,
-            user_id => Some(lookup::person(view.store, user_id)?),
+            user_id => Some(lookup::person(view.store, UserId::new(user_id))?),
         },
         decided_at_ms: (!active).then_some(regrade.decided_at_ms),
         grade_revision: grade.filter(|_| access.is_staff()).map_or(0, |grade| grade.revision),

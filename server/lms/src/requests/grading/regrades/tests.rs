@@ -114,13 +114,14 @@ fn grader_receives_a_request_and_grants_it() {
     assert_eq!((ada.score_before, ada.score_after), (Some(7 * POINT), Some(9 * POINT)));
     assert_eq!(ada.decided_by.unwrap().username, "tom");
     assert_eq!(open_counts(&class, "tom"), (0, 0));
-    let grade = grade::grade(&class.world.store, &hw1_id(&class), &class.ada).unwrap().unwrap();
+    let grade =
+        grade::grade(&class.world.store, AssignmentId::new(&hw1_id(&class)), UserId::new(&class.ada)).unwrap().unwrap();
     assert_eq!((grade.entered_score, &*grade.feedback), (9 * POINT, "See line 3."), "the feedback stays");
     assert_eq!(decide(&mut class, "tom", None).unwrap_err(), "WRONG_STATE", "a decision is final");
 }
 
 fn hw1_id(class: &Class) -> String {
-    lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id
+    lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id
 }
 
 #[test]
@@ -322,7 +323,7 @@ fn class_with_team() -> Class {
 }
 
 fn points_of(class: &Class, user_id: &str) -> i64 {
-    let grade = grade::grade(&class.world.store, &hw1_id(class), user_id).unwrap();
+    let grade = grade::grade(&class.world.store, AssignmentId::new(&hw1_id(class)), UserId::new(user_id)).unwrap();
     grade::score(&grade.unwrap()) / POINT
 }
 

@@ -7,9 +7,8 @@ use lectern_proto::v1::{self, Criterion, MarkChange, RatingLevel, Scoring};
 
 use crate::fixture::Class;
 use crate::rules::audit;
-use crate::store::keys::{key1, key2};
-use crate::store::tables::Table;
-use crate::store::{Order, StoreExt};
+use crate::store::prelude::*;
+use crate::store::{Order, StoreExt, tables};
 
 /// The result of a request. The error is the refusal's reason.
 pub(crate) type TestResult<T> = Result<T, String>;
@@ -110,7 +109,11 @@ impl RubricFixture {
     }
 
     pub(crate) fn grade(&self, user_id: &str) -> Option<GradeRecord> {
-        self.class.world.store.record(Table::Grades, &key2(&self.assignment_id, user_id)).unwrap()
+        self.class
+            .world
+            .store
+            .get(tables::Grades, (AssignmentId::new(&self.assignment_id), UserId::new(user_id)))
+            .unwrap()
     }
 
     /// Returns the student's entered score in whole points.
@@ -119,12 +122,16 @@ impl RubricFixture {
     }
 
     pub(crate) fn needs_grading(&self, user_id: &str) -> bool {
-        self.class.world.store.contains(Table::NeedsGrading, &key2(&self.assignment_id, user_id)).unwrap()
+        self.class
+            .world
+            .store
+            .contains(tables::NeedsGrading, (AssignmentId::new(&self.assignment_id), UserId::new(user_id)))
+            .unwrap()
     }
 
     pub(crate) fn audit(&self, action: &str) -> Vec<AuditRecord> {
-        let prefix = key1(&self.class.course_id);
-        let rows = self.class.world.store.records(Table::Audit, &prefix, None, Order::Ascending, 10_000).unwrap();
+        let prefix = self.class.course_id();
+        let rows = self.class.world.store.records(tables::Audit, prefix, None, Order::Ascending, 10_000).unwrap();
         let entries = rows.into_iter().map(|(_, entry): (_, AuditRecord)| audit::render(entry));
         entries.filter(|entry| entry.action == action).collect()
     }

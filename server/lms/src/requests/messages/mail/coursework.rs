@@ -11,7 +11,7 @@ use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::attempt;
 use crate::records::{dates, extension, grade, submission};
 use crate::requests::messages::announcements;
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, tables};
 
@@ -27,7 +27,7 @@ pub(super) fn grade(
     assignment: &AssignmentRecord,
     student: &EnrollmentRecord,
 ) -> Result<Option<Email>> {
-    let (id, user_id) = (&*assignment.assignment_id, &*student.user_id);
+    let (id, user_id) = (assignment.id(), student.user_id());
     let Some(grade) = grade::grade(ctx.store, id, user_id)?.filter(|grade| grade.posted) else { return Ok(None) };
     let at_ms = grade.graded_at_ms.max(grade.posted_at_ms.unwrap_or(0));
     let known_at_ms = ctx.read_at_ms(user_id, ctx.subject)?.max(ctx.sent_at_ms(user_id, ctx.subject)?);
@@ -53,11 +53,11 @@ pub(super) fn reminder(
     assignment: &AssignmentRecord,
     student: &EnrollmentRecord,
 ) -> Result<Option<Email>> {
-    let (store, user_id, id) = (ctx.store, &*student.user_id, &*assignment.assignment_id);
+    let (store, user_id, id) = (ctx.store, student.user_id(), assignment.id());
     let dates = dates::effective(store, &ctx.course, assignment, user_id)?;
     let due = dates.due_at_ms.filter(|due| is_within_a_day(*due, ctx.now_ms) && !dates.excused);
     let Some(due_at_ms) = due.filter(|_| dates.is_unlocked(ctx.now_ms)) else { return Ok(None) };
-    let cell = Row::read(store, &ctx.course.course_id, user_id)?.cell(assignment.number);
+    let cell = Row::read(store, ctx.course.id(), user_id)?.cell(assignment.number);
     let has_work = cell.attempts > 0 || cell.score.is_some() || attempt::has_open_attempt(store, id, user_id)?;
     let view = View { store, actor: &Actor::System, now_ms: ctx.now_ms, recorder: None };
     if has_work
@@ -76,7 +76,7 @@ pub(super) fn moved_dates(
     assignment: &AssignmentRecord,
     student: &EnrollmentRecord,
 ) -> Result<Option<Email>> {
-    let user_id = &*student.user_id;
+    let user_id = student.user_id();
     let moved_at_ms = extension::moved_at_ms(ctx.store, assignment, user_id)?.max(assignment.dates_moved_at_ms);
     let Some(at_ms) = moved_at_ms.filter(|at_ms| *at_ms >= student.created_at_ms) else { return Ok(None) };
     let dates = dates::effective(ctx.store, &ctx.course, assignment, user_id)?;
@@ -95,7 +95,7 @@ pub(super) fn moved_dates(
 
 /// Returns emails to the students who haven't read an announcement. Editing it sends no second email.
 pub(super) fn announcement_emails(ctx: &TaskContext<'_>, id: &str) -> Result<Batch> {
-    let Some(announcement) = ctx.store.record(tables::Announcements, &key2(&ctx.course.course_id, id))? else {
+    let Some(announcement) = ctx.store.get(tables::Announcements, (ctx.course.id(), id))? else {
         return Ok(Batch::default());
     };
     let content = Content {
@@ -109,10 +109,10 @@ pub(super) fn announcement_emails(ctx: &TaskContext<'_>, id: &str) -> Result<Bat
         let is_reader = enrollment::is_graded_student(member) && member.state() == EnrollmentState::Active;
         if !is_reader
             || !announcements::is_for(&announcement, member)
-            || ctx.store.contains(tables::AnnouncementReads, &key2(&member.user_id, id))?
+            || ctx.store.contains(tables::AnnouncementReads, (member.user_id(), id))?
         {
             return Ok(None);
         }
-        ctx.email_once(&member.user_id, content.clone())
+        ctx.email_once(member.user_id(), content.clone())
     })
 }

@@ -10,9 +10,9 @@ use super::{coursework, requests, threads};
 use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
 use crate::records::{assignment, dates, mail};
-use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
+use crate::store::tables::{self, Key, Keyed};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup};
 
 /// How long before the due date a reminder is sent.
@@ -28,7 +28,7 @@ const COURSE_BATCH_SIZE: usize = 50;
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct MailTask {
     /// The course in which the event happened.
-    pub course_id: String,
+    pub course_id: CourseIdBuf,
     /// Identifies the event: a prefix such as `grade-` or `thread-`, followed by an id.
     pub subject: String,
     /// The index of the last log entry that affected this task. Reminder tasks are not stored, so their index is 0.
@@ -110,17 +110,15 @@ impl Topic {
 /// Returns the next batch of tasks after `after`, skipping tasks created later than `until_ms`. The result is only
 /// empty if there are no more tasks.
 pub fn tasks(store: &dyn Store, until_ms: i64, after: Option<&MailTask>) -> StoreResult<Vec<MailTask>> {
-    let mut after = after.map(|after| key2(&after.course_id, &after.subject));
+    let mut after = after.map(|after| tables::MailMarks.key((&after.course_id, &after.subject)));
     loop {
-        let rows = store.records(tables::MailMarks, &[], after.as_deref(), Order::Ascending, TASK_BATCH_SIZE)?;
+        let rows = store.records(tables::MailMarks, (), after.as_deref(), Order::Ascending, TASK_BATCH_SIZE)?;
         let is_last = rows.len() < TASK_BATCH_SIZE;
         after = rows.last().map(|(key, _)| key.clone());
         let ready = rows.into_iter().filter(|(_, mark)| mark.first_at_ms <= until_ms);
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let tasks = ready.map(|(key, mark)| MailTask {
-            course_id: text(&key[..ID_BYTES]),
-            subject: text(&key[ID_BYTES..]),
-            last_index: mark.last_index,
+        let tasks = ready.map(|(key, mark)| {
+            let (course_id, subject) = tables::MailMarks.parts(&key);
+            MailTask { course_id: course_id.into(), subject: subject.into(), last_index: mark.last_index }
         });
         let tasks: Vec<MailTask> = tasks.collect();
         if is_last || !tasks.is_empty() {
@@ -130,17 +128,21 @@ pub fn tasks(store: &dyn Store, until_ms: i64, after: Option<&MailTask>) -> Stor
 }
 
 /// Returns the reminder tasks for the next batch of courses, and the course id to continue after (`None` at the end).
-pub fn reminders(store: &dyn Store, now_ms: i64, after_course_id: &str) -> Result<(Vec<MailTask>, Option<String>)> {
+pub fn reminders(
+    store: &dyn Store,
+    now_ms: i64,
+    after_course_id: &CourseId,
+) -> Result<(Vec<MailTask>, Option<String>)> {
     let after = Some(after_course_id.as_bytes()).filter(|after| !after.is_empty());
-    let courses = store.records(tables::Courses, &[], after, Order::Ascending, COURSE_BATCH_SIZE)?;
+    let courses = store.records(tables::Courses, (), after, Order::Ascending, COURSE_BATCH_SIZE)?;
     let mut found = Vec::new();
     for (_, course) in &courses {
         if course.state() != CourseState::Available {
             continue;
         }
-        for assignment in assignment::published_assignments(store, &course.course_id)? {
+        for assignment in assignment::published_assignments(store, course.id())? {
             if is_due_soon(store, &assignment, now_ms)? {
-                let (course_id, subject) = (course.course_id.clone(), format!("due-{}", assignment.assignment_id));
+                let (course_id, subject) = (course.id().to_owned(), format!("due-{}", assignment.assignment_id));
                 found.push(MailTask { course_id, subject, last_index: 0 });
             }
         }
@@ -157,9 +159,9 @@ fn is_due_soon(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) ->
     }
     let mut due = vec![settings.due_at_ms];
     if assignment.overrides > 0 {
-        let (prefix, limit) = (key1(&assignment.assignment_id), limits::STUDENTS_COUNTED);
-        let extensions = store.records(tables::Overrides, &prefix, None, Order::Ascending, limit)?;
-        due.extend(extensions.into_iter().map(|(_, it)| it.settings.and_then(|it| it.due).and_then(|due| due.at_ms)));
+        let (prefix, limit) = (assignment.id(), limits::STUDENTS_COUNTED);
+        let extensions = store.scan(tables::Overrides, prefix, limit)?;
+        due.extend(extensions.into_iter().map(|it| it.settings.and_then(|it| it.due).and_then(|due| due.at_ms)));
     }
     for due in due.into_iter().flatten() {
         if is_within_a_day(dates::after_outages(store, due)?, now_ms) {
@@ -177,9 +179,9 @@ pub(super) fn is_within_a_day(due_at_ms: i64, now_ms: i64) -> bool {
 pub(super) type Batch = (Vec<Email>, Option<String>);
 
 /// Returns a task's emails for the next batch of users.
-pub fn emails(store: &dyn Store, now_ms: i64, task: &MailTask, after_user_id: &str) -> Result<Batch> {
+pub fn emails(store: &dyn Store, now_ms: i64, task: &MailTask, after_user_id: &UserId) -> Result<Batch> {
     let since_ms = mail::since_ms(store)?.unwrap_or(i64::MAX).max(now_ms.saturating_sub(MAX_EVENT_AGE_MS));
-    let course = store.record(tables::Courses, &key1(&task.course_id))?.unwrap_or_default();
+    let course = store.get(tables::Courses, &task.course_id)?.unwrap_or_default();
     let Some((kind, id)) = task.subject.split_once('-') else { return Ok(Batch::default()) };
     if !matches!(course.state(), CourseState::Available | CourseState::Completed) {
         return Ok(Batch::default());
@@ -226,21 +228,26 @@ pub(super) struct TaskContext<'a> {
     pub course: CourseRecord,
     /// The task's subject.
     pub subject: &'a str,
-    after_user_id: &'a str,
+    after_user_id: &'a UserId,
 }
 
 impl TaskContext<'_> {
     /// Returns an assignment of the course, if it is published.
     pub fn assignment(&self, id: &str) -> Result<Option<AssignmentRecord>> {
-        Ok(lookup::assignment(self.store, &self.course.course_id, id)?.filter(assignment::is_published))
+        Ok(lookup::assignment(self.store, self.course.id(), id)?.filter(assignment::is_published))
     }
 
     /// Calls `email_for` for the next batch of the course's members.
     pub fn for_members(&self, email_for: impl Fn(&EnrollmentRecord) -> Result<Option<Email>>) -> Result<Batch> {
-        let course_id = &self.course.course_id;
-        let after = (!self.after_user_id.is_empty()).then(|| key2(course_id, self.after_user_id));
-        let (table, prefix) = (tables::Enrollments, key1(course_id));
-        let members = self.store.records(table, &prefix, after.as_deref(), Order::Ascending, MEMBER_BATCH_SIZE)?;
+        let course_id = self.course.id();
+        let after = (!self.after_user_id.is_empty()).then(|| tables::Enrollments.key((course_id, self.after_user_id)));
+        let members = self.store.records(
+            tables::Enrollments,
+            course_id,
+            after.as_deref(),
+            Order::Ascending,
+            MEMBER_BATCH_SIZE,
+        )?;
         let mut found = Vec::new();
         for (_, member) in &members {
             found.extend(email_for(member)?);
@@ -262,23 +269,23 @@ impl TaskContext<'_> {
     }
 
     /// Returns when a user last read a notification.
-    pub fn read_at_ms(&self, user_id: &str, notification_id: &str) -> StoreResult<Option<i64>> {
-        self.stored_time(Table::NotificationReads, user_id, notification_id)
+    pub fn read_at_ms(&self, user_id: &UserId, notification_id: &str) -> StoreResult<Option<i64>> {
+        self.stored_time(tables::NotificationReads, (user_id, notification_id))
     }
 
     /// Returns the time of the latest event that a user was emailed about under this id.
-    pub fn sent_at_ms(&self, user_id: &str, mail_id: &str) -> StoreResult<Option<i64>> {
-        self.stored_time(Table::MailSent, user_id, mail_id)
+    pub fn sent_at_ms(&self, user_id: &UserId, mail_id: &str) -> StoreResult<Option<i64>> {
+        self.stored_time(tables::MailSent, (user_id, mail_id))
     }
 
-    fn stored_time(&self, table: Table, user_id: &str, id: &str) -> StoreResult<Option<i64>> {
-        let bytes = self.store.get(table, &key2(user_id, id))?;
+    fn stored_time<T: Keyed>(&self, table: T, key: Key<'_, T>) -> StoreResult<Option<i64>> {
+        let bytes = self.store.get_raw(table, key)?;
         let time = bytes.and_then(|bytes| <[u8; 8]>::try_from(bytes).ok()).map(u64::from_be_bytes);
         Ok(time.and_then(|time| i64::try_from(time).ok()))
     }
 
     /// Returns an email about a past event, unless the event is too old or was already reported.
-    pub fn email_once(&self, user_id: &str, content: Content) -> Result<Option<Email>> {
+    pub fn email_once(&self, user_id: &UserId, content: Content) -> Result<Option<Email>> {
         if content.at_ms < self.since_ms || self.sent_at_ms(user_id, &content.mail_id)? >= Some(content.at_ms) {
             return Ok(None);
         }
@@ -286,7 +293,7 @@ impl TaskContext<'_> {
     }
 
     /// Returns an email, if the user has an address and wants this kind of mail.
-    pub fn email(&self, user_id: &str, content: Content) -> Result<Option<Email>> {
+    pub fn email(&self, user_id: &UserId, content: Content) -> Result<Option<Email>> {
         let Content { topic, mail_id, at_ms, title, slug_or_number } = content;
         let user = mail::recipient(self.store, user_id, topic.kind())?;
         Ok(user.map(|user| Email { user, topic, mail_id, at_ms, course: self.course.clone(), title, slug_or_number }))

@@ -11,9 +11,10 @@ use lectern_proto::v1::{self, MailKind};
 use crate::access::context::{Tx, View};
 use crate::records::{account, mail};
 use crate::rules::audit;
-use crate::store::keys::{key1, key2};
+use crate::store::keys::time_value;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, lookup};
@@ -25,7 +26,7 @@ pub(crate) fn set_mail_settings(
     tx: &mut Tx<'_, '_>,
     request: &v1::SetMailSettingsRequest,
 ) -> Result<v1::SetMailSettingsResponse> {
-    let user_id = tx.actor.user()?.user_id.clone();
+    let user_id = tx.actor.user()?.id().to_owned();
     let knows_all_kinds = tx.context.feature_level >= levels::MORE_MAIL;
     let known: &[MailKind] = if knows_all_kinds { &mail::KINDS } else { &mail::LEVEL_9_KINDS };
     if request.kinds().any(|kind| kind == MailKind::Unspecified) || request.kinds.len() > known.len() {
@@ -40,7 +41,7 @@ pub(crate) fn set_mail_settings(
         // Turning mail on also retries an address that the mail server refused.
         person.refused_address.clear();
     }
-    tx.put(tables::MailPeople, key1(&user_id), &person);
+    tx.put(tables::MailPeople, &user_id, &person);
     Ok(v1::SetMailSettingsResponse { settings: Some(settings(&tx.view())?) })
 }
 
@@ -50,7 +51,7 @@ pub fn get_mail_settings(view: &View<'_>, _: &v1::GetMailSettingsRequest) -> Res
 }
 
 fn settings(view: &View<'_>) -> Result<v1::MailSettings> {
-    let user_id = &view.actor.user()?.user_id;
+    let user_id = view.actor.user()?.id();
     // Read the address from the store. The actor was loaded before the command ran, so the actor's copy may be stale.
     let address = lookup::user(view.store, user_id)?.and_then(|record| record.user).unwrap_or_default().email;
     let person = mail::person(view.store, user_id)?;
@@ -73,7 +74,7 @@ pub fn list_refused_addresses(
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let pick = |key: &[u8], bytes: &[u8]| {
         let person: MailPersonRecord = decode(Table::MailPeople, bytes)?;
-        let user_id = String::from_utf8_lossy(key);
+        let user_id = tables::MailPeople.parts(key);
         let user = lookup::user(view.store, &user_id)?.and_then(|record| record.user).unwrap_or_default();
         if person.refused_address.is_empty() || person.refused_address != user.email {
             return Ok(None);
@@ -86,7 +87,7 @@ pub fn list_refused_addresses(
         }))
     };
     let (addresses, next_page_token) =
-        paging::collect(view.store, tables::MailPeople, &[], Order::Ascending, &page, pick)?;
+        paging::collect(view.store, tables::MailPeople, (), Order::Ascending, &page, pick)?;
     Ok(v1::ListRefusedAddressesResponse { addresses, next_page_token })
 }
 
@@ -97,16 +98,20 @@ pub(crate) fn reset_refused_addresses(
 ) -> Result<v1::ResetRefusedAddressesResponse> {
     tx.actor.require_admin()?;
     let (prefix, subject) = if request.user.is_empty() {
-        (Vec::new(), "all".to_owned())
+        (UserIdBuf::default(), "all".to_owned())
     } else {
         let user = account::existing(&*tx.store, &request.user)?.user.unwrap_or_default();
-        (key1(&user.user_id), user.username)
+        (user.id().to_owned(), user.username)
     };
     let mut count = 0;
-    for (key, person) in tx.store.records(tables::MailPeople, &prefix, None, Order::Ascending, usize::MAX)? {
+    for (key, person) in tx.store.records(tables::MailPeople, &*prefix, None, Order::Ascending, usize::MAX)? {
         if !person.refused_address.is_empty() {
             let MailPersonRecord { off, knows_all_kinds, .. } = person;
-            tx.put(tables::MailPeople, key, &MailPersonRecord { off, knows_all_kinds, ..MailPersonRecord::default() });
+            tx.put(
+                tables::MailPeople,
+                tables::MailPeople.parts(&key),
+                &MailPersonRecord { off, knows_all_kinds, ..MailPersonRecord::default() },
+            );
             count += 1;
         }
     }
@@ -123,10 +128,10 @@ pub fn has_started(store: &dyn Store) -> StoreResult<bool> {
 
 /// Returns how many accounts have an address that the mail server refused.
 pub fn count_refused_addresses(store: &dyn Store) -> StoreResult<usize> {
-    let people = store.records(tables::MailPeople, &[], None, Order::Ascending, usize::MAX)?;
+    let people = store.records(tables::MailPeople, (), None, Order::Ascending, usize::MAX)?;
     let mut refused = 0;
     for (key, person) in people.into_iter().filter(|(_, person)| !person.refused_address.is_empty()) {
-        let user = lookup::user(store, &String::from_utf8_lossy(&key))?.and_then(|record| record.user);
+        let user = lookup::user(store, tables::MailPeople.parts(&key))?.and_then(|record| record.user);
         refused += usize::from(user.is_some_and(|user| user.email == person.refused_address));
     }
     Ok(refused)
@@ -137,14 +142,14 @@ pub fn count_refused_addresses(store: &dyn Store) -> StoreResult<usize> {
 pub(crate) fn note_mail(tx: &mut Tx<'_, '_>, request: &NoteMail) -> Result<()> {
     if request.begins && mail::since_ms(&*tx.store)?.is_none() {
         let since_ms = tx.now_ms();
-        tx.put(tables::Mailing, mail::MAILING.to_vec(), &MailingRecord { since_ms });
+        tx.put(tables::Mailing, mail::MAILING, &MailingRecord { since_ms });
     }
     for sent in &request.sent {
         record_sent(tx, sent)?;
     }
     for done in &request.done {
-        let key = key2(&done.course_id, &done.subject);
-        let mark = tx.store.record(tables::MailMarks, &key)?;
+        let key = (done.course_id(), &*done.subject);
+        let mark = tx.store.get(tables::MailMarks, key)?;
         if mark.is_some_and(|mark| mark.last_index == done.last_index) {
             tx.delete(tables::MailMarks, key);
         }
@@ -154,16 +159,16 @@ pub(crate) fn note_mail(tx: &mut Tx<'_, '_>, request: &NoteMail) -> Result<()> {
 
 fn record_sent(tx: &mut Tx<'_, '_>, sent: &SentMail) -> StoreResult<()> {
     if sent.refusal.is_empty() {
-        tx.put_raw(tables::MailSent, key2(&sent.user_id, &sent.mail_id), key1(sent.at_ms));
+        tx.put_raw(tables::MailSent, (sent.user_id(), &sent.mail_id), time_value(sent.at_ms));
         return Ok(());
     }
     let person = MailPersonRecord {
         refused_address: sent.address.clone(),
         refusal: sent.refusal.clone(),
         refused_at_ms: tx.now_ms(),
-        ..mail::person(&*tx.store, &sent.user_id)?
+        ..mail::person(&*tx.store, sent.user_id())?
     };
-    tx.put(tables::MailPeople, key1(&sent.user_id), &person);
+    tx.put(tables::MailPeople, sent.user_id(), &person);
     Ok(())
 }
 

@@ -7,14 +7,14 @@ use lectern_proto::v1::TimeRequestState;
 use super::emails::{Batch, Content, Request, TaskContext, Topic};
 use crate::access::enrollment;
 use crate::records::{submission, time_request};
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, limits, tables};
+use crate::store::{StoreExt, limits, tables};
 
 /// Returns the emails about a late-work request, or about an assignment's extension requests. `id` is the id of the
 /// late-work request or of the assignment.
 pub(super) fn emails(ctx: &TaskContext<'_>, id: &str) -> Result<Batch> {
-    if let Some(request) = ctx.store.record(tables::ExtensionRequests, &key2(&ctx.course.course_id, id))? {
+    if let Some(request) = ctx.store.get(tables::ExtensionRequests, (ctx.course.id(), id))? {
         return late_work_emails(ctx, &request);
     }
     ctx.assignment(id)?.map_or(Ok(Batch::default()), |assignment| extension_emails(ctx, &assignment))
@@ -25,26 +25,30 @@ pub(super) fn emails(ctx: &TaskContext<'_>, id: &str) -> Result<Batch> {
 /// An instructor gets a single email for all requests that arrived since the previous email. Automatically granted
 /// requests need no email, because the student saw the answer at once.
 fn extension_emails(ctx: &TaskContext<'_>, assignment: &AssignmentRecord) -> Result<Batch> {
-    let id = &assignment.assignment_id;
-    let (prefix, limit) = (key1(&ctx.course.course_id), limits::STUDENTS_COUNTED);
+    let id = assignment.id();
+    let (prefix, limit) = (ctx.course.id(), limits::STUDENTS_COUNTED);
     let mut latest_ms = None;
-    for (key, _) in ctx.store.prefix(tables::PendingTimeRequests, &prefix, None, Order::Ascending, limit)? {
+    for key in ctx.store.keys(tables::PendingTimeRequests, prefix, limit)? {
         if key.ends_with(id.as_bytes()) {
-            latest_ms = latest_ms.max(ctx.store.record(tables::TimeRequests, &key)?.map(|it| it.requested_at_ms));
+            latest_ms = latest_ms.max(
+                ctx.store
+                    .get(tables::TimeRequests, tables::PendingTimeRequests.parts(&key))?
+                    .map(|it| it.requested_at_ms),
+            );
         }
     }
     ctx.for_members(|member| {
         let (topic, prefix, at_ms) = if enrollment::is_active_instructor(member) {
             (Topic::Requested(Request::Extension), "waiting", latest_ms)
         } else {
-            let request = time_request::read(ctx.store, assignment, &member.user_id)?.filter(|request| {
+            let request = time_request::read(ctx.store, assignment, member.user_id())?.filter(|request| {
                 matches!(request.state(), TimeRequestState::Granted | TimeRequestState::Declined)
                     && !request.decided_by_user_id.is_empty()
             });
             (Topic::Decided(Request::Extension), "decision", request.and_then(|request| request.decided_at_ms))
         };
         let Some(at_ms) = at_ms else { return Ok(None) };
-        ctx.email_once(&member.user_id, Content::about(assignment, topic, ctx.mail_id(prefix, id), at_ms))
+        ctx.email_once(member.user_id(), Content::about(assignment, topic, ctx.mail_id(prefix, id), at_ms))
     })
 }
 
@@ -56,14 +60,14 @@ fn late_work_emails(ctx: &TaskContext<'_>, request: &ExtensionRequestRecord) -> 
         let content = Content::about(&assignment, topic, mail_id, request.offered_at_ms);
         return ctx.for_members(|member| {
             if enrollment::is_active_instructor(member) {
-                ctx.email_once(&member.user_id, content.clone())
+                ctx.email_once(member.user_id(), content.clone())
             } else {
                 Ok(None)
             }
         });
     };
     let submitter = submission::user_of(request.submitter.as_ref());
-    let teammates = request.member_user_ids.iter().map(String::as_str).filter(|member| *member != submitter);
+    let teammates = request.member_user_ids().filter(|member| *member != submitter);
     let (topic, mail_id) = (Topic::Decided(Request::LateWork), ctx.mail_id("decision", request_id));
     let content = Content::about(&assignment, topic, mail_id, decided_at_ms);
     let mut emails = Vec::new();

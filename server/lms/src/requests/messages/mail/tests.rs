@@ -22,8 +22,8 @@ fn class() -> Class {
 /// Returns the recipient, kind and topic of each email that is waiting to be sent.
 fn pending_emails(class: &Class) -> Vec<(String, MailKind, String)> {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
-    let tasks = [tasks(store, now_ms, None).unwrap(), reminders(store, now_ms, "").unwrap().0].concat();
-    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, "").unwrap().0);
+    let tasks = [tasks(store, now_ms, None).unwrap(), reminders(store, now_ms, CourseId::new("")).unwrap().0].concat();
+    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::new("")).unwrap().0);
     pending.map(|it| (it.user.username, it.topic.kind(), it.slug_or_number)).collect()
 }
 
@@ -31,7 +31,7 @@ fn pending_emails(class: &Class) -> Vec<(String, MailKind, String)> {
 fn topics(class: &Class) -> Vec<String> {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
     let tasks = tasks(store, now_ms, None).unwrap();
-    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, "").unwrap().0);
+    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::new("")).unwrap().0);
     let mut topics: Vec<String> = pending.map(|it| format!("{} {:?}", it.user.username, it.topic)).collect();
     topics.sort();
     topics
@@ -41,8 +41,8 @@ fn topics(class: &Class) -> Vec<String> {
 fn send(class: &mut Class) {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
     let marks = tasks(store, now_ms, None).unwrap();
-    let tasks = [marks.clone(), reminders(store, now_ms, "").unwrap().0].concat();
-    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, "").unwrap().0);
+    let tasks = [marks.clone(), reminders(store, now_ms, CourseId::new("")).unwrap().0].concat();
+    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::new("")).unwrap().0);
     let sent = pending.map(|it| SentMail {
         user_id: it.user.user_id,
         mail_id: it.mail_id,
@@ -51,7 +51,7 @@ fn send(class: &mut Class) {
     });
     let sent = sent.collect();
     let done = marks.into_iter().map(|MailTask { course_id, subject, last_index }| DoneMailMark {
-        course_id,
+        course_id: course_id.into(),
         subject,
         last_index,
     });
@@ -85,7 +85,7 @@ fn grade_email_is_sent_once() {
     let before = tasks(&class.world.store, class.world.now_ms, None).unwrap().remove(0);
     grade(&mut class, "bob", 0);
     let MailTask { course_id, subject, last_index } = before;
-    let done = vec![DoneMailMark { course_id, subject, last_index }];
+    let done = vec![DoneMailMark { course_id: course_id.into(), subject, last_index }];
     note(&mut class, NoteMail { done, ..NoteMail::default() });
     assert_eq!(pending_emails(&class).len(), 2, "a newer grade keeps the mail task pending");
     send(&mut class);
@@ -326,7 +326,11 @@ fn late_work_is_mailed_to_instructor_then_student() {
 fn old_opt_out_covers_new_kinds() {
     let mut class = class();
     let off = mail::LEVEL_9_KINDS.map(Into::into).into();
-    class.put(Table::MailPeople, key1(&class.ada), &MailPersonRecord { off, ..MailPersonRecord::default() });
+    class.put(
+        Table::MailPeople,
+        tables::MailPeople.key(UserId::new(&class.ada)),
+        &MailPersonRecord { off, ..MailPersonRecord::default() },
+    );
     announce(&mut class);
     assert_eq!(topics(&class), ["bob Announcement"]);
     let on = v1::SetMailSettingsRequest { kinds: vec![MailKind::Announcement.into()], off: false };

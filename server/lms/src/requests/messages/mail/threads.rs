@@ -7,23 +7,21 @@ use super::emails::{Batch, Content, Email, Request, TaskContext, Topic};
 use crate::access::{cases, enrollment};
 use crate::requests::course::search::{self, DocumentId};
 use crate::requests::grading::regrades;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, StoreResult, levels};
+use crate::store::{Order, StoreExt, StoreResult, levels, tables};
 
 /// How many of a thread's latest messages are searched for a question or answer to send an email about.
 const MAX_MESSAGES_SEARCHED: usize = 20;
 
 /// Returns the emails about a thread.
 pub(super) fn emails(ctx: &TaskContext<'_>, thread_id: &str) -> Result<Batch> {
-    let course_id = &ctx.course.course_id;
+    let course_id = ctx.course.id();
     let Some(DocumentId::Thread(number)) = search::find_thread(ctx.store, course_id, thread_id)? else {
         return Ok(Batch::default());
     };
-    let thread = ctx.store.record(tables::Threads, &key2(course_id, number))?.unwrap_or_default();
-    let rows =
-        ctx.store.records(tables::ThreadMessages, &key1(thread_id), None, Order::Descending, MAX_MESSAGES_SEARCHED)?;
+    let thread = ctx.store.get(tables::Threads, (course_id, number))?.unwrap_or_default();
+    let rows = ctx.store.records(tables::ThreadMessages, thread_id, None, Order::Descending, MAX_MESSAGES_SEARCHED)?;
     let messages: Vec<ThreadMessageRecord> = rows.into_iter().map(|(_, message)| message).collect();
     if ctx.store.feature_level()? < levels::MORE_MAIL {
         return Ok((answer_email(ctx, &thread, &messages)?.into_iter().collect(), None));
@@ -51,7 +49,7 @@ fn answer_email(
     thread: &ThreadRecord,
     messages: &[ThreadMessageRecord],
 ) -> Result<Option<Email>> {
-    let asker = &*thread.author_user_id;
+    let asker = thread.author_user_id();
     if cases::may_read(ctx.store, thread, asker, false)? == Some(false) || !is_member(ctx, asker)? {
         return Ok(None);
     }
@@ -94,7 +92,7 @@ fn decision_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, regrade: &Regra
 /// Only messages from the student who asked trigger an email, so a discussion among classmates sends none. The emails
 /// leave out the student's name and the thread's title, because the thread may be private or anonymous.
 fn staff_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, messages: &[ThreadMessageRecord]) -> Result<Batch> {
-    let asker = &*thread.author_user_id;
+    let asker = thread.author_user_id();
     let is_waiting = match &thread.regrade {
         Some(regrade) => regrade.outcome() == RegradeOutcome::Unspecified,
         None => thread.state() == ThreadState::Open && thread.asked_of() != AskedOf::Tutor,
@@ -111,7 +109,7 @@ fn staff_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, messages: &[Thread
         slug_or_number: thread.number.to_string(),
     };
     ctx.for_members(|member| {
-        let (access, user_id) = (ctx.access(member), &*member.user_id);
+        let (access, user_id) = (ctx.access(member), member.user_id());
         let is_responsible = match thread.regrade.as_ref().map(|regrade| &*regrade.routed_to_user_id) {
             Some("") => access.is_instructor(),
             Some(grader) => grader == user_id,
@@ -129,12 +127,12 @@ fn staff_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, messages: &[Thread
     })
 }
 
-fn is_member(ctx: &TaskContext<'_>, user_id: &str) -> StoreResult<bool> {
-    Ok(enrollment::find(ctx.store, &ctx.course.course_id, user_id)?.as_ref().is_some_and(enrollment::grants_access))
+fn is_member(ctx: &TaskContext<'_>, user_id: &UserId) -> StoreResult<bool> {
+    Ok(enrollment::find(ctx.store, ctx.course.id(), user_id)?.as_ref().is_some_and(enrollment::grants_access))
 }
 
 /// Returns the number of the last message that a user has read, or 0.
-fn last_read(ctx: &TaskContext<'_>, thread: &ThreadRecord, user_id: &str) -> StoreResult<u32> {
-    let bytes = ctx.store.get(Table::ThreadReads, &key2(user_id, &thread.thread_id))?.unwrap_or_default();
+fn last_read(ctx: &TaskContext<'_>, thread: &ThreadRecord, user_id: &UserId) -> StoreResult<u32> {
+    let bytes = ctx.store.get_raw(tables::ThreadReads, (user_id, &thread.thread_id))?.unwrap_or_default();
     Ok(<[u8; 4]>::try_from(bytes).map_or(0, u32::from_be_bytes))
 }

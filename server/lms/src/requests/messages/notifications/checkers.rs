@@ -7,6 +7,7 @@ use crate::access::context::View;
 use crate::records::assignment;
 use crate::records::checks::checker;
 use crate::requests::messages::notifications::{assignment_notification, id_prefix};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Returns a notification for each checker that has failed checks, or that reported a result above its total (the test
@@ -16,7 +17,7 @@ pub(super) fn problems(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Not
     if !access.is_instructor() {
         return Ok(found);
     }
-    for assignment in assignment::published_assignments(view.store, &access.course.course_id)? {
+    for assignment in assignment::published_assignments(view.store, access.course.id())? {
         let Some(checker) = checker::of(view.store, &assignment)?.filter(|checker| !checker.removed) else { continue };
         let notification = |kind: NotificationKind, at_ms: i64, count: u32| Notification {
             id: format!("{}-{}", id_prefix(kind), assignment.assignment_id),

@@ -10,7 +10,7 @@ use super::{assignment_notification, id_prefix};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::requests::deadlines::extension_requests;
-use crate::store::keys::{key1, key2};
+use crate::store::prelude::*;
 use crate::store::{Order, StoreExt, StoreResult, limits, tables};
 
 /// The maximum number of pending requests to count per course.
@@ -21,9 +21,11 @@ pub(super) fn requested(view: &View<'_>, access: &CourseAccess) -> StoreResult<V
     if !access.is_instructor() {
         return Ok(Vec::new());
     }
-    let (mut found, prefix) = (BTreeMap::new(), key1(&access.course.course_id));
-    for (key, _) in view.store.prefix(tables::PendingTimeRequests, &prefix, None, Order::Ascending, MAX_COUNTED)? {
-        if let Some((request, assignment)) = extension_requests::with_assignment(view.store, access, &key)? {
+    let (mut found, prefix) = (BTreeMap::new(), access.course.id());
+    for key in view.store.keys(tables::PendingTimeRequests, prefix, MAX_COUNTED)? {
+        if let Some((request, assignment)) =
+            extension_requests::with_assignment(view.store, access, tables::PendingTimeRequests.parts(&key))?
+        {
             let new = || Notification { count: 0, ..about(access, &assignment, NotificationKind::TimeRequested, 0) };
             let notification = found.entry(assignment.number).or_insert_with(new);
             notification.count += 1;
@@ -39,8 +41,8 @@ pub(super) fn declined(
     access: &CourseAccess,
     assignments: &[AssignmentRecord],
 ) -> StoreResult<Vec<Notification>> {
-    let (prefix, limit) = (key2(&access.course.course_id, view.actor.user_id()), limits::ASSIGNMENTS_PER_COURSE);
-    let requests = view.store.records(tables::TimeRequests, &prefix, None, Order::Ascending, limit)?;
+    let (prefix, limit) = ((access.course.id(), view.actor.user_id()), limits::ASSIGNMENTS_PER_COURSE);
+    let requests = view.store.records(tables::TimeRequests, prefix, None, Order::Ascending, limit)?;
     let declined = requests.into_iter().filter(|(_, request)| request.state() == TimeRequestState::Declined);
     let notifications = declined.filter_map(|(_, request)| {
         let assignment = assignments.iter().find(|it| it.assignment_id == request.assignment_id)?;

@@ -12,10 +12,10 @@ use crate::access::context::View;
 use crate::records::{dates, extension};
 use crate::requests::course::materials;
 use crate::requests::messages::notifications::{MAX_AGE_MS, id_prefix};
-use crate::store::StoreResult;
-use crate::store::keys::{key1, key2, key3};
+use crate::store::keys::time_value;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::tables::Table;
+use crate::store::{StoreExt, StoreResult, tables};
 
 /// Returns the time after which content counts as new for the caller, or `None` if the course has ended for them.
 fn since_ms(view: &View<'_>, access: &CourseAccess) -> Option<i64> {
@@ -83,9 +83,9 @@ pub(crate) fn material_notifications(view: &View<'_>, access: &CourseAccess) -> 
     let user_id = view.actor.user_id();
     for (material, at_ms) in materials::released_after(view, access, since_ms)? {
         let id = format!("{}-{}", id_prefix(NotificationKind::Material), material.material_id);
-        let read = view.store.get(Table::NotificationReads, &key2(user_id, &id))?;
+        let read = view.store.get_raw(tables::NotificationReads, (user_id, &id))?;
         let opened =
-            view.store.get(Table::MaterialsOpened, &key3(&material.course_id, &material.material_id, user_id))?;
+            view.store.get_raw(tables::MaterialsOpened, (material.course_id(), &material.material_id, user_id))?;
         found.push(Notification {
             id,
             kind: NotificationKind::Material.into(),
@@ -93,7 +93,7 @@ pub(crate) fn material_notifications(view: &View<'_>, access: &CourseAccess) -> 
             title: material.title,
             at_ms,
             // Timestamps are encoded so that comparing their bytes compares the times.
-            unread: read.max(opened).is_none_or(|seen| seen < key1(at_ms)),
+            unread: read.max(opened).is_none_or(|seen| seen < time_value(at_ms)),
             count: 1,
             material_slug: material.slug,
             ..Notification::default()

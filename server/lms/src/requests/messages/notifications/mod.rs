@@ -23,12 +23,12 @@ use crate::requests::admin::retention;
 use crate::requests::grading::graders;
 use crate::requests::messages::{announcements, threads};
 use crate::store::hex::to_hex;
-use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::keys::{Parts as _, time_value};
 use crate::store::paging::PageRequest;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, StoreResult, lookup};
+use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
 /// Notifications expire after this time (four weeks).
 pub const MAX_AGE_MS: i64 = 28 * 24 * 60 * 60 * 1000;
@@ -48,7 +48,7 @@ pub fn list_notifications(
 ) -> Result<v1::ListNotificationsResponse> {
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     // Rows are sorted newest first, so a page continues with the keys below the previous page's last key.
-    let key = |it: &Notification| [&key1(it.at_ms)[..], it.id.as_bytes()].concat();
+    let key = |it: &Notification| (it.at_ms, &*it.id).encode();
     let all = collect_notifications(view, "")?.into_iter().filter(|it| it.unread || !request.unread_only);
     let mut rows: Vec<(Vec<u8>, Notification)> = all.map(|it| (key(&it), it)).collect();
     rows.retain(|(key, _)| page.after.as_ref().is_none_or(|after| key < after));
@@ -117,8 +117,8 @@ fn mark_notifications(tx: &mut Tx<'_, '_>, request: &v1::MarkReadRequest) -> Res
             NotificationKind::Announcement => announcements::mark_read(tx, &access, &it.announcement_id)?,
             _ => {
                 let (user_id, now_ms) = (tx.actor.user_id().to_owned(), tx.now_ms());
-                tx.put_raw(tables::NotificationReads, key2(&user_id, &it.id), key1(now_ms));
-                tx.event(EventKind::ReadState, &access.course.course_id, &it.id, Audience::User(user_id));
+                tx.put_raw(tables::NotificationReads, (&user_id, &it.id), time_value(now_ms));
+                tx.event(EventKind::ReadState, access.course.id(), &it.id, Audience::User(user_id.into()));
             }
         }
     }
@@ -191,7 +191,7 @@ fn student_notifications(
             at_ms,
             ..assignment_notification(access, assignment)
         };
-        let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
+        let grade = grade::grade(view.store, assignment.id(), user_id)?.filter(|grade| grade.posted);
         if let Some(grade) = grade {
             let at_ms = grade.graded_at_ms.max(grade.posted_at_ms.unwrap_or(0));
             found.push(Notification {
@@ -220,7 +220,7 @@ fn student_notifications(
 /// Returns a staff member's notifications: grading assigned to them, problems with checkers, and the upcoming deletion
 /// of the course's work.
 fn staff_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
-    let (course_id, mut found) = (&access.course.course_id, Vec::new());
+    let (course_id, mut found) = (access.course.id(), Vec::new());
     for share in graders::assigned_students(view.store, course_id, view.actor.user_id())? {
         let Some(assignment) = lookup::assignment(view.store, course_id, &share.assignment_id)? else { continue };
         found.push(Notification {
@@ -240,7 +240,7 @@ fn staff_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Not
 
 /// Tells an instructor that an upgrade corrected some of the course's grades.
 fn corrected_grades(view: &View<'_>, access: &CourseAccess) -> StoreResult<Option<Notification>> {
-    let record = policy::read(view.store, &access.course.course_id)?;
+    let record = policy::read(view.store, access.course.id())?;
     Ok((record.corrections > 0 && access.is_instructor()).then(|| Notification {
         id: format!("{}-{}", id_prefix(NotificationKind::GradesCorrected), access.course.course_id),
         kind: NotificationKind::GradesCorrected.into(),
@@ -269,13 +269,13 @@ fn late_work_decisions(
     access: &CourseAccess,
     assignments: &[AssignmentRecord],
 ) -> Result<Vec<Notification>> {
-    let course_id = &access.course.course_id;
-    let prefix = key2(course_id, view.actor.user_id());
-    let rows = view.store.prefix(tables::ExtensionRequestsByUser, &prefix, None, Order::Descending, MAX_REQUESTS)?;
+    let course_id = access.course.id();
+    let prefix = (course_id, view.actor.user_id());
+    let rows = view.store.prefix(tables::ExtensionRequestsByUser, prefix, None, Order::Descending, MAX_REQUESTS)?;
     let mut found = Vec::new();
     for (key, assignment_id) in rows {
-        let request_id = &key[key.len().saturating_sub(ID_BYTES)..];
-        let record = view.store.record(tables::ExtensionRequests, &key2(course_id, request_id))?;
+        let (.., request_id) = tables::ExtensionRequestsByUser.parts(&key);
+        let record = view.store.get(tables::ExtensionRequests, (course_id, request_id))?;
         let assignment = assignments.iter().find(|it| it.assignment_id.as_bytes() == &*assignment_id);
         if let (Some(assignment), Some(record)) = (assignment, record)
             && let Some(at_ms) = record.decided_at_ms
@@ -306,7 +306,7 @@ fn assignment_notification(access: &CourseAccess, assignment: &AssignmentRecord)
 fn read_times(view: &View<'_>, found: &[Notification]) -> StoreResult<BTreeMap<String, i64>> {
     let mut marks = BTreeMap::new();
     for it in found {
-        let mark = view.store.get(Table::NotificationReads, &key2(view.actor.user_id(), &it.id))?;
+        let mark = view.store.get_raw(tables::NotificationReads, (view.actor.user_id(), &it.id))?;
         if let Some(bytes) = mark.and_then(|bytes| <[u8; 8]>::try_from(bytes).ok()) {
             marks.insert(it.id.clone(), i64::try_from(u64::from_be_bytes(bytes)).unwrap_or(i64::MAX));
         }

@@ -11,8 +11,9 @@ use lectern_proto::v1;
 use super::{decode_mark, is_others_chat, may_see, moderation, read_mark, waits_for_staff};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::store::keys::{key1, key2};
+use crate::store::keys::Parts as _;
 use crate::store::memo::{self, Memo};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, prefix_end};
@@ -55,10 +56,10 @@ impl Memo for ReadMarks {
 }
 
 impl ReadMarks {
-    fn read(store: &dyn Store, user_id: &str, threads: &[ThreadRecord]) -> Result<Self> {
+    fn read(store: &dyn Store, user_id: &UserId, threads: &[ThreadRecord]) -> Result<Self> {
         let ids = || threads.iter().map(|thread| thread.thread_id.as_str());
-        let from = key2(user_id, ids().min().unwrap_or_default());
-        let to = prefix_end(&key2(user_id, ids().max().unwrap_or_default()));
+        let from = tables::ThreadReads.key((user_id, ids().min().unwrap_or_default()));
+        let to = prefix_end(&tables::ThreadReads.key((user_id, ids().max().unwrap_or_default())));
         let rows = store.range(Table::ThreadReads, &from, to.as_deref(), Order::Ascending, usize::MAX)?;
         let mark = |thread: &ThreadRecord| {
             let found = rows.binary_search_by(|(key, _)| key[user_id.len()..].cmp(thread.thread_id.as_bytes()));
@@ -74,18 +75,17 @@ impl ReadMarks {
 
 /// Counts the caller's unread messages and the open threads in a course. Lists at most `max_listed` unread threads.
 pub(crate) fn counts(view: &View<'_>, access: &CourseAccess, max_listed: usize) -> Result<Counts> {
-    let (course_id, user_id) = (&access.course.course_id, view.actor.user_id());
-    let prefix = key1(course_id);
+    let (course_id, user_id) = (access.course.id(), view.actor.user_id());
     let read_threads = |store: &dyn Store| {
-        let rows = store.records(tables::Threads, &prefix, None, Order::Descending, MAX_COUNTED_THREADS)?;
+        let rows = store.records(tables::Threads, course_id, None, Order::Descending, MAX_COUNTED_THREADS)?;
         Ok(NewestThreads(rows.into_iter().map(|(_, thread)| thread).collect()))
     };
-    let threads = memo::remember(view.store, &prefix, |_| true, read_threads)?;
+    let threads = memo::remember(view.store, course_id.as_bytes(), |_| true, read_threads)?;
     let mut counts = Counts::default();
     let Some(newest) = threads.0.first() else { return Ok(counts) };
     let marks = memo::remember(
         view.store,
-        &key2(course_id, user_id),
+        &(course_id, user_id).encode(),
         |marks: &ReadMarks| marks.is_recent(newest.number),
         |store| ReadMarks::read(store, user_id, &threads.0),
     )?;

@@ -16,8 +16,8 @@ use crate::records::quizzes::right_answers;
 use crate::records::{assignment, audience};
 use crate::requests::messages::threads::tutor::thread_for_tutor;
 use crate::rules::quizzes::exams;
-use crate::store::keys::key1;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, limits, lookup, paging, tables};
 
@@ -33,26 +33,30 @@ pub fn guard_answer(view: &View<'_>, request: &v1::GuardAnswerRequest) -> Result
     let (course, thread) = thread_for_tutor(view.store, &request.course, request.number)?;
     // Check for a running exam now. The answer is streamed to the student before it is saved, so a check at saving time
     // would be too late.
-    exams::require_no_running_exam(view.store, &thread.author_user_id)?;
+    exams::require_no_running_exam(view.store, thread.author_user_id())?;
     if request.key.is_empty() {
         return Ok(v1::GuardAnswerResponse::default());
     }
     let key = <[u8; 32]>::try_from(&*request.key).map_err(|_| because::bad_key_length())?;
     let quotes = Quotes::new(&question_text(view, &thread)?);
-    let about = lookup::assignment(view.store, &course.course_id, &thread.assignment_id)?;
+    let about = lookup::assignment(view.store, course.id(), &thread.assignment_id)?;
     let assignment_slug = about.map(|assignment| assignment.slug).unwrap_or_default();
     let right_answers::GuardedAnswers { fingerprint, quoted } =
         right_answers::guard(view, &course, &quotes, &assignment_slug, key)?;
-    let quoted_slugs = quoted_assignments(view, &course, &thread.author_user_id, &quotes, &quoted)?;
+    let quoted_slugs = quoted_assignments(view, &course, thread.author_user_id(), &quotes, &quoted)?;
     Ok(v1::GuardAnswerResponse { quoted: quoted_slugs, fingerprint: Some(fingerprint.to_proto()) })
 }
 
 /// Joins the thread's title and the asker's recent messages in order, so that a quote split across two messages is
 /// still found.
 fn question_text(view: &View<'_>, thread: &ThreadRecord) -> Result<String> {
-    let prefix = key1(&thread.thread_id);
-    let messages =
-        view.store.records(tables::ThreadMessages, &prefix, None, Order::Descending, MAX_SCANNED_MESSAGES)?;
+    let messages = view.store.records(
+        tables::ThreadMessages,
+        &*thread.thread_id,
+        None,
+        Order::Descending,
+        MAX_SCANNED_MESSAGES,
+    )?;
     let newest_first = messages.into_iter().map(|(_, message)| message);
     let mut remaining_bytes = MAX_SCANNED_BYTES;
     let latest = newest_first.filter(|message| message.author_user_id == thread.author_user_id).map_while(|message| {
@@ -70,13 +74,13 @@ fn question_text(view: &View<'_>, thread: &ThreadRecord) -> Result<String> {
 fn quoted_assignments(
     view: &View<'_>,
     course: &CourseRecord,
-    asker_id: &str,
+    asker_id: &UserId,
     quotes: &Quotes,
     quizzes: &BTreeSet<String>,
 ) -> Result<Vec<String>> {
     let mut found = Vec::new();
-    let (prefix, limit) = (key1(&course.course_id), assignment::MAX_ASSIGNMENTS);
-    paging::each(view.store, tables::Assignments, &prefix, limit, |assignment| {
+    let (prefix, limit) = (course.id(), assignment::MAX_ASSIGNMENTS);
+    paging::each(view.store, tables::Assignments, prefix, limit, |assignment| {
         let description = assignment.settings.as_ref().map_or("", |settings| &settings.description);
         let is_quoted = quizzes.contains(&assignment.slug) || quotes.contains(&without_comments(description));
         if !assignment.deleted

@@ -34,9 +34,9 @@ use crate::records::assignment;
 use crate::requests::grading::regrades;
 use crate::rules::quizzes::exams;
 use crate::rules::usage;
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, validate};
@@ -71,7 +71,7 @@ pub(crate) fn create_thread(
     let is_published = published::is_requested(tx, request)?;
     access.course.last_thread_number += 1;
     if is_published {
-        published::require_published_assignment(tx.store, &access.course.course_id, &assignment_id)?;
+        published::require_published_assignment(tx.store, access.course.id(), AssignmentId::new(&assignment_id))?;
         published::register_last_thread(&mut access.course);
     }
     let thread = ThreadRecord {
@@ -115,7 +115,7 @@ pub(crate) fn start_thread(
 ) -> Result<ThreadRecord> {
     count_post(tx, access, usage::Post::Thread)?;
     charge_quota(tx, access, thread.title.len())?;
-    tx.put(tables::Courses, key1(&access.course.course_id), &access.course);
+    tx.put(tables::Courses, access.course.id(), &access.course);
     Ok(add_message(tx, access, thread, body)?.0)
 }
 
@@ -179,7 +179,7 @@ pub fn get_thread(view: &View<'_>, request: &v1::GetThreadRequest) -> Result<v1:
     let thread = visible_thread(view, &access, request.number)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let last_read = last_read(view, &thread)?;
-    let rows = (Table::ThreadMessages, &*key1(&thread.thread_id), Order::Ascending);
+    let rows = (tables::ThreadMessages, &*thread.thread_id, Order::Ascending);
     let (messages, next_page_token) = paging::scan(view.store, rows, &page, |message: ThreadMessageRecord| {
         let shown = moderation::may_read(view, &access, &thread, &message)?;
         shown.then(|| message_to_proto(view, &access, &thread, message, last_read)).transpose()
@@ -195,7 +195,7 @@ pub fn list_threads(view: &View<'_>, request: &v1::ListThreadsRequest) -> Result
         "" => None,
         name => Some(visible_assignment(view.store, &access, name)?.assignment_id),
     };
-    let rows = (Table::Threads, &*key1(&access.course.course_id), Order::Descending);
+    let rows = (tables::Threads, access.course.id(), Order::Descending);
     let (threads, next_page_token) = paging::scan(view.store, rows, &page, |thread: ThreadRecord| {
         let wanted = (!request.open_only || waits_for_staff(&thread))
             && assignment_id.as_ref().is_none_or(|id| *id == thread.assignment_id);
@@ -205,7 +205,7 @@ pub fn list_threads(view: &View<'_>, request: &v1::ListThreadsRequest) -> Result
 }
 
 /// Returns true if the user started the thread. For a team's regrade request, every member counts as an asker.
-fn is_asker(thread: &ThreadRecord, user_id: &str) -> bool {
+fn is_asker(thread: &ThreadRecord, user_id: &UserId) -> bool {
     regrades::affected_students(thread).any(|about| about == user_id)
 }
 
@@ -218,7 +218,7 @@ pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, access: &CourseAccess, number: u64,
     if through > last_read(&view, &thread)? {
         set_read(tx, &thread, through);
         let me = Audience::User(tx.actor.user_id().into());
-        tx.event(EventKind::ReadState, &thread.course_id, &thread.thread_id, me);
+        tx.event(EventKind::ReadState, thread.course_id(), &thread.thread_id, me);
     }
     Ok(())
 }
@@ -263,8 +263,8 @@ pub(crate) fn add_message(
         created_at_ms: tx.now_ms(),
         ..ThreadMessageRecord::default()
     };
-    tx.put(tables::ThreadMessages, key2(&thread.thread_id, message.number), &message);
-    tx.put(tables::Threads, key2(&thread.course_id, thread.number), &thread);
+    tx.put(tables::ThreadMessages, (&thread.thread_id, message.number), &message);
+    tx.put(tables::Threads, (thread.course_id(), thread.number), &thread);
     set_read(tx, &thread, message.number);
     notify_watchers(tx, &thread);
     Ok((thread, message))
@@ -288,7 +288,7 @@ fn count_post(tx: &mut Tx<'_, '_>, access: &CourseAccess, post: usage::Post) -> 
 
 /// Stores a changed thread and notifies everyone who can see it.
 pub(crate) fn put(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
-    tx.put(tables::Threads, key2(&thread.course_id, thread.number), thread);
+    tx.put(tables::Threads, (thread.course_id(), thread.number), thread);
     notify_watchers(tx, thread);
 }
 
@@ -300,14 +300,15 @@ fn notify_watchers(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
         }
         _ => Audience::UserAndStaff(thread.author_user_id.clone()),
     };
-    tx.event(EventKind::Thread, &thread.course_id, &thread.thread_id, audience);
+    tx.event(EventKind::Thread, thread.course_id(), &thread.thread_id, audience);
     for member in regrades::affected_students(thread).skip(1) {
-        tx.event(EventKind::Thread, &thread.course_id, &thread.thread_id, Audience::User(member.to_owned()));
+        tx.event(EventKind::Thread, thread.course_id(), &thread.thread_id, Audience::User(member.into()));
     }
 }
 
 fn set_read(tx: &mut Tx<'_, '_>, thread: &ThreadRecord, through: u32) {
-    let key = key2(tx.actor.user_id(), &thread.thread_id);
+    let user_id = tx.actor.user_id().to_owned();
+    let key = (&*user_id, &*thread.thread_id);
     tx.put_raw(tables::ThreadReads, key, through.to_be_bytes().to_vec());
 }
 
@@ -324,7 +325,7 @@ fn is_others_chat(view: &View<'_>, thread: &ThreadRecord) -> StoreResult<bool> {
 }
 
 fn read_mark(view: &View<'_>, thread: &ThreadRecord) -> Result<u32> {
-    let mark = view.store.get(Table::ThreadReads, &key2(view.actor.user_id(), &thread.thread_id))?;
+    let mark = view.store.get_raw(tables::ThreadReads, (view.actor.user_id(), &thread.thread_id))?;
     Ok(mark.as_deref().map_or(0, decode_mark))
 }
 
@@ -338,7 +339,7 @@ pub(crate) fn may_see(view: &View<'_>, access: &CourseAccess, thread: &ThreadRec
         None => {
             (thread.visibility() == ThreadVisibility::Course && !access.has_left())
                 || is_asker(thread, view.actor.user_id())
-                || access.oversees(view.store, &thread.author_user_id)?
+                || access.oversees(view.store, thread.author_user_id())?
         }
     };
     Ok(is_open && view.actor.delegation_allows_thread(thread.number))
@@ -346,12 +347,12 @@ pub(crate) fn may_see(view: &View<'_>, access: &CourseAccess, thread: &ThreadRec
 
 /// Returns true if the thread with this number exists and the caller can see it.
 pub(crate) fn is_visible(view: &View<'_>, access: &CourseAccess, number: u64) -> StoreResult<bool> {
-    let thread = view.store.record(tables::Threads, &key2(&access.course.course_id, number))?;
+    let thread = view.store.get(tables::Threads, (access.course.id(), number))?;
     thread.map_or(Ok(false), |thread| may_see(view, access, &thread))
 }
 
 pub(crate) fn visible_thread(view: &View<'_>, access: &CourseAccess, number: u64) -> Result<ThreadRecord> {
-    let thread = view.store.record(tables::Threads, &key2(&access.course.course_id, number))?;
+    let thread = view.store.get(tables::Threads, (access.course.id(), number))?;
     match thread {
         Some(thread) if may_see(view, access, &thread)? => Ok(thread),
         _ => refuse(because::no_thread(&access.course.slug, &number)),
@@ -364,7 +365,7 @@ fn visible_author(
     view: &View<'_>,
     access: &CourseAccess,
     thread: &ThreadRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<Option<PersonRef>> {
     let hidden = thread.anonymous && user_id == thread.author_user_id;
     if hidden && user_id != view.actor.user_id() && !access.oversees(view.store, user_id)? {
@@ -388,7 +389,7 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
         visibility: thread.visibility,
         anonymous: thread.anonymous,
         state: thread.state,
-        author: visible_author(view, access, thread, &thread.author_user_id)?,
+        author: visible_author(view, access, thread, thread.author_user_id())?,
         created_at_ms: thread.created_at_ms,
         updated_at_ms: thread.updated_at_ms,
         message_count: thread.message_count,
@@ -416,22 +417,22 @@ fn message_to_proto(
             tutor::redact_held_answer(&mut message);
         }
     }
-    let person = |user_id: &str| match user_id {
+    let person = |user_id: &UserId| match user_id.as_str() {
         "" => Ok(None),
-        user_id => lookup::person(view.store, user_id).map(Some),
+        _ => lookup::person(view.store, user_id).map(Some),
     };
     Ok(v1::ThreadMessage {
         number: message.number,
-        author: visible_author(view, access, thread, &message.author_user_id)?,
+        author: visible_author(view, access, thread, message.author_user_id())?,
         from_staff: message.from_staff,
-        body: message.body,
         created_at_ms: message.created_at_ms,
         unread: message.number > last_read && message.hidden_by_user_id.is_empty(),
-        tutor: message.tutor,
-        endorsed_by: person(&message.endorsed_by_user_id)?,
-        hidden_by: person(&message.hidden_by_user_id)?,
+        endorsed_by: person(message.endorsed_by_user_id())?,
+        hidden_by: person(message.hidden_by_user_id())?,
         held: message.held,
-        corrected_by: person(&message.corrected_by_user_id)?,
+        corrected_by: person(message.corrected_by_user_id())?,
+        tutor: message.tutor,
+        body: message.body,
         original_body: message.original_body,
         revision: message.revision,
     })

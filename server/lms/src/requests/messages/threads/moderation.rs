@@ -13,8 +13,8 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::requests::messages::threads::{put, to_proto, tutor, visible_thread};
 use crate::rules::audit;
-use crate::store::keys::key2;
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreExt, StoreResult, tables, validate};
 
@@ -31,13 +31,13 @@ pub(crate) fn hide_message(tx: &mut Tx<'_, '_>, request: &v1::HideMessageRequest
         let hidden_by_user_id = if request.withdraw { String::new() } else { tx.actor.user_id().into() };
         update_hidden_state(&mut thread, &message, !request.withdraw);
         thread.updated_at_ms = tx.now_ms();
-        let key = key2(&thread.thread_id, message.number);
+        let key = (&*thread.thread_id, message.number);
         tx.put(tables::ThreadMessages, key, &ThreadMessageRecord { hidden_by_user_id, ..message });
         put(tx, &thread);
         let (hidden, shown) = (trail::message_hidden(), trail::message_shown());
         let (before, after) = if request.withdraw { (hidden, shown) } else { (shown, hidden) };
         let entry = audit::Entry {
-            course_id: &access.course.course_id,
+            course_id: access.course.id(),
             action: "thread.hide",
             subject: &trail::message(&format!("{}/{}", access.course.slug, thread.number), &request.message),
             before: &before,
@@ -76,11 +76,11 @@ pub(crate) fn make_thread_private(
     if thread.visibility() == ThreadVisibility::Course {
         thread.set_visibility(ThreadVisibility::Private);
         thread.updated_at_ms = tx.now_ms();
-        tx.put(tables::Threads, key2(&thread.course_id, thread.number), &thread);
+        tx.put(tables::Threads, (thread.course_id(), thread.number), &thread);
         // Notify the whole course, including the users who can no longer see the thread.
-        tx.event(EventKind::Thread, &thread.course_id, &thread.thread_id, Audience::Course);
+        tx.event(EventKind::Thread, thread.course_id(), &thread.thread_id, Audience::Course);
         let entry = audit::Entry {
-            course_id: &access.course.course_id,
+            course_id: access.course.id(),
             action: "thread.private",
             subject: &format!("{}/{}", access.course.slug, thread.number),
             before: &trail::for_the_course(),
@@ -100,7 +100,7 @@ pub(crate) fn readable_message(
     thread: &ThreadRecord,
     number: u32,
 ) -> StoreResult<Option<ThreadMessageRecord>> {
-    match view.store.record(tables::ThreadMessages, &key2(&thread.thread_id, number))? {
+    match view.store.get(tables::ThreadMessages, (&thread.thread_id, number))? {
         Some(message) if may_read(view, access, thread, &message)? => Ok(Some(message)),
         _ => Ok(None),
     }
@@ -117,7 +117,7 @@ pub(crate) fn may_read(
         return Ok(true);
     }
     // The tutor isn't in any section, so for a tutor answer, check the asker's sections.
-    let owner_id = if message.tutor.is_some() { &thread.author_user_id } else { &message.author_user_id };
+    let owner_id = if message.tutor.is_some() { thread.author_user_id() } else { message.author_user_id() };
     access.oversees(view.store, owner_id)
 }
 

@@ -7,7 +7,7 @@ use lectern_proto::v1::{self, ThreadVisibility};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
@@ -33,8 +33,7 @@ pub(crate) fn for_tutor(
             && thread.message_count > 1
             && (thread.assignment_id.is_empty() || open.contains(thread.assignment_id.as_str()))
     };
-    let prefix = key1(&access.course.course_id);
-    let threads = view.store.records(tables::Threads, &prefix, None, Order::Descending, MAX_THREADS)?;
+    let threads = view.store.records(tables::Threads, access.course.id(), None, Order::Descending, MAX_THREADS)?;
     let (mut answers, mut remaining_bytes) = (Vec::new(), MAX_TOTAL_BYTES);
     for thread in threads.into_iter().map(|(_, thread)| thread).filter(is_searchable) {
         let Some(answer) = read(view.store, &thread)? else { continue };
@@ -51,8 +50,8 @@ pub(crate) fn for_tutor(
 /// Returns a thread's question with the answers that staff wrote or endorsed. Returns `None` if there is no such
 /// answer, or if the question is hidden.
 fn read(store: &dyn Store, thread: &ThreadRecord) -> StoreResult<Option<v1::StaffAnswer>> {
-    let rows = store.records(tables::ThreadMessages, &key1(&thread.thread_id), None, Order::Ascending, MAX_MESSAGES)?;
-    let mut messages = rows.into_iter().map(|(_, message)| message);
+    let rows = store.scan(tables::ThreadMessages, &*thread.thread_id, MAX_MESSAGES)?;
+    let mut messages = rows.into_iter();
     let is_shown = |message: &ThreadMessageRecord| message.hidden_by_user_id.is_empty() && !message.held;
     let Some(first) = messages.next().filter(is_shown) else { return Ok(None) };
     // If staff published this thread as a question and answer, only endorsed messages count. This lets staff withdraw

@@ -206,11 +206,10 @@ fn rejects_invalid_posts() {
     assert_eq!(reply(&mut class, "ada", 1, &"x".repeat(limits::BODY_BYTES + 1)).unwrap_err(), "TOO_LONG");
     assert_eq!(reply(&mut class, "ada", 2, "Hello?").unwrap_err(), "NOT_FOUND");
     assert_eq!(ask(&mut class, "eve", question(ThreadVisibility::Course, false)).unwrap_err(), "NOT_FOUND");
-    let mut full: ThreadRecord =
-        class.world.store.record(Table::Threads, &key2(&class.course_id, 1_u64)).unwrap().unwrap();
+    let mut full: ThreadRecord = class.world.store.get(tables::Threads, (class.course_id(), 1)).unwrap().unwrap();
     full.message_count = MAX_MESSAGES;
-    let key = key2(&class.course_id, 1_u64);
-    class.put(Table::Threads, key, &full);
+    let key = (class.course_id(), 1_u64);
+    class.put(Table::Threads, tables::Threads.key(key), &full);
     assert_eq!(reply(&mut class, "ada", 1, "One more").unwrap_err(), "TOO_MANY");
     class.set_course_state(CourseState::Completed);
     assert_eq!(reply(&mut class, "ada", 1, "Hello?").unwrap_err(), "WRONG_STATE");

@@ -27,9 +27,9 @@ use crate::records::{absence, account, assignment, audience};
 use crate::rules::audit::{self, Entry};
 use crate::rules::quizzes::closing;
 use crate::rules::{counts, deadline_sweep, settle, unknown_fields};
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreError, StoreExt, decode, levels, limits, lookup, validate};
@@ -40,15 +40,15 @@ pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<Enr
     let kind = require_type(request.r#type())?;
     let record = account::existing(tx.store, &request.user)?;
     let state = account::enrollment_state(&record)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let user = record.user.unwrap_or_default();
-    let before = enrollment::find(tx.store, course_id, &user.user_id)?;
+    let before = enrollment::find(tx.store, course_id, user.id())?;
     if before.as_ref().is_some_and(|before| enrollment::is_current(before.state())) {
         return refuse(because::already_enrolled(&user.username, &access.course.slug));
     }
     let section_id = find_or_create_section(tx, &access.course, &request.section)?;
     let enrollment = EnrollmentRecord {
-        course_id: course_id.clone(),
+        course_id: course_id.into(),
         user_id: user.user_id,
         r#type: kind.into(),
         // If the user has never signed in, `state` is already `Invited`, even when the request doesn't set `invite`.
@@ -74,7 +74,7 @@ pub(crate) fn update_enrollment(
     let record = account::existing(tx.store, &request.user)?;
     let user = record.user.clone().unwrap_or_default();
     let not_enrolled = || because::not_enrolled(&user.username, &access.course.slug);
-    let before = enrollment::find(tx.store, &access.course.course_id, &user.user_id)?
+    let before = enrollment::find(tx.store, access.course.id(), user.id())?
         .filter(|before| before.state() != EnrollmentState::Deleted)
         .ok_or_else(not_enrolled)?;
     let mut after = before.clone();
@@ -113,7 +113,7 @@ pub(crate) fn update_enrollment(
         after.extra_time_percent = percent;
     }
     if enrollment::is_active_instructor(&before) && !enrollment::is_active_instructor(&after) {
-        require_another_instructor(tx.store, &access.course, &user.user_id)?;
+        require_another_instructor(tx.store, &access.course, user.id())?;
     }
     write(tx, Some(&before), &after, &reason)?;
     Ok(UpdateEnrollmentResponse { enrollment: Some(to_proto(tx.store, &after, true)?) })
@@ -128,8 +128,8 @@ fn require_type(kind: EnrollmentType) -> Result<EnrollmentType> {
     }
 }
 
-fn require_another_instructor(store: &dyn Store, course: &CourseRecord, user_id: &str) -> Result<()> {
-    let others = enrollment::of_course(store, &course.course_id)?;
+fn require_another_instructor(store: &dyn Store, course: &CourseRecord, user_id: &UserId) -> Result<()> {
+    let others = enrollment::of_course(store, course.id())?;
     if others.iter().any(|other| other.user_id != user_id && enrollment::is_active_instructor(other)) {
         return Ok(());
     }
@@ -145,15 +145,15 @@ pub(crate) fn write(
     reason: &dyn Value,
 ) -> Result<()> {
     write_record(tx, before, after, reason)?;
-    let student = BTreeSet::from([after.user_id.clone()]);
+    let student = BTreeSet::from([after.user_id().to_owned()]);
     if before.is_some_and(|before| sections_differ(before, after)) {
-        on_sections_changed(tx, &after.course_id, Some(&student))?;
+        on_sections_changed(tx, after.course_id(), Some(&student))?;
     }
     if before.is_some_and(|before| before.extra_time_percent != after.extra_time_percent) {
-        on_extra_time_changed(tx, &after.course_id, &student)?;
+        on_extra_time_changed(tx, after.course_id(), &student)?;
     }
     if before.is_some_and(|before| enrollment::graded_status_changed(before, after)) {
-        on_membership_changed(tx, &after.course_id, &student)?;
+        on_membership_changed(tx, after.course_id(), &student)?;
     }
     Ok(())
 }
@@ -164,7 +164,7 @@ pub(crate) fn sections_differ(before: &EnrollmentRecord, after: &EnrollmentRecor
 }
 
 /// Rechecks the end times of these students' running quiz attempts, after their extra time has changed.
-fn on_extra_time_changed(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
+fn on_extra_time_changed(tx: &mut Tx<'_, '_>, course_id: &CourseId, students: &BTreeSet<UserIdBuf>) -> Result<()> {
     let Some(course) = lookup::course(tx.store, course_id)? else { return Ok(()) };
     let published = assignment::published_assignments(tx.store, course_id)?;
     for quiz in published.iter().filter(|assignment| quiz::is_quiz(assignment)) {
@@ -175,7 +175,11 @@ fn on_extra_time_changed(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeS
 
 /// Updates the course after students returned or left. The deadlines of returning students are rechecked, because any
 /// date changes made in their absence weren't applied to these students.
-pub(crate) fn on_membership_changed(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
+pub(crate) fn on_membership_changed(
+    tx: &mut Tx<'_, '_>,
+    course_id: &CourseId,
+    students: &BTreeSet<UserIdBuf>,
+) -> Result<()> {
     counts::sync_grading_queue(tx, course_id, students)?;
     let mut returning = BTreeSet::new();
     for user_id in students {
@@ -194,8 +198,8 @@ pub(crate) fn on_membership_changed(tx: &mut Tx<'_, '_>, course_id: &str, studen
 /// dates and assignments. If `students` is `None`, rechecks all students.
 pub(crate) fn on_sections_changed(
     tx: &mut Tx<'_, '_>,
-    course_id: &str,
-    students: Option<&BTreeSet<String>>,
+    course_id: &CourseId,
+    students: Option<&BTreeSet<UserIdBuf>>,
 ) -> Result<()> {
     let Some(course) = lookup::course(tx.store, course_id)? else { return Ok(()) };
     let published = assignment::published_assignments(tx.store, course_id)?;
@@ -225,12 +229,11 @@ pub(crate) fn write_record(
     if before == Some(after) {
         return Ok(());
     }
-    let course_key = key1(&after.course_id);
-    let mut course: CourseRecord =
-        tx.store.record(tables::Courses, &course_key)?.ok_or_else(|| StoreError::Damaged {
-            table: Table::Courses,
-            problem: format!("no course {} for an enrolment", after.course_id),
-        })?;
+    let course_key = after.course_id();
+    let mut course: CourseRecord = tx.store.get(tables::Courses, course_key)?.ok_or_else(|| StoreError::Damaged {
+        table: Table::Courses,
+        problem: format!("no course {} for an enrolment", after.course_id),
+    })?;
     let tracked = before.filter(|_| tx.context.feature_level >= levels::SCORE_CAUSES);
     let after = &EnrollmentRecord {
         back_at_ms: returned_at_ms(tx, before, after),
@@ -244,10 +247,10 @@ pub(crate) fn write_record(
         _ => {}
     }
     tx.put(tables::Courses, course_key, &course);
-    tx.put(tables::Enrollments, key2(&after.course_id, &after.user_id), after);
-    tx.put_raw(tables::EnrollmentsByUser, key2(&after.user_id, &after.course_id), Vec::new());
+    tx.put(tables::Enrollments, (after.course_id(), after.user_id()), after);
+    tx.put_raw(tables::EnrollmentsByUser, (after.user_id(), after.course_id()), Vec::new());
     let audience = Audience::UserAndStaff(after.user_id.clone());
-    tx.event(EventKind::Enrollment, &after.course_id, &after.user_id, audience);
+    tx.event(EventKind::Enrollment, after.course_id(), &after.user_id, audience);
     write_audit(tx, &course, before, after, reason)
 }
 
@@ -288,9 +291,9 @@ fn write_audit(
     after: &EnrollmentRecord,
     reason: &dyn Value,
 ) -> Result<()> {
-    let username = lookup::person(tx.store, &after.user_id)?.username;
+    let username = lookup::person(tx.store, after.user_id())?.username;
     let section_names = |enrollment: &EnrollmentRecord| -> Result<[String; 2]> {
-        let mut names = vec![sections::name(tx.store, &course.course_id, &enrollment.section_id)?];
+        let mut names = vec![sections::name(tx.store, course.id(), &enrollment.section_id)?];
         names.extend(sections::additional_names(tx.store, enrollment)?);
         Ok([names.join(", "), sections::limit_names(tx.store, enrollment)?.join(", ")])
     };
@@ -314,7 +317,7 @@ fn write_audit(
     ];
     for (action, before, after) in changes.into_iter().filter(|(_, before, after)| before != after) {
         let subject = format!("{} {username}", course.slug);
-        let course_id = &course.course_id;
+        let course_id = course.id();
         audit::write(
             tx,
             Entry { course_id, action, subject: &subject, before: &before, after: &after, reason: &reason },
@@ -324,7 +327,7 @@ fn write_audit(
 }
 
 /// Activates the invited enrolments of an account that has just been activated.
-pub(crate) fn activate_invited(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
+pub(crate) fn activate_invited(tx: &mut Tx<'_, '_>, user_id: &UserId) -> Result<()> {
     for before in enrollment::of_user(tx.store, user_id)? {
         if before.state() == EnrollmentState::Invited {
             let after = EnrollmentRecord { state: EnrollmentState::Active.into(), ..before.clone() };
@@ -335,7 +338,7 @@ pub(crate) fn activate_invited(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()>
 }
 
 /// Makes the enrolments of a deleted account inactive. The user's work stays in the courses.
-pub(crate) fn leave_all(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
+pub(crate) fn leave_all(tx: &mut Tx<'_, '_>, user_id: &UserId) -> Result<()> {
     for before in enrollment::of_user(tx.store, user_id)? {
         if enrollment::is_current(before.state()) {
             let after = EnrollmentRecord { state: EnrollmentState::Inactive.into(), ..before.clone() };
@@ -364,7 +367,7 @@ pub(crate) fn find_or_create_section(tx: &mut Tx<'_, '_>, course: &CourseRecord,
         sis_section_id: name.clone(),
         name,
     };
-    tx.put(tables::Sections, key2(&course.course_id, &section_id), &section);
+    tx.put(tables::Sections, (course.id(), &section_id), &section);
     Ok(section_id)
 }
 
@@ -411,24 +414,23 @@ pub fn list_enrollments(view: &View<'_>, request: &ListEnrollmentsRequest) -> Re
         let matches_filter = person.username.contains(&contains) || person.name.to_lowercase().contains(&contains);
         Ok(matches_filter.then_some(shown))
     };
-    let prefix = key1(&access.course.course_id);
     let (enrollments, next_page_token) =
-        paging::collect(view.store, tables::Enrollments, &prefix, Order::Ascending, &page, pick)?;
+        paging::collect(view.store, tables::Enrollments, access.course.id(), Order::Ascending, &page, pick)?;
     Ok(ListEnrollmentsResponse { enrollments, next_page_token })
 }
 
 pub(crate) fn to_proto(store: &dyn Store, enrollment: &EnrollmentRecord, for_staff: bool) -> Result<Enrollment> {
-    let person = Some(lookup::person(store, &enrollment.user_id)?);
+    let person = Some(lookup::person(store, enrollment.user_id())?);
     let public_fields =
         Enrollment { person, r#type: enrollment.r#type, state: enrollment.state, ..Enrollment::default() };
     if !for_staff {
         return Ok(public_fields);
     }
-    let record: UserRecord = store.record(tables::Users, &key1(&enrollment.user_id))?.unwrap_or_default();
+    let record: UserRecord = store.get(tables::Users, enrollment.user_id())?.unwrap_or_default();
     let user = record.user.unwrap_or_default();
     Ok(Enrollment {
         section_id: enrollment.section_id.clone(),
-        section: sections::name(store, &enrollment.course_id, &enrollment.section_id)?,
+        section: sections::name(store, enrollment.course_id(), &enrollment.section_id)?,
         more_sections: sections::additional_names(store, enrollment)?,
         only_sections: sections::limit_names(store, enrollment)?,
         created_at_ms: enrollment.created_at_ms,

@@ -289,6 +289,6 @@ fn lookup_with_a_limit_returns_newest_courses() {
         course_id
     };
     let courses = ["c1", "c2", "c3", "c4"].map(|slug| enrolled(slug, &mut world));
-    assert_eq!(courses_of(&world.store, &ada, 2).unwrap(), courses[2..]);
-    assert_eq!(courses_of(&world.store, &ada, 9).unwrap(), courses);
+    assert_eq!(courses_of(&world.store, UserId::new(&ada), 2).unwrap(), courses[2..]);
+    assert_eq!(courses_of(&world.store, UserId::new(&ada), 9).unwrap(), courses);
 }

@@ -8,6 +8,7 @@ use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::requests::people::enrollments;
 use crate::store::phrases::{because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 
 /// Accepts or declines an invitation.
@@ -15,10 +16,10 @@ pub(crate) fn answer_invitation(
     tx: &mut Tx<'_, '_>,
     request: &v1::AnswerInvitationRequest,
 ) -> Result<v1::AnswerInvitationResponse> {
-    let user_id = tx.actor.user()?.user_id.clone();
+    let user_id = tx.actor.user()?.id().to_owned();
     let not_found = || because::no_invitation(&request.course);
     let course = CourseAccess::find(tx.store, &tx.actor, &request.course)?.ok_or_else(not_found)?;
-    let before = enrollment::find(tx.store, &course.course_id, &user_id)?;
+    let before = enrollment::find(tx.store, course.id(), &user_id)?;
     let before = before.filter(|before| is_shown(&course, before) && before.state() == EnrollmentState::Invited);
     let before = before.ok_or_else(not_found)?;
     if course.state() == CourseState::Completed {
@@ -33,7 +34,7 @@ pub(crate) fn answer_invitation(
 
 /// Returns a summary of a course that the caller can't open because their enrolment is in the invited or inactive
 /// state. Returns `None` if the course should be hidden from the caller.
-pub(crate) fn closed_course(view: &View<'_>, course_id: &str) -> Result<Option<v1::ClosedCourse>> {
+pub(crate) fn closed_course(view: &View<'_>, course_id: &CourseId) -> Result<Option<v1::ClosedCourse>> {
     let Some(course) = CourseAccess::find(view.store, view.actor, course_id)? else { return Ok(None) };
     let enrollment = enrollment::find(view.store, course_id, view.actor.user_id())?;
     let enrollment = enrollment.filter(|enrollment| is_shown(&course, enrollment));

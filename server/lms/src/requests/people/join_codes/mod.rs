@@ -15,12 +15,11 @@ use crate::records::{account, dates};
 use crate::requests::admin::auth::HASH_BYTES;
 use crate::requests::people::enrollments;
 use crate::rules::audit;
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
 /// Creates a join code. Only instructors can do this. The response's `code` is left empty, because only the API layer
 /// knows the code.
@@ -56,9 +55,9 @@ pub(crate) fn set_join_code(tx: &mut Tx<'_, '_>, request: &SetJoinCode) -> Resul
         max_uses: params.max_uses,
         revoked_at_ms: None,
     };
-    tx.put(tables::Courses, key1(&access.course.course_id), &access.course);
+    tx.put(tables::Courses, access.course.id(), &access.course);
     put(tx, &record);
-    tx.put_raw(tables::JoinCodesByHash, record.code_hash.clone(), key2(&record.course_id, record.number));
+    tx.put_raw(tables::JoinCodesByHash, &record.code_hash, tables::JoinCodes.key((record.course_id(), record.number)));
     let until = trail::until(&dates::rfc3339(record.expires_at_ms));
     write_audit(tx, &access.course, "join-code.create", &record, &until);
     Ok(v1::CreateJoinCodeResponse { join_code: Some(to_proto(&tx.view(), &record)?), code: String::new() })
@@ -71,8 +70,8 @@ pub(crate) fn revoke_join_code(
 ) -> Result<v1::RevokeJoinCodeResponse> {
     let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
     access.require_instructor()?;
-    let key = key2(&access.course.course_id, request.number);
-    let record = tx.store.record(tables::JoinCodes, &key)?;
+    let key = (access.course.id(), request.number);
+    let record = tx.store.get(tables::JoinCodes, key)?;
     let mut record = record.ok_or_else(|| {
         let (number, course) = (request.number, &access.course.slug);
         because::no_join_code(&number, &course)
@@ -80,22 +79,22 @@ pub(crate) fn revoke_join_code(
     if record.revoked_at_ms.is_none() {
         record.revoked_at_ms = Some(tx.now_ms());
         put(tx, &record);
-        tx.delete(tables::JoinCodesByHash, record.code_hash.clone());
+        tx.delete(tables::JoinCodesByHash, &record.code_hash);
         write_audit(tx, &access.course, "join-code.revoke", &record, &trail::revoked());
     }
     Ok(v1::RevokeJoinCodeResponse { join_code: Some(to_proto(&tx.view(), &record)?) })
 }
 
 fn put(tx: &mut Tx<'_, '_>, record: &JoinCodeRecord) {
-    tx.put(tables::JoinCodes, key2(&record.course_id, record.number), record);
-    tx.event(EventKind::Course, &record.course_id, &record.course_id, Audience::Staff);
+    tx.put(tables::JoinCodes, (record.course_id(), record.number), record);
+    tx.event(EventKind::Course, record.course_id(), &record.course_id, Audience::Staff);
 }
 
 fn write_audit(tx: &mut Tx<'_, '_>, course: &CourseRecord, action: &str, record: &JoinCodeRecord, after: &Words) {
     let subject = trail::join_code(&course.slug, &record.number);
     audit::write(
         tx,
-        audit::Entry { course_id: &course.course_id, action, subject: &subject, after, ..audit::Entry::default() },
+        audit::Entry { course_id: course.id(), action, subject: &subject, after, ..audit::Entry::default() },
     );
 }
 
@@ -104,8 +103,7 @@ pub fn list_join_codes(view: &View<'_>, request: &v1::ListJoinCodesRequest) -> R
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_instructor()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key1(&access.course.course_id);
-    let rows = (Table::JoinCodes, &*prefix, Order::Descending);
+    let rows = (tables::JoinCodes, access.course.id(), Order::Descending);
     let (join_codes, next_page_token) =
         paging::scan(view.store, rows, &page, |record: JoinCodeRecord| Ok(Some(to_proto(view, &record)?)))?;
     Ok(v1::ListJoinCodesResponse { join_codes, next_page_token })
@@ -115,8 +113,8 @@ fn to_proto(view: &View<'_>, record: &JoinCodeRecord) -> StoreResult<v1::JoinCod
     Ok(v1::JoinCode {
         number: record.number,
         label: record.label.clone(),
-        section: sections::name(view.store, &record.course_id, &record.section_id)?,
-        created_by: Some(lookup::person(view.store, &record.created_by_user_id)?),
+        section: sections::name(view.store, record.course_id(), &record.section_id)?,
+        created_by: Some(lookup::person(view.store, record.created_by_user_id())?),
         created_at_ms: record.created_at_ms,
         expires_at_ms: record.expires_at_ms,
         uses: record.uses,
@@ -135,16 +133,16 @@ fn is_usable(record: &JoinCodeRecord, now_ms: i64) -> bool {
 /// retry after a lost response.
 pub fn is_accepted(view: &View<'_>, code_hash: &[u8]) -> Result<bool> {
     let Some((course, code)) = find(view.store, code_hash)? else { return Ok(false) };
-    let enrollment = enrollment::find(view.store, &course.course_id, view.actor.user_id())?;
+    let enrollment = enrollment::find(view.store, course.id(), view.actor.user_id())?;
     Ok(is_usable(&code, view.now_ms) || enrollment.is_some_and(|enrollment| has_joined(&enrollment, &code)))
 }
 
 /// Looks up a code and its course by the code's hash. Returns `None` if the code is unknown or revoked, or if the
 /// course is completed or deleted.
 fn find(store: &dyn Store, code_hash: &[u8]) -> StoreResult<Option<(CourseRecord, JoinCodeRecord)>> {
-    let Some(key) = store.get(Table::JoinCodesByHash, code_hash)? else { return Ok(None) };
-    let Some(record) = store.record(tables::JoinCodes, &key)? else { return Ok(None) };
-    let course = store.record(tables::Courses, &key1(&record.course_id))?;
+    let Some(key) = store.get_raw(tables::JoinCodesByHash, code_hash)? else { return Ok(None) };
+    let Some(record) = store.get(tables::JoinCodes, tables::JoinCodes.parts(&key))? else { return Ok(None) };
+    let course = store.get(tables::Courses, record.course_id())?;
     let course = course.filter(|course| matches!(course.state(), CourseState::Available | CourseState::Unpublished));
     Ok(course.map(|course| (course, record)))
 }
@@ -159,7 +157,7 @@ pub(crate) fn join_by_code(tx: &mut Tx<'_, '_>, request: &JoinByCode) -> Result<
     let user = tx.actor.user()?.clone();
     let (course, mut code) = find(tx.store, &request.code_hash)?.ok_or_else(wrong_code)?;
     let state = account::enrollment_state(&account::existing(tx.store, &user.user_id)?)?;
-    let before = enrollment::find(tx.store, &course.course_id, &user.user_id)?;
+    let before = enrollment::find(tx.store, course.id(), user.id())?;
     if let Some(before) = before.as_ref().filter(|before| has_joined(before, &code)) {
         // The caller has already joined, so treat this as a retry after a lost response.
         return Ok(join_response(tx.store, &course, &before.section_id)?);
@@ -192,7 +190,7 @@ pub(crate) fn join_by_code(tx: &mut Tx<'_, '_>, request: &JoinByCode) -> Result<
 fn join_response(store: &dyn Store, course: &CourseRecord, section_id: &str) -> StoreResult<v1::JoinCourseResponse> {
     Ok(v1::JoinCourseResponse {
         course_state: course.state,
-        section: sections::name(store, &course.course_id, section_id)?,
+        section: sections::name(store, course.id(), section_id)?,
         course_slug: course.slug.clone(),
         course_title: course.title.clone(),
     })

@@ -30,7 +30,7 @@ fn join(class: &mut Class, who: &str, code: u8) -> Result<v1::JoinCourseResponse
 
 fn enrollment(class: &Class, who: &str) -> Option<EnrollmentRecord> {
     let user_id = class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap();
-    enrollment::find(&class.world.store, &class.course_id, &user_id).unwrap()
+    enrollment::find(&class.world.store, class.course_id(), &user_id).unwrap()
 }
 
 fn set_state(class: &mut Class, who: &str, state: EnrollmentState) {

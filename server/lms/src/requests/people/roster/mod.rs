@@ -29,8 +29,8 @@ use crate::requests::people::roster::planner::Planner;
 use crate::requests::people::sis::{self, Column};
 use crate::requests::people::sis_users::{self, AccountMatch, PlannedUsers};
 use crate::rules::unknown_fields;
-use crate::store::keys::key2;
 use crate::store::phrases::{Value, rows, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, bad_row};
 use crate::store::{Store, levels, phrases, tables};
 
@@ -66,8 +66,8 @@ pub(crate) fn import_users(tx: &mut Tx<'_, '_>, request: &ImportUsersRequest) ->
     }
     // Emit events once for the whole import, not for each account.
     tx.events.truncate(events_before);
-    tx.event(EventKind::Account, "", "", Audience::Admins);
-    tx.event(EventKind::Audit, "", "", Audience::Admins);
+    tx.event(EventKind::Account, CourseId::new(""), "", Audience::Admins);
+    tx.event(EventKind::Audit, CourseId::new(""), "", Audience::Admins);
     Ok(response)
 }
 
@@ -117,9 +117,9 @@ pub(crate) fn import_roster(tx: &mut Tx<'_, '_>, request: &ImportRosterRequest) 
     let course_id =
         tx.events.drain(events_before..).map(|event| event.course_id).find(|course_id| !course_id.is_empty());
     if let Some(course_id) = course_id {
-        tx.event(EventKind::Enrollment, &course_id, &course_id, Audience::Course);
-        tx.event(EventKind::Audit, &course_id, "", Audience::Staff);
-        tx.event(EventKind::Account, "", "", Audience::Admins);
+        tx.event(EventKind::Enrollment, CourseId::new(&course_id), &course_id, Audience::Course);
+        tx.event(EventKind::Audit, CourseId::new(&course_id), "", Audience::Staff);
+        tx.event(EventKind::Account, CourseId::new(""), "", Audience::Admins);
     }
     Ok(response)
 }
@@ -339,7 +339,7 @@ fn last_instructor_problems(store: &dyn Store, course: &CourseRecord, members: &
     if removed.is_empty() || members.clone().any(teaches_after) {
         return Ok(Vec::new());
     }
-    let enrolled = enrollment::of_course(store, &course.course_id)?;
+    let enrolled = enrollment::of_course(store, course.id())?;
     if enrolled.iter().any(|other| is_active_instructor(other) && !removed.contains_key(other.user_id.as_str())) {
         return Ok(Vec::new());
     }
@@ -389,12 +389,12 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan) -> Result<()> {
         if let Some(before) = &member.before {
             moved |= enrollments::sections_differ(before, &after);
             if enrollment::graded_status_changed(before, &after) {
-                came_or_left.insert(after.user_id);
+                came_or_left.insert(after.user_id().to_owned());
             }
         }
     }
-    enrollments::on_membership_changed(tx, &plan.course.course_id, &came_or_left)?;
-    if moved { enrollments::on_sections_changed(tx, &plan.course.course_id, None) } else { Ok(()) }
+    enrollments::on_membership_changed(tx, plan.course.id(), &came_or_left)?;
+    if moved { enrollments::on_sections_changed(tx, plan.course.id(), None) } else { Ok(()) }
 }
 
 /// Creates accounts for newly enrolled people who have none. Returns their user ids, keyed by row index in `users.csv`.
@@ -457,7 +457,7 @@ fn ensure_section(tx: &mut Tx<'_, '_>, course: &CourseRecord, section: &PlannedS
     if section.name.is_empty() || section.name == section.sis_id {
         return Ok(id);
     }
-    let others = sections::all(&*tx.store, &course.course_id)?;
+    let others = sections::all(&*tx.store, course.id())?;
     let is_taken = others.iter().any(|other| other.name == section.name && other.section_id != id);
     let Some(mut record) = others.into_iter().find(|other| other.section_id == id) else { return Ok(id) };
     // Replace the section's name only if the current name is just the SIS id. A name chosen in Lectern is kept.
@@ -467,7 +467,7 @@ fn ensure_section(tx: &mut Tx<'_, '_>, course: &CourseRecord, section: &PlannedS
     if record.sis_section_id != section.sis_id && record.name == section.name {
         record.sis_section_id.clone_from(&section.sis_id);
     }
-    tx.put(tables::Sections, key2(&course.course_id, &id), &record);
+    tx.put(tables::Sections, (course.id(), &id), &record);
     Ok(id)
 }
 

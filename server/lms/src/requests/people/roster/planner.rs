@@ -12,6 +12,7 @@ use crate::requests::people::roster::{Account, Member, PersonKey, PlannedSection
 use crate::requests::people::sis::Row;
 use crate::requests::people::sis_users::{self, AccountMatch, PlannedUsers, ok_or_record};
 use crate::store::phrases::rows;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, phrases, validate};
 
@@ -40,7 +41,7 @@ impl<'a> Planner<'a> {
         partial: bool,
     ) -> Result<Self> {
         let (mut without_sis_id, mut names) = (BTreeMap::new(), BTreeMap::new());
-        for section in if partial { sections::all(store, &course.course_id)? } else { Vec::new() } {
+        for section in if partial { sections::all(store, course.id())? } else { Vec::new() } {
             if section.sis_section_id == section.name || section.sis_section_id.is_empty() {
                 without_sis_id.insert(section.name.clone(), section.section_id.clone());
             }
@@ -80,7 +81,7 @@ impl<'a> Planner<'a> {
             _ => String::new(),
         };
         let has_left = status.is_some_and(|status| !is_current(status));
-        let account = self.find_account(user_id, login, has_left, problems)?;
+        let account = self.find_account(UserId::new(user_id), login, has_left, problems)?;
         let (Some(kind), Some(status), Some(section), Some(account)) = (kind, status, section, account) else {
             return Ok(None);
         };
@@ -96,7 +97,7 @@ impl<'a> Planner<'a> {
             (_, left) => left,
         };
         let before = match account.known_id() {
-            Some(user_id) => enrollment::find(self.store, &self.course.course_id, user_id)?,
+            Some(user_id) => enrollment::find(self.store, self.course.id(), UserId::new(user_id))?,
             None => None,
         };
         let login = match &account {
@@ -139,7 +140,7 @@ impl<'a> Planner<'a> {
     /// the row has no usable account.
     fn find_account(
         &self,
-        user_id: &str,
+        user_id: &UserId,
         login: &str,
         has_left: bool,
         problems: &mut Vec<Words>,
@@ -152,7 +153,7 @@ impl<'a> Planner<'a> {
         let by_sis_id = if user_id.is_empty() { None } else { account::by_sis_id(self.store, user_id)? };
         let described = self.people.by_sis_id.get(user_id).map(|index| &self.people.users[*index].account_match);
         if let Some(record) = by_sis_id.filter(|_| described != Some(&AccountMatch::Conflict)) {
-            if sis_users::is_login_of_another(self.store, login, &record.user.clone().unwrap_or_default().user_id)? {
+            if sis_users::is_login_of_another(self.store, login, record.user.clone().unwrap_or_default().user_id())? {
                 problems.push(rows::two_accounts(&login));
                 return Ok(None);
             }

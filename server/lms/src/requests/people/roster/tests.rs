@@ -94,7 +94,7 @@ fn roster_import_matches_its_preview() {
     assert_eq!(lookup::user(&world.store, "ada").unwrap().unwrap().user.unwrap().name, "Name of ada");
     let course = lookup::course(&world.store, "cs101").unwrap().unwrap();
     assert_eq!(course.student_count, 2);
-    let enrollment = enrollment::find(&world.store, &course.course_id, &eve.user_id).unwrap().unwrap();
+    let enrollment = enrollment::find(&world.store, course.id(), eve.user_id()).unwrap().unwrap();
     assert_eq!((enrollment.r#type(), enrollment.state()), (EnrollmentType::Ta, EnrollmentState::Invited));
     assert_eq!(world.store.len(Table::Sections), 1);
 }
@@ -317,8 +317,8 @@ fn row_results(response: &ImportRosterResponse) -> Vec<(u64, ImportAction, &str)
 fn sections_of_member(world: &World, username: &str) -> Vec<String> {
     let course = lookup::course(&world.store, "cs101").unwrap().unwrap();
     let user = lookup::user(&world.store, username).unwrap().unwrap().user.unwrap();
-    let enrollment = enrollment::find(&world.store, &course.course_id, &user.user_id).unwrap().unwrap();
-    sections::ids(&enrollment).map(|id| sections::name(&world.store, &course.course_id, id).unwrap()).collect()
+    let enrollment = enrollment::find(&world.store, course.id(), user.id()).unwrap().unwrap();
+    sections::ids(&enrollment).map(|id| sections::name(&world.store, course.id(), id).unwrap()).collect()
 }
 
 #[test]

@@ -12,8 +12,8 @@ use crate::access::{enrollment, sections};
 use crate::records::audience;
 use crate::requests::people::enrollments;
 use crate::rules::audit;
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, refuse};
 use crate::store::{Store, StoreExt, paging, tables, validate};
 
@@ -23,8 +23,7 @@ pub fn list_sections(view: &View<'_>, request: &v1::ListSectionsRequest) -> Resu
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let mut students: BTreeMap<String, u32> = BTreeMap::new();
-    let prefix = key1(&access.course.course_id);
-    paging::each(view.store, tables::Enrollments, &prefix, usize::MAX, |member| {
+    paging::each(view.store, tables::Enrollments, access.course.id(), usize::MAX, |member| {
         if enrollment::is_current_student(&member) {
             for id in sections::ids(&member) {
                 *students.entry(id.clone()).or_default() += 1;
@@ -34,7 +33,7 @@ pub fn list_sections(view: &View<'_>, request: &v1::ListSectionsRequest) -> Resu
     })?;
     let limits = access.enrollment.as_ref().filter(|_| access.is_limited()).map(|it| &it.only_section_ids);
     let mut sections = Vec::new();
-    for section in sections::all(view.store, &access.course.course_id)? {
+    for section in sections::all(view.store, access.course.id())? {
         if limits.is_none_or(|only| only.contains(&section.section_id)) {
             let count = students.get(&section.section_id).copied().unwrap_or(0);
             sections.push(to_proto(&access, section, count));
@@ -56,7 +55,7 @@ pub(crate) fn create_section(
         return refuse(because::section_exists(&course, &name));
     }
     let section_id = enrollments::find_or_create_section(tx, &access.course, &name)?;
-    let created = tx.store.record(tables::Sections, &key2(&access.course.course_id, &section_id))?;
+    let created = tx.store.get(tables::Sections, (access.course.id(), &section_id))?;
     audit_and_notify(tx, &access, "section.create", String::new(), name);
     Ok(v1::CreateSectionResponse { section: Some(to_proto(&access, created.unwrap_or_default(), 0)) })
 }
@@ -69,14 +68,14 @@ pub(crate) fn delete_section(
     let access = tx.course(&request.course, Role::Instructor)?;
     let ids_by_name = enrollment::sections(&*tx.store, &access.course)?;
     let id = ids_by_name.get(&request.section).unwrap_or(&request.section);
-    let found = tx.store.record(tables::Sections, &key2(&access.course.course_id, id))?;
+    let found = tx.store.get(tables::Sections, (access.course.id(), id))?;
     let Some(section) = found else {
         return Err(because::no_section(&request.section, &access.course.slug).into());
     };
     if let Some(refusal) = deletion_blocker(&*tx.store, &access, &section)? {
         return refuse(refusal);
     }
-    tx.delete(tables::Sections, key2(&section.course_id, &section.section_id));
+    tx.delete(tables::Sections, (section.course_id(), &section.section_id));
     audit_and_notify(tx, &access, "section.delete", section.name, String::new());
     Ok(v1::DeleteSectionResponse {})
 }
@@ -85,7 +84,7 @@ pub(crate) fn delete_section(
 /// assignment or announcement uses it.
 fn deletion_blocker(store: &dyn Store, access: &CourseAccess, section: &SectionRecord) -> Result<Option<Refusal>> {
     let name = &section.name;
-    let (course_id, id) = (&section.course_id, &section.section_id);
+    let (course_id, id) = (section.course_id(), &section.section_id);
     if *id == access.course.default_section_id {
         return Ok(Some(because::section_is_default(&name)));
     }
@@ -97,14 +96,14 @@ fn deletion_blocker(store: &dyn Store, access: &CourseAccess, section: &SectionR
         return Ok(Some(because::section_has_members(&name, &member_count)));
     }
     let mut refusal = None;
-    paging::each(store, tables::JoinCodes, &key1(course_id), usize::MAX, |code| {
+    paging::each(store, tables::JoinCodes, course_id, usize::MAX, |code| {
         if code.section_id == *id && code.revoked_at_ms.is_none() {
             refusal = Some(because::section_has_join_code(&name, &code.number));
         }
         Ok(())
     })?;
-    paging::each(store, tables::Assignments, &key1(course_id), usize::MAX, |it| {
-        if !it.deleted && store.contains(tables::Overrides, &key2(&it.assignment_id, id))? {
+    paging::each(store, tables::Assignments, course_id, usize::MAX, |it| {
+        if !it.deleted && store.contains(tables::Overrides, (it.id(), id))? {
             refusal = Some(because::section_has_dates(&name, &it.slug));
         }
         if !it.deleted && audience::section_ids(&it).contains(id) {
@@ -112,7 +111,7 @@ fn deletion_blocker(store: &dyn Store, access: &CourseAccess, section: &SectionR
         }
         Ok(())
     })?;
-    paging::each(store, tables::Announcements, &key1(course_id), usize::MAX, |it| {
+    paging::each(store, tables::Announcements, course_id, usize::MAX, |it| {
         if it.section_ids.contains(id) {
             refusal = Some(because::section_has_announcement(&name, &it.title));
         }
@@ -122,7 +121,7 @@ fn deletion_blocker(store: &dyn Store, access: &CourseAccess, section: &SectionR
 }
 
 fn audit_and_notify(tx: &mut Tx<'_, '_>, access: &CourseAccess, action: &str, before: String, after: String) {
-    let (course_id, subject) = (&*access.course.course_id, access.course.slug.clone());
+    let (course_id, subject) = (access.course.id(), access.course.slug.clone());
     audit::write(
         tx,
         audit::Entry { course_id, action, subject: &subject, before: &before, after: &after, reason: &"" },

@@ -15,6 +15,7 @@ use crate::requests::people::sis::{self, Column};
 use crate::requests::people::sis_users::is_login_of_another;
 use crate::requests::people::teams::sets::{get_or_create_team, move_members, saturating_u32, write_audit};
 use crate::store::phrases::{because, names, rows, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, bad_row, refuse};
 use crate::store::{Store, levels, validate};
 
@@ -75,7 +76,9 @@ fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> R
             (Some(problem), _) => problem,
             (None, Err(Failure::Refused(refusal))) => refusal.words,
             (None, Err(error)) => return Err(error),
-            (None, Ok((student, _))) if !user_id.is_empty() && is_login_of_another(store, login, &student.user_id)? => {
+            (None, Ok((student, _)))
+                if !user_id.is_empty() && is_login_of_another(store, login, student.user_id())? =>
+            {
                 rows::two_accounts(&login.as_str())
             }
             (None, Ok((student, team))) => {
@@ -83,7 +86,7 @@ fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> R
                     rows::same_student(&line)
                 } else {
                     let current_team =
-                        team_in_set(store, &set.set_id, &student.user_id)?.map(|team| team.name).unwrap_or_default();
+                        team_in_set(store, &set.set_id, student.user_id())?.map(|team| team.name).unwrap_or_default();
                     let stays = current_team.to_lowercase() == team.to_lowercase();
                     let message = match (stays, current_team.is_empty()) {
                         (true, _) => rows::is_in_team(&team),

@@ -18,7 +18,7 @@ use lectern_proto::internal::v1::AssignmentRecord;
 
 use crate::access::context::Tx;
 use crate::records::team;
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::{StoreResult, tables};
 
 pub(crate) use import::import_teams;
@@ -32,8 +32,8 @@ pub use sets::{list_team_sets, list_teams};
 /// id.
 pub(crate) fn update_team_set_index(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
     let set_id = assignment.settings.as_ref().map_or("", |settings| &settings.team_set);
-    let before = team::set_of(&*tx.store, &assignment.assignment_id)?.unwrap_or_default();
-    let key = key1(&assignment.assignment_id);
+    let before = team::set_of(&*tx.store, assignment.id())?.unwrap_or_default();
+    let key = assignment.id();
     match (before == set_id, set_id) {
         (true, _) => {}
         (false, "") => tx.delete(tables::TeamAssignments, key),

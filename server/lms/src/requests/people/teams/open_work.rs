@@ -14,18 +14,19 @@ use crate::access::enrollment;
 use crate::records::{assignment, dates, extension, submission, team_dates};
 use crate::requests::deadlines::extensions;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreResult, levels, lookup};
 
 /// The work that is not due yet before a change of teams, and the students' dates for it.
-pub(super) struct OpenWork(Vec<(AssignmentRecord, Vec<(String, OverrideSettings)>)>);
+pub(super) struct OpenWork(Vec<(AssignmentRecord, Vec<(UserIdBuf, OverrideSettings)>)>);
 
 impl OpenWork {
     /// Reads the students' open work on the assignments that match `filter`. Call it before the teams change.
     pub(super) fn read(
         tx: &Tx<'_, '_>,
         course: &CourseRecord,
-        user_ids: &BTreeSet<String>,
+        user_ids: &BTreeSet<UserIdBuf>,
         filter: impl Fn(&AssignmentRecord) -> bool,
     ) -> Result<Self> {
         let store: &dyn Store = &*tx.store;
@@ -34,7 +35,7 @@ impl OpenWork {
             return Ok(Self(all));
         }
         let takes_work = |it: &AssignmentRecord| it.settings.as_ref().is_some_and(dates::takes_submissions);
-        for assignment in assignment::published_assignments(store, &course.course_id)? {
+        for assignment in assignment::published_assignments(store, course.id())? {
             if !filter(&assignment) || !takes_work(&assignment) {
                 continue;
             }
@@ -62,7 +63,7 @@ impl OpenWork {
                 return refuse(because::team_shares_extension());
             }
             for (student, settings) in overdue {
-                extensions::keep_dates(tx, access, &assignment.assignment_id, student, settings)?;
+                extensions::keep_dates(tx, access, assignment.id(), student, settings)?;
             }
         }
         Ok(())
@@ -77,15 +78,15 @@ fn open_dates(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     now_ms: i64,
 ) -> StoreResult<Option<OverrideSettings>> {
     let settings = extension::in_effect(store, assignment, user_id)?;
     let dates = dates::with_override(store, course, assignment, &settings)?;
-    if dates.is_late(now_ms) || enrollment::find(store, &course.course_id, user_id)?.is_none() {
+    if dates.is_late(now_ms) || enrollment::find(store, course.id(), user_id)?.is_none() {
         return Ok(None);
     }
-    let Some(latest) = submission::latest(store, &assignment.assignment_id, user_id)? else {
+    let Some(latest) = submission::latest(store, assignment.id(), user_id)? else {
         return Ok(Some(settings));
     };
     // An extension that one of its authors got later also covers the submission.

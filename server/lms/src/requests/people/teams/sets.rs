@@ -13,12 +13,11 @@ use crate::records::team::{self, find_set, team, team_in_set, to_proto};
 use crate::requests::people::teams::open_work::OpenWork;
 use crate::rules::quizzes::exams;
 use crate::rules::{audit, deadline_sweep};
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, tables, validate};
 
 /// Creates an empty team set.
 pub(crate) fn create_team_set(
@@ -27,7 +26,7 @@ pub(crate) fn create_team_set(
 ) -> Result<v1::CreateTeamSetResponse> {
     let access = open_for_change(tx, &request.course)?;
     validate::slug("name", &request.name)?;
-    let sets = team::sets(tx.store, &access.course.course_id)?;
+    let sets = team::sets(tx.store, access.course.id())?;
     if sets.iter().any(|set| set.name == request.name) {
         return refuse(because::team_set_exists(&access.course.slug, &request.name));
     }
@@ -73,9 +72,9 @@ pub(crate) fn delete_team_set(
 ) -> Result<v1::DeleteTeamSetResponse> {
     let access = open_for_change(tx, &request.course)?;
     let set = find_set(tx.store, &access.course, &request.team_set)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let mut used_by: Option<String> = None;
-    paging::each(&*tx.store, tables::Assignments, &key1(course_id), usize::MAX, |assignment| {
+    paging::each(&*tx.store, tables::Assignments, course_id, usize::MAX, |assignment| {
         used_by =
             used_by.take().or((uses_team_set(&assignment, &set) && !assignment.deleted).then_some(assignment.slug));
         Ok(())
@@ -83,12 +82,10 @@ pub(crate) fn delete_team_set(
     if let Some(slug) = used_by {
         return refuse(because::team_set_in_use(&slug, &set.name));
     }
-    for table in [Table::Teams, Table::TeamsByName, Table::TeamsByMember] {
-        for (key, _) in tx.store.prefix(table, &key1(&set.set_id), None, Order::Ascending, usize::MAX)? {
-            tx.delete(table, key);
-        }
-    }
-    tx.delete(tables::TeamSets, key2(course_id, &set.set_id));
+    tx.delete_prefix(tables::Teams, &*set.set_id)?;
+    tx.delete_prefix(tables::TeamsByName, &*set.set_id)?;
+    tx.delete_prefix(tables::TeamsByMember, &*set.set_id)?;
+    tx.delete(tables::TeamSets, (course_id, &set.set_id));
     emit_team_event(tx, &set);
     write_audit(tx, &access, "team-set.delete", &set.name, &describe_set(&set), &"");
     Ok(v1::DeleteTeamSetResponse {})
@@ -97,7 +94,7 @@ pub(crate) fn delete_team_set(
 /// Returns the course's team sets, each with the caller's own team.
 pub fn list_team_sets(view: &View<'_>, request: &v1::ListTeamSetsRequest) -> Result<v1::ListTeamSetsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    let sets = team::sets(view.store, &access.course.course_id)?;
+    let sets = team::sets(view.store, access.course.id())?;
     let team_sets = sets.into_iter().map(|set| set_to_proto(view, &access, set)).collect::<StoreResult<_>>()?;
     Ok(v1::ListTeamSetsResponse { team_sets })
 }
@@ -107,8 +104,7 @@ pub fn list_teams(view: &View<'_>, request: &v1::ListTeamsRequest) -> Result<v1:
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let set = find_set(view.store, &access.course, &request.team_set)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key1(&set.set_id);
-    let rows = (Table::Teams, &*prefix, Order::Ascending);
+    let rows = (tables::Teams, &*set.set_id, Order::Ascending);
     let (teams, next_page_token) = paging::scan(view.store, rows, &page, |team: TeamRecord| {
         let shown = to_proto(view.store, &access, &team)?;
         // A TA who is limited to some sections only sees teams with a member in those sections.
@@ -171,8 +167,8 @@ pub(crate) fn delete_team(tx: &mut Tx<'_, '_>, request: &v1::DeleteTeamRequest) 
         return refuse(because::team_has_worked(&team.name));
     }
     move_members(tx, &access, &set, &team.member_user_ids.iter().map(|user_id| (user_id.clone(), None)).collect())?;
-    tx.delete(tables::Teams, key2(&set.set_id, &team.team_id));
-    tx.delete(tables::TeamsByName, name_key(&set, &team.name));
+    tx.delete(tables::Teams, (&set.set_id, &team.team_id));
+    tx.delete(tables::TeamsByName, (&set.set_id, &team.name.to_lowercase()));
     put_set(tx, &TeamSetRecord { teams: set.teams.saturating_sub(1), ..set.clone() });
     let old_members = member_names(tx.store, &team)?;
     write_audit(tx, &access, "team.delete", &format!("{}/{}", set.name, team.name), &old_members, &"");
@@ -186,15 +182,15 @@ pub(crate) fn draw_teams(tx: &mut Tx<'_, '_>, request: &v1::DrawTeamsRequest) ->
     if !(1..=limits::TEAM_SIZE).contains(&request.size) {
         return refuse(because::bad_team_size(&limits::TEAM_SIZE));
     }
-    let (mut unassigned, course_id) = (Vec::new(), &access.course.course_id);
-    paging::each(&*tx.store, tables::Enrollments, &key1(course_id), usize::MAX, |enrollment| {
-        let has_team = tx.store.contains(tables::TeamsByMember, &key2(&set.set_id, &enrollment.user_id))?;
+    let (mut unassigned, course_id) = (Vec::new(), access.course.id());
+    paging::each(&*tx.store, tables::Enrollments, course_id, usize::MAX, |enrollment| {
+        let has_team = tx.store.contains(tables::TeamsByMember, (&set.set_id, enrollment.user_id()))?;
         if enrollment::is_current_student(&enrollment) && !has_team {
             unassigned.push(enrollment.user_id);
         }
         Ok(())
     })?;
-    Draw::new(&*tx.store, &tx.context, &set.set_id, "", 0)?.shuffle(&mut unassigned);
+    Draw::new(&*tx.store, &tx.context, &set.set_id, UserId::new(""), 0)?.shuffle(&mut unassigned);
     let count = unassigned.len().div_ceil(request.size as usize);
     let (mut team_ids, mut number) = (Vec::with_capacity(count), set.teams);
     while team_ids.len() < count {
@@ -226,7 +222,7 @@ pub(crate) fn join_team(tx: &mut Tx<'_, '_>, request: &v1::JoinTeamRequest) -> R
     let user_id = tx.actor.user_id().to_owned();
     exams::require_no_running_exam(&*tx.store, &user_id)?;
     let team = get_or_create_team(tx, &set, &request.team)?;
-    if !team.member_user_ids.contains(&user_id) {
+    if !team.member_user_ids().any(|member| member == user_id) {
         if !team.only_drafts {
             require_not_started(&team)?;
         }
@@ -237,7 +233,7 @@ pub(crate) fn join_team(tx: &mut Tx<'_, '_>, request: &v1::JoinTeamRequest) -> R
         if let Some(previous_team) = team_in_set(tx.store, &set.set_id, &user_id)? {
             require_not_started(&previous_team)?;
         }
-        move_members(tx, &access, &set, &BTreeMap::from([(user_id, Some(team.team_id.clone()))]))?;
+        move_members(tx, &access, &set, &BTreeMap::from([(user_id.into(), Some(team.team_id.clone()))]))?;
     }
     let team = crate::records::team::team(tx.store, &set.set_id, &team.team_id)?.unwrap_or_default();
     Ok(v1::JoinTeamResponse { team: Some(to_proto(tx.store, &access, &team)?) })
@@ -247,8 +243,8 @@ pub(crate) fn join_team(tx: &mut Tx<'_, '_>, request: &v1::JoinTeamRequest) -> R
 /// count.
 fn active_member_count(store: &dyn Store, set: &TeamSetRecord, team: &TeamRecord) -> Result<usize> {
     let mut taken = team.member_user_ids.len();
-    for user_id in &team.member_user_ids {
-        let enrollment = enrollment::find(store, &set.course_id, user_id)?;
+    for user_id in team.member_user_ids() {
+        let enrollment = enrollment::find(store, set.course_id(), user_id)?;
         taken -= usize::from(!enrollment.as_ref().is_some_and(enrollment::is_graded_student));
     }
     Ok(taken)
@@ -262,7 +258,7 @@ pub(crate) fn leave_team(tx: &mut Tx<'_, '_>, request: &v1::LeaveTeamRequest) ->
         return refuse(because::in_no_team(&set.name));
     };
     require_not_started(&team)?;
-    move_members(tx, &access, &set, &BTreeMap::from([(user_id, None)]))?;
+    move_members(tx, &access, &set, &BTreeMap::from([(user_id.into(), None)]))?;
     Ok(v1::LeaveTeamResponse {})
 }
 
@@ -298,12 +294,8 @@ fn checked_size(size: u32) -> Result<u32> {
     refuse(because::team_size_limit(&limits::TEAM_SIZE))
 }
 
-fn name_key(set: &TeamSetRecord, name: &str) -> Vec<u8> {
-    key2(&set.set_id, &name.to_lowercase())
-}
-
 pub(crate) fn find(store: &dyn Store, set: &TeamSetRecord, name: &str) -> StoreResult<Option<TeamRecord>> {
-    match store.get(Table::TeamsByName, &name_key(set, name))? {
+    match store.get_raw(tables::TeamsByName, (&set.set_id, &name.to_lowercase()))? {
         Some(team_id) => team(store, &set.set_id, &String::from_utf8_lossy(&team_id)),
         None => Ok(None),
     }
@@ -320,15 +312,15 @@ pub(crate) fn get_or_create_team(tx: &mut Tx<'_, '_>, set: &TeamSetRecord, name:
         return Ok(team);
     }
     let mut set: TeamSetRecord =
-        tx.store.record(tables::TeamSets, &key2(&set.course_id, &set.set_id))?.unwrap_or_else(|| set.clone());
+        tx.store.get(tables::TeamSets, (set.course_id(), &set.set_id))?.unwrap_or_else(|| set.clone());
     if set.teams >= limits::TEAMS_PER_SET {
         return refuse(because::too_many_teams(&limits::TEAMS_PER_SET));
     }
     set.teams += 1;
     put_set(tx, &set);
     let team = TeamRecord { team_id: tx.ids.next_id(), name, ..TeamRecord::default() };
-    tx.put_raw(tables::TeamsByName, name_key(&set, &team.name), team.team_id.clone().into_bytes());
-    tx.put(tables::Teams, key2(&set.set_id, &team.team_id), &team);
+    tx.put_raw(tables::TeamsByName, (&set.set_id, &team.name.to_lowercase()), team.team_id.clone().into_bytes());
+    tx.put(tables::Teams, (&set.set_id, &team.team_id), &team);
     Ok(team)
 }
 
@@ -343,18 +335,23 @@ pub(crate) fn move_members(
     let has_extensions = |it: &AssignmentRecord| it.overrides > 0 && uses_team_set(it, set);
     let mut former_members = BTreeSet::new();
     for user_id in moves.keys() {
-        former_members.extend(team_in_set(tx.store, &set.set_id, user_id)?.unwrap_or_default().member_user_ids);
+        former_members.extend(
+            team_in_set(tx.store, &set.set_id, UserId::new(user_id))?
+                .unwrap_or_default()
+                .member_user_ids()
+                .map(UserId::to_owned),
+        );
     }
     let open_work = OpenWork::read(tx, &access.course, &former_members, has_extensions)?;
     let mut changed: BTreeMap<String, TeamRecord> = BTreeMap::new();
-    let mut students: BTreeSet<String> = BTreeSet::new();
+    let mut students: BTreeSet<UserIdBuf> = BTreeSet::new();
     for (user_id, to) in moves {
-        let key = key2(&set.set_id, user_id);
-        let from = tx.store.get(Table::TeamsByMember, &key)?.map(|id| String::from_utf8_lossy(&id).into_owned());
+        let key = (&*set.set_id, UserId::new(user_id));
+        let from = tx.store.get_raw(tables::TeamsByMember, key)?.map(|id| String::from_utf8_lossy(&id).into_owned());
         if from == *to {
             continue;
         }
-        students.insert(user_id.clone());
+        students.insert(UserIdBuf::new(user_id.clone()));
         for team_id in [&from, to].into_iter().flatten() {
             if !changed.contains_key(team_id) {
                 let team = team(tx.store, &set.set_id, team_id)?.unwrap_or_default();
@@ -382,13 +379,13 @@ pub(crate) fn move_members(
             return refuse(because::team_would_be_too_large(&team.name, &limits::TEAM_SIZE));
         }
         team.revision += 1;
-        tx.put(tables::Teams, key2(&set.set_id, &team_id), &team);
-        students.extend(team.member_user_ids);
+        tx.put(tables::Teams, (&set.set_id, &team_id), &team);
+        students.extend(team.member_user_ids().map(UserId::to_owned));
     }
     emit_team_event(tx, set);
     // A member's extension applies to the whole team, so moving members can change deadlines.
     open_work.keep_open(tx, access)?;
-    deadline_sweep::sweep_assignments(tx, &set.course_id, Some(&students), has_extensions)
+    deadline_sweep::sweep_assignments(tx, set.course_id(), Some(&students), has_extensions)
 }
 
 fn uses_team_set(assignment: &AssignmentRecord, set: &TeamSetRecord) -> bool {
@@ -396,14 +393,14 @@ fn uses_team_set(assignment: &AssignmentRecord, set: &TeamSetRecord) -> bool {
 }
 
 fn put_set(tx: &mut Tx<'_, '_>, set: &TeamSetRecord) {
-    tx.put(tables::TeamSets, key2(&set.course_id, &set.set_id), set);
+    tx.put(tables::TeamSets, (set.course_id(), &set.set_id), set);
     emit_team_event(tx, set);
 }
 
 /// Emits a team event. A command emits at most one, even if it changes many teams.
 fn emit_team_event(tx: &mut Tx<'_, '_>, set: &TeamSetRecord) {
     if !tx.events.iter().any(|event| event.kind == EventKind::Team) {
-        tx.event(EventKind::Team, &set.course_id, &set.set_id, Audience::Course);
+        tx.event(EventKind::Team, set.course_id(), &set.set_id, Audience::Course);
     }
 }
 
@@ -420,7 +417,7 @@ fn set_to_proto(view: &View<'_>, access: &CourseAccess, set: TeamSetRecord) -> S
 }
 
 fn member_names(store: &dyn Store, team: &TeamRecord) -> StoreResult<String> {
-    let names = team.member_user_ids.iter().map(|user_id| Ok(lookup::person(store, user_id)?.username));
+    let names = team.member_user_ids().map(|user_id| Ok(lookup::person(store, user_id)?.username));
     Ok(names.collect::<StoreResult<Vec<_>>>()?.join(", "))
 }
 
@@ -441,6 +438,6 @@ pub(crate) fn write_audit(
     before: &dyn Value,
     after: &dyn Value,
 ) {
-    let (course_id, subject) = (&*access.course.course_id, format!("{} {name}", access.course.slug));
+    let (course_id, subject) = (access.course.id(), format!("{} {name}", access.course.slug));
     audit::write(tx, audit::Entry { course_id, action, subject: &subject, before, after, reason: &"" });
 }

@@ -10,6 +10,7 @@ use crate::requests::grading::audit;
 use crate::requests::people::teams::import::preview_teams;
 use crate::requests::people::teams::sets::list_teams;
 use crate::store::lookup;
+use crate::store::prelude::*;
 
 type Result<T, E = String> = std::result::Result<T, E>;
 
@@ -86,8 +87,8 @@ fn get_submission(class: &Class, who: &str, user: &str) -> Result<v1::GetSubmiss
 fn grade(class: &mut Class, user: &str, score: i64, change: impl FnOnce(&mut v1::SetGradeRequest)) -> Vec<String> {
     let attempts = get_submission(class, "ines", user).map_or(0, |read| read.counted.unwrap().attempt);
     let user_id = class.world.query(user, |view| Ok(view.actor.user_id().to_owned())).unwrap();
-    let id = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id;
-    let before = grade::grade(&class.world.store, &id, &user_id).unwrap();
+    let id = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id;
+    let before = grade::grade(&class.world.store, AssignmentId::new(&id), &user_id).unwrap();
     let mut request = v1::SetGradeRequest {
         course: course(),
         assignment: "hw1".into(),

@@ -14,9 +14,9 @@ use crate::records::submission::resolve_user;
 use crate::records::{admission, dates, late_terms};
 use crate::rules::late_cost;
 use crate::rules::quizzes::{attempt_record, closing, completion, exams, reserve};
-use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, limits};
@@ -29,7 +29,7 @@ pub(crate) fn start_quiz_attempt(
     let access = open_as_student(tx, &request.course)?;
     let assignment = quiz::open(&*tx.store, &access, &request.assignment)?;
     let user_id = tx.actor.user_id().to_owned();
-    let latest = attempt::latest(&*tx.store, &assignment.assignment_id, &user_id)?;
+    let latest = attempt::latest(&*tx.store, assignment.id(), &user_id)?;
     let used = latest.as_ref().map_or(0, |latest| latest.attempt);
     if let Some(open) = latest.filter(attempt::is_in_progress) {
         let ends_at_ms = time::ends_at(&*tx.store, &access.course, &assignment, &open)?;
@@ -66,7 +66,7 @@ pub(crate) fn start_quiz_attempt(
         exam: quiz_settings.exam,
         points_possible: questions.iter().map(|question| question.points).sum(),
         questions,
-        user_id,
+        user_id: user_id.into(),
         ..QuizAttemptRecord::default()
     };
     attempt_record::put(tx, &attempt);
@@ -100,7 +100,7 @@ pub(crate) fn save_answer(tx: &mut Tx<'_, '_>, request: &v1::SaveAnswerRequest) 
     question.saved_at_ms = Some(now_ms);
     let revision = question.revision;
     attempt_record::put(tx, &attempt);
-    tx.event(EventKind::Quiz, &attempt.course_id, &attempt.assignment_id, Audience::User(attempt.user_id.clone()));
+    tx.event(EventKind::Quiz, attempt.course_id(), &attempt.assignment_id, Audience::User(attempt.user_id.clone()));
     Ok(v1::SaveAnswerResponse { revision, saved_at_ms: now_ms, ends_at_ms })
 }
 
@@ -126,8 +126,8 @@ pub fn get_quiz_attempt(view: &View<'_>, request: &v1::GetQuizAttemptRequest) ->
     let assignment = quiz::open(view.store, &access, &request.assignment)?;
     let user_id = resolve_user(view, &access, &request.user)?;
     let found = match request.attempt {
-        0 => attempt::latest(view.store, &assignment.assignment_id, &user_id)?,
-        attempt => view.store.record(tables::QuizAttempts, &key3(&assignment.assignment_id, &user_id, attempt))?,
+        0 => attempt::latest(view.store, assignment.id(), &user_id)?,
+        attempt => view.store.get(tables::QuizAttempts, (assignment.id(), &user_id, attempt))?,
     };
     let Some(attempt) = found else {
         return Err(because::no_quiz_attempt(&assignment.slug).into());
@@ -146,13 +146,13 @@ pub fn list_quiz_attempts(
     let assignment = quiz::open(view.store, &access, &request.assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let prefix = if access.is_staff() {
-        key1(&assignment.assignment_id)
+        tables::QuizAttempts.prefix(assignment.id())
     } else {
-        key2(&assignment.assignment_id, view.actor.user_id())
+        tables::QuizAttempts.prefix((assignment.id(), view.actor.user_id()))
     };
     let rows = (Table::QuizAttempts, &*prefix, Order::Ascending);
     let (attempts, next_page_token) = paging::scan(view.store, rows, &page, |attempt: QuizAttemptRecord| {
-        if access.is_staff() && !access.oversees(view.store, &attempt.user_id)? {
+        if access.is_staff() && !access.oversees(view.store, attempt.user_id())? {
             return Ok(None);
         }
         results::summary(view, &access, &assignment, &attempt).map(Some)
@@ -166,9 +166,9 @@ fn open_as_student(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
 }
 
 fn own_attempt(tx: &Tx<'_, '_>, assignment: &AssignmentRecord, attempt: u32) -> Result<QuizAttemptRecord> {
-    let key = key3(&assignment.assignment_id, tx.actor.user_id(), attempt);
+    let key = (assignment.id(), tx.actor.user_id(), attempt);
     tx.store
-        .record(tables::QuizAttempts, &key)?
+        .get(tables::QuizAttempts, key)?
         .ok_or_else(|| because::no_attempt_to_answer(&attempt, &assignment.slug).into())
 }
 
@@ -215,17 +215,17 @@ fn draw_questions(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> Result<Vec<AttemptQuestionRecord>> {
     let quiz_settings = quiz.settings.clone().unwrap_or_default();
-    let mut draw = Draw::new(&*tx.store, &tx.context, &assignment.assignment_id, user_id, attempt)?;
+    let mut draw = Draw::new(&*tx.store, &tx.context, assignment.id(), user_id, attempt)?;
     let singles: Vec<u32> = quiz_settings.entries.iter().map(|entry| entry.item).filter(|item| *item > 0).collect();
     let (mut asked, mut questions) = (singles, Vec::new());
-    let mut question_bank = quiz::Bank::new(&*tx.store, &quiz.course_id);
+    let mut question_bank = quiz::Bank::new(&*tx.store, quiz.course_id());
     for entry in &quiz_settings.entries {
         let items = match &entry.pool {
-            None => bank::read(&*tx.store, &quiz.course_id, entry.item)?.into_iter().collect(),
+            None => bank::read(&*tx.store, quiz.course_id(), entry.item)?.into_iter().collect(),
             Some(pool) => {
                 let mut items = question_bank.in_pool(pool)?;
                 items.retain(|item| !asked.contains(&item.number));

@@ -122,8 +122,8 @@ struct CountingStore<'a> {
 }
 
 impl Store for CountingStore<'_> {
-    fn get(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
-        self.store.get(table, key)
+    fn value(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
+        self.store.value(table, key)
     }
 
     fn range(&self, table: Table, from: &[u8], to: Option<&[u8]>, order: Order, limit: usize) -> StoreResult<Rows> {

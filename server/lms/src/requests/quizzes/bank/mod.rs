@@ -11,12 +11,11 @@ use crate::records::assignment;
 use crate::records::quizzes::{bank, regrade};
 use crate::requests::quizzes::content;
 use crate::rules::{audit, settle, unknown_fields, usage};
-use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Reason, Refusal, Result, bad_row, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
 /// Adds questions to the question bank. If any question is invalid, none is added.
 pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest) -> Result<v1::CreateItemsResponse> {
@@ -42,8 +41,8 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
         put_version(tx, item, content);
     }
     let course = CourseRecord { last_item_number: number, ..access.course };
-    tx.put(tables::Courses, key1(&course.course_id), &course);
-    tx.event(EventKind::Quiz, &course.course_id, &last_id, Audience::Staff);
+    tx.put(tables::Courses, course.id(), &course);
+    tx.event(EventKind::Quiz, course.id(), &last_id, Audience::Staff);
     Ok(v1::CreateItemsResponse { first_number, count: number + 1 - first_number })
 }
 
@@ -72,7 +71,7 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     let content = content::check(&content, tx.context.feature_level)?;
     usage::charge_text(tx, &access.course, None, content.encoded_len())?;
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "item.update",
         subject: &trail::question(&access.course.slug, &item.number),
         before: &trail::version(&item.version),
@@ -80,7 +79,7 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
         reason: &"",
     };
     audit::write(tx, entry);
-    tx.event(EventKind::Quiz, &item.course_id, &item.item_id, Audience::Staff);
+    tx.event(EventKind::Quiz, item.course_id(), &item.item_id, Audience::Staff);
     let is_corrected = settle::is_active(&*tx.store)? && regrade::is_other_key(&stored, &content);
     let old_key_quizzes = if is_corrected { quizzes_that_asked(&*tx.store, &item)? } else { Vec::new() };
     Ok(v1::UpdateItemResponse { version: put_version(tx, item, content), old_key_quizzes })
@@ -91,10 +90,9 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
 fn quizzes_that_asked(store: &dyn Store, item: &ItemRecord) -> Result<Vec<String>> {
     const SAMPLE: usize = 300;
     let mut slugs = Vec::new();
-    for quiz in assignment::published_assignments(store, &item.course_id)? {
-        let attempts =
-            store.records(tables::QuizAttempts, &key1(&quiz.assignment_id), None, Order::Ascending, SAMPLE)?;
-        if attempts.iter().flat_map(|(_, attempt)| &attempt.questions).any(|asked| asked.item_id == item.item_id) {
+    for quiz in assignment::published_assignments(store, item.course_id())? {
+        let attempts = store.scan(tables::QuizAttempts, quiz.id(), SAMPLE)?;
+        if attempts.iter().flat_map(|attempt| &attempt.questions).any(|asked| asked.item_id == item.item_id) {
             slugs.push(quiz.slug);
         }
     }
@@ -112,7 +110,7 @@ pub(crate) fn archive_item(tx: &mut Tx<'_, '_>, request: &v1::ArchiveItemRequest
             item.drafted = false;
             let decided = if request.archived { trail::draft_declined } else { trail::draft_approved };
             let entry = audit::Entry {
-                course_id: &access.course.course_id,
+                course_id: access.course.id(),
                 action: "item.decide",
                 subject: &trail::question(&access.course.slug, &item.number),
                 before: &trail::drafted_by_a_model(),
@@ -121,8 +119,8 @@ pub(crate) fn archive_item(tx: &mut Tx<'_, '_>, request: &v1::ArchiveItemRequest
             };
             audit::write(tx, entry);
         }
-        tx.put(tables::Items, key2(&item.course_id, item.number), &item);
-        tx.event(EventKind::Quiz, &item.course_id, &item.item_id, Audience::Staff);
+        tx.put(tables::Items, (item.course_id(), item.number), &item);
+        tx.event(EventKind::Quiz, item.course_id(), &item.item_id, Audience::Staff);
     }
     Ok(v1::ArchiveItemResponse {})
 }
@@ -145,8 +143,7 @@ pub fn list_items(view: &View<'_>, request: &v1::ListItemsRequest) -> Result<v1:
     access.require_staff()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let (topic, text) = (request.topic.trim().to_lowercase(), request.text.to_lowercase());
-    let prefix = key1(&access.course.course_id);
-    let rows = (Table::Items, &*prefix, Order::Ascending);
+    let rows = (tables::Items, access.course.id(), Order::Ascending);
     let (items, next_page_token) = paging::scan(view.store, rows, &page, |item: ItemRecord| {
         let is_wanted = item.drafted == request.drafted
             && (request.drafted || item.archived == request.archived)
@@ -198,14 +195,14 @@ fn put_version(tx: &mut Tx<'_, '_>, mut item: ItemRecord, content: ItemContent) 
     item.kind = content.kind;
     item.topics.clone_from(&content.topics);
     item.difficulty = content.difficulty;
-    tx.put(tables::Items, key2(&item.course_id, item.number), &item);
+    tx.put(tables::Items, (item.course_id(), item.number), &item);
     let record = ItemVersionRecord { content: Some(content), made_at_ms: tx.now_ms() };
-    tx.put(tables::ItemVersions, key2(&item.item_id, item.version), &record);
+    tx.put(tables::ItemVersions, (&item.item_id, item.version), &record);
     item.version
 }
 
 fn to_proto(store: &dyn Store, item: &ItemRecord, version: u32) -> StoreResult<v1::Item> {
-    let record = store.record(tables::ItemVersions, &key2(&item.item_id, version))?;
+    let record = store.get(tables::ItemVersions, (&item.item_id, version))?;
     let record = record.unwrap_or_default();
     Ok(v1::Item {
         item_id: item.item_id.clone(),

@@ -16,8 +16,8 @@ use crate::requests::quizzes::content::{self, MAX_DIFFICULTY};
 use crate::requests::quizzes::practice::{mistakes, views};
 use crate::rules::quizzes::learning::{self, FirstAnswer};
 use crate::rules::quizzes::{exams, quiz_evidence};
-use crate::store::keys::{ID_BYTES, key1, key2, key3};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
@@ -33,8 +33,8 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
     let user_id = tx.actor.user_id().to_owned();
     let topic = if request.topic.trim().is_empty() { String::new() } else { content::normalize_topic(&request.topic)? };
     quiz_evidence::apply_pending_lessons(tx, &user_id)?;
-    let key = key2(&access.course.course_id, &user_id);
-    let before = tx.store.record(tables::Practice, &key)?;
+    let key = (access.course.id(), &*user_id);
+    let before = tx.store.get(tables::Practice, key)?;
     let held = ReservedItems::read(&tx.view(), &access.course)?;
     // Exclude essays here too, because a question may have been changed into an essay after it was released for
     // practice.
@@ -42,25 +42,25 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
         item.practice && !item.archived && item.kind() != ItemKind::Essay && held.reserved_by(item).is_none()
     };
     if let Some(pending) = before.as_ref().filter(|before| !before.done) {
-        let item = bank::read(&*tx.store, &access.course.course_id, pending.item)?;
+        let item = bank::read(&*tx.store, access.course.id(), pending.item)?;
         if item.is_some_and(|item| may_be_asked(&item) && bank::matches_filter(&item, &topic, 0)) {
             return Ok(v1::PractiseResponse { question: Some(to_proto(&*tx.store, pending)?) });
         }
     }
     let (number, missed_difficulty) = before.map_or((1, 0), |before| (before.number + 1, before.missed_difficulty));
-    let mut draw = Draw::new(&*tx.store, &tx.context, &access.course.course_id, &user_id, number)?;
+    let mut draw = Draw::new(&*tx.store, &tx.context, access.course.id(), &user_id, number)?;
     let mut items = Vec::new();
     // After a wrong answer, only pick a harder question if none of the same or lower difficulty is available.
     let ceilings = if missed_difficulty == 0 { u32::MAX..=u32::MAX } else { missed_difficulty..=MAX_DIFFICULTY };
     for ceiling in ceilings {
-        items = candidates(&*tx.store, &access.course.course_id, &mut draw, |item| {
+        items = candidates(&*tx.store, access.course.id(), &mut draw, |item| {
             item.difficulty <= ceiling && may_be_asked(item) && bank::matches_filter(item, &topic, 0)
         })?;
         if !items.is_empty() {
             break;
         }
     }
-    let Some(item) = best_item(tx, &access.course.course_id, &user_id, items, missed_difficulty > 0)? else {
+    let Some(item) = best_item(tx, access.course.id(), &user_id, items, missed_difficulty > 0)? else {
         let course = &access.course.slug;
         return refuse(match &*topic {
             "" => because::nothing_to_practise(&course),
@@ -91,9 +91,9 @@ pub(crate) fn answer_practice(
     request: &v1::AnswerPracticeRequest,
 ) -> Result<v1::AnswerPracticeResponse> {
     let access = open_for_practice(tx, &request.course)?;
-    let (course_id, user_id) = (access.course.course_id.clone(), tx.actor.user_id().to_owned());
-    let key = key2(&course_id, &user_id);
-    let asked = tx.store.record(tables::Practice, &key)?;
+    let (course_id, user_id) = (access.course.id().to_owned(), tx.actor.user_id().to_owned());
+    let key = (&*course_id, &*user_id);
+    let asked = tx.store.get(tables::Practice, key)?;
     let Some(asked) = asked.filter(|asked| asked.number == request.number && !asked.done) else {
         return refuse(because::practice_not_waiting(&request.number));
     };
@@ -131,8 +131,9 @@ pub(crate) fn set_explanation_style(
     request: &v1::SetExplanationStyleRequest,
 ) -> Result<v1::SetExplanationStyleResponse> {
     let access = tx.course(&request.course, Role::Student)?;
-    let key = key2(&access.course.course_id, tx.actor.user_id());
-    let mut learner: LearnerRecord = tx.store.record(tables::Learners, &key)?.unwrap_or_default();
+    let user_id = tx.actor.user_id().to_owned();
+    let key = (access.course.id(), &*user_id);
+    let mut learner: LearnerRecord = tx.store.get(tables::Learners, key)?.unwrap_or_default();
     learner.set_chosen_style(request.style());
     tx.put(tables::Learners, key, &learner);
     Ok(v1::SetExplanationStyleResponse { style: learner.chosen_style })
@@ -148,21 +149,16 @@ fn open_for_practice(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
 /// that a large question bank doesn't always yield the same candidates.
 fn candidates(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     draw: &mut Draw,
     is_eligible: impl Fn(&ItemRecord) -> bool,
 ) -> StoreResult<Vec<ItemRecord>> {
     let mut numbers = Vec::new();
     let mut after: Option<Vec<u8>> = None;
     loop {
-        let rows = store.prefix(
-            tables::PracticeItems,
-            &key1(course_id),
-            after.as_deref(),
-            Order::Ascending,
-            SCAN_BATCH_SIZE,
-        )?;
-        numbers.extend(rows.iter().filter_map(|(key, _)| Some(u32::from_be_bytes(key[ID_BYTES..].try_into().ok()?))));
+        let rows =
+            store.prefix(tables::PracticeItems, course_id, after.as_deref(), Order::Ascending, SCAN_BATCH_SIZE)?;
+        numbers.extend(rows.iter().map(|(key, _)| tables::PracticeItems.parts(key).1));
         match rows.last() {
             Some((last, _)) if rows.len() == SCAN_BATCH_SIZE => after = Some(last.clone()),
             _ => break,
@@ -195,19 +191,19 @@ struct TopicState {
 /// Returns the question that the mastery model rates as most suitable for the student.
 fn best_item(
     tx: &Tx<'_, '_>,
-    course_id: &str,
-    user_id: &str,
+    course_id: &CourseId,
+    user_id: &UserId,
     items: Vec<ItemRecord>,
     after_miss: bool,
 ) -> Result<Option<ItemRecord>> {
     let coursework = Coursework::read(&tx.view(), course_id, user_id)?;
-    let learner: LearnerRecord = tx.store.record(tables::Learners, &key2(course_id, user_id))?.unwrap_or_default();
+    let learner: LearnerRecord = tx.store.get(tables::Learners, (course_id, user_id))?.unwrap_or_default();
     let learner = beliefs::learner(&learner);
     let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
     for topic in items.iter().flat_map(|item| &item.topics) {
         if !topic_states.contains_key(topic) {
-            let skill = tx.store.record(tables::Skills, &key3(course_id, user_id, topic))?;
-            let topic_record = tx.store.record(tables::Topics, &key2(course_id, topic))?;
+            let skill = tx.store.get(tables::Skills, (course_id, user_id, topic))?;
+            let topic_record = tx.store.get(tables::Topics, (course_id, topic))?;
             let answered_at_ms = skill.as_ref().map(|skill| skill.answered_at_ms);
             let record = skill.unwrap_or_else(|| views::empty_skill(topic));
             let (skill, shift) = (beliefs::skill(&record), coursework.shift(&record));
@@ -217,7 +213,7 @@ fn best_item(
     }
     let mut rated = Vec::new();
     for item in &items {
-        let belief = tx.store.record(tables::ItemBeliefs, &key1(&item.item_id))?;
+        let belief = tx.store.get(tables::ItemBeliefs, &item.item_id)?;
         let states: Vec<&TopicState> = item.topics.iter().filter_map(|topic| topic_states.get(topic)).collect();
         let topics: Vec<(&Skill, &Topic)> = states.iter().map(|state| (&state.skill, &state.topic)).collect();
         // Leave out the chance of a lucky guess: only the probability that the student knows the answer matters.

@@ -9,7 +9,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, score};
-use crate::store::keys::{key2, key3};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, levels, tables};
 
@@ -21,7 +21,7 @@ const MAX_TOPICS: usize = 200;
 /// Records the caller's wrong answer, or forgets an earlier mistake if the answer is now right.
 pub(super) fn record(
     tx: &mut Tx<'_, '_>,
-    course_id: &str,
+    course_id: &CourseId,
     asked: &PracticeRecord,
     content: &ItemContent,
     answered: &AttemptQuestionRecord,
@@ -29,9 +29,10 @@ pub(super) fn record(
     if tx.store.feature_level()? < levels::TUTOR_CHAT {
         return Ok(());
     }
+    let user_id = tx.actor.user_id().to_owned();
     for topic in &content.topics {
-        let key = key3(course_id, tx.actor.user_id(), topic);
-        let Some(mut skill) = tx.store.record(tables::Skills, &key)? else { continue };
+        let key = (course_id, &*user_id, &**topic);
+        let Some(mut skill) = tx.store.get(tables::Skills, key)? else { continue };
         skill.mistakes.retain(|mistake| mistake.item != asked.item);
         if !answered.right {
             let answer = answer_text(content, answered);
@@ -53,9 +54,9 @@ fn answer_text(content: &ItemContent, answered: &AttemptQuestionRecord) -> Strin
 
 /// Returns the caller's mistakes, except in questions that have since been withdrawn or put into a quiz.
 pub(crate) fn for_tutor(view: &View<'_>, access: &CourseAccess) -> Result<Vec<v1::Mistake>> {
-    let course_id = &access.course.course_id;
-    let prefix = key2(course_id, view.actor.user_id());
-    let skills = view.store.records(tables::Skills, &prefix, None, Order::Ascending, MAX_TOPICS)?;
+    let course_id = access.course.id();
+    let prefix = (course_id, view.actor.user_id());
+    let skills = view.store.records(tables::Skills, prefix, None, Order::Ascending, MAX_TOPICS)?;
     let mut found = Vec::new();
     if skills.iter().all(|(_, skill)| skill.mistakes.is_empty()) {
         return Ok(found);

@@ -6,8 +6,8 @@ use crate::access::actor::Role;
 use crate::access::context::{Audience, Tx};
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, StoreExt as _, limits, tables};
 
@@ -38,18 +38,18 @@ pub(crate) fn release_items(
         }
         if item.practice == request.withdraw {
             item.practice = !request.withdraw;
-            let key = key2(&item.course_id, item.number);
-            tx.put(tables::Items, key.clone(), &item);
+            let key = (item.course_id(), item.number);
+            tx.put(tables::Items, key, &item);
             if request.withdraw {
                 tx.delete(tables::PracticeItems, key);
             } else {
                 tx.put_raw(tables::PracticeItems, key, Vec::new());
             }
-            tx.event(EventKind::Quiz, &item.course_id, &item.item_id, Audience::Staff);
+            tx.event(EventKind::Quiz, item.course_id(), &item.item_id, Audience::Staff);
         }
     }
-    let (course_id, limit) = (key1(&access.course.course_id), limits::PRACTICE_ITEMS);
-    let released = tx.store.prefix(tables::PracticeItems, &course_id, None, Order::Ascending, limit + 1)?.len();
+    let (course_id, limit) = (access.course.id(), limits::PRACTICE_ITEMS);
+    let released = tx.store.prefix(tables::PracticeItems, course_id, None, Order::Ascending, limit + 1)?.len();
     if released > limit {
         return refuse(because::too_much_practice(&limit));
     }

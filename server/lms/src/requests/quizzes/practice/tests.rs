@@ -1,12 +1,13 @@
-use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord, command::Body};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord};
 use lectern_proto::v1::{self, Answer, ItemContent, ItemKind, ItemPool, QuizEntry, ResultsWhen, TopicMastery};
 
 use crate::fixture::{Class, HOUR_MS};
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::quizzes::fixture::{Exam, TestResult, add_items, chosen, item, settings, single, typed};
-use crate::store::keys::{NO_ID, key2, key3};
+use crate::store::prelude::*;
 use crate::store::tables::Table;
-use crate::store::{StoreExt, levels};
+use crate::store::{StoreExt, levels, tables};
 
 /// Returns `count` choice questions on one topic. Option 2 is correct in each.
 fn items(count: usize, topic: &str) -> Vec<ItemContent> {
@@ -223,11 +224,15 @@ fn mastery_behind_hidden_scores(feature_level: u32) -> Vec<TopicMastery> {
     let ada = exam.class.ada.clone();
     let never = exam.class.assignment("never", 0, |_| {});
     let attempt = QuizAttemptRecord { assignment_id: never.clone(), ..exam.stored(&ada, 1) };
-    exam.class.put(Table::QuizAttempts, key3(&never, &ada, 1_u32), &attempt);
+    exam.class.put(
+        Table::QuizAttempts,
+        tables::QuizAttempts.key((AssignmentId::new(&never), UserId::new(&ada), 1)),
+        &attempt,
+    );
     for before in 0..25_u32 {
         let (course_id, assignment_id) = (attempt.course_id.clone(), never.clone());
         let lesson = LessonRecord { course_id, assignment_id, attempt: 1, questions: vec![1] };
-        exam.class.put(Table::Lessons, key3(&ada, NO_ID, before), &lesson);
+        exam.class.put(Table::Lessons, tables::Lessons.key((UserId::new(&ada), AssignmentId::NONE, before)), &lesson);
     }
     exam.change_assignment(|it| it.post_manually = false);
     add_items(&mut exam.class, items(1, "trees")).unwrap();
@@ -292,8 +297,8 @@ fn class_mastery_of_topic_is_the_mean_over_its_students() {
         practise(&mut class, "ada", round % 3 > 0);
         practise(&mut class, "bob", round % 2 > 0);
     }
-    let key = key2(&class.course_id, "loops");
-    let topic: TopicRecord = class.world.store.record(Table::Topics, &key).unwrap().unwrap();
+    let key = (class.course_id(), "loops");
+    let topic: TopicRecord = class.world.store.get(tables::Topics, key).unwrap().unwrap();
     let students: Vec<u32> =
         ["ada", "bob"].iter().map(|who| mastery(&class, "tom", who).unwrap()[0].percent.unwrap()).collect();
     let mean = students.iter().sum::<u32>() / 2;

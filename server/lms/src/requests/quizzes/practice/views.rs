@@ -13,11 +13,10 @@ use crate::records::mastery::Style;
 use crate::records::section_view::SectionView;
 use crate::records::submission::resolve_user;
 use crate::rules::quizzes::learning::{adjust_topic_stats, percent, style};
-use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::tables;
-use crate::store::{Store, StoreExt};
+use crate::store::{Store, StoreExt, tables};
 
 /// The maximum number of a course's topics to scan.
 const MAX_TOPICS_SCANNED: usize = 5_000;
@@ -27,22 +26,22 @@ const MAX_TOPICS_SHOWN: usize = 500;
 /// Returns a student's mastery of each topic.
 pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result<v1::ListMasteryResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
-    let (course_id, user_id) = (&access.course.course_id, &resolve_user(view, &access, &request.user)?);
+    let (course_id, user_id) = (access.course.id(), &*resolve_user(view, &access, &request.user)?);
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let coursework = Coursework::read(view, course_id, user_id)?;
     // Start with an empty skill for each coursework topic. A skill is only stored once the student has answered a
     // question on the topic.
-    let key = |topic: &str| key3(course_id, user_id, topic);
+    let key = |topic: &str| tables::Skills.key((course_id, user_id, topic));
     let mut skills: BTreeMap<Vec<u8>, SkillRecord> =
         coursework.topics().map(|topic| (key(topic), empty_skill(topic))).collect();
-    paging::each(view.store, tables::Skills, &key2(course_id, user_id), MAX_TOPICS_SCANNED, |skill| {
+    paging::each(view.store, tables::Skills, (course_id, user_id), MAX_TOPICS_SCANNED, |skill| {
         skills.insert(key(&skill.topic), skill);
         Ok(())
     })?;
     let mut rows = skills.iter().filter(|(key, _)| page.after.as_ref().is_none_or(|after| *key > after));
     let topics: Vec<_> = rows.by_ref().take(page.rows).map(|(_, skill)| to_proto(skill, &coursework)).collect();
     let last_key = rows.next().and(topics.last()).map(|last| key(&last.topic));
-    let learner: LearnerRecord = view.store.record(tables::Learners, &key2(course_id, user_id))?.unwrap_or_default();
+    let learner: LearnerRecord = view.store.get(tables::Learners, (course_id, user_id))?.unwrap_or_default();
     let overall = coursework.overall_level(skills.values());
     Ok(v1::ListMasteryResponse {
         next_page_token: page.next_token(topics.len(), last_key.as_deref()),
@@ -55,13 +54,13 @@ pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result
 /// Returns a student's mastery of the given topics.
 pub(crate) fn topic_mastery(
     view: &View<'_>,
-    course_id: &str,
-    user_id: &str,
+    course_id: &CourseId,
+    user_id: &UserId,
     topics: &[String],
 ) -> Result<Vec<TopicMastery>> {
     let coursework = Coursework::read(view, course_id, user_id)?;
     let mastery = |topic: &String| -> Result<TopicMastery> {
-        let skill = view.store.record(tables::Skills, &key3(course_id, user_id, topic))?;
+        let skill = view.store.get(tables::Skills, (course_id, user_id, topic))?;
         Ok(to_proto(&skill.unwrap_or_else(|| empty_skill(topic)), &coursework))
     };
     topics.iter().map(mastery).collect()
@@ -98,7 +97,7 @@ pub fn get_topic_map(view: &View<'_>, request: &v1::GetTopicMapRequest) -> Resul
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let records = match SectionView::for_caller(view.store, &access)? {
-        Some(section_view) => topic_totals_for_students(view.store, &access.course.course_id, section_view.user_ids())?,
+        Some(section_view) => topic_totals_for_students(view.store, access.course.id(), section_view.user_ids())?,
         None => course_topic_totals(view.store, &access)?,
     };
     let summarize = |topic: TopicRecord| {
@@ -124,13 +123,13 @@ pub fn get_topic_map(view: &View<'_>, request: &v1::GetTopicMapRequest) -> Resul
 
 /// Returns the stored topic totals, without the students who left.
 fn course_topic_totals(store: &dyn Store, access: &CourseAccess) -> Result<Vec<TopicRecord>> {
-    let (mut topics, course_id) = (BTreeMap::new(), &access.course.course_id);
-    paging::each(store, tables::Topics, &key1(course_id), MAX_TOPICS_SCANNED, |topic| {
+    let (mut topics, course_id) = (BTreeMap::new(), access.course.id());
+    paging::each(store, tables::Topics, course_id, MAX_TOPICS_SCANNED, |topic| {
         topics.insert(topic.topic.clone(), topic);
         Ok(())
     })?;
     for user_id in FormerStudents::for_caller(store, access)?.user_ids() {
-        paging::each(store, tables::Skills, &key2(course_id, user_id), MAX_TOPICS_SCANNED, |skill| {
+        paging::each(store, tables::Skills, (course_id, user_id), MAX_TOPICS_SCANNED, |skill| {
             if let Some(topic) = topics.get_mut(&skill.topic) {
                 topic.answers = topic.answers.saturating_sub(skill.answers);
                 topic.right = topic.right.saturating_sub(skill.right);
@@ -143,10 +142,14 @@ fn course_topic_totals(store: &dyn Store, access: &CourseAccess) -> Result<Vec<T
 }
 
 /// Computes topic totals over the given students, for a teaching assistant who can only see those students.
-fn topic_totals_for_students(store: &dyn Store, course_id: &str, user_ids: &[String]) -> Result<Vec<TopicRecord>> {
+fn topic_totals_for_students(
+    store: &dyn Store,
+    course_id: &CourseId,
+    user_ids: &[UserIdBuf],
+) -> Result<Vec<TopicRecord>> {
     let mut topics = BTreeMap::<String, TopicRecord>::new();
     for user_id in user_ids {
-        paging::each(store, tables::Skills, &key2(course_id, user_id), MAX_TOPICS_SCANNED, |skill| {
+        paging::each(store, tables::Skills, (course_id, &**user_id), MAX_TOPICS_SCANNED, |skill| {
             let topic = topics.entry(skill.topic.clone()).or_default();
             topic.topic = skill.topic;
             topic.answers += skill.answers;

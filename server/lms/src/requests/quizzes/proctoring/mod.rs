@@ -16,12 +16,11 @@ use crate::records::quizzes::{attempt, quiz, results, score, time};
 use crate::records::{audience, extension, grade};
 use crate::rules::audit;
 use crate::rules::quizzes::{attempt_record, closing, completion, exams};
-use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, levels, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, levels, limits, lookup, tables, validate};
 
 /// The maximum time that one command can give to an attempt (one week).
 const MAX_SECONDS: u32 = 7 * 24 * 60 * 60;
@@ -33,13 +32,12 @@ pub fn list_examinees(view: &View<'_>, request: &v1::ListExamineesRequest) -> Re
     let quiz = quiz::open(view.store, &access, &request.assignment)?;
     let section_id = sections::resolve_optional(view.store, &access.course, &request.section)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let prefix = key1(&access.course.course_id);
-    let rows = (Table::Enrollments, &*prefix, Order::Ascending);
+    let rows = (tables::Enrollments, access.course.id(), Order::Ascending);
     let (examinees, next_page_token) = paging::scan(view.store, rows, &page, |student: EnrollmentRecord| {
         let is_listed = enrollment::is_graded_student(&student)
             && access.sees(&student)
             && section_id.as_ref().is_none_or(|id| sections::contains(&student, id))
-            && audience::includes(view.store, &quiz, &student.user_id)?;
+            && audience::includes(view.store, &quiz, student.user_id())?;
         is_listed.then(|| examinee(view, &access, &quiz, &student)).transpose()
     })?;
     Ok(v1::ListExamineesResponse { examinees, next_page_token, now_ms: view.now_ms })
@@ -56,7 +54,7 @@ pub(crate) fn add_quiz_time(tx: &mut Tx<'_, '_>, request: &v1::AddQuizTimeReques
     let selected = Selected::read(&*tx.store, &access, request.selection.as_ref())?;
     let mut examinees = Vec::new();
     for student in &selected.students {
-        let latest = attempt::latest(&*tx.store, &quiz.assignment_id, &student.user_id)?;
+        let latest = attempt::latest(&*tx.store, quiz.assignment_id(), student.user_id())?;
         let Some(mut open) = latest.filter(attempt::is_in_progress) else {
             selected.skip(&*tx.store, student, |name| because::not_taking_quiz(&name, &quiz.slug))?;
             continue;
@@ -91,11 +89,11 @@ pub(crate) fn reopen_quiz_attempts(
     if request.seconds > MAX_SECONDS {
         return refuse(because::bad_added_time());
     }
-    tx.put(tables::Assignments, key2(&quiz.course_id, &quiz.assignment_id), &quiz);
+    tx.put(tables::Assignments, (quiz.course_id(), quiz.id()), &quiz);
     let selected = Selected::read(&*tx.store, &access, request.selection.as_ref())?;
     let mut examinees = Vec::new();
     for student in &selected.students {
-        let Some(mut ended) = attempt::latest(&*tx.store, &quiz.assignment_id, &student.user_id)? else {
+        let Some(mut ended) = attempt::latest(&*tx.store, quiz.assignment_id(), student.user_id())? else {
             selected.skip(&*tx.store, student, |name| because::nothing_to_reopen(&name, &quiz.slug))?;
             continue;
         };
@@ -107,7 +105,7 @@ pub(crate) fn reopen_quiz_attempts(
             }
             ended = completion::complete(tx, &access.course, &quiz, ended, ends_at_ms)?;
         }
-        let sees_results = results::are_scores_shown(&tx.view(), &access.course, &quiz, &student.user_id)?;
+        let sees_results = results::are_scores_shown(&tx.view(), &access.course, &quiz, student.user_id())?;
         continue_attempt(tx, &access, &quiz, ended, request.seconds)?;
         examinees.push(v1::Examinee { sees_results, ..examinee(&tx.view(), &access, &quiz, student)? });
     }
@@ -132,7 +130,7 @@ fn continue_attempt(
     ended: QuizAttemptRecord,
     seconds: u32,
 ) -> Result<()> {
-    let (store, user_id, now_ms) = (&*tx.store, &ended.user_id, tx.now_ms());
+    let (store, user_id, now_ms) = (&*tx.store, ended.user_id(), tx.now_ms());
     let username = lookup::person(store, user_id)?.username;
     if ended.attempt as usize >= limits::QUIZ_ATTEMPTS {
         return refuse(because::too_many_attempts_to_reopen(&username, &limits::QUIZ_ATTEMPTS));
@@ -145,7 +143,7 @@ fn continue_attempt(
     if duration_ms.is_some_and(|duration_ms| duration_ms <= 0) {
         return refuse(because::no_time_was_left(&username));
     }
-    let submission = store.record(tables::Submissions, &key3(&quiz.assignment_id, user_id, ended.attempt))?;
+    let submission = store.get(tables::Submissions, (quiz.id(), user_id, ended.attempt))?;
     // An attempt that was left open can count as submitted before it ended.
     let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
     let submitted_ms = submission.as_ref().filter(|_| has_causes).map_or(ended_ms, |it| it.submitted_at_ms);
@@ -204,10 +202,10 @@ impl Selected {
         if users.len() > limits::MAX_PAGE_ROWS {
             return refuse(because::name_some_students(&limits::MAX_PAGE_ROWS));
         }
-        let course_id = &access.course.course_id;
+        let course_id = access.course.id();
         let mut students: Vec<EnrollmentRecord> = Vec::new();
         for name in users {
-            let user_id = enrollment::require_student(store, access, name)?.user_id;
+            let user_id = enrollment::require_student(store, access, name)?.user_id().to_owned();
             if students.iter().all(|student| student.user_id != user_id) {
                 students.extend(enrollment::find(store, course_id, &user_id)?);
             }
@@ -227,7 +225,7 @@ impl Selected {
     /// Handles a student to whom the command doesn't apply. If the request lists students by name, fails with the error
     /// from `why`. Otherwise returns `Ok`, so that the student can be skipped.
     fn skip(&self, store: &dyn Store, student: &EnrollmentRecord, why: impl FnOnce(String) -> Refusal) -> Result<()> {
-        if self.is_named { refuse(why(lookup::person(store, &student.user_id)?.username)) } else { Ok(()) }
+        if self.is_named { refuse(why(lookup::person(store, student.user_id())?.username)) } else { Ok(()) }
     }
 }
 
@@ -237,13 +235,13 @@ fn examinee(
     quiz: &AssignmentRecord,
     student: &EnrollmentRecord,
 ) -> Result<v1::Examinee> {
-    let (store, user_id) = (view.store, &student.user_id);
+    let (store, user_id) = (view.store, student.user_id());
     let mut shown = v1::Examinee {
         student: Some(lookup::person(store, user_id)?),
-        sections: sections::names(store, &student.course_id, sections::ids(student))?,
+        sections: sections::names(store, student.course_id(), sections::ids(student))?,
         ..v1::Examinee::default()
     };
-    let Some(latest) = attempt::latest(store, &quiz.assignment_id, user_id)? else {
+    let Some(latest) = attempt::latest(store, quiz.assignment_id(), user_id)? else {
         let is_excused = extension::in_effect(store, quiz, user_id)?.excused;
         shown.set_state(if is_excused { ExamineeState::Excused } else { ExamineeState::NotStarted });
         return Ok(shown);
@@ -288,7 +286,7 @@ fn write_audit(
         [v1::Examinee { student: Some(only), .. }] => format!("{}/{} {}", access.course.slug, quiz.slug, only.username),
         _ => format!("{}/{}", access.course.slug, quiz.slug),
     };
-    let course_id = &*quiz.course_id;
+    let course_id = quiz.course_id();
     audit::write(
         tx,
         audit::Entry { course_id, action, subject: &subject, before: &"", after: change, reason: &reason },

@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, Answer, ExamineeSelection, ExamineeState, KeepScor
 use super::list_examinees;
 use crate::fixture::HOUR_MS;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, TestResult, settings, single};
-use crate::store::keys::key3;
+use crate::store::prelude::*;
 use crate::store::{StoreExt, tables};
 
 const MINUTE_MS: i64 = 60_000;
@@ -44,8 +44,8 @@ fn list(exam: &Exam, who: &str) -> TestResult<Vec<v1::Examinee>> {
 }
 
 fn is_late(exam: &Exam, attempt: u32) -> bool {
-    let key = key3(&exam.id, &exam.class.ada, attempt);
-    exam.class.world.store.record(tables::Submissions, &key).unwrap().unwrap().late
+    let key = (AssignmentId::new(&exam.id), UserId::new(&exam.class.ada), attempt);
+    exam.class.world.store.get(tables::Submissions, key).unwrap().unwrap().late
 }
 
 #[test]

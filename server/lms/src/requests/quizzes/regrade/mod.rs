@@ -20,8 +20,8 @@ use crate::records::quizzes::{attempt, bank, quiz, written};
 use crate::rules::quizzes::{attempt_record, completion};
 use crate::rules::settle::Cause;
 use crate::rules::{audit, counts, schedule};
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::{Value, because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, Store as _, StoreExt, levels, limits, lookup, phrases, tables, validate};
 
@@ -45,9 +45,9 @@ pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest
     let before = audit_text(&quiz::regrades_of(&quiz, regrade.item));
     record_regrade(&mut quiz, regrade.clone(), levels::has_score_causes(&*tx.store)?);
     let after = audit_text(&quiz::regrades_of(&quiz, regrade.item));
-    tx.put(tables::Quizzes, key2(&quiz.course_id, &quiz.assignment_id), &quiz);
+    tx.put(tables::Quizzes, (quiz.course_id(), quiz.assignment_id()), &quiz);
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "quiz.regrade",
         subject: &trail::question(&format!("{}/{slug}", access.course.slug), &regrade.item),
         before: &before,
@@ -70,8 +70,8 @@ pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest
 
 /// Rescores a scheduled batch of attempts. Returns the number of attempts scanned.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, entry: &ScheduledRegrade) -> Result<usize> {
-    let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
-    let assignment = tx.store.record(tables::Assignments, &key2(&entry.course_id, &entry.assignment_id))?;
+    let course = tx.store.get(tables::Courses, entry.course_id())?;
+    let assignment = tx.store.get(tables::Assignments, (entry.course_id(), entry.assignment_id()))?;
     let (Some(course), Some(assignment)) = (course, assignment) else { return Ok(0) };
     let Some(quiz) = quiz::read(&*tx.store, &assignment)? else { return Ok(0) };
     Ok(score_batch(tx, &course, &assignment, &quiz, entry)?.scanned)
@@ -91,15 +91,15 @@ fn score_batch(
     batch: &ScheduledRegrade,
 ) -> Result<BatchResult> {
     let after = (!batch.after_key.is_empty()).then_some(&*batch.after_key);
-    let prefix = key1(&assignment.assignment_id);
+    let prefix = assignment.id();
     let size = tx.store.batch_size(BATCH_SIZE);
-    let mut rows = tx.store.records(tables::QuizAttempts, &prefix, after, Order::Ascending, size)?;
+    let mut rows = tx.store.records(tables::QuizAttempts, prefix, after, Order::Ascending, size)?;
     let more = rows.len() == size;
     if let Some((key, last)) = rows.last().filter(|_| more && tx.context.feature_level >= levels::SCORE_CAUSES) {
         // Finish the last student. A grade from half of their rescored attempts could rise, and then be frozen there.
-        let prefix = key2(&assignment.assignment_id, &last.user_id);
+        let prefix = (assignment.id(), last.user_id());
         let rest =
-            tx.store.records(tables::QuizAttempts, &prefix, Some(key), Order::Ascending, limits::QUIZ_ATTEMPTS)?;
+            tx.store.records(tables::QuizAttempts, prefix, Some(key), Order::Ascending, limits::QUIZ_ATTEMPTS)?;
         rows.extend(rest);
     }
     let (mut users, mut changes) = (BTreeSet::new(), Vec::new());
@@ -112,7 +112,7 @@ fn score_batch(
         attempt_record::put(tx, &attempt);
         attempt_record::notify(tx, &attempt);
         if attempt.score != before.score {
-            let name = lookup::person(&*tx.store, &attempt.user_id)?.username;
+            let name = lookup::person(&*tx.store, attempt.user_id())?.username;
             let (old, new) = (points::format(before.score), points::format(attempt.score));
             changes.push(trail::attempt_score(&name, &attempt.attempt, &old, &new));
             users.insert(attempt.user_id);
@@ -121,11 +121,11 @@ fn score_batch(
         }
     }
     for user_id in users {
-        completion::update_grade(tx, assignment, quiz, &user_id, Cause::of_rules(batch.lower))?;
-        let grade = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?;
+        completion::update_grade(tx, assignment, quiz, UserId::new(&user_id), Cause::of_rules(batch.lower))?;
+        let grade = grade::grade(&*tx.store, assignment.id(), UserId::new(&user_id))?;
         if grade.is_some_and(|grade| !grade.automatic) {
             // The regrade doesn't change a manually set grade, so a grader needs to review that grade.
-            counts::set_needs_grading(tx, assignment, &user_id, true)?;
+            counts::set_needs_grading(tx, assignment, UserId::new(&user_id), true)?;
         }
     }
     audit_score_changes(tx, course, assignment, batch, &changes)?;
@@ -147,10 +147,10 @@ fn audit_score_changes(
     if changes.is_empty() {
         return Ok(());
     }
-    let who = lookup::person(&*tx.store, &batch.actor_user_id)?.username;
+    let who = lookup::person(&*tx.store, batch.actor_user_id())?.username;
     let listed = &changes[..changes.len().min(MAX_AUDITED_CHANGES)];
     let entry = audit::Entry {
-        course_id: &course.course_id,
+        course_id: course.id(),
         action: "quiz.scores",
         subject: &format!("{}/{}", course.slug, assignment.slug),
         before: &trail::attempts_rescored(&changes.len()),
@@ -162,7 +162,7 @@ fn audit_score_changes(
 }
 
 fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade) -> Result<ItemRegrade> {
-    let Some(item) = bank::read(&*tx.store, &course.course_id, regrade.item)? else {
+    let Some(item) = bank::read(&*tx.store, course.id(), regrade.item)? else {
         return Err(because::no_question_to_regrade(&course.slug, &regrade.item).into());
     };
     let rule = regrade.rule();

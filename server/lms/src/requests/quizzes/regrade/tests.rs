@@ -95,7 +95,9 @@ fn regrade_applies_to_attempt_in_progress() {
 #[test]
 fn curved_grades_are_flagged_for_review_after_regrade() {
     let mut exam = exam();
-    let waiting = |exam: &Exam| assignment_counts::of(&exam.class.world.store, &exam.id).unwrap().needs_grading;
+    let waiting = |exam: &Exam| {
+        assignment_counts::of(&exam.class.world.store, AssignmentId::new(&exam.id)).unwrap().needs_grading
+    };
     let curve = exam.class.curve("q1", 1);
     assert_eq!((scores(&exam), waiting(&exam)), ([3, 5], 0));
     regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap();
@@ -131,7 +133,7 @@ fn erased_admin_is_removed_from_regrade_audit() {
     exam.class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
     exam.advance_time(0);
     let trail: Vec<(_, AuditRecord)> =
-        exam.class.world.store.records(Table::Audit, &[], None, Order::Ascending, 1_000).unwrap();
+        exam.class.world.store.records(tables::Audit, (), None, Order::Ascending, 1_000).unwrap();
     assert!(
         trail
             .iter()
@@ -170,7 +172,11 @@ fn large_regrade_continues_in_scheduled_batches() {
         last = exam.class.world.person(&format!("s{number}"), v1::AccountRights::default());
         exam.class.world.enroll(&course_id, &last, v1::EnrollmentType::Student);
         let attempt = QuizAttemptRecord { user_id: last.clone(), ..taken.clone() };
-        exam.class.put(Table::QuizAttempts, crate::store::keys::key3(&id, &last, 1_u32), &attempt);
+        exam.class.put(
+            Table::QuizAttempts,
+            tables::QuizAttempts.key((AssignmentId::new(&id), UserId::new(&last), 1)),
+            &attempt,
+        );
         exam.class.submission(&id, &last, 1, false);
     }
     assert!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap().more);

@@ -14,8 +14,8 @@ use crate::records::{assignment, dates, extension};
 use crate::requests::quizzes::content;
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, settle, unknown_fields};
-use crate::store::keys::key2;
 use crate::store::phrases::{because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::{Store, phrases, tables, validate};
 
@@ -40,7 +40,7 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
     require_same_points(&*tx.store, &assignment, possible)?;
     let old = before.clone().unwrap_or_default();
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "quiz.set",
         subject: &format!("{}/{}", access.course.slug, assignment.slug),
         before: &before.as_ref().and_then(|before| before.settings.as_ref()).map(audit_text).unwrap_or_default(),
@@ -49,7 +49,7 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
     };
     audit::write(tx, entry);
     if old.settings.as_ref().is_some_and(|old| old.keep() != settings.keep()) {
-        settle::rules_changed(tx, &assignment.course_id, vec![assignment.assignment_id.clone()], None)?;
+        settle::rules_changed(tx, assignment.course_id(), vec![assignment.assignment_id.clone()], None)?;
     }
     let record = QuizRecord {
         course_id: assignment.course_id.clone(),
@@ -59,18 +59,18 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
         regrades: old.regrades,
         asked: old.asked,
     };
-    tx.put(tables::Quizzes, key2(&record.course_id, &record.assignment_id), &record);
+    tx.put(tables::Quizzes, (record.course_id(), record.assignment_id()), &record);
     if assignment::points_possible(&assignment) != possible {
         settle::points_changed(tx, &assignment, assignment::points_possible(&assignment))?;
         assignment.settings.get_or_insert_default().points_possible = possible;
         assignment.revision += 1;
-        tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), &assignment);
+        tx.put(tables::Assignments, (assignment.course_id(), assignment.id()), &assignment);
     }
     // Recheck the deadlines of attempts in progress, because those students may now have more time.
     closing::reschedule(tx, &access.course, &assignment, None)?;
     let audience = if assignment::is_published(&assignment) { Audience::Course } else { Audience::Staff };
     for kind in [EventKind::Quiz, EventKind::Assignment] {
-        tx.event(kind, &record.course_id, &record.assignment_id, audience.clone());
+        tx.event(kind, record.course_id(), &record.assignment_id, audience.clone());
     }
     Ok(v1::SetQuizResponse { revision: record.revision, points_possible: possible })
 }
@@ -166,7 +166,7 @@ fn check_single(
     singles: &mut BTreeSet<u32>,
 ) -> Result<()> {
     let (number, course) = (entry.item, &access.course);
-    let item = bank::read(store, &course.course_id, number)?;
+    let item = bank::read(store, course.id(), number)?;
     let Some(item) = item.filter(|item| !item.archived) else {
         return refuse(because::no_question_in_use(&course.slug, &number));
     };
@@ -206,7 +206,7 @@ fn check_draws(
     singles: &BTreeSet<u32>,
 ) -> Result<()> {
     let mut earlier_pools: Vec<(BTreeSet<u32>, usize)> = Vec::new();
-    let mut bank = Bank::new(store, &access.course.course_id);
+    let mut bank = Bank::new(store, access.course.id());
     for pool in settings.entries.iter().filter_map(|entry| entry.pool.as_ref()) {
         let items = bank.in_pool(pool)?;
         let available: BTreeSet<u32> =
@@ -226,7 +226,7 @@ fn check_draws(
 /// The questions themselves may still change.
 fn require_same_points(store: &dyn Store, assignment: &AssignmentRecord, possible: i64) -> Result<()> {
     let old_points = assignment::points_possible(assignment);
-    if old_points == possible || !attempt::has_any(store, &assignment.assignment_id)? {
+    if old_points == possible || !attempt::has_any(store, assignment.id())? {
         return Ok(());
     }
     let (slug, old_points, new_points) = (&assignment.slug, points::format(old_points), points::format(possible));

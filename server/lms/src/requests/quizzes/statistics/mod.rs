@@ -23,7 +23,7 @@ use crate::access::context::View;
 use crate::records::assignment;
 use crate::records::former_students::is_former;
 use crate::records::quizzes::{attempt, bank, quiz, score, written};
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{limits, paging, tables};
 
@@ -41,13 +41,12 @@ pub fn get_item_statistics(
     let mut tallies: BTreeMap<(u32, u32), Tally> = BTreeMap::new();
     let (mut count, mut sum): (u32, i64) = (0, 0);
     let mut ungraded_attempts = 0;
-    let prefix = key1(&assignment.assignment_id);
-    paging::each(view.store, tables::QuizAttempts, &prefix, limits::STUDENTS_COUNTED, |attempt| {
+    paging::each(view.store, tables::QuizAttempts, assignment.id(), limits::STUDENTS_COUNTED, |attempt| {
         let is_counted =
             attempt.attempt == attempt.continuations + 1 && !attempt.reopened && !attempt::is_in_progress(&attempt);
         if is_counted
-            && access.sees_user(view.store, &attempt.user_id)?
-            && !is_former(view.store, &assignment.course_id, &attempt.user_id)?
+            && access.sees_user(view.store, attempt.user_id())?
+            && !is_former(view.store, assignment.course_id(), attempt.user_id())?
         {
             if written::unmarked_count(&attempt) == 0 {
                 (count, sum) = (count + 1, sum + attempt.score);

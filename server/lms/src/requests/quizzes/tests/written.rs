@@ -7,7 +7,7 @@ use lectern_proto::v1::{
 };
 
 use crate::requests::quizzes::fixture::{Exam, TestResult, add_items, chosen, item, settings, single, typed};
-use crate::store::keys::key2;
+use crate::store::prelude::*;
 use crate::store::{StoreExt, tables};
 
 /// Returns an exam whose quiz has a choice question and an essay, worth two points each.
@@ -41,7 +41,11 @@ fn mark(exam: &mut Exam, attempt: u32, marks: &[MarkChange]) -> TestResult<v1::S
 }
 
 fn needs_grading(exam: &Exam) -> bool {
-    exam.class.world.store.contains(tables::NeedsGrading, &key2(&exam.id, &exam.class.ada)).unwrap()
+    exam.class
+        .world
+        .store
+        .contains(tables::NeedsGrading, (AssignmentId::new(&exam.id), UserId::new(&exam.class.ada)))
+        .unwrap()
 }
 
 #[test]
@@ -131,8 +135,14 @@ fn work_stays_queued_until_all_relevant_attempts_are_scored() {
         let ada = exam.class.ada.clone();
         exam.take("ada", &[chosen(&[2]), typed("Because it does.")]);
         exam.take("ada", &[chosen(&[1]), typed("It does.")]);
-        let counted =
-            |exam: &Exam| crate::records::effective_attempt::attempt(&exam.class.world.store, &exam.id, &ada).unwrap();
+        let counted = |exam: &Exam| {
+            crate::records::effective_attempt::attempt(
+                &exam.class.world.store,
+                AssignmentId::new(&exam.id),
+                UserId::new(&ada),
+            )
+            .unwrap()
+        };
         assert_eq!(counted(&exam), first, "{keep:?}");
         for attempt in first..=2 {
             let so_far = exam.grade(&ada).map(|grade| grade.entered_score);

@@ -14,12 +14,11 @@ use crate::records::course_totals::Ledger;
 use crate::records::quizzes::attempt;
 use crate::records::{anonymous, assignment, audience, dates, final_grade, forecast, submission};
 use crate::rules::late_cost;
-use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Order, StoreExt, lookup};
+use crate::store::{Order, StoreExt, lookup, tables};
 
 /// Explains how a student's course grade is calculated. Students can only ask about their own grade, and their
 /// explanation uses only posted scores.
@@ -35,7 +34,7 @@ pub fn explain_course_grade(
         access.require_staff()?;
         enrollment::require_student(view.store, &access, &request.user)?
     };
-    let (course_id, user_id) = (&access.course.course_id, &student.user_id);
+    let (course_id, user_id) = (access.course.id(), student.user_id());
     let posted_only = request.posted_only || request.user.is_empty();
     let final_override = if posted_only {
         final_grade::visible(view.store, &access, user_id)?
@@ -74,14 +73,14 @@ fn is_open(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     mark: Mark,
     account: Option<&Account>,
 ) -> Result<bool> {
     if !mark.is_open() {
         return Ok(false);
     }
-    let id = &assignment.assignment_id;
+    let id = assignment.id();
     if (access.is_staff() && anonymous::is_active(assignment))
         || submission::attempts_used(view.store, id, user_id)? > 0
         || attempt::has_open_attempt(view.store, id, user_id)?
@@ -110,19 +109,18 @@ pub fn list_admissions(view: &View<'_>, request: &v1::ListAdmissionsRequest) -> 
     let Some(mut admissions) = Admissions::open(view.store, &assignment)? else {
         return refuse(because::no_prerequisite(&assignment.slug));
     };
-    let prefix = key1(&access.course.course_id);
-    let rows = (Table::Enrollments, &*prefix, Order::Ascending);
+    let rows = (tables::Enrollments, access.course.id(), Order::Ascending);
     let (students, next_page_token) = paging::scan(view.store, rows, &page, |enrollment: EnrollmentRecord| {
         if !enrollment::is_graded_student(&enrollment)
             || !access.sees(&enrollment)
-            || !audience::includes(view.store, &assignment, &enrollment.user_id)?
+            || !audience::includes(view.store, &assignment, enrollment.user_id())?
         {
             return Ok(None);
         }
-        let user = view.store.record(tables::Users, &key1(&enrollment.user_id))?;
+        let user = view.store.get(tables::Users, enrollment.user_id())?;
         let user = user.and_then(|record| record.user).unwrap_or_default();
         Ok(Some(v1::StudentAdmission {
-            admission: Some(admissions.of(view.store, &enrollment.user_id)?),
+            admission: Some(admissions.of(view.store, enrollment.user_id())?),
             student: Some(PersonRef { user_id: enrollment.user_id, username: user.username, name: user.name }),
             sis_user_id: user.sis_user_id,
         }))

@@ -14,8 +14,8 @@ use crate::access::enrollment;
 use crate::records::final_grade;
 use crate::requests::results::{gradebook, grading_policy};
 use crate::rules::audit;
-use crate::store::keys::key2;
 use crate::store::phrases::{Value as _, because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::{levels, phrases, tables, validate};
 
@@ -32,14 +32,14 @@ pub(crate) fn set_final_grade(
     let reason = validate::optional_line("reason", &request.reason)?;
     let student = enrollment::require_student(&*tx.store, &access, &request.user)?;
     let grade = validate_grade(tx, request)?;
-    let course_id = &access.course.course_id;
-    let before = final_grade::read(&*tx.store, course_id, &student.user_id)?.unwrap_or_default();
+    let course_id = access.course.id();
+    let before = final_grade::read(&*tx.store, course_id, student.user_id())?.unwrap_or_default();
     check_revision(request.base_revision, before.revision, || {
         let (name, revision) = (&student.username, before.revision);
         Ok(because::final_grade_changed(&name, &revision))
     })?;
     let after = FinalGradeRecord { revision: before.revision + 1, ..grade };
-    tx.put(tables::FinalGrades, key2(course_id, &student.user_id), &after);
+    tx.put(tables::FinalGrades, (course_id, student.user_id()), &after);
     let entry = audit::Entry {
         course_id,
         action: "final-grade.set",
@@ -50,7 +50,7 @@ pub(crate) fn set_final_grade(
     };
     audit::write(tx, entry);
     tx.event(EventKind::Grading, course_id, &student.user_id, Audience::StaffOf(student.user_id.clone()));
-    let total = gradebook::student_total(&tx.view(), &access, &student.user_id)?;
+    let total = gradebook::student_total(&tx.view(), &access, student.user_id())?;
     Ok(v1::SetFinalGradeResponse { total: Some(total) })
 }
 

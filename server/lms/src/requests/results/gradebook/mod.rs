@@ -45,9 +45,9 @@ use crate::records::{
     absence, anonymous, assignment_counts, audience, extension, final_grade, missed_work, recalculation, submission,
 };
 use crate::store::hex::from_hex;
-use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, StoreResult};
@@ -77,7 +77,7 @@ pub fn get_gradebook(view: &View<'_>, request: &v1::GetGradebookRequest) -> Resu
         columns: gradebook.columns(),
         rows,
         next_page_token,
-        recalculating: recalculation::is_pending(view.store, &gradebook.access.course.course_id, view.now_ms)?,
+        recalculating: recalculation::is_pending(view.store, gradebook.access.course.id(), view.now_ms)?,
         calculated_columns: gradebook.ledger.rules.column_names(),
         rule_warnings: [gradebook.ledger.rules.warnings(), gradebook.endless_quizzes()?].concat(),
         groups: gradebook.ledger.groups,
@@ -110,8 +110,8 @@ pub fn csv_page(
 }
 
 /// Returns a student's course totals as staff see them, including unposted grades.
-pub(crate) fn student_total(view: &View<'_>, access: &CourseAccess, user_id: &str) -> Result<CourseTotal> {
-    let course_id = &access.course.course_id;
+pub(crate) fn student_total(view: &View<'_>, access: &CourseAccess, user_id: &UserId) -> Result<CourseTotal> {
+    let course_id = access.course.id();
     let mut ledger = Ledger::open(view.store, course_id)?;
     let row = ledger.row(view.store, course_id, user_id)?;
     let totals = ledger.totals(&ledger.marks(&row, false));
@@ -136,22 +136,22 @@ pub(crate) struct Column {
     /// Extensions by student id or section id.
     overrides: BTreeMap<String, OverrideSettings>,
     /// Students who have declared an upload that has not arrived yet.
-    uploading: BTreeSet<String>,
+    uploading: BTreeSet<UserIdBuf>,
 }
 
 impl<'a> Gradebook<'a> {
     pub(crate) fn open(view: &'a View<'a>, course: &str) -> Result<Self> {
         let access = CourseAccess::open(view.store, view.actor, course)?;
         access.require_staff()?;
-        let ledger = Ledger::open(view.store, &access.course.course_id)?;
+        let ledger = Ledger::open(view.store, access.course.id())?;
         let columns = ledger.assignments.iter().map(|it| load_column(view, &access, it)).collect::<Result<_>>()?;
-        let sections = sections::all(view.store, &access.course.course_id)?;
+        let sections = sections::all(view.store, access.course.id())?;
         let sections = sections.into_iter().map(|section| (section.section_id, section.name)).collect();
         Ok(Self { view, access, ledger, columns, sections })
     }
 
     /// Returns the index of an assignment's column, or `None` if the assignment is not published.
-    pub(crate) fn column_index(&self, assignment_id: &str) -> Option<usize> {
+    pub(crate) fn column_index(&self, assignment_id: &AssignmentId) -> Option<usize> {
         self.ledger.assignments.iter().position(|assignment| assignment.assignment_id == assignment_id)
     }
 
@@ -160,7 +160,7 @@ impl<'a> Gradebook<'a> {
     /// For anonymously graded work, the scores of excused students are returned too. Otherwise, excusing a student
     /// would change the mean and reveal that student's score.
     pub(crate) fn score(&self, enrollment: &EnrollmentRecord, column: usize) -> Result<Option<i64>> {
-        let row = self.ledger.row(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
+        let row = self.ledger.row(self.view.store, enrollment.course_id(), enrollment.user_id())?;
         let assignment = &self.ledger.assignments[column];
         let cell = row.cell(assignment.number);
         Ok(cell.score.filter(|_| !cell.excused || anonymous::is_active(assignment)))
@@ -168,7 +168,7 @@ impl<'a> Gradebook<'a> {
 
     /// Returns a student's current percentage.
     pub(crate) fn current_percent(&mut self, enrollment: &EnrollmentRecord) -> Result<Option<Percent>> {
-        let row = self.ledger.row(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
+        let row = self.ledger.row(self.view.store, enrollment.course_id(), enrollment.user_id())?;
         let marks = self.ledger.marks(&row, false);
         let totals = self.ledger.totals(&marks);
         Ok(self.ledger.total(&totals, None).current.map(Percent))
@@ -180,8 +180,8 @@ impl<'a> Gradebook<'a> {
         limit: usize,
         mut visit: impl FnMut(&mut Self, &EnrollmentRecord) -> Result<()>,
     ) -> Result<()> {
-        let (store, prefix) = (self.view.store, key1(&self.access.course.course_id));
-        paging::each(store, tables::Enrollments, &prefix, limit, |enrollment| {
+        let (store, course_id) = (self.view.store, self.access.course.id().to_owned());
+        paging::each(store, tables::Enrollments, &*course_id, limit, |enrollment| {
             if self.has_row(&enrollment) { visit(self, &enrollment) } else { Ok(()) }
         })
     }
@@ -220,7 +220,7 @@ impl<'a> Gradebook<'a> {
     pub(crate) fn anonymous_slugs(&self) -> StoreResult<Vec<&str>> {
         let mut slugs = Vec::new();
         for assignment in self.ledger.assignments.iter().filter(|it| anonymous::is_active(it)) {
-            if assignment_counts::of(self.view.store, &assignment.assignment_id)?.graded > 0 {
+            if assignment_counts::of(self.view.store, assignment.id())?.graded > 0 {
                 slugs.push(&*assignment.slug);
             }
         }
@@ -230,8 +230,8 @@ impl<'a> Gradebook<'a> {
     pub(crate) fn page(&mut self, page: &PageRequest) -> Result<(Vec<GradebookRow>, String)> {
         let max_rows = (MAX_CELLS / self.columns.len().max(1)).max(1);
         let page = PageRequest { rows: page.rows.min(max_rows), ..page.clone() };
-        let prefix = key1(&self.access.course.course_id);
-        let rows = (Table::Enrollments, &*prefix, Order::Ascending);
+        let course_id = self.access.course.id().to_owned();
+        let rows = (tables::Enrollments, &*course_id, Order::Ascending);
         paging::scan(self.view.store, rows, &page, |enrollment: EnrollmentRecord| {
             if self.has_row(&enrollment) { self.row(&enrollment).map(Some) } else { Ok(None) }
         })
@@ -244,10 +244,10 @@ impl<'a> Gradebook<'a> {
     }
 
     pub(crate) fn row(&mut self, enrollment: &EnrollmentRecord) -> Result<GradebookRow> {
-        let (store, user_id) = (self.view.store, &enrollment.user_id);
-        let user = store.record(tables::Users, &key1(user_id))?;
+        let (store, user_id) = (self.view.store, enrollment.user_id());
+        let user = store.get(tables::Users, user_id)?;
         let user = user.and_then(|record| record.user).unwrap_or_default();
-        let row = self.ledger.row(store, &enrollment.course_id, user_id)?;
+        let row = self.ledger.row(store, enrollment.course_id(), user_id)?;
         let marks = self.ledger.marks(&row, false);
         let totals = self.ledger.totals(&marks);
         let mut cells = Vec::with_capacity(self.columns.len());
@@ -287,11 +287,11 @@ impl<'a> Gradebook<'a> {
             });
         }
         let (current_score, current_possible, final_score, final_possible) = course_totals::sums(&totals);
-        let record = final_grade::read(store, &enrollment.course_id, user_id)?;
+        let record = final_grade::read(store, enrollment.course_id(), user_id)?;
         let correction = record.as_ref().map(|record| record.correction.clone()).unwrap_or_default();
         let grade = self.ledger.grade(&totals, record);
         Ok(GradebookRow {
-            student: Some(PersonRef { user_id: user_id.clone(), username: user.username, name: user.name }),
+            student: Some(PersonRef { user_id: user_id.into(), username: user.username, name: user.name }),
             sis_user_id: user.sis_user_id,
             sortable_name: user.sortable_name,
             section: self.sections.get(&enrollment.section_id).cloned().unwrap_or_default(),
@@ -324,7 +324,7 @@ impl<'a> Gradebook<'a> {
             text_cell(&section_names(&row)),
         ];
         cells.extend(row.cells.iter().map(score_cell));
-        let stored = self.ledger.row(self.view.store, &self.access.course.course_id, &student.user_id)?;
+        let stored = self.ledger.row(self.view.store, self.access.course.id(), student.user_id())?;
         let posted = self.ledger.totals(&self.ledger.marks(&stored, true));
         let posted = self.ledger.total(&posted, None).current;
         let total = row.total.unwrap_or_default();
@@ -342,7 +342,7 @@ impl<'a> Gradebook<'a> {
         enrollment: &EnrollmentRecord,
     ) -> Result<bool> {
         let Some(settings) = &assignment.settings else { return Ok(false) };
-        if column.uploading.contains(&enrollment.user_id) {
+        if column.uploading.contains(enrollment.user_id()) {
             return Ok(false);
         }
         Ok(self.dates(column, assignment, enrollment)?.is_missing(settings, self.view.now_ms))
@@ -370,14 +370,14 @@ impl<'a> Gradebook<'a> {
         enrollment: &EnrollmentRecord,
     ) -> Result<EffectiveDates> {
         if audience::depends_on_sections(assignment) {
-            return Ok(dates::effective(self.view.store, &self.access.course, assignment, &enrollment.user_id)?);
+            return Ok(dates::effective(self.view.store, &self.access.course, assignment, enrollment.user_id())?);
         }
         if column.overrides.is_empty() {
             return Ok(column.dates);
         }
         let is_team_work = assignment.settings.as_ref().is_some_and(|settings| !settings.team_set.is_empty());
         if is_team_work || !enrollment.former_sections.is_empty() {
-            return Ok(dates::effective(self.view.store, &self.access.course, assignment, &enrollment.user_id)?);
+            return Ok(dates::effective(self.view.store, &self.access.course, assignment, enrollment.user_id())?);
         }
         let extension_for = |id: &str| column.overrides.get(id).copied();
         let sections: Vec<OverrideSettings> = sections::ids(enrollment).filter_map(|id| extension_for(id)).collect();
@@ -386,7 +386,7 @@ impl<'a> Gradebook<'a> {
             return Ok(column.dates);
         }
         if own.is_some() && !sections.is_empty() {
-            return Ok(dates::effective(self.view.store, &self.access.course, assignment, &enrollment.user_id)?);
+            return Ok(dates::effective(self.view.store, &self.access.course, assignment, enrollment.user_id())?);
         }
         let merged = extension::merged(own.unwrap_or_default(), extension::merge_sections(sections));
         Ok(dates::with_override(self.view.store, &self.access.course, assignment, &merged)?)
@@ -397,7 +397,7 @@ fn load_column(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRe
     let no_extension = OverrideSettings::default();
     let dates = dates::with_override(view.store, &access.course, assignment, &no_extension)?;
     let overrides = extension::of_assignment(view.store, assignment)?;
-    Ok(Column { dates, overrides, uploading: submission::users_in_progress(view, &assignment.assignment_id)? })
+    Ok(Column { dates, overrides, uploading: submission::users_in_progress(view, assignment.id())? })
 }
 
 /// Formats a score as Canvas does. Excused work is written as `EX`, even if it has a score.

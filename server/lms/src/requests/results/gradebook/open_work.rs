@@ -10,6 +10,7 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::{attempt, quiz, time};
 use crate::store::limits;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// A student's unsubmitted work that isn't due yet or has an extension.
@@ -52,8 +53,13 @@ impl Gradebook<'_> {
         let store = self.view.store;
         let mut warnings = Vec::new();
         for quiz in self.ledger.assignments.iter().filter(|it| quiz::is_quiz(it)) {
-            for user_id in attempt::users_with_open_attempt(store, &quiz.assignment_id, "", limits::STUDENTS_COUNTED)? {
-                if let Some(open) = attempt::latest(store, &quiz.assignment_id, &user_id)?
+            for user_id in attempt::users_with_open_attempt(
+                store,
+                quiz.assignment_id(),
+                UserId::new(""),
+                limits::STUDENTS_COUNTED,
+            )? {
+                if let Some(open) = attempt::latest(store, quiz.assignment_id(), &user_id)?
                     && time::ends_at(store, &self.access.course, quiz, &open)?.is_none()
                     && self.access.sees_user(store, &user_id)?
                 {

@@ -8,15 +8,16 @@ use crate::access::enrollment;
 use crate::records::anonymous;
 use crate::records::gradebook_rows::Row;
 use crate::requests::people::enrollments;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Returns a student's enrolment, gradebook row and dates. Hides anonymous work, as the gradebook does.
 pub fn get_student(view: &View<'_>, request: &v1::GetStudentRequest) -> Result<v1::GetStudentResponse> {
     let mut book = Gradebook::open(view, &request.course)?;
-    let course_id = book.access.course.course_id.clone();
+    let course_id = book.access.course.id().to_owned();
     let student = enrollment::require_student(view.store, &book.access, &request.user)?;
-    let member = enrollment::find(view.store, &course_id, &student.user_id)?.unwrap_or_default();
-    let stored = Row::read(view.store, &course_id, &student.user_id)?;
+    let member = enrollment::find(view.store, &course_id, student.user_id())?.unwrap_or_default();
+    let stored = Row::read(view.store, &course_id, student.user_id())?;
     // The days that other work got show how many the anonymous work has taken.
     let is_withheld = !book.access.is_instructor() && book.ledger.assignments.iter().any(anonymous::is_active);
     let mut dates = Vec::with_capacity(book.columns.len());

@@ -40,9 +40,9 @@ fn page(
 }
 
 fn rename(class: &mut Class, user_id: &str, name: &str) {
-    let mut record: UserRecord = class.world.store.record(Table::Users, &key1(user_id)).unwrap().unwrap();
+    let mut record: UserRecord = class.world.store.get(tables::Users, UserId::new(user_id)).unwrap().unwrap();
     record.user.as_mut().unwrap().name = name.into();
-    class.put(Table::Users, key1(user_id), &record);
+    class.put(Table::Users, tables::Users.key(UserId::new(user_id)), &record);
 }
 
 #[test]

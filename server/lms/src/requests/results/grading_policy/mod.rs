@@ -12,8 +12,8 @@ use crate::records::course_totals::Ledger;
 use crate::records::{assignment, group, late_settings, lateness, policy};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, missing, settle, unknown_fields};
-use crate::store::keys::key1;
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::{phrases, tables, validate};
 
@@ -23,11 +23,11 @@ pub fn get_grading_policy(
     request: &v1::GetGradingPolicyRequest,
 ) -> Result<v1::GetGradingPolicyResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    let record = policy::read(view.store, &access.course.course_id)?;
-    let mut groups = group::list(view.store, &access.course.course_id)?;
+    let record = policy::read(view.store, access.course.id())?;
+    let mut groups = group::list(view.store, access.course.id())?;
     let mut response = v1::GetGradingPolicyResponse::default();
     if access.is_staff() {
-        let rules = Ledger::open(view.store, &access.course.course_id)?.rules;
+        let rules = Ledger::open(view.store, access.course.id())?.rules;
         response.meanings = rules.meanings();
         response.rule_warnings = rules.warnings();
     } else {
@@ -48,7 +48,7 @@ pub(crate) fn update_grading_policy(
     request: &v1::UpdateGradingPolicyRequest,
 ) -> Result<v1::UpdateGradingPolicyResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let reason = validate::optional_line("reason", &request.reason)?;
     let before = policy::read(&*tx.store, course_id)?;
     check_revision(request.revision, before.revision, || Ok(because::policy_changed()))?;
@@ -90,7 +90,7 @@ pub(crate) fn update_grading_policy(
             reason: &reason,
         },
     );
-    tx.put(tables::GradingPolicies, key1(course_id), &after);
+    tx.put(tables::GradingPolicies, course_id, &after);
     if has_new_formulas {
         formulas::bind(tx, course_id, Occasion::Saved)?;
     }

@@ -11,8 +11,8 @@ use crate::access::context::{Audience, Tx};
 use crate::records::{assignment, group, late_settings};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, settle, unknown_fields};
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::{because, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::{Store, StoreExt, levels, limits, lookup, paging, phrases, tables, validate};
 
@@ -25,7 +25,7 @@ pub(crate) fn create_assignment_group(
     request: &v1::CreateAssignmentGroupRequest,
 ) -> Result<v1::CreateAssignmentGroupResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     validate::slug("slug", &request.slug)?;
     let settings = validate_settings(&*tx.store, course_id, request.settings.as_ref())?;
     let existing = group::list(&*tx.store, course_id)?;
@@ -54,7 +54,7 @@ pub(crate) fn update_assignment_group(
     request: &v1::UpdateAssignmentGroupRequest,
 ) -> Result<v1::UpdateAssignmentGroupResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let before = open(&*tx.store, &access, &request.group)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     check_revision(request.revision, before.revision, || Ok(because::group_changed(&before.slug)))?;
@@ -82,12 +82,12 @@ pub(crate) fn delete_assignment_group(
     request: &v1::DeleteAssignmentGroupRequest,
 ) -> Result<v1::DeleteAssignmentGroupResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let group = open(&*tx.store, &access, &request.group)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     let mut members = Vec::new();
     let limit = limits::ASSIGNMENTS_PER_COURSE;
-    paging::each(&*tx.store, tables::Assignments, &key1(course_id), limit, |assignment| {
+    paging::each(&*tx.store, tables::Assignments, course_id, limit, |assignment| {
         let is_member = assignment.settings.is_some_and(|settings| settings.group == group.group_id);
         if is_member && !assignment.deleted {
             members.push(assignment.slug);
@@ -100,21 +100,20 @@ pub(crate) fn delete_assignment_group(
     }
     formulas::check_deletion(&*tx.store, course_id, &group.group_id)?;
     write_audit(tx, &access, "group.delete", &reason, Some(&group), None);
-    tx.delete(tables::AssignmentGroups, key2(course_id, &group.group_id));
+    tx.delete(tables::AssignmentGroups, (course_id, &group.group_id));
     tx.event(EventKind::Grading, course_id, &group.group_id, Audience::Course);
     Ok(v1::DeleteAssignmentGroupResponse {})
 }
 
 fn open(store: &dyn Store, access: &CourseAccess, slug_or_id: &str) -> Result<AssignmentGroup> {
-    let found =
-        group::list(store, &access.course.course_id)?.into_iter().find(|group| group::is_named(group, slug_or_id));
+    let found = group::list(store, access.course.id())?.into_iter().find(|group| group::is_named(group, slug_or_id));
     found.ok_or_else(|| because::no_group_in(&slug_or_id, &access.course.slug).into())
 }
 
 /// Validates group settings and returns them in their stored form, where `never_drop` holds assignment ids.
 fn validate_settings(
     store: &dyn Store,
-    course_id: &str,
+    course_id: &CourseId,
     settings: Option<&AssignmentGroupSettings>,
 ) -> Result<AssignmentGroupSettings> {
     let Some(settings) = settings else { return refuse(because::no_assignment_settings()) };
@@ -133,7 +132,7 @@ fn validate_settings(
         let Some(assignment) = lookup::assignment(store, course_id, name)? else {
             // Clients send back the whole `never_drop` list when they update a group. Skip assignments that were
             // deleted after they were added to the list.
-            if store.contains(tables::Assignments, &key2(course_id, name))? {
+            if store.contains(tables::Assignments, (course_id, AssignmentId::new(name)))? {
                 continue;
             }
             return refuse(because::unknown_never_drop(&name));
@@ -146,9 +145,9 @@ fn validate_settings(
     Ok(settings)
 }
 
-fn put(tx: &mut Tx<'_, '_>, course_id: &str, group: &AssignmentGroup) {
+fn put(tx: &mut Tx<'_, '_>, course_id: &CourseId, group: &AssignmentGroup) {
     let record = AssignmentGroupRecord { course_id: course_id.into(), group: Some(group.clone()) };
-    tx.put(tables::AssignmentGroups, key2(course_id, &group.group_id), &record);
+    tx.put(tables::AssignmentGroups, (course_id, &group.group_id), &record);
     tx.event(EventKind::Grading, course_id, &group.group_id, Audience::Course);
 }
 
@@ -162,7 +161,7 @@ fn write_audit(
 ) {
     let slug = before.or(after).map_or("", |group| &group.slug);
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action,
         subject: &format!("{}/{slug}", access.course.slug),
         before: &before.map(describe_for_audit).unwrap_or_default(),

@@ -168,7 +168,7 @@ fn update_ignores_deleted_assignment_in_never_drop_list() {
     let mut class = weighted_class();
     let delete = v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
     class.world.run::<v1::DeleteAssignmentResponse>("ines", Body::DeleteAssignment(delete)).unwrap();
-    let group = list(&class.world.store, &class.course_id).unwrap().remove(0);
+    let group = list(&class.world.store, class.course_id()).unwrap().remove(0);
     let settings = group.settings.unwrap();
     assert_eq!(settings.never_drop.len(), 1);
     let mut update = |never_drop: &[String]| {

@@ -12,6 +12,7 @@ use crate::store::hex::from_hex;
 use crate::store::limits;
 use crate::store::paging::PageRequest;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 
 /// The maximum number of usernames listed in an error.
@@ -25,7 +26,7 @@ pub fn settled_final_grades(
 ) -> Result<Option<v1::GetFinalGradesResponse>> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_instructor()?;
-    if recalculation::is_pending(view.store, &access.course.course_id, view.now_ms)? {
+    if recalculation::is_pending(view.store, access.course.id(), view.now_ms)? {
         return Ok(None);
     }
     get_final_grades(view, request).map(Some)

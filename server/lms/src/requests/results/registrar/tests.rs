@@ -4,9 +4,8 @@ use lectern_proto::internal::v1::command::Body;
 
 use super::*;
 use crate::fixture::Class;
-use crate::store::StoreExt;
-use crate::store::keys::key1;
 use crate::store::tables::Table;
+use crate::store::{StoreExt, tables};
 
 fn export(class: &Class, username: &str, without_others: bool) -> std::result::Result<(String, u32), String> {
     let request = v1::GetFinalGradesRequest { course: "cs101".into(), without_others };
@@ -40,10 +39,10 @@ fn exports_final_grades_by_sis_id() {
     for (who, reason) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
         assert_eq!(export(&class, who, false).unwrap_err(), reason);
     }
-    let key = key1(&class.bob);
-    let mut bob: UserRecord = class.world.store.record(Table::Users, &key).unwrap().unwrap();
+    let key = UserId::new(&class.bob);
+    let mut bob: UserRecord = class.world.store.get(tables::Users, key).unwrap().unwrap();
     bob.user.as_mut().unwrap().sis_user_id.clear();
-    class.put(Table::Users, key, &bob);
+    class.put(Table::Users, tables::Users.key(key), &bob);
     assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
     let (csv, others) = export(&class, "ines", true).unwrap();
     assert!(!csv.contains("bob") && csv.contains("sis-ada") && others == 1);

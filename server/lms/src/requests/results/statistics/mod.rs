@@ -9,6 +9,7 @@ use crate::access::context::View;
 use crate::records::{assignment, audience};
 use crate::requests::results::gradebook::Gradebook;
 use crate::store::limits;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// Returns the mean, median, quartiles and histogram of the current students' scores for an assignment. If the request
@@ -22,11 +23,11 @@ pub fn get_statistics(view: &View<'_>, request: &v1::GetStatisticsRequest) -> Re
     };
     let possible = assignment.as_ref().map_or(0, assignment::points_possible);
     let mut sheet = Gradebook::open(view, &request.course)?;
-    let column = assignment.as_ref().map(|assignment| sheet.column_index(&assignment.assignment_id));
+    let column = assignment.as_ref().map(|assignment| sheet.column_index(assignment.id()));
     let (mut students, mut values, mut percents) = (0, Vec::new(), Vec::new());
     sheet.each_student(limits::STUDENTS_COUNTED, |sheet, enrollment: &EnrollmentRecord| {
         if let Some(assignment) = &assignment
-            && !audience::includes(view.store, assignment, &enrollment.user_id)?
+            && !audience::includes(view.store, assignment, enrollment.user_id())?
         {
             return Ok(());
         }

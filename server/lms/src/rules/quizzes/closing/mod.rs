@@ -22,7 +22,8 @@ use crate::records::assignment;
 use crate::records::quizzes::{attempt, quiz, time};
 use crate::rules::quizzes::completion;
 use crate::rules::schedule;
-use crate::store::keys::{ID_BYTES, key1, key2, key3};
+use crate::store::keys::{ID_BYTES, Parts as _};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult};
@@ -48,7 +49,7 @@ pub(crate) fn schedule_close(
             user_id: attempt.user_id.clone(),
             attempt: attempt.attempt,
         };
-        let id = [b"quiz ", &*key3(&attempt.assignment_id, &attempt.user_id, attempt.attempt)].concat();
+        let id = ("quiz ", attempt.assignment_id(), attempt.user_id(), attempt.attempt).encode();
         schedule::at(
             tx,
             end.saturating_add(1).max(tx.now_ms()),
@@ -65,9 +66,9 @@ pub(crate) fn notify_of_outage(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     for _ in 0..MAX_NOTIFIED_QUIZZES {
         let last = tx.store.range(Table::OpenQuizAttempts, &[], before.as_deref(), Order::Descending, 1)?.pop();
         let Some((mut owner, number)) = last else { break };
-        let open = tx.store.record(tables::QuizAttempts, &[&*owner, &*number].concat())?;
+        let open = tx.store.get(tables::QuizAttempts, tables::QuizAttempts.parts(&[&*owner, &*number].concat()))?;
         if let Some(open) = open {
-            tx.event(EventKind::Quiz, &open.course_id, &open.assignment_id, Audience::Course);
+            tx.event(EventKind::Quiz, open.course_id(), &open.assignment_id, Audience::Course);
         }
         // Skip to the next quiz, so that each quiz gets one event however many students are taking it.
         owner.truncate(ID_BYTES);
@@ -82,27 +83,27 @@ pub(crate) fn reschedule(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    affected: Option<&BTreeSet<String>>,
+    affected: Option<&BTreeSet<UserIdBuf>>,
 ) -> Result<()> {
     if let Some(students) = affected {
         return Ok(reschedule_students(tx, course, assignment, students)?);
     }
-    if !attempt::has_no_open_attempts(&*tx.store, &assignment.assignment_id)? {
-        schedule_batch(tx, assignment, "");
+    if !attempt::has_no_open_attempts(&*tx.store, assignment.id())? {
+        schedule_batch(tx, assignment, UserId::new(""));
     }
     Ok(())
 }
 
 /// Reschedules the open attempts of all quizzes in a course, because a changed late rule can move their closing times.
 pub(crate) fn reschedule_for_late_rule(tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
-    for assignment in crate::records::assignment::published_assignments(&*tx.store, &course.course_id)? {
+    for assignment in crate::records::assignment::published_assignments(&*tx.store, course.id())? {
         reschedule(tx, course, &assignment, None)?;
     }
     Ok(())
 }
 
 /// Adds a job that reschedules the next batch of a quiz's open attempts, starting after `after_user_id`.
-fn schedule_batch(tx: &mut Tx<'_, '_>, quiz: &AssignmentRecord, after_user_id: &str) {
+fn schedule_batch(tx: &mut Tx<'_, '_>, quiz: &AssignmentRecord, after_user_id: &UserId) {
     let (course_id, assignment_id) = (quiz.course_id.clone(), quiz.assignment_id.clone());
     let id = [b"quiz watch ", assignment_id.as_bytes(), after_user_id.as_bytes()].concat();
     let entry = ScheduledQuizWatch { course_id, assignment_id, after_user_id: after_user_id.into() };
@@ -111,10 +112,10 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, quiz: &AssignmentRecord, after_user_id: &
 
 /// Reschedules the closing of the next batch of open attempts. Returns the number of attempts in the batch.
 pub(crate) fn reschedule_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledQuizWatch) -> Result<usize> {
-    let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
-    let quiz = tx.store.record(tables::Assignments, &key2(&entry.course_id, &entry.assignment_id))?;
+    let course = tx.store.get(tables::Courses, entry.course_id())?;
+    let quiz = tx.store.get(tables::Assignments, (entry.course_id(), entry.assignment_id()))?;
     let (Some(course), Some(quiz)) = (course, quiz) else { return Ok(0) };
-    let user_ids = attempt::users_with_open_attempt(&*tx.store, &quiz.assignment_id, &entry.after_user_id, BATCH)?;
+    let user_ids = attempt::users_with_open_attempt(&*tx.store, quiz.assignment_id(), entry.after_user_id(), BATCH)?;
     reschedule_students(tx, &course, &quiz, &user_ids)?;
     if let Some(last) = user_ids.last().filter(|_| user_ids.len() == BATCH) {
         schedule_batch(tx, &quiz, last);
@@ -127,10 +128,10 @@ fn reschedule_students<'u>(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_ids: impl IntoIterator<Item = &'u String>,
+    user_ids: impl IntoIterator<Item = &'u UserIdBuf>,
 ) -> StoreResult<()> {
     for user_id in user_ids {
-        let latest = attempt::latest(&*tx.store, &assignment.assignment_id, user_id)?;
+        let latest = attempt::latest(&*tx.store, assignment.id(), user_id)?;
         if let Some(open) = latest.filter(attempt::is_in_progress) {
             schedule_close(tx, course, assignment, &open)?;
         }
@@ -140,7 +141,7 @@ fn reschedule_students<'u>(
 
 /// Reschedules the open attempts of every quiz in a course that has just been completed.
 pub(crate) fn reschedule_completed_course(tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
-    let published = assignment::published_assignments(&*tx.store, &course.course_id)?;
+    let published = assignment::published_assignments(&*tx.store, course.id())?;
     for quiz in published.iter().filter(|assignment| quiz::is_quiz(assignment)) {
         reschedule(tx, course, quiz, None)?;
     }
@@ -149,10 +150,10 @@ pub(crate) fn reschedule_completed_course(tx: &mut Tx<'_, '_>, course: &CourseRe
 
 /// Runs a scheduled job that closes an attempt if its time has run out, and otherwise reschedules itself.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, entry: &ScheduledQuizEnd) -> Result<()> {
-    let key = key3(&entry.assignment_id, &entry.user_id, entry.attempt);
-    let attempt = tx.store.record(tables::QuizAttempts, &key)?;
-    let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
-    let assignment = tx.store.record(tables::Assignments, &key2(&entry.course_id, &entry.assignment_id))?;
+    let key = (entry.assignment_id(), entry.user_id(), entry.attempt);
+    let attempt = tx.store.get(tables::QuizAttempts, key)?;
+    let course = tx.store.get(tables::Courses, entry.course_id())?;
+    let assignment = tx.store.get(tables::Assignments, (entry.course_id(), entry.assignment_id()))?;
     let open = attempt.filter(attempt::is_in_progress);
     let (Some(attempt), Some(course), Some(assignment)) = (open, course, assignment) else { return Ok(()) };
     let end = time::ends_at(&*tx.store, &course, &assignment, &attempt)?;

@@ -8,6 +8,7 @@ use crate::jobs::ENTRIES_PER_ADVANCE;
 use crate::records::effective_attempt;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen};
 use crate::rules::quizzes::closing::BATCH;
+use crate::store::prelude::*;
 use crate::store::tables::Table;
 
 #[test]
@@ -205,7 +206,10 @@ fn outage_does_not_consume_time_limit() {
     exam.advance_time(1);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, Some(ends + lost));
     let submission =
-        effective_attempt::of(&exam.class.world.store, &exam.id, &exam.class.ada).unwrap().submission.unwrap();
+        effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&exam.class.ada))
+            .unwrap()
+            .submission
+            .unwrap();
     assert!(!submission.late, "an outage doesn't make the attempt late");
 }
 
@@ -274,7 +278,10 @@ fn course_completion_submits_open_attempt() {
     assert_eq!((done.completed_at_ms, done.score), (Some(answered), Some(2 * POINT)));
     assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
     let submission =
-        effective_attempt::of(&exam.class.world.store, &exam.id, &exam.class.ada).unwrap().submission.unwrap();
+        effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&exam.class.ada))
+            .unwrap()
+            .submission
+            .unwrap();
     assert!(!submission.late, "it was answered before it was due");
 }
 

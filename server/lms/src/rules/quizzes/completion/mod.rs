@@ -24,6 +24,7 @@ use crate::rules::new_attempt::add_attempt;
 use crate::rules::quizzes::{attempt_record, curves, exams, quiz_evidence};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, settle, usage};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreResult, levels, tables};
 
@@ -46,7 +47,7 @@ pub(crate) fn complete(
     exams::end(tx, &attempt);
     submit(tx, course, assignment, &attempt, ended)?;
     let cause = if may_lower(&quiz, &attempt) { Cause::Attempt } else { Cause::Rules };
-    update_grade(tx, assignment, &quiz, &attempt.user_id, cause)?;
+    update_grade(tx, assignment, &quiz, attempt.user_id(), cause)?;
     quiz_evidence::record_attempt(tx, course, assignment, &attempt)?;
     attempt_record::notify(tx, &attempt);
     Ok(attempt)
@@ -101,9 +102,9 @@ pub(crate) fn rescore_attempt(
     if levels::has_score_causes(&*tx.store)? {
         settle_answers(tx, assignment, &quiz, &attempt, cause)?;
     } else if settle::is_active(&*tx.store)? {
-        settle::answers_scored(tx, assignment, &attempt.user_id, cause)?;
+        settle::answers_scored(tx, assignment, attempt.user_id(), cause)?;
     } else {
-        quiz_grade::enter(tx, assignment, &quiz, &attempt.user_id, true)?;
+        quiz_grade::enter(tx, assignment, &quiz, attempt.user_id(), true)?;
     }
     attempt_record::notify(tx, &attempt);
     Ok(attempt)
@@ -117,8 +118,8 @@ fn settle_answers(
     attempt: &QuizAttemptRecord,
     cause: Cause,
 ) -> Result<()> {
-    let user_id = &attempt.user_id;
-    let Some(grade) = grade::grade(&*tx.store, &assignment.assignment_id, user_id)? else {
+    let user_id = attempt.user_id();
+    let Some(grade) = grade::grade(&*tx.store, assignment.id(), user_id)? else {
         return settle::answers_scored(tx, assignment, user_id, cause);
     };
     let cause = match cause {
@@ -153,7 +154,7 @@ fn submit(
         submission_id: tx.ids.next_id(),
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
-        submitter: Some(by_user(&attempt.user_id)),
+        submitter: Some(by_user(attempt.user_id())),
         submitted_at_ms,
         stamped_at_ms: tx.now_ms(),
         due_at_ms: dates.due_at_ms,
@@ -163,8 +164,8 @@ fn submit(
         idempotency_key: tx.idempotency_key.clone(),
         ..SubmissionRecord::default()
     };
-    usage::add_text(tx, &assignment.course_id, Some(&attempt.user_id), submission.text.len())?;
-    let before = effective_attempt::of(&*tx.store, &assignment.assignment_id, &attempt.user_id)?;
+    usage::add_text(tx, assignment.course_id(), Some(attempt.user_id()), submission.text.len())?;
+    let before = effective_attempt::of(&*tx.store, assignment.id(), attempt.user_id())?;
     add_attempt(tx, assignment, &before, submission).map(drop)
 }
 
@@ -188,7 +189,7 @@ pub(crate) fn update_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
-    user_id: &str,
+    user_id: &UserId,
     cause: Cause,
 ) -> Result<()> {
     if settle::is_active(&*tx.store)? {

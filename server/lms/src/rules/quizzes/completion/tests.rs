@@ -6,7 +6,6 @@ use super::*;
 use crate::records::gradebook_rows::Row;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen, settings, single, typed};
 use crate::requests::results::gradebook;
-use crate::store::keys::key2;
 use crate::store::tables::Table;
 
 /// Sets up a four-point quiz that Ada takes twice. She answers only the first question: correctly in her first attempt,
@@ -60,7 +59,9 @@ fn keeps_highest_latest_or_average_score() {
         let ada = exam.class.ada.clone();
         let grade = exam.grade(&ada).unwrap();
         assert_eq!((grade.entered_score, grade.attempt), (score, attempt), "{keep:?}");
-        let counted = effective_attempt::of(&exam.class.world.store, &exam.id, &ada).unwrap().counted;
+        let counted = effective_attempt::of(&exam.class.world.store, AssignmentId::new(&exam.id), UserId::new(&ada))
+            .unwrap()
+            .counted;
         let reason = if attempt == 1 { CountsBecause::Kept } else { CountsBecause::Latest };
         assert_eq!((counted.attempt, counted.because()), (attempt, reason), "{keep:?}");
         assert!(!cell(&exam).needs_grading);
@@ -121,8 +122,8 @@ fn new_attempt_does_not_replace_manual_grade() {
 fn revision_of_removed_grade_is_not_reused() {
     let mut exam = Exam::new();
     // Simulate a removed grade. For example, the score for missing work is removed when the student gets an extension.
-    let key = key2(&exam.id, &exam.class.ada);
-    exam.class.put_raw(Table::RemovedGrades, key, 2_u64.to_be_bytes().into());
+    let key = (AssignmentId::new(&exam.id), UserId::new(&exam.class.ada));
+    exam.class.put_raw(Table::RemovedGrades, tables::RemovedGrades.key(key), 2_u64.to_be_bytes().into());
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(exam.grade(&exam.class.ada).unwrap().revision, 3);
 }
@@ -173,7 +174,7 @@ fn spends_late_day_only_on_better_attempt() {
         let exam = with_late_attempt((5_000, 1), answers);
         let grade = exam.grade(&exam.class.ada).unwrap();
         assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (score * POINT, 0, counted_attempt));
-        let row = Row::read(&exam.class.world.store, &exam.class.course_id, &exam.class.ada).unwrap();
+        let row = Row::read(&exam.class.world.store, exam.class.course_id(), UserId::new(&exam.class.ada)).unwrap();
         assert_eq!(row.cell(1).late_days, spent);
     }
 }

@@ -11,8 +11,8 @@ use lectern_proto::v1::{CourseState, EnrollmentState, EnrollmentType};
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::quizzes::attempt::is_in_progress;
-use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables};
 
@@ -22,7 +22,7 @@ const MAX_RUNNING: usize = 100;
 /// Records a new attempt as a running exam, if the quiz is an exam.
 pub(crate) fn begin(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
     if attempt.exam && is_in_progress(attempt) {
-        let key = key2(&attempt.user_id, &attempt.assignment_id);
+        let key = (attempt.user_id(), attempt.assignment_id());
         tx.put_raw(tables::RunningExams, key, attempt.course_id.clone().into_bytes());
     }
 }
@@ -30,7 +30,7 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
 /// Removes a finished attempt from the running exams.
 pub(crate) fn end(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
     if attempt.exam {
-        tx.delete(tables::RunningExams, key2(&attempt.user_id, &attempt.assignment_id));
+        tx.delete(tables::RunningExams, (attempt.user_id(), attempt.assignment_id()));
     }
 }
 
@@ -38,10 +38,10 @@ pub(crate) fn end(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
 ///
 /// Call this before saving anything that other students could read. Submissions are exempt, because they may be due
 /// during the exam and the staff see them.
-pub(crate) fn require_no_running_exam(store: &dyn Store, user_id: &str) -> Result<()> {
-    for (key, course_id) in store.prefix(tables::RunningExams, &key1(user_id), None, Order::Ascending, MAX_RUNNING)? {
-        let (course_id, assignment_id) =
-            (String::from_utf8_lossy(&course_id), String::from_utf8_lossy(&key[ID_BYTES..]));
+pub(crate) fn require_no_running_exam(store: &dyn Store, user_id: &UserId) -> Result<()> {
+    for (key, course_id) in store.prefix(tables::RunningExams, user_id, None, Order::Ascending, MAX_RUNNING)? {
+        let course_id = CourseId::decode(&course_id);
+        let (_, assignment_id) = tables::RunningExams.parts(&key);
         let course = lookup::course(store, &course_id)?.unwrap_or_default();
         if !can_submit(store, &course, user_id)? {
             continue;
@@ -54,8 +54,8 @@ pub(crate) fn require_no_running_exam(store: &dyn Store, user_id: &str) -> Resul
 }
 
 /// Returns true if the user is an active student and the course is available, so they can still submit an exam.
-fn can_submit(store: &dyn Store, course: &CourseRecord, user_id: &str) -> StoreResult<bool> {
-    let enrollment = enrollment::find(store, &course.course_id, user_id)?;
+fn can_submit(store: &dyn Store, course: &CourseRecord, user_id: &UserId) -> StoreResult<bool> {
+    let enrollment = enrollment::find(store, course.id(), user_id)?;
     let is_active_student =
         enrollment.is_some_and(|it| it.r#type() == EnrollmentType::Student && it.state() == EnrollmentState::Active);
     Ok(is_active_student && course.state() == CourseState::Available)

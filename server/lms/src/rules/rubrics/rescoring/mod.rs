@@ -15,8 +15,8 @@ use crate::records::{anonymous, effective_attempt, grade, rubric};
 use crate::rules::rubrics::score;
 use crate::rules::settle::{Cause, batches};
 use crate::rules::{checks, schedule, settle};
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::trail;
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, levels, lookup, tables};
 
@@ -34,8 +34,8 @@ pub(crate) struct Rescored {
 
 /// Runs a scheduled batch and returns the number of markings read. Does nothing if the rubric has changed again.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledRescore) -> Result<usize> {
-    let course = tx.store.record(tables::Courses, &key1(&job.course_id))?;
-    let assignment = tx.store.record(tables::Assignments, &key2(&job.course_id, &job.assignment_id))?;
+    let course = tx.store.get(tables::Courses, job.course_id())?;
+    let assignment = tx.store.get(tables::Assignments, (job.course_id(), job.assignment_id()))?;
     let (Some(course), Some(assignment)) = (course, assignment) else { return Ok(0) };
     let rubric = rubric::record(&*tx.store, &assignment)?;
     if rubric.revision != job.revision {
@@ -54,9 +54,8 @@ pub(crate) fn rescore_batch(
     job: &ScheduledRescore,
 ) -> Result<Rescored> {
     let after = (!job.after_key.is_empty()).then_some(&*job.after_key);
-    let prefix = key1(&assignment.assignment_id);
     let size = tx.store.batch_size(BATCH);
-    let rows = tx.store.records(tables::Markings, &prefix, after, Order::Ascending, size)?;
+    let rows = tx.store.records(tables::Markings, assignment.id(), after, Order::Ascending, size)?;
     let reason = reason(&*tx.store, job)?;
     let mut changed = 0;
     let mut markings: Vec<&MarkingRecord> = rows.iter().map(|(_, marking)| marking).collect();
@@ -79,7 +78,7 @@ pub(crate) fn rescore_batch(
 
 /// Returns the reason that the audit trail gives for each changed grade.
 pub(super) fn reason(store: &dyn Store, job: &ScheduledRescore) -> Result<Words> {
-    let username = lookup::person(store, &job.actor_user_id)?.username;
+    let username = lookup::person(store, job.actor_user_id())?.username;
     Ok(match &*job.reason {
         "" => trail::rubric_changed_by(&username),
         reason => trail::rubric_changed_because(&username, &reason),
@@ -96,7 +95,7 @@ fn follow_points(tx: &mut Tx<'_, '_>, job: &ScheduledRescore) -> Result<()> {
         assignment_ids: vec![job.assignment_id.clone()],
         former_points: job.former_points,
         lower: job.lower,
-        ..batches::job(&job.course_id)
+        ..batches::job(job.course_id())
     };
     Ok(batches::queue(tx, recalculation, None)?)
 }
@@ -110,7 +109,7 @@ fn rescore(
     before: &MarkingRecord,
     (job, reason): (&ScheduledRescore, &Words),
 ) -> Result<bool> {
-    let grade = grade::grade(&*tx.store, &assignment.assignment_id, &before.user_id)?;
+    let grade = grade::grade(&*tx.store, assignment.id(), before.user_id())?;
     if rubric.criteria.is_empty() {
         // The rubric was removed. Keep the grade, and take graded work out of the grading queue.
         let is_graded = grade.is_some_and(|grade| grade.attempt == before.attempt);
@@ -148,14 +147,14 @@ fn rescore(
             is_rescored && !(is_protected && settle::freeze_if_lower(tx, course, assignment, grade, score)?)
         }
         Some(grade) => {
-            let (user_id, waive_late) = (&marking.user_id, marking.waive_late);
+            let (user_id, waive_late) = (marking.user_id(), marking.waive_late);
             let deducted = grade::late_deduction(&*tx.store, assignment, user_id, marking.attempt, waive_late, score)?;
             // If the score is unchanged, never raise the late deduction. Rewording a rubric must not cost points.
             grade.entered_score != score || grade.points_deducted > deducted
         }
     };
     if grade_changes {
-        let student = lookup::person(&*tx.store, &marking.user_id)?;
+        let student = lookup::person(&*tx.store, marking.user_id())?;
         // Marks set by the checker have no grader.
         let manual_marks = marking.marks.iter().filter(|mark| !mark.grader_user_id.is_empty());
         let last_grader = manual_marks.max_by_key(|mark| mark.marked_at_ms).map(|mark| &mark.grader_user_id);
@@ -166,8 +165,8 @@ fn rescore(
             course,
             assignment,
             student: &student,
-            grader_user_id: &grader_user_id,
-            adjusted_by_user_id: &job.actor_user_id,
+            grader_user_id: UserId::new(&grader_user_id),
+            adjusted_by_user_id: job.actor_user_id(),
             action: "grade.rubric",
             reason,
             cause: Cause::of_rules(job.lower),
@@ -240,7 +239,7 @@ fn should_become_grade(tx: &Tx<'_, '_>, marking: &MarkingRecord, grade: Option<&
             return Ok(false);
         }
     }
-    Ok(effective_attempt::attempt(&*tx.store, &marking.assignment_id, &marking.user_id)? == marking.attempt)
+    Ok(effective_attempt::attempt(&*tx.store, marking.assignment_id(), marking.user_id())? == marking.attempt)
 }
 
 #[cfg(test)]

@@ -146,7 +146,11 @@ fn completed_marking_replaces_outdated_grade() {
     fixture.mark_all("ada");
     fixture.class.submission(&fixture.assignment_id, &ada, 2, false);
     let missing = GradeRecord { user_id: bob.clone(), automatic: true, revision: 1, ..GradeRecord::default() };
-    fixture.class.put(Table::Grades, key2(&fixture.assignment_id, &bob), &missing);
+    fixture.class.put(
+        Table::Grades,
+        tables::Grades.key((AssignmentId::new(&fixture.assignment_id), UserId::new(&bob))),
+        &missing,
+    );
     let marks = [mark("right", 0, &["l3"]), mark("tests", 0, &["l1"])];
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &marks) };
     fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(second)).unwrap();

@@ -1,10 +1,9 @@
 //! A posted score falls only with consent, by a lower score for that student, or by their own new attempt.
 
-use lectern_proto::POINT;
 use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1;
 use lectern_proto::v1::grade_rule::How;
+use lectern_proto::{POINT, v1};
 
 use super::{both, large_class, late_class, rule};
 use crate::fixture::{Class, HOUR_MS};
@@ -17,6 +16,7 @@ use crate::rules::settle::fixture::{
     stored, update,
 };
 use crate::rules::settle::{Cause, put_grade, remove_grade};
+use crate::store::prelude::*;
 
 /// Returns a class in which Ada's 90 minus 20 is frozen, because the rules would deduct 50.
 fn frozen_class(level: u32) -> Class {
@@ -44,9 +44,9 @@ fn every_write_checks_its_cause() {
             preview::run(view, |tx| {
                 match after {
                     Some(after) => put_grade(tx, &hw1, Some(&before), after, cause)?,
-                    None => remove_grade(tx, &hw1, &class.ada, Some(&before), cause).map(drop)?,
+                    None => remove_grade(tx, &hw1, UserId::new(&class.ada), Some(&before), cause).map(drop)?,
                 }
-                grade::grade(&*tx.store, &hw1.assignment_id, &class.ada)
+                grade::grade(&*tx.store, hw1.assignment_id(), UserId::new(&class.ada))
             })
         });
         assert_eq!(written.unwrap().map(|it| (grade::score(&it) / POINT, it.frozen.is_some())), expected, "{cause:?}");

@@ -8,6 +8,7 @@ use crate::fixture::{Class, HOUR_MS};
 use crate::records::gradebook_rows::Row;
 use crate::requests::coursework::attempts;
 use crate::requests::grading::audit;
+use crate::store::prelude::*;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
@@ -68,7 +69,7 @@ fn choose(class: &mut Class, attempt: u32) {
 }
 
 fn cell(class: &Class) -> crate::records::gradebook_rows::Cell {
-    Row::read(&class.world.store, &class.course_id, &class.ada).unwrap().cell(1)
+    Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap().cell(1)
 }
 
 /// Returns the action, old value and new value of each audit entry for reduced lateness, newest first.

@@ -24,9 +24,9 @@ use crate::requests::checks::fixture::{CheckFixture, graded, report};
 use crate::requests::grading::recalculation::{explain_scores, preview_rule_changes};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
 use crate::requests::quizzes::fixture::{Exam, chosen, item};
-use crate::store::keys::key2;
-use crate::store::lookup;
+use crate::store::prelude::*;
 use crate::store::tables::Table;
+use crate::store::{lookup, tables};
 
 /// Returns a class in which Ada and Bob submitted `hw1` a day late, with a deduction of 20 % per day. Both have 90
 /// points minus a deduction of 20. Only Ada's grade is posted.
@@ -117,7 +117,11 @@ fn raising_feature_level_leaves_grades_unchanged() {
         let hw1 = assignment(&class, "hw1");
         let (course_id, assignment_id) = (hw1.course_id, hw1.assignment_id);
         let sweep = schedule_record::What::Recheck(ScheduledRecheck { course_id, assignment_id, ..Default::default() });
-        class.put(Table::Schedule, key2(class.world.now_ms, "sweep"), &ScheduleRecord { what: Some(sweep) });
+        class.put(
+            Table::Schedule,
+            tables::Schedule.key((class.world.now_ms, b"sweep")),
+            &ScheduleRecord { what: Some(sweep) },
+        );
         class.advance(0);
         class.assignment("hw2", 10, |it| it.due_at_ms = Some(0));
         class.submit("ada", "hw2", "late", "").unwrap();
@@ -449,7 +453,7 @@ fn regrade_accepts_score_before_or_after_deduction() {
 
 fn due_of_ada(class: &Class) -> Option<i64> {
     let course = lookup::course(&class.world.store, "cs101").unwrap().unwrap();
-    dates::effective(&class.world.store, &course, &assignment(class, "hw1"), &class.ada).unwrap().due_at_ms
+    dates::effective(&class.world.store, &course, &assignment(class, "hw1"), UserId::new(&class.ada)).unwrap().due_at_ms
 }
 
 #[test]
@@ -516,7 +520,7 @@ pub(super) fn large_class(level: u32, more: usize) -> Class {
 #[test]
 fn large_course_is_recalculated_in_batches() {
     let mut class = large_class(10, 600);
-    let is_pending = |it: &Class| recalculation::is_pending(&it.world.store, &it.course_id, it.world.now_ms).unwrap();
+    let is_pending = |it: &Class| recalculation::is_pending(&it.world.store, it.course_id(), it.world.now_ms).unwrap();
     let request = new_policy(&class, daily(30, 0), true);
     assert_eq!(preview(&class, std::slice::from_ref(&request)).down, 602);
     send(&mut class, request);

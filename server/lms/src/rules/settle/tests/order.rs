@@ -11,6 +11,7 @@ use crate::fixture::{Class, HOUR_MS};
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::policy;
 use crate::rules::settle::fixture::{apply, caches, daily, extend, new_policy, post, recalculate, set_grade, update};
+use crate::store::prelude::*;
 
 const SLUGS: [&str; 3] = ["hw1", "hw2", "hw3"];
 
@@ -130,8 +131,8 @@ fn run(events: &[Event], picks: &[usize]) -> Class {
 
 /// Returns Ada's and Bob's gradebook cells. Clears the fields that may depend on the order of events.
 fn gradebook(class: &Class) -> Vec<Cell> {
-    let rows =
-        [&class.ada, &class.bob].map(|user_id| Row::read(&class.world.store, &class.course_id, user_id).unwrap());
+    let rows = [&class.ada, &class.bob]
+        .map(|user_id| Row::read(&class.world.store, class.course_id(), UserId::new(user_id)).unwrap());
     let cells = rows.iter().flat_map(|row| (1..=3).map(|number| row.cell(number)));
     cells.map(|cell| Cell { posted: false, needs_grading: false, grade_revision: 0, ..cell }).collect()
 }
@@ -160,7 +161,7 @@ proptest! {
             prop_assert!(caches(&class) == settled, "deriving from scratch changed something");
 
             let cells = gradebook(&class);
-            let bank = policy::read(&class.world.store, &class.course_id).unwrap().policy.unwrap().late_days;
+            let bank = policy::read(&class.world.store, class.course_id()).unwrap().policy.unwrap().late_days;
             prop_assert!(cells[..3].iter().map(|cell| cell.late_days).sum::<u32>() <= bank);
             results.push(cells);
         }

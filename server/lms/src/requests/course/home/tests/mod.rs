@@ -83,8 +83,8 @@ fn quiz_in_progress_stays_listed_after_closing() {
         settings.submission_types = vec![v1::SubmissionType::Quiz.into()];
         (settings.due_at_ms, settings.lock_at_ms) = (closed, closed);
     });
-    let key = key2(&quiz, &class.ada);
-    class.put_raw(Table::OpenQuizAttempts, key, 1_u32.to_be_bytes().into());
+    let key = (AssignmentId::new(&quiz), UserId::new(&class.ada));
+    class.put_raw(Table::OpenQuizAttempts, tables::OpenQuizAttempts.key(key), 1_u32.to_be_bytes().into());
     assert_eq!(due(&class, "ada"), [("q1".to_owned(), false, false)]);
     assert!(home(&class, "ada").due[0].under_way, "the attempt is in progress");
     assert_eq!(due(&class, "bob"), []);
@@ -152,7 +152,7 @@ fn pending_work_and_unread_items_are_counted() {
     for state in [ExtensionState::Pending, ExtensionState::Pending, ExtensionState::Declined] {
         let id = class.world.id();
         let request = ExtensionRequestRecord { state: state.into(), ..ExtensionRequestRecord::default() };
-        let key = key2(&class.course_id, &id);
+        let key = tables::ExtensionRequests.key((class.course_id(), &id));
         class.put(Table::ExtensionRequests, key.clone(), &request);
         if state == ExtensionState::Pending {
             class.put(Table::PendingExtensionRequests, key, &request);

@@ -9,6 +9,7 @@ use crate::requests::course::{courses, search};
 use crate::requests::coursework::assignments;
 use crate::requests::messages::{announcements, notifications};
 use crate::requests::quizzes::fixture::{Exam, add_items, item, settings, single};
+use crate::store::prelude::*;
 
 const COMMENTED: &str = "Count. <!-- eleventy -->";
 
@@ -164,9 +165,9 @@ fn only_staff_read_comments_in_texts() {
         assert_eq!(counts(format!("{read:?}")), (3, comments), "{who}");
     }
     let course_id = updated.course.unwrap().course_id;
-    let documents = search::documents(&class.world.store, &course_id).unwrap();
+    let documents = search::documents(&class.world.store, CourseId::new(&course_id)).unwrap();
     let indexed: Vec<_> =
-        documents.iter().map(|it| search::text(&class.world.store, &course_id, it).unwrap()).collect();
+        documents.iter().map(|it| search::text(&class.world.store, CourseId::new(&course_id), it).unwrap()).collect();
     assert_eq!(counts(format!("{indexed:?}")), (2, 0));
 }
 

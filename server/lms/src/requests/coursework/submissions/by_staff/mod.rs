@@ -12,6 +12,7 @@ use crate::records::{anonymous, dates, grade, submission};
 use crate::requests::coursework::uploads;
 use crate::rules::{anonymity, audit, stored_files, team_work, usage};
 use crate::store::phrases::{because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
 
@@ -40,7 +41,7 @@ pub(crate) fn submit_for_student(
     if at_ms > tx.now_ms() {
         return refuse(because::submitted_in_future(&dates::rfc3339(at_ms)));
     }
-    let dates = dates::effective(&*tx.store, &access.course, &assignment, &student.user_id)?;
+    let dates = dates::effective(&*tx.store, &access.course, &assignment, student.user_id())?;
     let settings = assignment.settings.clone().unwrap_or_default();
     let target = SubmissionTarget { access, assignment, settings, dates };
 
@@ -51,14 +52,14 @@ pub(crate) fn submit_for_student(
         require_type(&target, SubmissionType::Text)?;
         validate::body(&names::the_text(), &request.text, max_text_bytes(&target.settings))?;
     }
-    let (file_ids, directory) = store_upload(tx, &target, request, &student.user_id)?;
+    let (file_ids, directory) = store_upload(tx, &target, request, student.user_id())?;
     let SubmissionTarget { access, assignment, .. } = &target;
-    usage::add_text(tx, &assignment.course_id, Some(&student.user_id), request.text.len())?;
+    usage::add_text(tx, assignment.course_id(), Some(student.user_id()), request.text.len())?;
     let record = SubmissionRecord {
         submission_id: tx.ids.next_id(),
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
-        submitter: Some(submission::by_user(&student.user_id)),
+        submitter: Some(submission::by_user(student.user_id())),
         submitted_at_ms: at_ms,
         stamped_at_ms: tx.now_ms(),
         due_at_ms: dates.due_at_ms,
@@ -74,14 +75,14 @@ pub(crate) fn submit_for_student(
     let (record, counted) = team_work::submit(tx, assignment, record)?;
 
     let entry = audit::Entry {
-        course_id: &assignment.course_id,
+        course_id: assignment.course_id(),
         action: "submission.by-staff",
         subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
         after: &trail::submitted_by_staff(&record.attempt, &dates::rfc3339(at_ms)),
         reason: &reason,
         ..audit::Entry::default()
     };
-    anonymity::write_audit(tx, assignment, &student.user_id, entry)?;
+    anonymity::write_audit(tx, assignment, student.user_id(), entry)?;
     Ok(v1::SubmitForStudentResponse {
         student: Some(student),
         attempt: record.attempt,
@@ -96,12 +97,12 @@ fn store_upload(
     tx: &mut Tx<'_, '_>,
     target: &SubmissionTarget,
     request: &v1::SubmitForStudentRequest,
-    user_id: &str,
+    user_id: &UserId,
 ) -> Result<(Vec<String>, bool)> {
     if request.upload_id.is_empty() {
         return Ok((Vec::new(), false));
     }
-    let session = uploads::course_session(tx, &target.assignment.course_id, &request.upload_id)?;
+    let session = uploads::course_session(tx, target.assignment.course_id(), &request.upload_id)?;
     let directory = request.directory || session.files.iter().any(|file| file.name.contains('/'));
     require_type(target, if directory { SubmissionType::Directory } else { SubmissionType::Files })?;
     check_files(target, &session.files)?;

@@ -5,7 +5,7 @@ use crate::fixture::{Class, HOUR_MS};
 use crate::requests::coursework::attempts;
 use crate::requests::grading::audit;
 use crate::rules::usage;
-use crate::store::keys::key1;
+use crate::store::prelude::*;
 use crate::store::{StoreExt, tables};
 
 /// Returns a class whose assignment `hw1` closed an hour ago. It allows one attempt, of text or Python files.
@@ -69,8 +69,8 @@ fn files_uploaded_by_staff_belong_to_the_student() {
     let upload_id = class.upload("tom", &[("main.py", &b"print(1)"[..])]);
     submit(&mut class, "tom", v1::SubmitForStudentRequest { text: String::new(), upload_id, ..request() }).unwrap();
     let file_id = submission(&class, "ada").files.remove(0).file_id;
-    assert_eq!(class.world.store.record(tables::Files, &key1(&file_id)).unwrap().unwrap().owner_user_id, class.ada);
-    assert_eq!(usage::student_bytes(&class.world.store, &class.course_id, &class.ada).unwrap(), 8);
+    assert_eq!(class.world.store.get(tables::Files, &file_id).unwrap().unwrap().owner_user_id, class.ada);
+    assert_eq!(usage::student_bytes(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap(), 8);
 }
 
 #[test]

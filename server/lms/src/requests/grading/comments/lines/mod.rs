@@ -7,10 +7,11 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::{anonymous, assignment, line_comments, team};
 use crate::rules::{anonymity, audit, usage};
-use crate::store::keys::key3;
 use crate::store::phrases::{Value, because, names, trail};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, StoreExt, limits, lookup, tables, validate};
+use crate::store::tables::Key;
+use crate::store::{StoreExt, limits, lookup, tables, validate};
 
 /// The highest line number accepted for a comment on a file.
 const MAX_LINE: u32 = 100_000_000;
@@ -23,27 +24,28 @@ pub(crate) fn comment_on_line(
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
     let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
-    let key = key3(&assignment.assignment_id, &student.user_id, request.attempt);
-    let Some(submission) = tx.store.record(tables::Submissions, &key)? else {
+    let key = (assignment.id(), student.user_id(), request.attempt);
+    let Some(submission) = tx.store.get(tables::Submissions, key)? else {
         return refuse(because::student_has_no_attempt(&student.username, &request.attempt, &assignment.slug));
     };
     let submission = team::with_text(&*tx.store, submission)?;
-    let key = line_comments::key_prefix(&*tx.store, &assignment, &student.user_id, request.attempt)?;
-    let before = find_editable(tx, &access, &key, &request.comment_id)?;
+    let holder = line_comments::holder(&*tx.store, &assignment, student.user_id(), request.attempt)?;
+    let before = find_editable(tx, &access, (assignment.id(), &holder, request.attempt, &request.comment_id))?;
     let file_id = before.as_ref().map_or(&request.file_id, |before| &before.file_id);
     let (cell, line) = before.as_ref().map_or((request.cell, request.line), |before| (before.cell, before.line));
-    let location = describe_location(&tx.view(), &assignment, &student.user_id, &submission, file_id, (cell, line))?;
+    let location = describe_location(&tx.view(), &assignment, student.user_id(), &submission, file_id, (cell, line))?;
     validate::body(&names::the_comment(), &request.text, limits::MARK_COMMENT_BYTES)?;
     let comment_id = if before.is_some() { request.comment_id.clone() } else { tx.ids.next_id() };
-    let comment_key = [&*key, comment_id.as_bytes()].concat();
-    usage::free_text(tx, &assignment.course_id, None, before.as_ref().map_or(0, |before| before.text.len()))?;
+    let comment_key = (assignment.id(), &*holder, request.attempt, &*comment_id);
+    usage::free_text(tx, assignment.course_id(), None, before.as_ref().map_or(0, |before| before.text.len()))?;
     if request.text.trim().is_empty() {
         if before.is_none() {
             return refuse(because::empty_comment());
         }
         tx.delete(tables::LineComments, comment_key);
     } else {
-        let existing = tx.store.prefix(tables::LineComments, &key, None, Order::Ascending, limits::LINE_COMMENTS)?;
+        let existing =
+            tx.store.keys(tables::LineComments, (assignment.id(), &*holder, request.attempt), limits::LINE_COMMENTS)?;
         if before.is_none() && existing.len() >= limits::LINE_COMMENTS {
             return refuse(because::too_many_comments(&limits::LINE_COMMENTS));
         }
@@ -52,29 +54,31 @@ pub(crate) fn comment_on_line(
             cell,
             line,
             text: request.text.clone(),
-            author_user_id: before.as_ref().map_or(tx.actor.user_id(), |before| &before.author_user_id).into(),
+            author_user_id: before.as_ref().map_or(tx.actor.user_id(), |before| before.author_user_id()).into(),
             written_at_ms: tx.now_ms(),
         };
-        usage::add_text(tx, &assignment.course_id, None, record.text.len())?;
+        usage::add_text(tx, assignment.course_id(), None, record.text.len())?;
         tx.put(tables::LineComments, comment_key, &record);
     }
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "grade.comment",
         subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
         before: &before.as_ref().map_or_else(Words::default, |_| location.clone()),
         after: &if request.text.trim().is_empty() { Words::default() } else { location.clone() },
         reason: &"",
     };
-    anonymity::write_audit(tx, &assignment, &student.user_id, entry)?;
-    let mut readers = team::co_submitters(&*tx.store, &assignment.assignment_id, &student.user_id, request.attempt)?;
-    readers.push(student.user_id);
+    anonymity::write_audit(tx, &assignment, student.user_id(), entry)?;
+    let mut readers = team::co_submitters(&*tx.store, assignment.id(), student.user_id(), request.attempt)?;
+    readers.push(student.user_id().to_owned());
     for reader in readers {
         let is_visible = line_comments::is_visible_to_student(&*tx.store, &assignment, &reader, request.attempt)?;
-        let audience = if is_visible { Audience::UserAndStaff(reader) } else { Audience::StaffOf(reader) };
-        tx.event(EventKind::Submission, &assignment.course_id, &assignment.assignment_id, audience);
+        let audience =
+            if is_visible { Audience::UserAndStaff(reader.into()) } else { Audience::StaffOf(reader.into()) };
+        tx.event(EventKind::Submission, assignment.course_id(), &assignment.assignment_id, audience);
     }
-    Ok(v1::CommentOnLineResponse { comments: line_comments::all(&*tx.store, &key)? })
+    let comments = line_comments::all(&*tx.store, (assignment.id(), &holder, request.attempt))?;
+    Ok(v1::CommentOnLineResponse { comments })
 }
 
 /// Looks up the comment to edit, or returns `None` if `comment_id` is empty. Instructors can edit any comment, other
@@ -82,17 +86,16 @@ pub(crate) fn comment_on_line(
 fn find_editable(
     tx: &Tx<'_, '_>,
     access: &CourseAccess,
-    attempt_key: &[u8],
-    comment_id: &str,
+    key: Key<'_, tables::LineComments>,
 ) -> Result<Option<LineCommentRecord>> {
+    let (.., comment_id) = key;
     if comment_id.is_empty() {
         return Ok(None);
     }
-    let key = [attempt_key, comment_id.as_bytes()].concat();
-    let record = tx.store.record(tables::LineComments, &key)?;
+    let record = tx.store.get(tables::LineComments, key)?;
     let record = record.ok_or_else(because::comment_gone)?;
     if record.author_user_id != tx.actor.user_id() && !access.is_instructor() {
-        let author = lookup::person(&*tx.store, &record.author_user_id)?.name;
+        let author = lookup::person(&*tx.store, record.author_user_id())?.name;
         return refuse(because::not_your_comment(&author));
     }
     Ok(Some(record))
@@ -103,7 +106,7 @@ fn find_editable(
 fn describe_location(
     view: &View<'_>,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     submission: &SubmissionRecord,
     file_id: &str,
     (cell, line): (u32, u32),

@@ -6,8 +6,8 @@ use lectern_proto::v1;
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::rules::usage;
-use crate::store::keys::{ID_BYTES, NO_ID, key2, key3};
 use crate::store::phrases::{because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
@@ -18,7 +18,7 @@ pub(crate) fn save_comment(tx: &mut Tx<'_, '_>, request: &v1::SaveCommentRequest
         return refuse(because::empty_saved_comment());
     }
     validate::body(&names::the_comment(), &request.text, limits::MARK_COMMENT_BYTES)?;
-    let owner = if request.shared { NO_ID.to_owned() } else { tx.actor.user_id().to_owned() };
+    let owner = if request.shared { UserId::NONE } else { tx.actor.user_id() }.to_owned();
     let mut record = SavedCommentRecord {
         text: request.text.clone(),
         author_user_id: tx.actor.user_id().into(),
@@ -30,16 +30,16 @@ pub(crate) fn save_comment(tx: &mut Tx<'_, '_>, request: &v1::SaveCommentRequest
     } else {
         let (key, before) = find_editable(tx, &access, &comment_id)?;
         record.author_user_id = before.author_user_id;
-        usage::free_text(tx, &access.course.course_id, None, before.text.len())?;
-        tx.delete(tables::SavedComments, key);
+        usage::free_text(tx, access.course.id(), None, before.text.len())?;
+        tx.delete_row(tables::SavedComments, key);
     }
-    let prefix = key2(&access.course.course_id, &owner);
-    let existing = tx.store.prefix(tables::SavedComments, &prefix, None, Order::Ascending, limits::SAVED_COMMENTS)?;
+    let prefix = (access.course.id(), &*owner);
+    let existing = tx.store.prefix(tables::SavedComments, prefix, None, Order::Ascending, limits::SAVED_COMMENTS)?;
     if existing.len() >= limits::SAVED_COMMENTS {
         return refuse(because::too_many_saved_comments(&limits::SAVED_COMMENTS));
     }
-    usage::add_text(tx, &access.course.course_id, None, record.text.len())?;
-    tx.put(tables::SavedComments, key3(&access.course.course_id, &owner, &comment_id), &record);
+    usage::add_text(tx, access.course.id(), None, record.text.len())?;
+    tx.put(tables::SavedComments, (access.course.id(), &owner, &comment_id), &record);
     let comment = to_proto(&*tx.store, comment_id, record, request.shared)?;
     Ok(v1::SaveCommentResponse { comment: Some(comment) })
 }
@@ -51,8 +51,8 @@ pub(crate) fn delete_comment(
 ) -> Result<v1::DeleteCommentResponse> {
     let access = staff_access(tx, &request.course)?;
     let (key, before) = find_editable(tx, &access, &request.comment_id)?;
-    usage::free_text(tx, &access.course.course_id, None, before.text.len())?;
-    tx.delete(tables::SavedComments, key);
+    usage::free_text(tx, access.course.id(), None, before.text.len())?;
+    tx.delete_row(tables::SavedComments, key);
     Ok(v1::DeleteCommentResponse {})
 }
 
@@ -61,12 +61,11 @@ pub fn list_comments(view: &View<'_>, request: &v1::ListCommentsRequest) -> Resu
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let mut comments = Vec::new();
-    for (owner, shared) in [(view.actor.user_id(), false), (NO_ID, true)] {
-        let prefix = key2(&access.course.course_id, owner);
-        let rows =
-            view.store.records(tables::SavedComments, &prefix, None, Order::Ascending, limits::SAVED_COMMENTS)?;
+    for (owner, shared) in [(view.actor.user_id(), false), (UserId::NONE, true)] {
+        let prefix = (access.course.id(), owner);
+        let rows = view.store.records(tables::SavedComments, prefix, None, Order::Ascending, limits::SAVED_COMMENTS)?;
         for (key, record) in rows {
-            let comment_id = String::from_utf8_lossy(&key[2 * ID_BYTES..]).into_owned();
+            let comment_id = tables::SavedComments.parts(&key).2.to_owned();
             comments.push(to_proto(view.store, comment_id, record, shared)?);
         }
     }
@@ -82,13 +81,13 @@ fn staff_access(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
 /// Instructors can also edit any shared comment.
 fn find_editable(tx: &Tx<'_, '_>, access: &CourseAccess, comment_id: &str) -> Result<(Vec<u8>, SavedCommentRecord)> {
     let me = tx.actor.user_id();
-    for owner in [me, NO_ID] {
-        let key = key3(&access.course.course_id, owner, comment_id);
-        let Some(record) = tx.store.record(tables::SavedComments, &key)? else { continue };
+    for owner in [me, UserId::NONE] {
+        let key = (access.course.id(), owner, comment_id);
+        let Some(record) = tx.store.get(tables::SavedComments, key)? else { continue };
         if record.author_user_id == me || access.is_instructor() {
-            return Ok((key, record));
+            return Ok((tables::SavedComments.key(key), record));
         }
-        let author = lookup::person(&*tx.store, &record.author_user_id)?.name;
+        let author = lookup::person(&*tx.store, record.author_user_id())?.name;
         return refuse(because::not_your_comment(&author));
     }
     Err(because::no_saved_comment().into())
@@ -100,7 +99,7 @@ fn to_proto(
     record: SavedCommentRecord,
     shared: bool,
 ) -> StoreResult<v1::SavedComment> {
-    let author = Some(lookup::person(store, &record.author_user_id)?);
+    let author = Some(lookup::person(store, record.author_user_id())?);
     Ok(v1::SavedComment { comment_id, text: record.text, shared, author, saved_at_ms: record.saved_at_ms })
 }
 

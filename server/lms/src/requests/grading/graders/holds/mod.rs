@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, EventKind};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::{anonymous, assignment};
-use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, decode, limits, lookup, validate};
@@ -24,8 +24,9 @@ const MAX_HOLDS: usize = limits::MAX_PAGE_ROWS;
 pub(crate) fn hold_grading(tx: &mut Tx<'_, '_>, request: &v1::HoldGradingRequest) -> Result<v1::HoldGradingResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
-    let key = key2(&assignment.assignment_id, tx.actor.user_id());
-    let had_hold = tx.store.contains(tables::GradingHolds, &key)?;
+    let me = tx.actor.user_id().to_owned();
+    let key = (assignment.id(), &*me);
+    let had_hold = tx.store.contains(tables::GradingHolds, key)?;
     if request.user.is_empty() {
         tx.delete(tables::GradingHolds, key);
     } else {
@@ -38,9 +39,8 @@ pub(crate) fn hold_grading(tx: &mut Tx<'_, '_>, request: &v1::HoldGradingRequest
         tx.put(tables::GradingHolds, key, &hold);
     }
     if had_hold || !request.user.is_empty() {
-        tx.event(EventKind::GradingHold, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
+        tx.event(EventKind::GradingHold, assignment.course_id(), &assignment.assignment_id, Audience::Staff);
     }
-    let me = tx.actor.user_id();
     let mut holds = active_holds(&tx.view(), &access, &assignment)?;
     holds.retain(|hold| hold.grader.as_ref().is_some_and(|grader| grader.user_id != me));
     Ok(v1::HoldGradingResponse { holds })
@@ -58,17 +58,16 @@ pub fn list_grading_holds(
 }
 
 fn active_holds(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<Vec<v1::GradingHold>> {
-    let prefix = key1(&assignment.assignment_id);
     let mut holds = Vec::new();
-    for (key, bytes) in view.store.prefix(tables::GradingHolds, &prefix, None, Order::Ascending, MAX_HOLDS)? {
+    for (key, bytes) in view.store.prefix(tables::GradingHolds, assignment.id(), None, Order::Ascending, MAX_HOLDS)? {
         let hold: GradingHoldRecord = decode(Table::GradingHolds, &bytes)?;
-        if hold.expires_at_ms <= view.now_ms || !access.sees_user(view.store, &hold.user_id)? {
+        if hold.expires_at_ms <= view.now_ms || !access.sees_user(view.store, hold.user_id())? {
             continue;
         }
-        let grader = std::str::from_utf8(key.get(ID_BYTES..).unwrap_or_default()).unwrap_or_default();
+        let (_, grader) = tables::GradingHolds.parts(&key);
         holds.push(v1::GradingHold {
             grader: Some(lookup::person(view.store, grader)?),
-            student: Some(anonymous::person(view, assignment, &hold.user_id)?),
+            student: Some(anonymous::person(view, assignment, hold.user_id())?),
             criterion: hold.criterion,
             expires_at_ms: hold.expires_at_ms,
         });

@@ -11,8 +11,8 @@ use crate::access::{enrollment, sections};
 use crate::records::{anonymous, assigned_grader, assignment, audience};
 use crate::requests::grading::graders::{notifications, progress};
 use crate::rules::audit;
-use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
@@ -20,7 +20,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, 
 const MAX_ASSIGNED: usize = 20_000;
 
 /// Maps student ids to grader ids.
-pub(crate) type Shares = BTreeMap<String, String>;
+pub(crate) type Shares = BTreeMap<UserIdBuf, UserIdBuf>;
 
 /// Assigns graders to students for one assignment, either by section or by distributing the students evenly.
 pub(crate) fn assign_graders(
@@ -39,42 +39,42 @@ pub(crate) fn assign_graders(
     if grader_ids.is_empty() && by_section.is_empty() && !request.anew {
         return refuse(because::no_graders());
     }
-    let named_students: BTreeSet<String> = request
+    let named_students: BTreeSet<UserIdBuf> = request
         .users
         .iter()
-        .map(|user| Ok(anonymous::student_by_name(&tx.view(), &access, &assignment, user)?.user_id))
+        .map(|user| Ok(anonymous::student_by_name(&tx.view(), &access, &assignment, user)?.user_id().to_owned()))
         .collect::<Result<_>>()?;
     let before = load(&*tx.store, &assignment)?;
-    let former = former_graders(&*tx.store, &access.course.course_id, &before)?;
+    let former = former_graders(&*tx.store, access.course.id(), &before)?;
     let mut after = before.clone();
-    let mut to_assign: Vec<EnrollmentRecord> = enrollment::of_course(&*tx.store, &access.course.course_id)?;
+    let mut to_assign: Vec<EnrollmentRecord> = enrollment::of_course(&*tx.store, access.course.id())?;
     // Students named in the request are reassigned even if they already have a grader.
-    let has_grader = |user_id: &String| before.get(user_id).is_some_and(|grader| !former.contains(grader));
-    let is_selected = |user_id: &String| {
+    let has_grader = |user_id: &UserId| before.get(user_id).is_some_and(|grader| !former.contains(grader));
+    let is_selected = |user_id: &UserId| {
         if named_students.is_empty() { request.anew || !has_grader(user_id) } else { named_students.contains(user_id) }
     };
-    to_assign.retain(|enrollment| enrollment::is_graded_student(enrollment) && is_selected(&enrollment.user_id));
+    to_assign.retain(|enrollment| enrollment::is_graded_student(enrollment) && is_selected(enrollment.user_id()));
     let mut to_assign = audience::only_included(&*tx.store, &assignment, to_assign)?;
     to_assign.truncate(MAX_ASSIGNED);
     for enrollment in &to_assign {
-        after.remove(&enrollment.user_id);
+        after.remove(enrollment.user_id());
     }
-    let mut remaining: Vec<String> = Vec::new();
+    let mut remaining: Vec<UserIdBuf> = Vec::new();
     for it in to_assign {
         let grader = sections::ids(&it).find_map(|id| by_section.get(id)).cloned();
         match grader {
-            Some(grader) => drop(after.insert(it.user_id, grader)),
-            None => remaining.push(it.user_id),
+            Some(grader) => drop(after.insert(it.user_id().to_owned(), grader)),
+            None => remaining.push(it.user_id().to_owned()),
         }
     }
     if anonymous::is_active(&assignment) {
-        anonymous::shuffle(&*tx.store, &assignment, &mut remaining, String::as_str)?;
+        anonymous::shuffle(&*tx.store, &assignment, &mut remaining, |user_id| user_id.as_str())?;
     }
     distribute_evenly(&mut after, remaining.into_iter(), &grader_ids);
     let changed = write_changes(tx, &assignment, &before, &after);
     notifications::record_shares(tx, &assignment, &before, &after)?;
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "grader.assign",
         subject: &format!("{}/{}", access.course.slug, assignment.slug),
         before: &describe_for_audit(&*tx.store, &before)?,
@@ -82,15 +82,15 @@ pub(crate) fn assign_graders(
         reason: &reason,
     };
     audit::write(tx, entry);
-    tx.event(EventKind::GradingHold, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
+    tx.event(EventKind::GradingHold, assignment.course_id(), &assignment.assignment_id, Audience::Staff);
     let progress = Some(progress::compute(&tx.view(), &access, &assignment)?);
     Ok(v1::AssignGradersResponse { changed, progress })
 }
 
 /// Assigns each student to the grader with the fewest students. Ties go to the grader listed first.
-fn distribute_evenly(shares: &mut Shares, students: impl Iterator<Item = String>, graders: &[String]) {
-    let count = |grader: &String| shares.values().filter(|other| *other == grader).count();
-    let mut loads: Vec<(usize, &String)> = graders.iter().map(|grader| (count(grader), grader)).collect();
+fn distribute_evenly(shares: &mut Shares, students: impl Iterator<Item = UserIdBuf>, graders: &[UserIdBuf]) {
+    let count = |grader: &UserIdBuf| shares.values().filter(|other| *other == grader).count();
+    let mut loads: Vec<(usize, &UserIdBuf)> = graders.iter().map(|grader| (count(grader), grader)).collect();
     for student in students {
         if let Some((load, grader)) = loads.iter_mut().min_by_key(|(load, _)| *load) {
             *load += 1;
@@ -103,11 +103,11 @@ fn distribute_evenly(shares: &mut Shares, students: impl Iterator<Item = String>
 fn write_changes(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, before: &Shares, after: &Shares) -> u32 {
     let mut changed = 0;
     for student in before.keys().filter(|student| !after.contains_key(*student)) {
-        tx.delete(tables::GradersOf, key2(&assignment.assignment_id, student));
+        tx.delete(tables::GradersOf, (assignment.id(), student));
         changed += 1;
     }
     for (student, grader) in after.iter().filter(|(student, grader)| before.get(*student) != Some(grader)) {
-        tx.put_raw(tables::GradersOf, key2(&assignment.assignment_id, student), grader.clone().into_bytes());
+        tx.put_raw(tables::GradersOf, (assignment.id(), student), grader.as_bytes().into());
         changed += 1;
     }
     changed
@@ -115,14 +115,17 @@ fn write_changes(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, before: &Sh
 
 /// Returns each student's grader for an assignment.
 pub(crate) fn load(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Shares> {
-    let prefix = key1(&assignment.assignment_id);
-    let rows = store.prefix(tables::GradersOf, &prefix, None, Order::Ascending, limits::STUDENTS_COUNTED)?;
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    Ok(rows.into_iter().map(|(key, grader)| (text(&key[ID_BYTES..]), text(&grader))).collect())
+    let rows = store.prefix(tables::GradersOf, assignment.id(), None, Order::Ascending, limits::STUDENTS_COUNTED)?;
+    let student = |key: &[u8]| tables::GradersOf.parts(key).1.to_owned();
+    Ok(rows.into_iter().map(|(key, grader)| (student(&key), UserId::decode(&grader).to_owned())).collect())
 }
 
 /// Returns the graders in `shares` who are no longer on the course's staff. Their students count as unassigned.
-pub(crate) fn former_graders(store: &dyn Store, course_id: &str, shares: &Shares) -> StoreResult<BTreeSet<String>> {
+pub(crate) fn former_graders(
+    store: &dyn Store,
+    course_id: &CourseId,
+    shares: &Shares,
+) -> StoreResult<BTreeSet<UserIdBuf>> {
     let mut former = BTreeSet::new();
     for grader in shares.values().collect::<BTreeSet<_>>() {
         if !assigned_grader::is_current_staff(store, course_id, grader)? {
@@ -132,24 +135,28 @@ pub(crate) fn former_graders(store: &dyn Store, course_id: &str, shares: &Shares
     Ok(former)
 }
 
-fn resolve_graders(store: &dyn Store, access: &CourseAccess, names: &[String]) -> Result<Vec<String>> {
-    let mut ids: Vec<String> = Vec::new();
+fn resolve_graders(store: &dyn Store, access: &CourseAccess, names: &[String]) -> Result<Vec<UserIdBuf>> {
+    let mut ids: Vec<UserIdBuf> = Vec::new();
     for name in names {
         let user = lookup::user(store, name)?.and_then(|record| record.user).unwrap_or_default();
-        if !assigned_grader::is_current_staff(store, &access.course.course_id, &user.user_id)? {
+        if !assigned_grader::is_current_staff(store, access.course.id(), user.id())? {
             return refuse(because::not_a_grader(&name, &access.course.slug));
         }
-        if !ids.contains(&user.user_id) {
-            ids.push(user.user_id);
+        if !ids.iter().any(|id| id == user.id()) {
+            ids.push(user.id().to_owned());
         }
     }
     Ok(ids)
 }
 
 /// Resolves the section and grader names in a request. Returns a map from section id to grader id.
-fn resolve_section_graders(store: &dyn Store, access: &CourseAccess, named: &[v1::SectionGrader]) -> Result<Shares> {
+fn resolve_section_graders(
+    store: &dyn Store,
+    access: &CourseAccess,
+    named: &[v1::SectionGrader],
+) -> Result<BTreeMap<String, UserIdBuf>> {
     let known = enrollment::sections(store, &access.course)?;
-    let mut graders = Shares::new();
+    let mut graders = BTreeMap::new();
     for it in named {
         let Some(section_id) = known.get(&it.section) else {
             return refuse(because::no_section_to_grade(&access.course.slug, &it.section));
@@ -162,7 +169,7 @@ fn resolve_section_graders(store: &dyn Store, access: &CourseAccess, named: &[v1
 
 /// Formats each grader's student count for the audit trail, e.g. `tom 12, ines 11`.
 fn describe_for_audit(store: &dyn Store, shares: &Shares) -> StoreResult<String> {
-    let mut counts: BTreeMap<&String, usize> = BTreeMap::new();
+    let mut counts: BTreeMap<&UserId, usize> = BTreeMap::new();
     for grader in shares.values() {
         *counts.entry(grader).or_default() += 1;
     }

@@ -113,8 +113,8 @@ fn anonymous_grading_shuffles_students() {
     let graders_alternate = |class: &mut Class, slug: &str| {
         assign(class, "ines", v1::AssignGradersRequest { assignment: slug.into(), ..request(&["tom", "ines"]) })
             .unwrap();
-        let assignment = lookup::assignment(&class.world.store, &class.course_id, slug).unwrap().unwrap();
-        let graders: Vec<String> = load(&class.world.store, &assignment).unwrap().into_values().collect();
+        let assignment = lookup::assignment(&class.world.store, class.course_id(), slug).unwrap().unwrap();
+        let graders: Vec<_> = load(&class.world.store, &assignment).unwrap().into_values().collect();
         graders.windows(2).all(|two| two[0] != two[1])
     };
     assert!(graders_alternate(&mut class, "hw1"));
@@ -132,7 +132,7 @@ fn only_instructors_assign_staff_as_graders() {
 #[test]
 fn progress_includes_graded_and_waiting_work() {
     let mut class = class();
-    let hw1 = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id;
+    let hw1 = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id;
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     class.submission(&hw1, &ada, 1, false);
     class.submission(&hw1, &bob, 1, false);
@@ -195,5 +195,5 @@ fn grader_is_notified_of_new_students() {
 }
 
 fn id_of(class: &Class, who: &str) -> String {
-    class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap()
+    class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap().into()
 }

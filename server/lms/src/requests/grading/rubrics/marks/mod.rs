@@ -13,8 +13,8 @@ use crate::rules::quizzes::completion;
 use crate::rules::rubrics::score;
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, team_grades};
-use crate::store::keys::key3;
 use crate::store::phrases::{because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, Result, check_revision, refuse};
 use crate::store::{Store, StoreExt, StoreResult, levels, limits, lookup, tables, validate};
 
@@ -27,12 +27,11 @@ pub(crate) fn set_marks(tx: &mut Tx<'_, '_>, request: &v1::SetMarksRequest) -> R
     // different refusal, so the order must not change.
     require_marks(&*tx.store, &assignment, request)?;
     let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
-    let edited = marking::read(&*tx.store, &assignment, &student.user_id, request.attempt)?;
+    let edited = marking::read(&*tx.store, &assignment, student.user_id(), request.attempt)?;
     let response = mark_one(tx, &access, &assignment, &student, request)?;
     let attempt = response.marking.as_ref().map_or(0, |marking| marking.attempt);
-    let user_id = student.user_id;
-    let has_individual_grade =
-        grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.is_some_and(|grade| grade.own);
+    let user_id = student.user_id().to_owned();
+    let has_individual_grade = grade::grade(&*tx.store, assignment.id(), &user_id)?.is_some_and(|grade| grade.own);
     let teammates = if has_individual_grade {
         Vec::new()
     } else {
@@ -110,8 +109,8 @@ fn mark_one(
     request: &v1::SetMarksRequest,
 ) -> Result<v1::SetMarksResponse> {
     let reason = validate::optional_line("reason", &request.reason)?;
-    let user_id = &student.user_id;
-    let latest = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?.attempts;
+    let user_id = student.user_id();
+    let latest = effective_attempt::of(&*tx.store, assignment.id(), user_id)?.attempts;
     let attempt = grade::graded_attempt(request.attempt, latest, student)?;
     let answers = written::attempt(&*tx.store, assignment, user_id, attempt)?;
     let rubric = match &answers {
@@ -120,10 +119,10 @@ fn mark_one(
         None => rubric::record(&*tx.store, assignment)?,
     };
     let stored = marking::read(&*tx.store, assignment, user_id, attempt)?;
-    let grade = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let grade = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let mut marking =
         stored.clone().unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, grade.as_ref()));
-    marking.member_user_ids = team::members_for_grade(&*tx.store, &assignment.assignment_id, user_id, attempt)?;
+    marking.member_user_ids = team::members_for_grade(&*tx.store, assignment.id(), user_id, attempt)?;
     let unedited = marking.clone();
     let before = describe_marks(&marking, &request.marks);
     for change in &request.marks {
@@ -138,7 +137,7 @@ fn mark_one(
         feedback.clone_from(&overall.feedback);
     }
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "grade.mark",
         subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
         before: &before,
@@ -160,7 +159,7 @@ fn mark_one(
         marking.feedback = feedback;
         score::put(tx, stored.as_ref(), &marking)?;
         let answers = completion::rescore_attempt(tx, assignment, answers, cause)?;
-        let grade = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+        let grade = grade::grade(&*tx.store, assignment.id(), user_id)?;
         let grade = grade.map(|grade| grade::to_proto(&*tx.store, assignment, &grade)).transpose()?;
         return Ok(v1::SetMarksResponse { marking: Some(written::to_proto(&*tx.store, &answers, &marking)?), grade });
     }
@@ -175,7 +174,7 @@ fn mark_one(
             assignment,
             student,
             grader_user_id: &me,
-            adjusted_by_user_id: "",
+            adjusted_by_user_id: UserId::new(""),
             action: "grade.set",
             reason: &reason,
             cause: if grade_follows_marks { cause } else { Cause::Grader },
@@ -186,9 +185,9 @@ fn mark_one(
         marking.feedback = feedback;
         tx.event(
             EventKind::Grade,
-            &assignment.course_id,
+            assignment.course_id(),
             &assignment.assignment_id,
-            Audience::StaffOf(user_id.clone()),
+            Audience::StaffOf(user_id.into()),
         );
     }
     score::put(tx, stored.as_ref(), &marking)?;
@@ -270,7 +269,7 @@ fn stale_mark_refusal(store: &dyn Store, title: &str, mark: Option<&MarkRecord>)
     if mark.grader_user_id.is_empty() {
         return Ok(because::checker_scored(&title, &points::format(mark.points)));
     }
-    let grader = lookup::person(store, &mark.grader_user_id)?;
+    let grader = lookup::person(store, mark.grader_user_id())?;
     let (name, username) = (&grader.name, &grader.username);
     let refusal = if mark.cleared {
         because::rubric_score_cleared(&name, &username, &title)
@@ -318,7 +317,7 @@ pub(crate) fn adjust_to_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord
         return Ok(true);
     }
     let rubric = rubric::record(&*tx.store, assignment)?;
-    let Some(before) = marking::read(&*tx.store, assignment, &grade.user_id, grade.attempt)? else { return Ok(true) };
+    let Some(before) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? else { return Ok(true) };
     let (sum, complete) = score::total(&rubric, &before);
     let total =
         if tx.context.feature_level >= levels::SCORE_CAUSES { score::total_of(grade) } else { grade.entered_score };
@@ -339,7 +338,7 @@ pub fn get_marking(view: &View<'_>, request: &v1::GetMarkingRequest) -> Result<v
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
     let attempt = match request.attempt {
-        0 => effective_attempt::attempt(view.store, &assignment.assignment_id, &user_id)?,
+        0 => effective_attempt::attempt(view.store, assignment.id(), &user_id)?,
         attempt => attempt,
     };
     let marking = marking(view, &access, &assignment, &user_id, attempt)?;
@@ -353,7 +352,7 @@ pub(crate) fn marking(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     attempt: u32,
 ) -> Result<Option<v1::Marking>> {
     if !access.is_staff() {
@@ -366,7 +365,7 @@ pub(crate) fn marking(
     if !assignment.rubric {
         return Ok(None);
     }
-    let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
+    let grade = grade::grade(view.store, assignment.id(), user_id)?;
     let stored = marking::read(view.store, assignment, user_id, attempt)?;
     let marking = stored.unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, grade.as_ref()));
     let rubric = rubric::record(view.store, assignment)?;
@@ -395,13 +394,13 @@ pub(crate) fn find_criterion(
 
 /// Returns the id of the user who marked `criterion` on the graded attempt. Returns `None` if the grade isn't based on
 /// the rubric, or the criterion is unmarked.
-pub fn criterion_grader(store: &dyn Store, grade: &GradeRecord, criterion: &str) -> StoreResult<Option<String>> {
+pub fn criterion_grader(store: &dyn Store, grade: &GradeRecord, criterion: &str) -> StoreResult<Option<UserIdBuf>> {
     if !grade.by_rubric {
         return Ok(None);
     }
-    let key = key3(&grade.assignment_id, &grade.user_id, grade.attempt);
-    let marking: MarkingRecord = store.record(tables::Markings, &key)?.unwrap_or_default();
-    Ok(score::mark_of(&marking, criterion).map(|mark| mark.grader_user_id.clone()))
+    let key = (grade.assignment_id(), grade.user_id(), grade.attempt);
+    let marking: MarkingRecord = store.get(tables::Markings, key)?.unwrap_or_default();
+    Ok(score::mark_of(&marking, criterion).map(|mark| mark.grader_user_id().to_owned()))
 }
 
 fn to_proto(

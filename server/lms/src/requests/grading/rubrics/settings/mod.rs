@@ -13,10 +13,10 @@ use crate::records::quizzes::quiz;
 use crate::records::rubric;
 use crate::rules::rubrics::{rescoring, typed_scores};
 use crate::rules::{audit, settle, unknown_fields};
-use crate::store::keys::{key1, key2};
 use crate::store::phrases::{because, names};
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::{Order, StoreExt, levels, limits, tables, validate};
+use crate::store::{StoreExt, levels, limits, tables, validate};
 
 /// Sets an assignment's rubric, updates its points to match, and starts rescoring the existing marks.
 pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) -> Result<v1::SetRubricResponse> {
@@ -27,8 +27,8 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
     if quiz::is_quiz(&assignment) {
         return refuse(because::quiz_takes_no_rubric(&slug));
     }
-    let prefix = key1(&assignment.assignment_id);
-    if !tx.store.prefix(tables::Markings, &prefix, None, Order::Ascending, 1)?.is_empty() {
+    let prefix = assignment.id();
+    if tx.store.contains_prefix(tables::Markings, prefix)? {
         // Once marks exist, changing the rubric changes grades.
         access.require_instructor()?;
     }
@@ -38,7 +38,7 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
     let stored = v1::SetRubricRequest { criteria: before.criteria.clone(), ..v1::SetRubricRequest::default() };
     let criteria = validate_criteria(&unknown_fields::keep(tx, request, Some(&stored))?.criteria)?;
     let entry = audit::Entry {
-        course_id: &access.course.course_id,
+        course_id: access.course.id(),
         action: "rubric.set",
         subject: &format!("{}/{slug}", access.course.slug),
         before: &describe_criteria(&before.criteria),
@@ -52,7 +52,7 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
         criteria,
         revision: before.revision + 1,
     };
-    tx.put(tables::Rubrics, key1(&assignment.assignment_id), &rubric);
+    tx.put(tables::Rubrics, assignment.id(), &rubric);
     let mut former_points = sync_assignment(tx, &mut assignment, &rubric)?;
     if let Some(former_points) = former_points.take_if(|_| tx.context.feature_level < levels::SCORE_CAUSES) {
         settle::points_changed(tx, &assignment, former_points)?;
@@ -101,11 +101,11 @@ fn sync_assignment(
         assignment.rubric = has_rubric;
         assignment.settings.get_or_insert_default().points_possible = possible;
         assignment.revision += 1;
-        tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), assignment);
+        tx.put(tables::Assignments, (assignment.course_id(), assignment.id()), assignment);
     }
     let audience = if assignment::is_published(assignment) { Audience::Course } else { Audience::Staff };
     for kind in [EventKind::Rubric, EventKind::Assignment] {
-        tx.event(kind, &assignment.course_id, &assignment.assignment_id, audience.clone());
+        tx.event(kind, assignment.course_id(), &assignment.assignment_id, audience.clone());
     }
     Ok(former_points)
 }

@@ -3,7 +3,6 @@ use lectern_proto::internal::v1::command::Body;
 
 use super::*;
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion, mark};
-use crate::store::tables::Table;
 
 fn rubric(fixture: &RubricFixture, who: &str) -> std::result::Result<v1::Rubric, String> {
     let request = v1::GetRubricRequest { course: "cs101".into(), assignment: "hw1".into() };
@@ -29,8 +28,8 @@ fn rubric_determines_points_possible() {
     more.push(criterion("proof", 4, Scoring::One, &[]));
     more.push(Criterion { extra: true, ..criterion("beauty", 1, Scoring::One, &[]) });
     assert_eq!(fixture.set("tom", more, 1).unwrap().rubric.unwrap().points_possible, 14 * POINT);
-    let key = key2(&fixture.class.course_id, &fixture.assignment_id);
-    let assignment: AssignmentRecord = fixture.class.world.store.record(Table::Assignments, &key).unwrap().unwrap();
+    let key = (fixture.class.course_id(), AssignmentId::new(&fixture.assignment_id));
+    let assignment: AssignmentRecord = fixture.class.world.store.get(tables::Assignments, key).unwrap().unwrap();
     let mut settings = assignment.settings.clone().unwrap();
     assert_eq!(settings.points_possible, 14 * POINT);
     settings.points_possible = 20 * POINT;

@@ -13,9 +13,9 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::assignment;
 use crate::requests::messages::threads::{add_message, check_message};
-use crate::store::keys::key2;
 use crate::store::levels::PUBLISHED_ANSWERS;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::{Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
@@ -40,7 +40,11 @@ pub(super) fn is_requested(tx: &mut Tx<'_, '_>, request: &v1::CreateThreadReques
 }
 
 /// Refuses an answer about an unpublished assignment, because the answer would reveal the assignment to students.
-pub(super) fn require_published_assignment(store: &dyn Store, course_id: &str, assignment_id: &str) -> Result<()> {
+pub(super) fn require_published_assignment(
+    store: &dyn Store,
+    course_id: &CourseId,
+    assignment_id: &AssignmentId,
+) -> Result<()> {
     match lookup::assignment(store, course_id, assignment_id)?.filter(|it| !assignment::is_published(it)) {
         Some(hidden) => refuse(because::answer_about_unpublished(&hidden.slug)),
         None => Ok(()),
@@ -69,7 +73,7 @@ pub(super) fn add_answer(
     thread.set_state(ThreadState::Answered);
     let (thread, message) = add_message(tx, access, thread, answer)?;
     let message = ThreadMessageRecord { endorsed_by_user_id: tx.actor.user_id().into(), ..message };
-    tx.put(tables::ThreadMessages, key2(&thread.thread_id, message.number), &message);
+    tx.put(tables::ThreadMessages, (&thread.thread_id, message.number), &message);
     Ok(thread)
 }
 
@@ -80,7 +84,7 @@ pub(super) fn is_answer(thread: &ThreadRecord, message: &ThreadMessageRecord) ->
 
 /// Returns the published answers that the tutor may show to the caller, newest first.
 pub(crate) fn answers_for_tutor(view: &View<'_>, access: &CourseAccess) -> Result<Vec<v1::PublishedAnswer>> {
-    let course_id = &access.course.course_id;
+    let course_id = access.course.id();
     let (mut answers, mut remaining_bytes) = (Vec::new(), MAX_OFFERED_BYTES);
     for &number in &access.course.published_threads {
         let Some((thread, answer)) = find(view.store, course_id, number)? else { continue };
@@ -114,23 +118,27 @@ pub(super) fn check_reuse(
     if number == 0 {
         return Ok(());
     }
-    match find(&*tx.store, &course.course_id, number)? {
+    match find(&*tx.store, course.id(), number)? {
         Some((_, published)) if body.contains(published.body.trim()) => Ok(()),
         _ => refuse(because::question_has_moved_on()),
     }
 }
 
 /// Returns a thread and its published answer, or `None` if there is no such answer or it was withdrawn.
-fn find(store: &dyn Store, course_id: &str, number: u64) -> StoreResult<Option<(ThreadRecord, ThreadMessageRecord)>> {
+fn find(
+    store: &dyn Store,
+    course_id: &CourseId,
+    number: u64,
+) -> StoreResult<Option<(ThreadRecord, ThreadMessageRecord)>> {
     let is_shown = |thread: &ThreadRecord| {
         thread.published
             && thread.visibility() == ThreadVisibility::Course
             && thread.hidden_messages.iter().all(|hidden| *hidden > ANSWER_NUMBER)
     };
-    let Some(thread) = store.record(tables::Threads, &key2(course_id, number))?.filter(is_shown) else {
+    let Some(thread) = store.get(tables::Threads, (course_id, number))?.filter(is_shown) else {
         return Ok(None);
     };
-    let answer = store.record(tables::ThreadMessages, &key2(&thread.thread_id, ANSWER_NUMBER))?;
+    let answer = store.get(tables::ThreadMessages, (&thread.thread_id, ANSWER_NUMBER))?;
     Ok(answer.filter(|answer| !answer.endorsed_by_user_id.is_empty()).map(|answer| (thread, answer)))
 }
 

@@ -21,11 +21,10 @@ use crate::requests::messages::threads::{
 };
 use crate::rules::quizzes::exams;
 use crate::rules::usage;
-use crate::store::keys::key2;
 use crate::store::phrases::because;
+use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreExt, limits, lookup};
+use crate::store::{Store, StoreExt, limits, lookup, tables};
 
 /// The maximum number of passages that one answer can cite.
 const MAX_CITATIONS: usize = 16;
@@ -142,7 +141,7 @@ pub(crate) fn endorse_answer(
     if message.held {
         release(tx, &mut thread, &mut message)?;
     }
-    tx.put(tables::ThreadMessages, key2(&thread.thread_id, message.number), &message);
+    tx.put(tables::ThreadMessages, (&thread.thread_id, message.number), &message);
     put(tx, &mut thread);
     let view = tx.view();
     let read = last_read(&view, &thread)?;
@@ -153,7 +152,7 @@ pub(crate) fn endorse_answer(
 fn require_revision(store: &dyn Store, message: &ThreadMessageRecord, base_revision: Option<u32>) -> Result<()> {
     let revision = message.revision;
     check_revision(base_revision.map(u64::from), revision.into(), || {
-        let by = lookup::person(store, &message.corrected_by_user_id)?.username;
+        let by = lookup::person(store, message.corrected_by_user_id())?.username;
         Ok(because::answer_corrected(&by, &revision))
     })
 }
@@ -166,8 +165,9 @@ fn release(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, message: &mut ThreadM
     if message.number == thread.message_count {
         thread.set_state(ThreadState::Answered);
     }
-    let key = key2(&thread.author_user_id, &thread.thread_id);
-    let read = tx.store.get(Table::ThreadReads, &key)?.and_then(|bytes| bytes.try_into().ok()).map(u32::from_be_bytes);
+    let key = (thread.author_user_id(), &*thread.thread_id);
+    let read =
+        tx.store.get_raw(tables::ThreadReads, key)?.and_then(|bytes| bytes.try_into().ok()).map(u32::from_be_bytes);
     if read.is_some_and(|read| read >= message.number) {
         tx.put_raw(tables::ThreadReads, key, (message.number - 1).to_be_bytes().to_vec());
     }
@@ -185,7 +185,7 @@ pub(crate) fn answer_as_tutor(
         return refuse(because::tutor_is_off_in(&course.slug));
     }
     // Don't answer during an exam, even if the question was asked before the exam began.
-    exams::require_no_running_exam(tx.store, &thread.author_user_id)?;
+    exams::require_no_running_exam(tx.store, thread.author_user_id())?;
     check_message(&request.body)?;
     let mut answer = validate_metadata(request.answer.clone())?;
     published::check_reuse(tx, &course, &mut answer, &request.body)?;
@@ -195,7 +195,7 @@ pub(crate) fn answer_as_tutor(
     if thread.message_count >= MAX_MESSAGES {
         return refuse(because::thread_full_for_tutor(&MAX_MESSAGES));
     }
-    let last = tx.store.record(tables::ThreadMessages, &key2(&thread.thread_id, thread.message_count))?;
+    let last = tx.store.get(tables::ThreadMessages, (&thread.thread_id, thread.message_count))?;
     let asked_by_author = last.is_some_and(|last| last.author_user_id == thread.author_user_id);
     if thread.message_count != request.answers || !asked_by_author {
         return refuse(because::question_has_moved_on());
@@ -217,7 +217,7 @@ pub(crate) fn answer_as_tutor(
         held,
         ..ThreadMessageRecord::default()
     };
-    tx.put(tables::ThreadMessages, key2(&thread.thread_id, message.number), &message);
+    tx.put(tables::ThreadMessages, (&thread.thread_id, message.number), &message);
     put(tx, &mut thread);
     Ok(v1::AnswerAsTutorResponse { message: message.number, held })
 }
@@ -230,7 +230,7 @@ pub(crate) fn thread_for_tutor(store: &dyn Store, course: &str, number: u64) -> 
     if course.state() != CourseState::Available {
         return Err(not_found().into());
     }
-    let thread = store.record(tables::Threads, &key2(&course.course_id, number))?;
+    let thread = store.get(tables::Threads, (course.id(), number))?;
     let thread = thread.filter(|thread| thread.asked_of() == AskedOf::Tutor).ok_or_else(not_found)?;
     Ok((course, thread))
 }
@@ -256,7 +256,7 @@ fn validate_metadata(answer: Option<TutorAnswer>) -> Result<TutorAnswer> {
 
 fn put(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord) {
     thread.updated_at_ms = tx.now_ms();
-    tx.put(tables::Threads, key2(&thread.course_id, thread.number), thread);
+    tx.put(tables::Threads, (thread.course_id(), thread.number), thread);
     notify_watchers(tx, thread);
 }
 
