@@ -67,7 +67,7 @@ impl Actor {
     pub fn user_id(&self) -> &UserId {
         match self {
             Self::Person { user, .. } => user.id(),
-            Self::Operator(_) | Self::Nobody | Self::System => UserId::new(""),
+            Self::Operator(_) | Self::Nobody | Self::System => UserId::EMPTY,
         }
     }
 

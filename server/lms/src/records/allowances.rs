@@ -64,7 +64,7 @@ pub(crate) fn are_withheld(store: &dyn Store, access: &CourseAccess) -> StoreRes
 
 /// A course's allowances (budgets such as late days), and the assignments that students can spend them on.
 pub(crate) struct Book {
-    course_id: String,
+    course_id: CourseIdBuf,
     /// Each allowance's name, and the number of units that every student gets. Late days come first.
     sizes: Vec<(String, u32)>,
     /// Maps an assignment's number to the allowance that its late submissions are charged to. The default is late days.
@@ -131,7 +131,7 @@ impl Book {
         if store.feature_level()? < levels::TRUE_BALANCES {
             return Ok(false);
         }
-        let Some(extended) = store.get(tables::Assignments, (CourseId::new(&self.course_id), assignment_id))? else {
+        let Some(extended) = store.get(tables::Assignments, (&self.course_id, assignment_id))? else {
             return Ok(false);
         };
         Ok(row.cell(extended.number).excused
@@ -140,10 +140,7 @@ impl Book {
 
     /// Reads a student's allowances.
     pub(crate) fn account(&self, store: &dyn Store, user_id: &UserId) -> StoreResult<Account> {
-        let (record, row) = (
-            read(store, CourseId::new(&self.course_id), user_id)?,
-            Row::read(store, CourseId::new(&self.course_id), user_id)?,
-        );
+        let (record, row) = (read(store, &self.course_id, user_id)?, Row::read(store, &self.course_id, user_id)?);
         let mut payments: Vec<(&str, u32)> = Vec::new();
         for payment in &record.payments {
             if !self.is_refunded(store, payment.assignment_id(), user_id, &row)? {

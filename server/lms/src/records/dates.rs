@@ -289,7 +289,7 @@ mod tests {
         let settings =
             AssignmentSettings { due_at_ms: Some(4_000), lock_at_ms: Some(6_000), ..AssignmentSettings::default() };
         let assignment = AssignmentRecord { settings: Some(settings), ..AssignmentRecord::default() };
-        let dates = effective(&store, &CourseRecord::default(), &assignment, UserId::new("")).unwrap();
+        let dates = effective(&store, &CourseRecord::default(), &assignment, UserId::EMPTY).unwrap();
         assert_eq!((dates.due_at_ms, dates.lock_at_ms), (Some(65_000), Some(65_000)));
     }
 

@@ -61,10 +61,7 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         entered_score: record.entered_score,
         points_deducted: record.points_deducted,
         feedback: record.feedback.clone(),
-        grader: match &*record.grader_user_id {
-            "" => None,
-            user_id => Some(lookup::person(store, UserId::new(user_id))?),
-        },
+        grader: lookup::optional_person(store, record.grader_user_id())?,
         graded_at_ms: record.graded_at_ms,
         posted: record.posted,
         posted_at_ms: record.posted_at_ms.filter(|_| record.posted),

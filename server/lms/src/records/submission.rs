@@ -73,7 +73,7 @@ pub(crate) fn users_in_progress(view: &View<'_>, assignment_id: &AssignmentId) -
         }
         Ok(())
     })?;
-    users.extend(attempt::users_with_open_attempt(view.store, assignment_id, UserId::new(""), limit)?);
+    users.extend(attempt::users_with_open_attempt(view.store, assignment_id, UserId::EMPTY, limit)?);
     Ok(users)
 }
 

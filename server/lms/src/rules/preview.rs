@@ -43,7 +43,7 @@ pub(crate) fn run<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> R
 /// Runs the recalculations that the previewed command has queued, without consent.
 pub(crate) fn recalculate(tx: &mut Tx<'_, '_>) -> Result<()> {
     for job in batches::take(tx, false)? {
-        let students = batches::next_students(&*tx.store, job.course_id(), &job.user_ids, UserId::new(""), usize::MAX)?;
+        let students = batches::next_students(&*tx.store, job.course_id(), &job.user_ids, UserId::EMPTY, usize::MAX)?;
         batches::settle_students(tx, &job, &students, usize::MAX)?;
     }
     Ok(())

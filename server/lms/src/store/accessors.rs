@@ -86,6 +86,7 @@ accessors! {
         ThreadMessageRecord, ThreadRecord];
     HasCorrectedByUserId::corrected_by_user_id -> UserId for [ThreadMessageRecord];
     HasCreatedByUserId::created_by_user_id -> UserId for [JoinCodeRecord];
+    HasDecidedByUserId::decided_by_user_id -> UserId for [ExtensionRequestRecord, RegradeRecord, TimeRequestRecord];
     HasEditedByUserId::edited_by_user_id -> UserId for [AnnouncementRecord];
     HasEndorsedByUserId::endorsed_by_user_id -> UserId for [ThreadMessageRecord];
     HasGraderUserId::grader_user_id -> UserId for [GradeRecord, MarkRecord];

@@ -65,6 +65,11 @@ pub fn person(store: &dyn Store, user_id: &UserId) -> Result<PersonRef, StoreErr
     Ok(PersonRef { user_id: user_id.into(), username: user.username, name: user.name })
 }
 
+/// Returns a user's public details, or `None` if `user_id` is empty.
+pub(crate) fn optional_person(store: &dyn Store, user_id: &UserId) -> Result<Option<PersonRef>, StoreError> {
+    (!user_id.is_empty()).then(|| person(store, user_id)).transpose()
+}
+
 /// Returns a course by slug or id.
 pub fn course(store: &dyn Store, slug_or_id: &str) -> Result<Option<CourseRecord>, StoreError> {
     if is_id(slug_or_id)

@@ -397,7 +397,7 @@ mod tests {
         assert_eq!(Accesses.parts(&Accesses.key(access)), access);
         let skill = (COURSE_ID, USER_ID, "a topic with a name that is longer than an id");
         assert_eq!(Skills.parts(&Skills.key(skill)), skill);
-        assert_eq!(Submissions.parts(ASSIGNMENT_ID.as_bytes()), (ASSIGNMENT_ID, UserId::new(""), 0));
+        assert_eq!(Submissions.parts(ASSIGNMENT_ID.as_bytes()), (ASSIGNMENT_ID, UserId::EMPTY, 0));
     }
 
     #[test]

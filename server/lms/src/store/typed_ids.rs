@@ -45,6 +45,8 @@ macro_rules! typed_id {
         impl $id {
             /// The placeholder for "no id" in a key.
             pub const NONE: &Self = Self::new(NO_ID);
+            /// The value of an id field that is not set. It sorts before all ids.
+            pub const EMPTY: &Self = Self::new("");
 
             /// Treats `text` as an id of this kind, without checking it.
             #[ref_cast_custom]

@@ -64,7 +64,7 @@ pub(crate) fn begin_public_run(
         &NewSession {
             course: &access.course,
             purpose: UploadPurpose::PublicRun,
-            assignment_id: AssignmentId::new(""),
+            assignment_id: AssignmentId::EMPTY,
             pledge_id: "",
             directory: true,
             files: &request.files,

@@ -27,13 +27,13 @@ pub struct Entry<'a> {
 
 impl Default for Entry<'_> {
     fn default() -> Self {
-        Self { course_id: CourseId::new(""), action: "", subject: &"", before: &"", after: &"", reason: &"" }
+        Self { course_id: CourseId::EMPTY, action: "", subject: &"", before: &"", after: &"", reason: &"" }
     }
 }
 
 /// Writes an audit entry with the current command's actor and time.
 pub fn write(tx: &mut Tx<'_, '_>, entry: Entry<'_>) {
-    write_with_hidden_student(tx, entry, AssignmentId::new(""), UserId::new(""));
+    write_with_hidden_student(tx, entry, AssignmentId::EMPTY, UserId::EMPTY);
 }
 
 /// Writes an audit entry whose subject hides the student's name. The assignment and user ids are stored in hidden

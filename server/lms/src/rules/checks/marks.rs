@@ -67,7 +67,7 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
                 assignment,
                 student: &work.student,
                 grader_user_id: UserId::new(&grader),
-                adjusted_by_user_id: UserId::new(""),
+                adjusted_by_user_id: UserId::EMPTY,
                 action: "grade.check",
                 reason: &work.reason,
                 cause: work.cause,

@@ -39,7 +39,7 @@ pub(crate) fn finish(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&
     storage::put(tx, Some(before), &check);
     storage::update_counts(tx, check.assignment_id(), check.attempts, (before.state(), check.state()))?;
     bundle::release(tx, &check)?;
-    deliver(tx, &check.check_id, UserId::new(""));
+    deliver(tx, &check.check_id, UserId::EMPTY);
     Ok(())
 }
 

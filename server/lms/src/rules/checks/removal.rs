@@ -52,7 +52,7 @@ fn detach_from_check(
     (user_id, attempt): (&UserId, u32),
     is_shown: bool,
 ) -> StoreResult<()> {
-    tx.delete(tables::CheckSharers, (check_id, UserId::new(user_id), attempt));
+    tx.delete(tables::CheckSharers, (check_id, user_id, attempt));
     let Some(mut found) = check(&*tx.store, check_id)? else { return Ok(()) };
     let before = found.clone();
     if is_shown {

@@ -50,7 +50,7 @@ fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>
             deletion::start(tx, &Scope::Everybody { course_id: course.id(), with_grades: true }, true);
             let last_entry = tx.store.records(tables::Audit, course.id(), None, Order::Descending, 1)?;
             if let Some((_, entry)) = last_entry.first().filter(|(_, entry)| is_recent(tx, entry)) {
-                answers::begin(tx, UserId::new(""), vec![course.course_id.clone()], entry.index)?;
+                answers::begin(tx, UserId::EMPTY, vec![course.course_id.clone()], entry.index)?;
             }
         } else if retention::is_deleted(course) {
             disk_purge::schedule_next(tx);

@@ -127,7 +127,7 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, scope: &Scope<'_>) {
 
 fn start(tx: &mut Tx<'_, '_>, whose: &Scope<'_>, repeated: bool) {
     let (course_id, user_id, with_grades) = match *whose {
-        Scope::Everybody { course_id, with_grades } => (course_id, UserId::new(""), with_grades),
+        Scope::Everybody { course_id, with_grades } => (course_id, UserId::EMPTY, with_grades),
         Scope::Person { course_id, user_id } => (course_id, user_id, false),
     };
     let (course_id, user_id) = (course_id.to_string(), user_id.to_string());

@@ -120,8 +120,8 @@ pub(crate) fn create(tx: &mut Tx<'_, '_>, user: User, reason: &dyn Value) -> Use
 pub(crate) fn save(tx: &mut Tx<'_, '_>, record: &UserRecord) {
     let id = record.user.as_ref().expect("every account record holds its user").id().to_owned();
     tx.put(tables::Users, &id, record);
-    tx.event(EventKind::Account, CourseId::new(""), &id, Audience::Admins);
-    tx.event(EventKind::Account, CourseId::new(""), &id, Audience::User(id.to_string()));
+    tx.event(EventKind::Account, CourseId::EMPTY, &id, Audience::Admins);
+    tx.event(EventKind::Account, CourseId::EMPTY, &id, Audience::User(id.to_string()));
 }
 
 /// Updates an account's username, name, email address, SIS id, time zone, rights or state.
@@ -282,7 +282,7 @@ pub(crate) fn write_audit(tx: &mut Tx<'_, '_>, before: &User, after: &User, reas
     for (action, before_text, after_text) in changes.into_iter().filter(|(_, before, after)| before != after) {
         let subject = before.username.clone();
         let (before, after) = (&before_text, &after_text);
-        audit::write(tx, Entry { course_id: CourseId::new(""), action, subject: &subject, before, after, reason });
+        audit::write(tx, Entry { course_id: CourseId::EMPTY, action, subject: &subject, before, after, reason });
     }
 }
 

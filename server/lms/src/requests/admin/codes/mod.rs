@@ -59,7 +59,7 @@ pub(crate) fn set_admin_code(tx: &mut Tx<'_, '_>, request: &SetAdminCode) -> Res
             return refuse(because::no_administrator(&username));
         }
     };
-    let code = set_code(tx, record, &request.code_hash, request.lifetime_ms, CourseId::new(""))?;
+    let code = set_code(tx, record, &request.code_hash, request.lifetime_ms, CourseId::EMPTY)?;
     Ok(IssueAdminCodeResponse { code: Some(code) })
 }
 

@@ -94,7 +94,7 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     }
     let (erased, with_work) = (trail::erased(), trail::erased_with_work());
     let entry = audit::Entry {
-        course_id: CourseId::new(""),
+        course_id: CourseId::EMPTY,
         action: "account.erase",
         subject: &user.username,
         before: &"",

@@ -201,7 +201,7 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
     audit::write(
         tx,
         Entry {
-            course_id: CourseId::new(""),
+            course_id: CourseId::EMPTY,
             action: "account.link",
             subject,
             before: &before,

@@ -80,7 +80,7 @@ fn validate_and_store(tx: &mut Tx<'_, '_>, term: &v1::Term) -> Result<()> {
 }
 
 fn emit_term_event(tx: &mut Tx<'_, '_>, term: &v1::Term) {
-    tx.event(EventKind::Course, CourseId::new(""), &term.term_id, Audience::Admins);
+    tx.event(EventKind::Course, CourseId::EMPTY, &term.term_id, Audience::Admins);
 }
 
 fn write_audit(tx: &mut Tx<'_, '_>, action: &str, before: &dyn Value, after: &dyn Value) {

@@ -78,16 +78,11 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
         name: lectern_proto::DEFAULT_SECTION.into(),
         ..SectionRecord::default()
     };
-    tx.put(tables::Courses, CourseId::new(&course_id), &course);
+    tx.put(tables::Courses, course.id(), &course);
     tx.put_raw(tables::CoursesBySlug, &course.slug, course_id.clone().into_bytes());
-    tx.put(tables::Sections, (CourseId::new(&course_id), &section_id), &section);
-    tx.event(EventKind::Course, CourseId::new(&course_id), &course_id, Audience::Staff);
-    let entry = Entry {
-        course_id: CourseId::new(&course_id),
-        action: "course.create",
-        subject: &course.slug,
-        ..Entry::default()
-    };
+    tx.put(tables::Sections, (course.id(), &section_id), &section);
+    tx.event(EventKind::Course, course.id(), &course_id, Audience::Staff);
+    let entry = Entry { course_id: course.id(), action: "course.create", subject: &course.slug, ..Entry::default() };
     audit::write(tx, entry);
     let enrollment = EnrollmentRecord {
         course_id: course_id.clone(),
@@ -99,7 +94,7 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
         ..EnrollmentRecord::default()
     };
     enrollments::write(tx, None, &enrollment, &trail::first_instructor())?;
-    Ok(CreateCourseResponse { course: Some(reload_course(&tx.view(), CourseId::new(&course_id))?) })
+    Ok(CreateCourseResponse { course: Some(reload_course(&tx.view(), course.id())?) })
 }
 
 /// Checks, without changing anything, that the caller could create the course and add content to it. If `add` is set,
@@ -169,7 +164,7 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
             if request.with_work || deletion::is_complete(tx) {
                 deletion::begin(tx, &Scope::Everybody { course_id: course.id(), with_grades: true });
                 let index = tx.context.index;
-                deletion::answers::begin(tx, UserId::new(""), vec![course.course_id.clone()], index)?;
+                deletion::answers::begin(tx, UserId::EMPTY, vec![course.course_id.clone()], index)?;
             }
         }
         tx.event(EventKind::Course, course.id(), &course.course_id, Audience::Course);

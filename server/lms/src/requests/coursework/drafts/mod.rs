@@ -164,10 +164,7 @@ pub(crate) fn has_any(store: &dyn Store, assignment_id: &AssignmentId, user_id: 
 }
 
 fn to_proto(store: &dyn Store, record: DraftRevisionRecord, with_text: bool) -> StoreResult<v1::DraftRevision> {
-    let writer = match &*record.writer_user_id {
-        "" => None,
-        user_id => Some(lookup::person(store, UserId::new(user_id))?),
-    };
+    let writer = lookup::optional_person(store, record.writer_user_id())?;
     Ok(v1::DraftRevision {
         writer,
         revision: record.revision,

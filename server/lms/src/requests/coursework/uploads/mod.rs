@@ -70,7 +70,7 @@ pub(crate) fn begin_upload(tx: &mut Tx<'_, '_>, request: &v1::BeginUploadRequest
         &NewSession {
             course: &access.course,
             purpose: UploadPurpose::Course,
-            assignment_id: AssignmentId::new(""),
+            assignment_id: AssignmentId::EMPTY,
             pledge_id: "",
             directory: request.directory,
             files: &request.files,

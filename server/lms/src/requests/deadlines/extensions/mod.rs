@@ -225,7 +225,7 @@ impl Target {
     }
 
     fn user_id(&self) -> &UserId {
-        if let Self::Student(student) = self { student.user_id() } else { UserId::new("") }
+        if let Self::Student(student) = self { student.user_id() } else { UserId::EMPTY }
     }
 
     /// Returns the id of the affected student. Returns `None` for a section's override, which may affect any student.
@@ -314,10 +314,7 @@ fn audit_text(settings: Option<OverrideSettings>) -> Words {
 }
 
 fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRecord) -> StoreResult<v1::Override> {
-    let student = match &*record.user_id {
-        "" => None,
-        user_id => Some(lookup::person(store, UserId::new(user_id))?),
-    };
+    let student = lookup::optional_person(store, record.user_id())?;
     let section = match &*record.section_id {
         "" => None,
         section_id => store.get(tables::Sections, (record.course_id(), section_id))?,

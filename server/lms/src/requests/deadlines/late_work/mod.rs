@@ -161,10 +161,7 @@ pub(crate) fn to_proto(
     let assignment = lookup::assignment(view.store, record.course_id(), &record.assignment_id)?.unwrap_or_default();
     let user_id = submission::user_of(record.submitter.as_ref());
     view.record_read(access, record.assignment_id(), user_id);
-    let decided_by = match &*record.decided_by_user_id {
-        "" => None,
-        user_id => Some(lookup::person(view.store, UserId::new(user_id))?),
-    };
+    let decided_by = lookup::optional_person(view.store, record.decided_by_user_id())?;
     Ok(v1::ExtensionRequest {
         requester: Some(anonymous::person(view, &assignment, user_id)?),
         files: anonymous::files(view, &assignment, user_id, &record.file_ids)?,

@@ -19,7 +19,6 @@ use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, decode, ids, limits, lookup};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-/// The length of the timestamp in an access log key.
 
 /// Records a batch of reads reported by a node. Repeated reads on the same day update a single record.
 pub(crate) fn note_accesses(

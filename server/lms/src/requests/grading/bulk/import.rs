@@ -291,7 +291,7 @@ impl Reader<'_> {
         if let Some(assignment) = anonymous_assignment(plan) {
             return self.identify_anonymous_student(plan, assignment, columns, row, errors);
         }
-        let mut found: Option<(String, &str)> = None;
+        let mut found: Option<(UserIdBuf, &str)> = None;
         for (at, id) in &columns.ids {
             let cell = row.cells.get(*at).map_or("", |cell| without_quote(cell));
             if cell.is_empty() {
@@ -300,7 +300,7 @@ impl Reader<'_> {
             if let [assignment] = &plan.assignments[..]
                 && let Some(user_id) = anonymous::resolve_username(self.view.store, assignment, cell)?
             {
-                found = Some((user_id.into(), cell));
+                found = Some((user_id, cell));
                 break;
             }
             let account = match id {
@@ -327,7 +327,7 @@ impl Reader<'_> {
             errors.push(rows::nobody_known());
             return Ok(None);
         };
-        if !plan.access.sees_user(self.view.store, UserId::new(&user_id))? {
+        if !plan.access.sees_user(self.view.store, &user_id)? {
             errors.push(rows::outside_your_sections());
             return Ok(None);
         }
@@ -335,7 +335,7 @@ impl Reader<'_> {
             errors.push(rows::no_student_here(&cell, &plan.access.course.slug));
             return Ok(None);
         };
-        Ok(Some((UserIdBuf::new(user_id), student)))
+        Ok(Some((user_id, student)))
     }
 
     /// Identifies the row's student by anonymous number only, for anonymously graded assignments.

@@ -102,10 +102,7 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
         score_before: sees_scores.then_some(before),
         score_after: (sees_scores && !active).then_some(after),
         points_possible: assignment.as_ref().map_or(0, points_possible),
-        decided_by: match &*regrade.decided_by_user_id {
-            "" => None,
-            user_id => Some(lookup::person(view.store, UserId::new(user_id))?),
-        },
+        decided_by: lookup::optional_person(view.store, regrade.decided_by_user_id())?,
         decided_at_ms: (!active).then_some(regrade.decided_at_ms),
         grade_revision: grade.filter(|_| access.is_staff()).map_or(0, |grade| grade.revision),
         team: visible_teammates(view, access, thread)?,

@@ -22,8 +22,8 @@ fn class() -> Class {
 /// Returns the recipient, kind and topic of each email that is waiting to be sent.
 fn pending_emails(class: &Class) -> Vec<(String, MailKind, String)> {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
-    let tasks = [tasks(store, now_ms, None).unwrap(), reminders(store, now_ms, CourseId::new("")).unwrap().0].concat();
-    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::new("")).unwrap().0);
+    let tasks = [tasks(store, now_ms, None).unwrap(), reminders(store, now_ms, CourseId::EMPTY).unwrap().0].concat();
+    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::EMPTY).unwrap().0);
     pending.map(|it| (it.user.username, it.topic.kind(), it.slug_or_number)).collect()
 }
 
@@ -31,7 +31,7 @@ fn pending_emails(class: &Class) -> Vec<(String, MailKind, String)> {
 fn topics(class: &Class) -> Vec<String> {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
     let tasks = tasks(store, now_ms, None).unwrap();
-    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::new("")).unwrap().0);
+    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::EMPTY).unwrap().0);
     let mut topics: Vec<String> = pending.map(|it| format!("{} {:?}", it.user.username, it.topic)).collect();
     topics.sort();
     topics
@@ -41,8 +41,8 @@ fn topics(class: &Class) -> Vec<String> {
 fn send(class: &mut Class) {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
     let marks = tasks(store, now_ms, None).unwrap();
-    let tasks = [marks.clone(), reminders(store, now_ms, CourseId::new("")).unwrap().0].concat();
-    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::new("")).unwrap().0);
+    let tasks = [marks.clone(), reminders(store, now_ms, CourseId::EMPTY).unwrap().0].concat();
+    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, UserId::EMPTY).unwrap().0);
     let sent = pending.map(|it| SentMail {
         user_id: it.user.user_id,
         mail_id: it.mail_id,

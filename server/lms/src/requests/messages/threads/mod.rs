@@ -417,10 +417,7 @@ fn message_to_proto(
             tutor::redact_held_answer(&mut message);
         }
     }
-    let person = |user_id: &UserId| match user_id.as_str() {
-        "" => Ok(None),
-        _ => lookup::person(view.store, user_id).map(Some),
-    };
+    let person = |user_id: &UserId| lookup::optional_person(view.store, user_id);
     Ok(v1::ThreadMessage {
         number: message.number,
         author: visible_author(view, access, thread, message.author_user_id())?,

@@ -66,8 +66,8 @@ pub(crate) fn import_users(tx: &mut Tx<'_, '_>, request: &ImportUsersRequest) ->
     }
     // Emit events once for the whole import, not for each account.
     tx.events.truncate(events_before);
-    tx.event(EventKind::Account, CourseId::new(""), "", Audience::Admins);
-    tx.event(EventKind::Audit, CourseId::new(""), "", Audience::Admins);
+    tx.event(EventKind::Account, CourseId::EMPTY, "", Audience::Admins);
+    tx.event(EventKind::Audit, CourseId::EMPTY, "", Audience::Admins);
     Ok(response)
 }
 
@@ -119,7 +119,7 @@ pub(crate) fn import_roster(tx: &mut Tx<'_, '_>, request: &ImportRosterRequest) 
     if let Some(course_id) = course_id {
         tx.event(EventKind::Enrollment, CourseId::new(&course_id), &course_id, Audience::Course);
         tx.event(EventKind::Audit, CourseId::new(&course_id), "", Audience::Staff);
-        tx.event(EventKind::Account, CourseId::new(""), "", Audience::Admins);
+        tx.event(EventKind::Account, CourseId::EMPTY, "", Audience::Admins);
     }
     Ok(response)
 }

@@ -81,7 +81,7 @@ impl<'a> Planner<'a> {
             _ => String::new(),
         };
         let has_left = status.is_some_and(|status| !is_current(status));
-        let account = self.find_account(UserId::new(user_id), login, has_left, problems)?;
+        let account = self.find_account(user_id, login, has_left, problems)?;
         let (Some(kind), Some(status), Some(section), Some(account)) = (kind, status, section, account) else {
             return Ok(None);
         };
@@ -140,7 +140,7 @@ impl<'a> Planner<'a> {
     /// the row has no usable account.
     fn find_account(
         &self,
-        user_id: &UserId,
+        user_id: &str,
         login: &str,
         has_left: bool,
         problems: &mut Vec<Words>,

@@ -190,7 +190,7 @@ pub(crate) fn draw_teams(tx: &mut Tx<'_, '_>, request: &v1::DrawTeamsRequest) ->
         }
         Ok(())
     })?;
-    Draw::new(&*tx.store, &tx.context, &set.set_id, UserId::new(""), 0)?.shuffle(&mut unassigned);
+    Draw::new(&*tx.store, &tx.context, &set.set_id, UserId::EMPTY, 0)?.shuffle(&mut unassigned);
     let count = unassigned.len().div_ceil(request.size as usize);
     let (mut team_ids, mut number) = (Vec::with_capacity(count), set.teams);
     while team_ids.len() < count {

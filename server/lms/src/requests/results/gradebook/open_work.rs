@@ -53,12 +53,9 @@ impl Gradebook<'_> {
         let store = self.view.store;
         let mut warnings = Vec::new();
         for quiz in self.ledger.assignments.iter().filter(|it| quiz::is_quiz(it)) {
-            for user_id in attempt::users_with_open_attempt(
-                store,
-                quiz.assignment_id(),
-                UserId::new(""),
-                limits::STUDENTS_COUNTED,
-            )? {
+            for user_id in
+                attempt::users_with_open_attempt(store, quiz.assignment_id(), UserId::EMPTY, limits::STUDENTS_COUNTED)?
+            {
                 if let Some(open) = attempt::latest(store, quiz.assignment_id(), &user_id)?
                     && time::ends_at(store, &self.access.course, quiz, &open)?.is_none()
                     && self.access.sees_user(store, &user_id)?

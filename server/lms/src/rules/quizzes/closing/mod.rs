@@ -89,7 +89,7 @@ pub(crate) fn reschedule(
         return Ok(reschedule_students(tx, course, assignment, students)?);
     }
     if !attempt::has_no_open_attempts(&*tx.store, assignment.id())? {
-        schedule_batch(tx, assignment, UserId::new(""));
+        schedule_batch(tx, assignment, UserId::EMPTY);
     }
     Ok(())
 }

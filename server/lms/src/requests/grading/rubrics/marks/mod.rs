@@ -174,7 +174,7 @@ fn mark_one(
             assignment,
             student,
             grader_user_id: &me,
-            adjusted_by_user_id: UserId::new(""),
+            adjusted_by_user_id: UserId::EMPTY,
             action: "grade.set",
             reason: &reason,
             cause: if grade_follows_marks { cause } else { Cause::Grader },
