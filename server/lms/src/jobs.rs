@@ -117,13 +117,13 @@ fn expire_token(tx: &mut Tx<'_, '_>, token_id: &[u8]) -> Result<()> {
 
 fn announce_release(tx: &mut Tx<'_, '_>, time_ms: i64, release: &ScheduledRelease) -> Result<()> {
     let (course_id, id) = (release.course_id(), &release.id);
-    let key = (course_id, AssignmentId::new(&id));
+    let key = (course_id, id.as_str());
     if let Some(material) = tx.store.get(tables::Materials, key)? {
         if material.release_at_ms == Some(time_ms) {
             let audience = crate::requests::course::materials::audience(tx, &material)?;
             tx.event(EventKind::Material, course_id, id, audience);
         }
-    } else if let Some(assignment) = tx.store.get(tables::Assignments, key)? {
+    } else if let Some(assignment) = tx.store.get(tables::Assignments, (course_id, AssignmentId::new(id)))? {
         // The job may have been scheduled for an extension's date, so don't compare the job's time with the
         // assignment's dates. A spurious event only makes clients read the assignment again.
         if is_published(&assignment) {

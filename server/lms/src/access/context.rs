@@ -11,7 +11,7 @@ use crate::store::keys::Parts as _;
 use crate::store::overlay::Overlay;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::tables::{Holds, Key, Keyed, Prefix};
+use crate::store::tables::{Holds, Keyed, Prefix};
 use crate::store::{Store, StoreExt, StoreResult, encode};
 
 /// The log position, time and feature level at which a command is applied.

@@ -10,7 +10,6 @@ use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_files::{declare, submit_body};
 use crate::jobs;
 use crate::store::lookup;
-use crate::store::prelude::*;
 use crate::store::tables::Table;
 
 /// The commands that still grow. Each changes the whole class in one step, or answers with a count over the class.

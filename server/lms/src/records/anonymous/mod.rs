@@ -30,7 +30,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
+use crate::store::tables::{self};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
 /// The number of attempts to process per batch when assigning anonymous numbers.

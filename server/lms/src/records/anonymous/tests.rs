@@ -6,6 +6,7 @@ use crate::fixture::Class;
 use crate::requests::coursework::attempts;
 use crate::requests::grading::audit;
 use crate::requests::results::gradebook;
+use crate::store::tables::Table;
 
 const SLUG: &str = "blind";
 

@@ -12,7 +12,6 @@ use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::criterion;
 use crate::requests::quizzes::fixture::{Exam, add_items, item};
 use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// The request fields on which handlers call [`keep`]. The call also protects all nested fields, at any depth.
 /// `handlers_keep_all_fields` tests each listed field.

@@ -16,7 +16,6 @@
 use lectern_proto::internal::v1::{CourseRecord, FileRecord, FileUse, UploadPurpose, UploadRecord, UsageRecord};
 
 use crate::access::context::Tx;
-use crate::store::keys::NO_ID;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};

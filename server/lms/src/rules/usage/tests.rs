@@ -3,6 +3,7 @@ use lectern_proto::v1;
 
 use super::*;
 use crate::fixture::{Class, HOUR_MS};
+use crate::store::keys::NO_ID;
 
 fn used(class: &Class, who: &str) -> u64 {
     read(&class.world.store, class.course_id(), UserId::new(who)).unwrap().bytes

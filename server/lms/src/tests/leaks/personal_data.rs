@@ -13,7 +13,6 @@ use crate::fixture_files::{declare, submit_body};
 use crate::requests::admin::own_records;
 use crate::requests::coursework::files;
 use crate::rules::disk_purge;
-use crate::store::prelude::*;
 use crate::store::tables::ALL_TABLES;
 #[allow(clippy::enum_glob_use, reason = "the policy names every table")]
 use crate::store::tables::Table::{self, *};

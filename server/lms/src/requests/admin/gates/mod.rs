@@ -9,7 +9,7 @@ use crate::rules::audit::{self, Entry};
 use crate::store::phrases::because;
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::tables::Prefix;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables, validate};
+use crate::store::{Store, StoreExt, StoreResult, limits, tables, validate};
 
 /// Adds a gate. The response's `secret` is left empty, because only the API layer knows the secret.
 pub(crate) fn add_gate(tx: &mut Tx<'_, '_>, request: &AddGate) -> Result<v1::AddGateResponse> {

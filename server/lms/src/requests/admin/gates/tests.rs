@@ -5,8 +5,8 @@ use lectern_proto::v1::{AccountRights, EnrollmentType, SignInResponse};
 use super::*;
 use crate::requests::admin::{accounts, ssh_keys};
 use crate::requests::course::{courses, home};
-use crate::store::levels;
 use crate::store::tables::Table;
+use crate::store::{Order, levels};
 use crate::testing::{World, token};
 
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPmS5+fRlSpabjp17G0poCFQobnOAsfFfZSW9hrCAR0+ ada@laptop";

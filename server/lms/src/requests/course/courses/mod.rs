@@ -25,7 +25,6 @@ use crate::rules::audit::{self, Entry};
 use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, formulas, missing, preview, purge, retention, settle, usage};
-use crate::store::keys::ID_BYTES;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, names, trail};
 use crate::store::prelude::*;

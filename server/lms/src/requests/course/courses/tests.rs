@@ -3,6 +3,7 @@ use lectern_proto::v1::{AccountRights, EnrollmentState, UpdateEnrollmentRequest,
 
 use super::*;
 use crate::fixture::Class;
+use crate::store::keys::ID_BYTES;
 use crate::testing::World;
 
 /// Creates three accounts: an admin (root), a course creator (ines) and a user without rights (ada).

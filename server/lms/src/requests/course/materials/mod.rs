@@ -27,7 +27,7 @@ use crate::store::paging::PageRequest;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, check_revision, refuse};
-use crate::store::tables::{self, Keyed, Prefix, Table};
+use crate::store::tables::{self, Keyed, Prefix};
 use crate::store::{Order, Store, StoreExt, StoreResult, ids, levels, limits, validate};
 
 pub use openings::list_openings;

@@ -27,7 +27,7 @@ use crate::rules::{late_cost, pushes, reused_files, stored_files, team_work, usa
 use crate::store::phrases::{because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
+use crate::store::tables;
 use crate::store::{StoreExt, StoreResult, limits, validate};
 
 pub(crate) use by_staff::submit_for_student;

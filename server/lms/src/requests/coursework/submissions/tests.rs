@@ -11,6 +11,7 @@ use crate::requests::coursework::attempts::{get_submission, list_attempts, list_
 use crate::requests::coursework::files::open_file;
 
 use super::*;
+use crate::store::tables::Table;
 
 /// Returns a class whose `hw1` accepts text and files. `hw1` opens now, is due in one hour and closes in two hours.
 fn class() -> Class {

@@ -25,7 +25,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, because, names, trail};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::tables::{self, Table};
+use crate::store::tables;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, phrases, validate};
 
 /// The maximum number of attempts that an override may add.

@@ -6,6 +6,7 @@ use crate::requests::coursework::assignments;
 use crate::requests::grading::audit;
 use crate::requests::results::gradebook;
 use crate::store::levels;
+use crate::store::tables::Table;
 
 type TestResult<R> = std::result::Result<R, String>;
 

@@ -27,7 +27,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, trail};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
+use crate::store::tables;
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
 
 /// The maximum extra time for one outage (four weeks).

@@ -5,6 +5,7 @@ use lectern_proto::v1::{ExtendForOutageRequest, OverrideSettings, PlanOutageExte
 use super::*;
 use crate::fixture::{Class, HOUR_MS};
 use crate::requests::grading::audit;
+use crate::store::tables::Table;
 
 const HOUR: u32 = 3_600;
 

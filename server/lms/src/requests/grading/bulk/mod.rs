@@ -38,7 +38,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{because, rows, trail};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
+use crate::store::tables;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, phrases, validate};
 
 /// The maximum number of grades that one command can change.

@@ -11,6 +11,7 @@ use crate::store::limits;
 use crate::store::refusal::Reason;
 
 use super::*;
+use crate::store::tables::Table;
 
 fn class() -> Class {
     let mut class = Class::new();

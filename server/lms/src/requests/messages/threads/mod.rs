@@ -38,7 +38,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
+use crate::store::tables;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, validate};
 
 pub(crate) use counts::counts;

@@ -3,6 +3,7 @@ use lectern_proto::v1::CourseState;
 
 use super::*;
 use crate::fixture::Class;
+use crate::store::tables::Table;
 
 type CallResult<T> = std::result::Result<T, String>;
 

@@ -49,7 +49,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::tables::{self, Table};
+use crate::store::tables;
 use crate::store::{Order, StoreExt, StoreResult};
 
 pub use student::get_student;

@@ -8,6 +8,7 @@ use crate::fixture::{Class, HOUR_MS};
 use crate::requests::coursework::attempts;
 
 use super::*;
+use crate::store::tables::Table;
 
 /// Grades the latest attempt of a student.
 fn grade(class: &mut Class, assignment: &str, user: &str, score: &str) {

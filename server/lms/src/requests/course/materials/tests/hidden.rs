@@ -9,7 +9,6 @@ use crate::requests::course::{courses, search};
 use crate::requests::coursework::assignments;
 use crate::requests::messages::{announcements, notifications};
 use crate::requests::quizzes::fixture::{Exam, add_items, item, settings, single};
-use crate::store::prelude::*;
 
 const COMMENTED: &str = "Count. <!-- eleventy -->";
 

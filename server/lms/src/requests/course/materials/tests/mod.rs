@@ -7,6 +7,7 @@ use lectern_proto::v1::CourseState;
 use super::*;
 use crate::fixture::{Class, HOUR_MS};
 use crate::requests::course::materials::openings::list_openings;
+use crate::store::tables::Table;
 
 type TestResult<T> = std::result::Result<T, String>;
 
