@@ -112,8 +112,8 @@ pub(crate) fn is_open_to(view: &View<'_>, access: &CourseAccess, assignment: &As
 
 /// Returns true if any assignment in the course has student work or grades.
 pub(crate) fn course_has_work(store: &dyn Store, course_id: &CourseId) -> StoreResult<bool> {
-    let (prefix, limit) = (course_id, limits::ASSIGNMENTS_PER_COURSE);
-    let assignments = store.scan(tables::Assignments, prefix, limit)?;
+    let limit = limits::ASSIGNMENTS_PER_COURSE;
+    let assignments = store.scan(tables::Assignments, course_id, limit)?;
     for assignment in assignments {
         if has_work(store, &assignment)? {
             return Ok(true);

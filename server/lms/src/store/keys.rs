@@ -102,7 +102,7 @@ macro_rules! tuple_parts {
             }
 
             fn split(mut key: &'a [u8], layout: &[KeyPart]) -> Self {
-                ($($part::decode(take(&mut key, layout[$index]))),+)
+                ($($part::decode(take(&mut key, &layout[$index..]))),+)
             }
         }
     };
@@ -113,9 +113,10 @@ tuple_parts!(A 0, B 1, C 2);
 tuple_parts!(A 0, B 1, C 2, D 3);
 tuple_parts!(A 0, B 1, C 2, D 3, E 4);
 
-/// Removes the bytes of `part` from the front of `key`, and returns them.
-fn take<'a>(key: &mut &'a [u8], part: KeyPart) -> &'a [u8] {
-    let (taken, rest) = key.split_at(part.length().unwrap_or(usize::MAX).min(key.len()));
+/// Removes the bytes of the first of `parts` from the front of `key`, and returns them. The last part takes all bytes.
+fn take<'a>(key: &mut &'a [u8], parts: &[KeyPart]) -> &'a [u8] {
+    let length = parts[0].length().filter(|_| parts.len() > 1);
+    let (taken, rest) = key.split_at(length.unwrap_or(usize::MAX).min(key.len()));
     *key = rest;
     taken
 }

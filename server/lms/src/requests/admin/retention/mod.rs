@@ -181,8 +181,8 @@ fn preview_for_user(store: &dyn Store, user_id: &UserId) -> Result<v1::PreviewDe
 
 /// Returns the ids and numbers of a course's assignments.
 fn assignments(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<(String, u32)>> {
-    let (prefix, limit) = (course_id, limits::ASSIGNMENTS_PER_COURSE);
-    let assignments = store.scan(tables::Assignments, prefix, limit)?;
+    let limit = limits::ASSIGNMENTS_PER_COURSE;
+    let assignments = store.scan(tables::Assignments, course_id, limit)?;
     Ok(assignments.into_iter().map(|assignment| (assignment.assignment_id, assignment.number)).collect())
 }
 

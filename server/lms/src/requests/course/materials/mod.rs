@@ -90,8 +90,8 @@ pub(crate) fn delete_module(
     let course_id = access.course.id();
     let module =
         find_module(&*tx.store, course_id, &request.module_id)?.ok_or_else(|| no_module(&request.module_id))?;
-    let (prefix, limit) = (course_id, limits::MATERIALS_PER_COURSE);
-    let materials = tx.store.records(tables::Materials, prefix, None, Order::Ascending, limit)?;
+    let limit = limits::MATERIALS_PER_COURSE;
+    let materials = tx.store.records(tables::Materials, course_id, None, Order::Ascending, limit)?;
     if let Some((_, inside)) = materials.iter().find(|(_, material)| material.module_id == module.module_id) {
         return refuse(because::module_in_use(&inside.slug, &module.name));
     }
@@ -277,8 +277,8 @@ pub(crate) fn release_times(view: &View<'_>, access: &CourseAccess) -> StoreResu
     let modules = modules(view.store, &access.course)?;
     let module_times: BTreeMap<&str, i64> =
         modules.iter().filter_map(|module| Some((&*module.module_id, module.release_at_ms?))).collect();
-    let (prefix, limit) = (access.course.id(), limits::MATERIALS_PER_COURSE);
-    let all = view.store.scan(tables::Materials, prefix, limit)?;
+    let limit = limits::MATERIALS_PER_COURSE;
+    let all = view.store.scan(tables::Materials, access.course.id(), limit)?;
     let dated = all.into_iter().map(|material| {
         let release_at_ms = material.release_at_ms.max(module_times.get(&*material.module_id).copied());
         let at_ms = material.created_at_ms.max(release_at_ms.unwrap_or(0));

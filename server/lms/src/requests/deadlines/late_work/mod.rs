@@ -146,8 +146,8 @@ pub(crate) fn pending_count(store: &dyn Store, access: &CourseAccess, limit: usi
     let mut visible = 0;
     for (key, _) in pending {
         let record = store.get(tables::ExtensionRequests, tables::ExtensionRequests.parts(&key))?;
-        let requester = record.as_ref().map_or("", |record| submission::user_of(record.submitter.as_ref()));
-        visible += usize::from(access.sees_user(store, UserId::new(requester))?);
+        let requester = record.as_ref().map_or(UserId::EMPTY, |record| submission::user_of(record.submitter.as_ref()));
+        visible += usize::from(access.sees_user(store, requester)?);
     }
     Ok(visible)
 }

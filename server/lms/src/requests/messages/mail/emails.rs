@@ -159,8 +159,8 @@ fn is_due_soon(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) ->
     }
     let mut due = vec![settings.due_at_ms];
     if assignment.overrides > 0 {
-        let (prefix, limit) = (assignment.id(), limits::STUDENTS_COUNTED);
-        let extensions = store.scan(tables::Overrides, prefix, limit)?;
+        let limit = limits::STUDENTS_COUNTED;
+        let extensions = store.scan(tables::Overrides, assignment.id(), limit)?;
         due.extend(extensions.into_iter().map(|it| it.settings.and_then(|it| it.due).and_then(|due| due.at_ms)));
     }
     for due in due.into_iter().flatten() {

@@ -79,8 +79,8 @@ fn quoted_assignments(
     quizzes: &BTreeSet<String>,
 ) -> Result<Vec<String>> {
     let mut found = Vec::new();
-    let (prefix, limit) = (course.id(), assignment::MAX_ASSIGNMENTS);
-    paging::each(view.store, tables::Assignments, prefix, limit, |assignment| {
+    let limit = assignment::MAX_ASSIGNMENTS;
+    paging::each(view.store, tables::Assignments, course.id(), limit, |assignment| {
         let description = assignment.settings.as_ref().map_or("", |settings| &settings.description);
         let is_quoted = quizzes.contains(&assignment.slug) || quotes.contains(&without_comments(description));
         if !assignment.deleted
