@@ -1,11 +1,11 @@
 //! Test helpers for late rules and allowances.
 
-use lectern_grading::late_rule::LATE_DAYS;
-use lectern_grading::late_text;
-use lectern_proto::v1;
-
 use crate::fixture::{Class, RunResult};
-use crate::records::policy;
+use crate::records::{policy};
+use crate::store::prelude::{*};
+use lectern_grading::late_rule::{LATE_DAYS};
+use lectern_grading::{late_text};
+use lectern_proto::{v1};
 
 /// Returns a late rule that spends late days, with `options` applied to it.
 pub(crate) fn rule(options: &[(&str, &str)]) -> v1::LateRule {
@@ -22,7 +22,8 @@ impl Class {
         &mut self,
         change: impl FnOnce(&mut v1::GradingPolicy),
     ) -> RunResult<v1::GradingPolicy> {
-        let mut policy = policy::read(&self.world.store, &self.course_id).unwrap().policy.unwrap_or_default();
+        let mut policy =
+            policy::read(&self.world.store, CourseId::new(&self.course_id)).unwrap().policy.unwrap_or_default();
         change(&mut policy);
         self.set_policy(policy).map(|response| response.policy.unwrap())
     }

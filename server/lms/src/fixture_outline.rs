@@ -1,10 +1,10 @@
 //! Test helpers that build a course's groups and assignments with real commands.
 
-use lectern_proto::POINT;
-use lectern_proto::v1::{self, AssignmentSettings, SubmissionType};
-
 use crate::fixture::{Class, RunResult, cs101, on};
-use crate::store::lookup;
+use crate::store::{lookup};
+use crate::store::prelude::{*};
+use lectern_proto::{POINT};
+use lectern_proto::v1::{AssignmentSettings, SubmissionType, self};
 
 impl Class {
     pub(crate) fn create_group(&mut self, slug: &str, weight: u32) {
@@ -37,7 +37,7 @@ impl Class {
         slug: &str,
         change: impl FnOnce(&mut AssignmentSettings),
     ) -> RunResult<()> {
-        let mut record = lookup::assignment(&self.world.store, &self.course_id, slug).unwrap().unwrap();
+        let mut record = lookup::assignment(&self.world.store, CourseId::new(&self.course_id), slug).unwrap().unwrap();
         change(record.settings.as_mut().unwrap());
         self.send(who, v1::UpdateAssignmentRequest { settings: record.settings, revision: record.revision, ..on(slug) })
             .map(drop)

@@ -1,12 +1,12 @@
 //! Dates for team assignments. If one member gets later dates or extra attempts, the whole team gets them.
 
+use crate::records::dates::{EffectiveDates, self};
+use crate::records::{extension};
+use crate::records::team::{member_ids, self, team_for_assignment};
+use crate::store::{Store, StoreResult, levels};
+use crate::store::prelude::{*};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
-
-use crate::records::dates::{self, EffectiveDates};
-use crate::records::extension;
-use crate::records::team::{self, member_ids, team_for_assignment};
-use crate::store::{Store, StoreResult, levels};
 
 /// A student's dates with and without their team members' extensions.
 ///
@@ -23,10 +23,10 @@ impl Dates {
         store: &dyn Store,
         course: &CourseRecord,
         assignment: &AssignmentRecord,
-        user_id: &str,
+        user_id: &UserId,
     ) -> StoreResult<Self> {
         let of_team = dates::effective(store, course, assignment, user_id)?;
-        let Some(team) = team_for_assignment(store, &assignment.assignment_id, user_id)? else {
+        let Some(team) = team_for_assignment(store, assignment.id(), user_id)? else {
             return Ok(Self { team_id: String::new(), of_team, own: of_team });
         };
         Ok(Self { team_id: team.team_id, of_team, own: own_dates(store, course, assignment, user_id)? })
@@ -52,7 +52,7 @@ impl Dates {
         }
         let mut dates = self.own;
         for author_id in author_ids {
-            let theirs = own_dates(store, course, assignment, author_id)?;
+            let theirs = own_dates(store, course, assignment, UserId::new(author_id))?;
             dates.due_at_ms = dates.due_at_ms.zip(theirs.due_at_ms).map(|(one, other)| one.max(other));
         }
         Ok(dates)
@@ -64,7 +64,7 @@ fn own_dates(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<EffectiveDates> {
     dates::with_override(store, course, assignment, &extension::of_student(store, assignment, user_id)?)
 }
@@ -77,10 +77,10 @@ pub(crate) fn without_finished(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    sender_id: &str,
-    member_ids: Vec<String>,
+    sender_id: &UserId,
+    member_ids: Vec<UserIdBuf>,
     at_ms: i64,
-) -> StoreResult<Vec<String>> {
+) -> StoreResult<Vec<UserIdBuf>> {
     if member_ids.len() < 2 || !levels::has_score_causes(store)? {
         return Ok(member_ids);
     }
@@ -90,7 +90,7 @@ pub(crate) fn without_finished(
         let together_ms = teammates_since_ms(store, assignment, &user_id, sender_id)?;
         let is_finished = user_id != sender_id
             && together_ms.is_some_and(|together_ms| dates.is_late(together_ms.min(at_ms)))
-            && team::has_work_without(store, &assignment.assignment_id, &user_id, sender_id)?;
+            && team::has_work_without(store, assignment.id(), &user_id, sender_id)?;
         kept.extend((!is_finished).then_some(user_id));
     }
     Ok(kept)
@@ -133,7 +133,7 @@ pub(crate) fn relied_on(
 pub(crate) fn most_generous(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     own: OverrideSettings,
 ) -> StoreResult<OverrideSettings> {
     merge_members(store, assignment, user_id, own, member_ids(store, &assignment.assignment_id, user_id)?)

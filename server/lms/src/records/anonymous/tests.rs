@@ -1,8 +1,8 @@
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::{POINT, v1};
-
-use super::*;
 use crate::fixture::{Class, RunResult, on};
+use crate::store::tables::{Table};
+use lectern_proto::{POINT, v1};
+use lectern_proto::internal::v1::command::{Body};
+use super::{*};
 
 const SLUG: &str = "blind";
 
@@ -186,8 +186,8 @@ fn student_is_named_in_audit_log_only_after_posting() {
     let audit_log = |class: &Class| class.view_of("ines").audit().unwrap();
     let entry = audit_log(&class).remove(0);
     let ada = class.world.query("tom", |view| {
-        let assignment = lookup::assignment(view.store, &class.course_id, SLUG)?.unwrap();
-        Ok(person(view, &assignment, &class.ada)?.username)
+        let assignment = lookup::assignment(view.store, class.course_id(), SLUG)?.unwrap();
+        Ok(person(view, &assignment, UserId::new(&class.ada))?.username)
     });
     let ada = ada.unwrap();
     assert_eq!((entry.subject, entry.actor), (format!("cs101/blind {ada}"), None));
@@ -290,8 +290,9 @@ fn redacts_student_names_from_file_names() {
         let mut user = v1::User { name: name.into(), username: username.into(), ..Default::default() };
         user.email = format!("{username}@example.org");
         let record = lectern_proto::internal::v1::UserRecord { user: Some(user), ..Default::default() };
-        class.put(Table::Users, key1("01K4000000000000000000000X"), &record);
-        Names::of(&class.world.store, &AssignmentRecord::default(), "01K4000000000000000000000X", None).unwrap()
+        class.put(Table::Users, tables::Users.key(UserId::new("01K4000000000000000000000X")), &record);
+        Names::of(&class.world.store, &AssignmentRecord::default(), UserId::new("01K4000000000000000000000X"), None)
+            .unwrap()
     };
     let lovelace = names("Ada Lovelace", "alovelace");
     for (name, expected) in [

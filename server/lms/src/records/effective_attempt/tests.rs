@@ -1,10 +1,9 @@
-use lectern_proto::POINT;
-use lectern_proto::v1::{self, GradingPolicy, LateInterval, LatePolicy};
-use proptest::prelude::*;
-
-use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::records::gradebook_rows;
+use crate::records::{gradebook_rows};
+use lectern_proto::{POINT};
+use lectern_proto::v1::{GradingPolicy, LateInterval, LatePolicy, self};
+use proptest::prelude::{*};
+use super::{*};
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
@@ -153,7 +152,7 @@ fn only_counted_attempt_spends_late_days() {
     class.world.now_ms += DAY_MS;
     submit(&mut class);
     let spent = |class: &Class| {
-        let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();
+        let row = gradebook_rows::Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap();
         row.cell(1).late_days
     };
     assert_eq!(spent(&class), 0);
@@ -180,7 +179,7 @@ fn switching_attempts_cannot_spend_late_days_twice() {
     choose(&mut class, "ada", 2).unwrap();
     let again = grader_view(&class).submission.unwrap().grade.unwrap();
     assert_eq!((again.attempt, again.points_deducted), (2, 0), "the earlier submission gets the late days");
-    let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();
+    let row = gradebook_rows::Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap();
     assert_eq!([1, 2].map(|number| row.cell(number).late_days), [2, 0]);
 }
 
@@ -268,9 +267,9 @@ proptest! {
         // status on its receipt.
         class.set_due_date(&id, begun_ms - HOUR_MS);
         class.send("ines", v1::RecalculateGradesRequest { ..cs101() }).unwrap();
-        let effective = of(&class.world.store, &id, &class.ada).unwrap();
+        let effective = of(&class.world.store, AssignmentId::new(&id), UserId::new(&class.ada)).unwrap();
         prop_assert_eq!(effective.counted.attempt, reference_attempt(&acts));
-        let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();
+        let row = gradebook_rows::Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap();
         prop_assert_eq!(row.cell(1).late, effective.submission.is_some_and(|submission| submission.late));
     }
 }

@@ -1,16 +1,11 @@
 //! A test fixture for automatic checks, with a class and two runners.
 
-use lectern_proto::POINT;
-use lectern_proto::internal::v1::GradeRecord;
-use lectern_proto::v1::{
-    self, AccountRights, CheckLease, CheckReport, CheckScores, CheckerSettings, RerunAction, SubmissionType,
-    TestResult, TestVisibility,
-};
-
 use crate::fixture::{Class, RunResult, on};
-use crate::store::StoreExt;
-use crate::store::keys::key2;
-use crate::store::tables::Table;
+use crate::store::{StoreExt, tables};
+use crate::store::prelude::{*};
+use lectern_proto::{POINT};
+use lectern_proto::internal::v1::{GradeRecord};
+use lectern_proto::v1::{AccountRights, CheckLease, CheckReport, CheckScores, CheckerSettings, RerunAction, SubmissionType, TestResult, TestVisibility, self};
 
 /// A class with a checker for `hw1`. The assignment is worth 10 points, and its grades are posted immediately.
 pub(crate) struct CheckFixture {
@@ -153,7 +148,11 @@ impl CheckFixture {
     }
 
     pub(crate) fn grade(&self, user_id: &str) -> Option<GradeRecord> {
-        self.class.world.store.record(Table::Grades, &key2(&self.assignment_id, user_id)).unwrap()
+        self.class
+            .world
+            .store
+            .get(tables::Grades, (AssignmentId::new(&self.assignment_id), UserId::new(user_id)))
+            .unwrap()
     }
 
     /// Returns a student's grade in whole points, and the graded attempt.

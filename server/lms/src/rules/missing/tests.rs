@@ -1,20 +1,18 @@
-use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{Advance, GradeRecord};
-use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::grade_rule::How;
-use lectern_proto::v1::{self, EnrollmentType, GradingPolicy};
-
-use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::jobs;
-use crate::records::assignment_counts;
-use crate::records::gradebook_rows::Row;
-use crate::requests::grading::audit;
-use crate::rules::deadline_sweep::BATCH;
-use crate::store::Order;
-use crate::store::keys::key2;
-use crate::store::tables::Table;
+use crate::{jobs};
+use crate::records::{assignment_counts};
+use crate::records::gradebook_rows::{Row};
+use crate::requests::grading::{audit};
+use crate::rules::deadline_sweep::{BATCH};
+use crate::store::{Order};
+use crate::store::tables::{Table};
+use lectern_proto::{POINT};
+use lectern_proto::internal::v1::{Advance, GradeRecord};
+use lectern_proto::internal::v1::command::{Body};
+use lectern_proto::v1::{EnrollmentType, GradingPolicy, self};
+use lectern_proto::v1::change_grades_request::{What};
+use lectern_proto::v1::grade_rule::{How};
+use super::{*};
 
 fn set_missing_policy(class: &mut Class, missing_percent: Option<u32>) {
     class.set_policy(GradingPolicy { missing_percent, ..GradingPolicy::default() }).unwrap();
@@ -33,7 +31,7 @@ fn advance_time(class: &mut Class, ms: i64) {
 }
 
 fn grade(class: &Class, assignment_id: &str, user_id: &str) -> Option<GradeRecord> {
-    class.world.store.record(Table::Grades, &key2(assignment_id, user_id)).unwrap()
+    class.world.store.get(tables::Grades, (AssignmentId::new(assignment_id), UserId::new(user_id))).unwrap()
 }
 
 #[test]
@@ -120,9 +118,13 @@ fn each_student_in_large_course_is_scored_once() {
     }
     set_missing_policy(&mut class, Some(0));
     advance_time(&mut class, 2 * HOUR_MS);
-    let given = class.world.store.prefix(Table::Grades, &key1(&hw1), None, Order::Ascending, 10_000).unwrap();
+    let given =
+        class.world.store.prefix(tables::Grades, AssignmentId::new(&hw1), None, Order::Ascending, 10_000).unwrap();
     assert_eq!(given.len(), 2 * BATCH + 2);
-    assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().graded as usize, given.len());
+    assert_eq!(
+        assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap().graded as usize,
+        given.len()
+    );
 }
 
 #[test]
@@ -131,7 +133,11 @@ fn sweeps_once_a_minute_during_quiz() {
     let hw1 = class.assignment("hw1", 10, |_| {});
     for at in 0..2 * BATCH {
         let user_id = class.add_student(&format!("student{at}"));
-        class.put_raw(Table::OpenQuizAttempts, key2(&hw1, &user_id), 1_u32.to_be_bytes().into());
+        class.put_raw(
+            Table::OpenQuizAttempts,
+            tables::OpenQuizAttempts.key((AssignmentId::new(&hw1), UserId::new(&user_id))),
+            1_u32.to_be_bytes().into(),
+        );
     }
     set_missing_policy(&mut class, Some(0));
     advance_time(&mut class, 0);
@@ -176,8 +182,8 @@ fn extension_removes_score_until_new_due_date() {
     class.set_override("hw1", "ada", later);
     advance_time(&mut class, 0);
     assert_eq!(grade(&class, &hw1, &ada), None);
-    assert_eq!(Row::read(&class.world.store, &class.course_id, &ada).unwrap().cell(1).score, None);
-    assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().posted, 1);
+    assert_eq!(Row::read(&class.world.store, class.course_id(), UserId::new(&ada)).unwrap().cell(1).score, None);
+    assert_eq!(assignment_counts::of(&class.world.store, AssignmentId::new(&hw1)).unwrap().posted, 1);
     assert!(grade(&class, &hw1, &bob).is_some(), "bob has no extension");
     let [before, after, why] = last_audit_entry(&class);
     assert_eq!((&*before, &*after), ("for missing work: ada", "no grade"));
@@ -249,7 +255,7 @@ fn skips_students_enrolled_after_due_date() {
     class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Inactive).unwrap();
     advance_time(&mut class, 2 * HOUR_MS);
     class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Active).unwrap();
-    let eve = class.world.query("eve", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let eve = class.world.query("eve", |view| Ok(view.actor.user_id().to_string())).unwrap();
     class.by("ines").enroll("eve", EnrollmentType::Student).unwrap();
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
@@ -281,7 +287,7 @@ fn skips_ta_who_became_student_later() {
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
     advance_time(&mut class, 2 * HOUR_MS);
-    let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_string())).unwrap();
     assert_eq!((grade(&class, &hw1, &tom), grade(&class, &hw1, &class.ada).is_some()), (None, true));
 }
 
@@ -308,5 +314,5 @@ fn accepted_late_work_request_removes_score() {
     let request = class.submit("ada", "hw1", "was ill", "").unwrap().extension_request.unwrap();
     class.by("ines").accept_late_work(request.request_id).unwrap();
     assert_eq!(grade(&class, &hw1, &ada), None);
-    assert!(class.world.store.contains(Table::NeedsGrading, &key2(&hw1, &ada)).unwrap());
+    assert!(class.world.store.contains(tables::NeedsGrading, (AssignmentId::new(&hw1), UserId::new(&ada))).unwrap());
 }

@@ -1,16 +1,14 @@
-use std::collections::BTreeSet;
-
-use lectern_proto::v1::{self, Criterion, ItemContent, ItemKind, ItemOption, RatingLevel, Scoring};
-use lectern_proto::{POINT, contract};
-use prost_reflect::MessageDescriptor;
-
-use super::*;
 use crate::fixture::{Class, cs101, on};
-use crate::records::quizzes::bank;
+use crate::records::quizzes::{bank};
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::requests::grading::rubrics::fixture::criterion;
+use crate::requests::grading::rubrics::fixture::{criterion};
 use crate::requests::quizzes::fixture::{Exam, add_items, item};
-use crate::store::lookup;
+use crate::store::{lookup};
+use lectern_proto::{POINT, contract};
+use lectern_proto::v1::{Criterion, ItemContent, ItemKind, ItemOption, RatingLevel, Scoring, self};
+use prost_reflect::{MessageDescriptor};
+use std::collections::{BTreeSet};
+use super::{*};
 
 /// The request fields on which handlers call [`keep`]. The call also protects all nested fields, at any depth.
 /// `handlers_keep_all_fields` tests each listed field.
@@ -157,7 +155,7 @@ fn update_group(class: &mut Class, settings: v1::AssignmentGroupSettings) -> v1:
 /// Updates question `number`, and returns its new content.
 fn update_item(class: &mut Class, number: u32, content: ItemContent) -> ItemContent {
     class.send("ines", v1::UpdateItemRequest { number, content: Some(content), version: 1, ..cs101() }).unwrap();
-    let item = bank::read(&class.world.store, &class.course_id, number).unwrap().unwrap();
+    let item = bank::read(&class.world.store, class.course_id(), number).unwrap().unwrap();
     bank::version(&class.world.store, &item.item_id, 2).unwrap()
 }
 
@@ -198,7 +196,7 @@ fn handlers_keep_all_fields() {
     forget_all(&mut class, "UpdateAssignmentGroupRequest.settings", &mut tested);
     assert_eq!(update_group(&mut class, Default::default()), before);
 
-    let before = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap();
+    let before = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap();
     forget_all(&mut class, "UpdateAssignmentRequest.settings", &mut tested);
     let request =
         v1::UpdateAssignmentRequest { settings: Some(Default::default()), revision: before.revision, ..on("hw1") };

@@ -1,10 +1,10 @@
-use lectern_proto::v1;
-
-use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::store::keys::{NO_ID};
+use lectern_proto::{v1};
+use super::{*};
 
 fn used(class: &Class, who: &str) -> u64 {
-    read(&class.world.store, &class.course_id, who).unwrap().bytes
+    read(&class.world.store, class.course_id(), UserId::new(who)).unwrap().bytes
 }
 
 /// Returns the bytes used by Ada and by the whole course.

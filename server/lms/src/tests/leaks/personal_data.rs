@@ -2,27 +2,25 @@
 //!
 //! [`POLICY`] must list every table. The tests check the policy against a course that has data in most tables.
 
-use std::collections::BTreeSet;
-
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{Advance, IdempotencyRecord, PurgeDisks, outcome};
-use lectern_proto::v1::{self, CourseState, EnrollmentState, own_field};
-
-use crate::fixture::{Class, HOUR_MS, cs101, on};
-use crate::fixture_files::{declare, submit_body};
-use crate::requests::admin::own_records;
-use crate::requests::coursework::files;
-use crate::rules::disk_purge;
-use crate::store::keys::{key1, key2};
-use crate::store::tables::ALL_TABLES;
-#[allow(clippy::enum_glob_use, reason = "the policy names every table")]
-use crate::store::tables::Table::{self, *};
 use Export::{Derived, Listed, Separately, Unneeded, Withheld};
 use Fate::{Deleted, Kept};
-
+use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::fixture_files::{declare, submit_body};
+use crate::requests::admin::{own_records};
+use crate::requests::coursework::{files};
+use crate::rules::{disk_purge};
 use crate::store::{Order, StoreExt, levels};
-use crate::tests::leaks::scene::Scene;
+use crate::store::tables::{ALL_TABLES};
 use crate::tests::leaks::{BOB_SECRETS, GRADER_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, contains};
+use crate::tests::leaks::scene::{Scene};
+use lectern_proto::internal::v1::{Advance, IdempotencyRecord, PurgeDisks, outcome};
+use lectern_proto::internal::v1::command::{Body};
+use lectern_proto::v1::{CourseState, EnrollmentState, own_field, self};
+use std::collections::{BTreeSet};
+
+#[allow(clippy::enum_glob_use, reason = "the policy names every table")]
+use crate::store::tables::Table::{self, *};
+
 
 /// What happens to a table's rows when a person is erased or a course is deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -159,10 +157,10 @@ fn class_with_late_team(level: u32) -> Class {
     let mut class = Class::new();
     class.world.set_feature_level(level);
     class.send("ines", v1::CreateTeamSetRequest { name: "labs".into(), ..cs101() }).unwrap();
-    let sets = class.world.store.records(crate::store::tables::TeamSets, &[], None, Order::Ascending, 1).unwrap();
+    let sets = class.world.store.records(crate::store::tables::TeamSets, (), None, Order::Ascending, 1).unwrap();
     let set_id = sets[0].1.set_id.clone();
     let lab = class.assignment("lab", 10, |settings| settings.team_set.clone_from(&set_id));
-    class.put_raw(TeamAssignments, key1(&lab), set_id.into_bytes());
+    class.put_raw(TeamAssignments, lab.clone().into_bytes(), set_id.into_bytes());
     class.by("ada").save_draft("lab", "draft-of-ada-alone").unwrap();
     class.submit("ada", "lab", "words-of-ada-alone", "").unwrap();
     let (team_set, members) = ("labs".into(), vec!["ada".into(), "bob".into()]);
@@ -431,7 +429,7 @@ fn several_erasures_share_one_scan_of_idempotency_records() {
     let caller_id = class.world.id();
     let record = IdempotencyRecord { at_ms: class.world.now_ms, ..IdempotencyRecord::default() };
     for number in 0..2_500 {
-        class.put(Idempotency, key2(&caller_id, &number.to_string()), &record);
+        class.put(Idempotency, format!("{caller_id}{number}").into_bytes(), &record);
     }
     erase(&mut class, "bob", false);
     erase(&mut class, "eve", false);

@@ -1,19 +1,14 @@
 //! Tests a checker's total (the test score that earns full points), and the notifications that instructors get.
 
-use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{
-    self, CheckScores, CheckerSettings, CriterionTests, NotificationKind, RerunAction, Scoring, TestResult,
-    TestVisibility, TotalSource,
-};
-
 use crate::fixture::{RunResult, on};
 use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
-use crate::requests::grading::rubrics::fixture::criterion;
-use crate::store::StoreExt;
-use crate::store::keys::key2;
-use crate::store::levels::{self, CHECKER_TOTALS};
-use crate::store::tables::Table;
+use crate::requests::grading::rubrics::fixture::{criterion};
+use crate::store::{StoreExt, tables};
+use crate::store::levels::{CHECKER_TOTALS, self};
+use crate::store::prelude::{*};
+use lectern_proto::{POINT};
+use lectern_proto::internal::v1::command::{Body};
+use lectern_proto::v1::{CheckScores, CheckerSettings, CriterionTests, NotificationKind, RerunAction, Scoring, TestResult, TestVisibility, TotalSource, self};
 
 /// Returns a visible test with the tag `unit`.
 fn scored(name: &str, score: i64, max_score: i64) -> TestResult {
@@ -58,7 +53,11 @@ impl CheckFixture {
     }
 
     fn needs_grading(&self) -> bool {
-        self.class.world.store.contains(Table::NeedsGrading, &key2(&self.assignment_id, &self.class.ada)).unwrap()
+        self.class
+            .world
+            .store
+            .contains(tables::NeedsGrading, (AssignmentId::new(&self.assignment_id), UserId::new(&self.class.ada)))
+            .unwrap()
     }
 
     fn is_notified(&self, who: &str, kind: NotificationKind) -> bool {

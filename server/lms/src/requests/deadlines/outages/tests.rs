@@ -1,8 +1,8 @@
-use lectern_proto::internal::v1::Advance;
-use lectern_proto::v1::{ExtendForOutageRequest, OverrideSettings, PlanOutageExtensionRequest};
-
-use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::store::tables::{Table};
+use lectern_proto::internal::v1::{Advance};
+use lectern_proto::v1::{ExtendForOutageRequest, OverrideSettings, PlanOutageExtensionRequest};
+use super::{*};
 
 const HOUR: u32 = 3_600;
 
@@ -62,7 +62,7 @@ fn assignment_change(slug: &str, due: i64, lock: i64) -> (String, String, Option
 fn any_user_can_list_outages_newest_first() {
     let (mut class, noon) = class();
     let (started_at_ms, ended_at_ms) = (noon - 9 * HOUR_MS, noon - 8 * HOUR_MS);
-    class.put(Table::Outages, key1(started_at_ms), &OutageRecord { started_at_ms, ended_at_ms });
+    class.put(Table::Outages, tables::Outages.key(started_at_ms), &OutageRecord { started_at_ms, ended_at_ms });
     let listed = class.ask("eve", &v1::ListOutagesRequest::default()).unwrap();
     let listed: Vec<i64> = listed.outages.iter().map(|outage| (outage.started_at_ms - noon) / HOUR_MS).collect();
     assert_eq!(listed, [0, -9]);

@@ -6,6 +6,7 @@ use crate::records::grade;
 use crate::requests::coursework::files;
 use crate::requests::people::teams::import::preview_teams;
 use crate::store::lookup;
+use crate::store::prelude::*;
 
 /// Returns a class whose `hw1` uses the team set `labs`. Ada and Bob are in team Alpha, and Carl has no team.
 fn class() -> Class {
@@ -64,8 +65,8 @@ fn get_submission(class: &Class, who: &str, user: &str) -> RunResult<v1::GetSubm
 fn grade(class: &mut Class, user: &str, score: i64, change: impl FnOnce(&mut v1::SetGradeRequest)) -> Vec<String> {
     let attempts = get_submission(class, "ines", user).map_or(0, |read| read.counted.unwrap().attempt);
     let user_id = class.world.query(user, |view| Ok(view.actor.user_id().to_owned())).unwrap();
-    let id = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id;
-    let before = grade::grade(&class.world.store, &id, &user_id).unwrap();
+    let id = lookup::assignment(&class.world.store, class.course_id(), "hw1").unwrap().unwrap().assignment_id;
+    let before = grade::grade(&class.world.store, AssignmentId::new(&id), &user_id).unwrap();
     let mut request = v1::SetGradeRequest {
         user: user.into(),
         score: score * POINT,

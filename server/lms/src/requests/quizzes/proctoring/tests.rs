@@ -1,10 +1,9 @@
-use lectern_proto::POINT;
-use lectern_proto::v1::{self, Answer, ExamineeSelection, ExamineeState, KeepScore, QuizSettings};
-
 use crate::fixture::{HOUR_MS, RunResult, on};
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, settings, single};
-use crate::store::keys::key3;
 use crate::store::{StoreExt, tables};
+use crate::store::prelude::{*};
+use lectern_proto::{POINT};
+use lectern_proto::v1::{Answer, ExamineeSelection, ExamineeState, KeepScore, QuizSettings, self};
 
 const MINUTE_MS: i64 = 60_000;
 
@@ -36,8 +35,8 @@ fn list(exam: &Exam, who: &str) -> RunResult<Vec<v1::Examinee>> {
 }
 
 fn is_late(exam: &Exam, attempt: u32) -> bool {
-    let key = key3(&exam.id, &exam.class.ada, attempt);
-    exam.class.world.store.record(tables::Submissions, &key).unwrap().unwrap().late
+    let key = (AssignmentId::new(&exam.id), UserId::new(&exam.class.ada), attempt);
+    exam.class.world.store.get(tables::Submissions, key).unwrap().unwrap().late
 }
 
 #[test]

@@ -1,8 +1,8 @@
-use lectern_proto::POINT;
-use lectern_proto::internal::v1::UserRecord;
-
-use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::store::tables::{Table};
+use lectern_proto::{POINT};
+use lectern_proto::internal::v1::{UserRecord};
+use super::{*};
 
 /// Grades the latest attempt of a student.
 fn grade(class: &mut Class, assignment: &str, user: &str, score: &str) {
@@ -21,9 +21,9 @@ fn page(class: &Class, who: &str, page_size: u32, token: &str) -> RunResult<v1::
 }
 
 fn rename(class: &mut Class, user_id: &str, name: &str) {
-    let mut record: UserRecord = class.world.store.record(Table::Users, &key1(user_id)).unwrap().unwrap();
+    let mut record: UserRecord = class.world.store.get(tables::Users, UserId::new(user_id)).unwrap().unwrap();
     record.user.as_mut().unwrap().name = name.into();
-    class.put(Table::Users, key1(user_id), &record);
+    class.put(Table::Users, tables::Users.key(UserId::new(user_id)), &record);
 }
 
 #[test]

@@ -1,8 +1,7 @@
-use lectern_proto::POINT;
-
-use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::records::group::list;
+use crate::records::group::{list};
+use lectern_proto::{POINT};
+use super::{*};
 
 fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentGroupSettings) -> RunResult<AssignmentGroup> {
     let request = v1::CreateAssignmentGroupRequest { slug: slug.into(), settings: Some(settings), ..cs101() };
@@ -123,7 +122,7 @@ fn weighted_class() -> Class {
 fn update_ignores_deleted_assignment_in_never_drop_list() {
     let mut class = weighted_class();
     class.send("ines", v1::DeleteAssignmentRequest { ..on("hw1") }).unwrap();
-    let group = list(&class.world.store, &class.course_id).unwrap().remove(0);
+    let group = list(&class.world.store, class.course_id()).unwrap().remove(0);
     let settings = group.settings.unwrap();
     assert_eq!(settings.never_drop.len(), 1);
     let mut update = |never_drop: &[String]| {

@@ -1,11 +1,9 @@
-use lectern_proto::POINT;
-use lectern_proto::internal::v1::UserRecord;
-
-use super::*;
 use crate::fixture::{Class, RunResult, cs101, on};
-use crate::store::StoreExt;
-use crate::store::keys::key1;
-use crate::store::tables::Table;
+use crate::store::{StoreExt, tables};
+use crate::store::tables::{Table};
+use lectern_proto::{POINT};
+use lectern_proto::internal::v1::{UserRecord};
+use super::{*};
 
 fn export(class: &Class, username: &str, without_others: bool) -> RunResult<(String, u32)> {
     let request = v1::GetFinalGradesRequest { without_others, ..cs101() };
@@ -26,10 +24,10 @@ fn exports_final_grades_by_sis_id() {
     for (who, reason) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
         assert_eq!(export(&class, who, false).unwrap_err(), reason);
     }
-    let key = key1(&class.bob);
-    let mut bob: UserRecord = class.world.store.record(Table::Users, &key).unwrap().unwrap();
+    let key = UserId::new(&class.bob);
+    let mut bob: UserRecord = class.world.store.get(tables::Users, key).unwrap().unwrap();
     bob.user.as_mut().unwrap().sis_user_id.clear();
-    class.put(Table::Users, key, &bob);
+    class.put(Table::Users, tables::Users.key(key), &bob);
     assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
     let (csv, others) = export(&class, "ines", true).unwrap();
     assert!(!csv.contains("bob") && csv.contains("sis-ada") && others == 1);

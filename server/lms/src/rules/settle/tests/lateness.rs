@@ -1,10 +1,10 @@
-use lectern_proto::POINT;
-use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::{self, LateInterval, LatePolicy};
-use proptest::prelude::*;
-
 use crate::fixture::{Class, HOUR_MS, RunResult, on};
-use crate::records::gradebook_rows::Row;
+use crate::records::gradebook_rows::{Row};
+use crate::store::prelude::{*};
+use lectern_proto::{POINT};
+use lectern_proto::v1::{LateInterval, LatePolicy, self};
+use lectern_proto::v1::change_grades_request::{What};
+use proptest::prelude::{*};
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
@@ -53,7 +53,7 @@ fn choose(class: &mut Class, attempt: u32) {
 }
 
 fn cell(class: &Class) -> crate::records::gradebook_rows::Cell {
-    Row::read(&class.world.store, &class.course_id, &class.ada).unwrap().cell(1)
+    Row::read(&class.world.store, class.course_id(), UserId::new(&class.ada)).unwrap().cell(1)
 }
 
 /// Returns the action, old value and new value of each audit entry for reduced lateness, newest first.

@@ -147,9 +147,9 @@ fn only_staff_read_comments_in_texts() {
         assert_eq!(counts(format!("{read:?}")), (3, comments), "{who}");
     }
     let course_id = updated.course.unwrap().course_id;
-    let documents = search::documents(&class.world.store, &course_id).unwrap();
+    let documents = search::documents(&class.world.store, CourseId::new(&course_id)).unwrap();
     let indexed: Vec<_> =
-        documents.iter().map(|it| search::text(&class.world.store, &course_id, it).unwrap()).collect();
+        documents.iter().map(|it| search::text(&class.world.store, CourseId::new(&course_id), it).unwrap()).collect();
     assert_eq!(counts(format!("{indexed:?}")), (2, 0));
 }
 
