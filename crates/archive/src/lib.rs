@@ -5,6 +5,7 @@
 //! * [`folder`] reads and writes a course as a folder. docs/reference/course-folder.md describes the format.
 //! * [`Writer`] and [`Archive`] write and read that folder as a zip file, with a manifest of digests.
 //! * [`Parts`] is a course as a flat list, which [`merge`] compares with another course and with their [`Base`].
+//! * [`settings`] declares the settings that flags, forms and the folder share.
 //! * [`Shift`] moves a course's dates to a new term.
 //!
 //! Output is deterministic. References use keys instead of ids, so a course works in any cluster. Input is untrusted:
@@ -28,6 +29,7 @@ mod normalize;
 mod parts;
 mod read;
 mod renames;
+pub mod settings;
 mod shift;
 #[cfg(test)]
 mod testing;

@@ -85,12 +85,12 @@ fn metrics_are_current() {
     }
 }
 
-/// The schema has no descriptions, so this page is written by hand.
+/// The rows of these keys are written by hand. The instructor program's tests generate those of declared settings.
 #[test]
 fn every_key_of_a_course_folder_is_described() {
     let page = read("docs/reference/course-folder.md");
     let schema = read("crates/archive/src/folder/schema.rs");
-    let tables = schema.split(": &[Setting] =").skip(1).filter_map(|rest| rest.split("];").next());
+    let tables = schema.split(": &[Key] =").skip(1).filter_map(|rest| rest.split("];").next());
     let settings = tables.flat_map(|table| table.split("(\"").skip(1));
     let keys: Vec<&str> = settings.filter_map(|setting| Some(setting.split_once("\", \"")?.0)).collect();
     assert!(keys.contains(&"due"), "the schema's tables were not found");

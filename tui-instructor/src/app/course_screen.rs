@@ -7,6 +7,7 @@ use lectern_cli::courses::course::{describe_storage, is_nearly_full};
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::program::KitAnswer;
@@ -133,7 +134,7 @@ impl CourseScreen {
         let slug = self.slug.as_str();
         let id = model.course_id(slug).map(ToOwned::to_owned);
         match section {
-            Section::Assignments => Box::new(ListingScreen::new(BySection::new(Assignments::new(slug), slug))),
+            Section::Assignments => Box::new(ListScreen::new(Assignments::new(slug))),
             Section::People => Box::new(screen_of(People { course: slug.to_owned() })),
             Section::Materials => Box::new(screen_of(Materials { course: slug.to_owned() })),
             Section::Threads => Box::new(ListingScreen::new(BySection::new(

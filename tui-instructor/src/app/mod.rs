@@ -6,6 +6,7 @@ pub mod dispatch;
 pub mod effects;
 pub mod keys;
 pub mod model;
+pub mod open;
 pub mod places;
 pub mod program;
 pub mod tasks;

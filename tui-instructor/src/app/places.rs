@@ -1,6 +1,7 @@
 //! The destinations of the finder: courses, their screens, assignments, materials and people.
 
 use lectern_proto::v1;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::place::{COURSE, Place};
 use lectern_tui_kit::shared::SharedScreens;
@@ -69,7 +70,7 @@ const COURSE_SCREENS: &[(&str, &str, OpenFn)] = &[
     ("Extension requests", "more time", |course, cx| cx.push(screen_of(TimeRequests::new(&course)))),
     ("Late rules", "penalty policy", |course, cx| cx.push(screen_of(LateRuleList { course }))),
     ("Late days", "allowances", |course, cx| cx.push(screen_of(Balances { course }))),
-    ("Groups and weights", "policy drops scheme", |course, cx| cx.push(screen_of(Groups { course }))),
+    ("Groups and weights", "policy drops scheme", |course, cx| cx.push(ListScreen::new(Groups { course }))),
     ("Formulas", "columns result table", |course, cx| cx.push(screen_of(Formulas { course }))),
     ("Final grades", "registrar end of term", |course, cx| cx.push(FinalGradesScreen::new(&course))),
     ("Statistics", "histogram distribution", |course, cx| {
@@ -195,7 +196,7 @@ pub fn visit(place: &Place, cx: &mut Cx<'_>) {
         }
         (_, "notifications") => cx.push(ListingScreen::new(NotificationList::default())),
         (_, "calendar") => cx.push(CalendarScreen::default()),
-        (_, "courses") => cx.push(screen_of(Courses)),
+        (_, "courses") => cx.push(ListScreen::new(Courses)),
         (_, "accounts") => cx.push(screen_of(Accounts)),
         (_, "audit") => cx.push(screen_of(Audit { course: String::new() })),
         _ => cx.push(SearchScreen::new("")),

@@ -1,5 +1,6 @@
 //! The tasks that the finder offers on every screen. If a word finds several, the earlier one comes first.
 
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::place::{COURSE, Place, Task};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::shared::account;
@@ -188,7 +189,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     )
     .then(&SIMILAR),
     Task::new("Show test results", ASSIGNMENT, "test results {}", "see failed autograder")
-        .opens(|it, cx| cx.push(screen_of(TestResults::new(hw(it))))),
+        .opens(|it, cx| cx.push(ListScreen::new(TestResults::new(hw(it))))),
     Task::new("Rerun tests", ASSIGNMENT, "test rerun {}", "run again autograder")
         .opens(|it, cx| cx.push(RerunScreen::new(hw(it)))),
     Task::new(
@@ -301,7 +302,7 @@ fn build(place: &Place, cx: &mut Cx<'_>) {
 }
 
 fn groups(place: &Place, cx: &mut Cx<'_>) {
-    cx.push(screen_of(Groups { course: place.name.clone() }));
+    cx.push(ListScreen::new(Groups { course: place.name.clone() }));
 }
 
 fn materials(place: &Place, cx: &mut Cx<'_>) {

@@ -15,7 +15,7 @@ use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 use serde_json::{Value, json};
 
-use super::command;
+use super::{get, request};
 
 /// The maximum number of files that `test review` lists by name, besides those whose content it prints.
 const MAX_LISTED: usize = 30;
@@ -48,7 +48,7 @@ pub async fn list(session: &Session) -> Result<()> {
 }
 
 async fn current(target: &AssignmentRef, session: &Session) -> Result<v1::Checker> {
-    command::get(target, session).await?.checker.ok_or_else(|| Error::usage(format!("{target} has no tests")))
+    get(target, session).await?.checker.ok_or_else(|| Error::usage(format!("{target} has no tests")))
 }
 
 /// Runs `test review`. Shows the container image and the test files, which get network access once they are
@@ -116,7 +116,7 @@ pub async fn approve(target: &AssignmentRef, version: u32, reason: String, sessi
         return Ok(());
     }
     let settings = v1::CheckerSettings { setup_approved: true, ..settings };
-    session.call(command::request(target, Some(settings), version, reason)).await.map(drop)
+    session.call(request(target, Some(settings), version, reason)).await.map(drop)
 }
 
 /// Sets whether a course is trusted. All tests of a trusted course are approved automatically.

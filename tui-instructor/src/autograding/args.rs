@@ -1,17 +1,16 @@
 //! Arguments of the `checker` subcommands, which manage automatic tests of students' programs.
 
 use std::path::PathBuf;
-use std::str::FromStr;
-use std::time::Duration;
 
-use clap::{Args, Subcommand, ValueEnum};
+use clap::{Args, Subcommand};
 use lectern_cli::checks::runner::NewTestsArgs;
 use lectern_cli::courses::section::SectionArg;
-use lectern_session::args::{AssignmentRef, duration};
-use lectern_text::format::parse_points;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
 
 use crate::app::cli::ReasonArg;
 use crate::rule_change::args::PreviewArgs;
+use crate::ui::settings::flags::Flags;
 
 const SET_AFTER_HELP: &str = "\
 The tests are a zip or a folder: from `checker new`, with pytest tests, or as
@@ -23,40 +22,6 @@ packages that the tests download for them.
 The grade is score / total * the assignment's points. The total is --total, else
 the solution's maximum, else the points that the tests declare, else the
 assignment's points when the tests were set.";
-
-/// How test scores are used.
-#[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ScoresArg {
-    /// The test score, as a share of the total, becomes the grade.
-    Grade,
-    /// Students see the results, but grades don't change.
-    Shown,
-    /// Tests score the rubric criteria given with --criterion.
-    Criteria,
-}
-
-/// A rubric criterion and the tests that score it, written as `style=pep8,names`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CriterionArg {
-    /// The criterion's key.
-    pub criterion: String,
-    /// Names, numbers or tags of tests.
-    pub tests: Vec<String>,
-}
-
-impl FromStr for CriterionArg {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let (criterion, tests) = text.split_once('=').unwrap_or((text, ""));
-        let tests: Vec<String> =
-            tests.split(',').map(str::trim).filter(|test| !test.is_empty()).map(str::to_owned).collect();
-        if criterion.trim().is_empty() || tests.is_empty() {
-            return Err(format!("`{text}` must be a criterion and its tests, such as style=pep8,names"));
-        }
-        Ok(Self { criterion: criterion.trim().to_owned(), tests })
-    }
-}
 
 /// The test bundles to upload, and the code to verify them against.
 #[derive(Args, Debug)]
@@ -72,80 +37,9 @@ pub struct TestsArgs {
     /// A folder with the starter code. With --solution, the tests are set only if it misses some points.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub starter: Option<PathBuf>,
-}
-
-/// Checker settings. Omitted options keep their current value.
-#[derive(Args, Debug, Default)]
-pub struct CheckerArgs {
-    /// How scores are used. For new tests, the default is `grade`, or `criteria` if --criterion is given.
-    #[arg(long)]
-    pub scores: Option<ScoresArg>,
-    /// The test score that earns full points. Existing results keep the old total until a rerun.
-    #[arg(long, value_name = "SCORE", value_parser = parse_total)]
-    pub total: Option<i64>,
-    /// The tests that score a rubric criterion, by name, number or tag; may be given several times.
-    #[arg(long = "criterion", value_name = "KEY=TEST,…")]
-    pub criteria: Vec<CriterionArg>,
-    /// How many results a student can see per 24 hours; 0 for no limit. Further submissions are still checked, but
-    /// their results are shown later.
-    #[arg(long, value_name = "N")]
-    pub results_per_day: Option<u32>,
-    /// How often in 24 hours a student can run the public tests on a runner; 0 for never. It is 20 at first.
-    #[arg(long, value_name = "N")]
-    pub runs_per_day: Option<u32>,
-    /// Count the attempt with the best result instead of the latest; --best-counts=false turns this off.
-    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
-    pub best_counts: Option<bool>,
-    /// Give the tests the git history of pushed work, in `.git`; --history=false turns this off.
-    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
-    pub history: Option<bool>,
-    /// The image that the tests run in: a registry reference, or one that the runners have; "" for their default.
-    #[arg(long, value_parser = parse_image)]
-    pub image: Option<String>,
     /// Approve the image, and one run of setup.sh and the tests with network access (administrators).
     #[arg(long)]
     pub allow_setup: bool,
-    /// The processor time limit per check, such as 60s; 0 for the runner's default.
-    #[arg(long, value_name = "TIME", value_parser = parse_time_limit)]
-    pub cpu: Option<Duration>,
-    /// The elapsed time limit per check, at most 40m; 0 for the runner's default.
-    #[arg(long, value_name = "TIME", value_parser = parse_time_limit)]
-    pub wall: Option<Duration>,
-    /// The memory limit per check in MiB; 0 for the runner's default.
-    #[arg(long, value_name = "MIB")]
-    pub memory: Option<u32>,
-    /// The maximum number of processes and threads per check; 0 for the runner's default.
-    #[arg(long, value_name = "N")]
-    pub processes: Option<u32>,
-}
-
-/// Parses a checker's total.
-pub fn parse_total(text: &str) -> Result<i64, String> {
-    Some(parse_points(text)?).filter(|total| *total > 0).ok_or_else(|| "the total must be more than 0".into())
-}
-
-fn parse_image(text: &str) -> Result<String, String> {
-    if std::path::Path::new(text).is_file() {
-        return Err(
-            "install a file on each runner with `lectern-runner image install FILE --name NAME`, and give that \
-                    name here"
-                .into(),
-        );
-    }
-    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "._-/:@".contains(c);
-    if !text.chars().all(is_allowed) || text.starts_with(['.', '/', '-']) {
-        return Err("write an image's name, such as ghcr.io/cs101/grader:2026".into());
-    }
-    Ok(text.into())
-}
-
-fn parse_time_limit(text: &str) -> Result<Duration, String> {
-    const MAX_LIMIT: Duration = Duration::from_mins(40);
-    let length = duration(text)?;
-    if length > MAX_LIMIT || length.subsec_nanos() != 0 {
-        return Err("write whole seconds, at most 40m".into());
-    }
-    Ok(length)
 }
 
 /// The `checker` subcommands.
@@ -166,7 +60,7 @@ pub enum CheckerCommand {
         tests: TestsArgs,
         /// The checker settings to change.
         #[command(flatten)]
-        settings: CheckerArgs,
+        settings: Flags<v1::Checker>,
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
@@ -269,24 +163,4 @@ pub enum CheckerCommand {
         #[command(flatten)]
         reason: ReasonArg,
     },
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn criterion_requires_key_and_tests() {
-        let parsed: CriterionArg = "style=pep8, names".parse().unwrap();
-        assert_eq!((&*parsed.criterion, parsed.tests.len()), ("style", 2));
-        for wrong in ["style", "style=", "=pep8", ""] {
-            assert!(wrong.parse::<CriterionArg>().is_err(), "{wrong}");
-        }
-    }
-
-    #[test]
-    fn fractional_or_too_long_time_limit_is_rejected() {
-        assert_eq!(parse_time_limit("90s"), Ok(Duration::from_secs(90)));
-        assert!(parse_time_limit("41m").is_err() && parse_time_limit("500ms").is_err());
-    }
 }

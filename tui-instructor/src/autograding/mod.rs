@@ -3,8 +3,169 @@
 pub mod approval;
 pub mod args;
 pub mod command;
+mod form;
 pub mod keys;
 pub mod rerun;
+pub mod reruns;
 pub mod results;
 pub mod screen;
+mod summary;
+#[cfg(test)]
+pub mod tests;
 pub mod trial;
+
+use std::path::PathBuf;
+
+use lectern_bundle::Bundle;
+use lectern_bundle::preparation::Samples;
+use lectern_cli::coursework::transfer;
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Error, Query, Result, Session};
+
+use crate::rule_change::Reviewed;
+
+/// An assignment's tests, their queue and their runners.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Checker {
+    /// The assignment.
+    pub hw: AssignmentRef,
+}
+
+impl Query for Checker {
+    type Output = v1::GetCheckerResponse;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Submission, EventKind::Grade];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.hw.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        get(&self.hw, session).await
+    }
+}
+
+/// The overall result of every attempt, without the results of single tests.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Checks {
+    /// The assignment.
+    pub hw: AssignmentRef,
+}
+
+impl Query for Checks {
+    type Output = Vec<v1::Check>;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Submission, EventKind::Grade];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.hw.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let AssignmentRef { course, assignment } = self.hw.clone();
+        session.list(v1::ListChecksRequest { course, assignment, ..Default::default() }).await
+    }
+}
+
+/// The result of one attempt, if it has one.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Check {
+    /// The assignment.
+    pub hw: AssignmentRef,
+    /// The student's username.
+    pub user: String,
+    /// The attempt, or 0 for the latest.
+    pub attempt: u32,
+}
+
+impl Query for Check {
+    type Output = Option<v1::Check>;
+    const EVENTS: &[EventKind] = &[];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.hw.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        lectern_cli::checks::check::get(&self.hw, &self.user, self.attempt, session).await
+    }
+}
+
+/// Reads an assignment's tests.
+pub async fn get(target: &AssignmentRef, session: &Session) -> Result<v1::GetCheckerResponse> {
+    let AssignmentRef { course, assignment } = target.clone();
+    session.call(v1::GetCheckerRequest { course, assignment }).await
+}
+
+/// Builds the request that sets an assignment's checker. If `settings` is `None`, the request removes the checker.
+pub fn request(
+    target: &AssignmentRef,
+    settings: Option<v1::CheckerSettings>,
+    base_version: u32,
+    reason: String,
+) -> v1::SetCheckerRequest {
+    let AssignmentRef { course, assignment } = target.clone();
+    v1::SetCheckerRequest { course, assignment, settings, base_version, reason, ..Default::default() }
+}
+
+/// Builds the request that stops or starts the tests.
+fn set_stopped(hw: &AssignmentRef, stopped: bool, base_version: u32, reason: String) -> v1::SetCheckerRequest {
+    v1::SetCheckerRequest { stopped: Some(stopped), ..request(hw, None, base_version, reason) }
+}
+
+/// Fails if the server would ignore the image in `settings`.
+fn check_image_support(settings: &v1::CheckerSettings, found: &v1::GetCheckerResponse) -> Result<()> {
+    if !found.has_trials && !settings.image.is_empty() {
+        return Err(Error::usage("this server is too old for --image. Ask for an upgrade"));
+    }
+    Ok(())
+}
+
+/// Uploads tests, and makes `request` set them. Returns a warning if the total may then be wrong.
+pub async fn upload(
+    request: &mut v1::SetCheckerRequest,
+    bundle: &Bundle,
+    public: Option<&Bundle>,
+    samples: Option<&Samples>,
+    session: &Session,
+) -> Result<Option<String>> {
+    let mut files = vec![bundle.file()?];
+    files.extend(public.map(Bundle::public_file));
+    files.extend(samples.map(Samples::file));
+    request.setup_digest.clone_from(&bundle.setup_digest);
+    request.setup_digest.extend(samples.map(Samples::setup_digest).transpose()?.unwrap_or_default());
+    let settings = request.settings.get_or_insert_default();
+    settings.upload_id = transfer::upload_named(&request.course, &files, session).await?;
+    settings.has_setup = bundle.has_setup;
+    settings.reads_metadata = bundle.reads_metadata;
+    bundle.propose_total(request, session).await
+}
+
+/// Changes the settings of an assignment's tests, and uploads new tests if there are any. Returns warnings.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SetTests {
+    /// The request, without an upload.
+    pub request: v1::SetCheckerRequest,
+    /// A zip or a folder with new tests.
+    pub tests: Option<PathBuf>,
+}
+
+impl Change for SetTests {
+    type Output = Vec<String>;
+
+    async fn apply(self, session: &Session) -> Result<Vec<String>> {
+        let Self { mut request, tests } = self;
+        let open = tokio::task::spawn_blocking(move || tests.as_deref().map(Bundle::open).transpose());
+        let mut bundle = open.await.map_err(|error| Error::local_file(error.to_string()))??;
+        let prepare = async {
+            let found = get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
+            check_image_support(request.settings.get_or_insert_default(), &found)?;
+            let Some(bundle) = &mut bundle else { return Ok((request, None)) };
+            bundle.keep_rules(&found.checker.unwrap_or_default().files, None)?;
+            let about_total = upload(&mut request, bundle, None, None, session).await?;
+            Ok((request, about_total))
+        };
+        let (request, about_total) = session.once("upload", Box::pin(prepare)).await?;
+        let saved = Reviewed(request).apply(session).await?.checker.and_then(|it| it.settings).unwrap_or_default();
+        Ok(about_total.into_iter().chain(bundle.iter().flat_map(|bundle| bundle.warnings(&saved))).collect())
+    }
+}

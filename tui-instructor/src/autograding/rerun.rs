@@ -3,27 +3,23 @@
 //!
 //! The rerun's progress and results are stored on the server, so the user can leave the screen and come back.
 
-use lectern_client::WatchItem;
-use lectern_proto::v1::{self, RerunAction};
-use lectern_tui_kit::action::{Action, REFRESH, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
+use lectern_proto::v1::RerunAction;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::keys::{APPLY_RERUN, DISCARD_RERUN, RERUN, RERUN_SCOPE, UNDO_RERUN};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
+use super::reruns::{LastRerun, RerunPhase, RerunStatus, StartRerun, rerun_request};
+use super::summary::format_rerun;
 use crate::app::model::{AssignmentRef, Model};
-use crate::app::program::{Cx, Instructor};
-use crate::autograding::command;
-use crate::autograding::command::{RerunPhase, RerunStatus};
+use crate::app::{Cx, Instructor, Job};
 use crate::rule_change::Impact;
 
 /// The student, the assignment (or `course grade`), and the change, such as `9 becomes 7`.
@@ -32,10 +28,8 @@ type Row = [String; 3];
 /// The screen for rerunning an assignment's tests. The user can preview, apply, discard or undo the new results.
 pub struct RerunScreen {
     hw: AssignmentRef,
-    list: List<Row, Box<RerunStatus>>,
-    change: ConfirmedChange<Change>,
-    /// True while the request to discard an outdated rerun is in flight. A new rerun starts once that request succeeds.
-    is_restarting: bool,
+    list: LiveTable<LastRerun, Row>,
+    saving: Ticket<()>,
 }
 
 impl RerunScreen {
@@ -47,50 +41,39 @@ impl RerunScreen {
             Column::new("change", Width::Fill(3), |row: &Row, _| Line::raw(row[2].clone())),
         ];
         let table = Table::new(columns, |row: &Row| format!("{} {}", row[0], row[1]), "No grades to list.");
-        let list = List::<Row, Box<RerunStatus>>::with_rows(table, "the rerun", |status| {
+        let list = LiveTable::with_rows(LastRerun { hw: hw.clone(), is_poll: false }, table, "the rerun", |status| {
             status.impact.as_ref().map(Impact::rows).unwrap_or_default()
         });
-        Self { hw, list, change: ConfirmedChange::default(), is_restarting: false }
-    }
-
-    /// Requests the rerun's status. If `wait` is set, the request is briefly delayed, for use when polling.
-    fn load(&mut self, wait: bool, cx: &mut Cx<'_>) {
-        self.list.ask(cx, Effect::Read(Read::Rerun(self.hw.clone(), wait)));
+        Self { hw, list, saving: Ticket::default() }
     }
 
     fn phase(&self) -> Option<RerunPhase> {
-        self.list.value().map(|status| status.phase())
+        self.list.value().map(RerunStatus::phase)
     }
 
-    fn request(&self, action: RerunAction) -> Change {
-        let rerun = self.list.value().and_then(|status| status.rerun.as_ref()).filter(|_| action != RerunAction::Start);
-        let id = rerun.map_or("", |rerun| &rerun.rerun_id);
-        Change::RerunChecks(command::rerun_request(&self.hw, action, id, String::new()))
+    fn rerun_id(&self) -> String {
+        self.list.value().and_then(|status| status.rerun.clone()).unwrap_or_default().rerun_id
     }
 
-    fn ask(&mut self, action: RerunAction, question: &str, consequence: String, yes: &str, cx: &mut Cx<'_>) {
-        let confirm = Confirm { question: question.into(), consequence, yes: yes.into() };
-        self.change.ask(confirm, self.request(action), cx);
+    fn step(&self, action: RerunAction, question: &str, consequence: String, yes: &str) -> Job {
+        let job = Job::save(rerun_request(&self.hw, action, &self.rerun_id(), String::new()));
+        job.confirm(Confirm { question: question.into(), consequence, yes: yes.into() })
     }
 
-    fn start(&mut self, cx: &mut Cx<'_>) {
-        match self.phase() {
-            Some(RerunPhase::Applied) => {
-                let consequence = "You can then no longer undo the last rerun.".into();
-                self.ask(RerunAction::Start, "Test all work again?", consequence, "rerun", cx);
-            }
-            Some(RerunPhase::Outdated) => {
-                self.is_restarting = true;
-                self.change.send(self.request(RerunAction::Drop), cx);
-            }
-            _ => self.change.send(self.request(RerunAction::Start), cx),
+    fn start(&self) -> Job {
+        let outdated = (self.phase() == Some(RerunPhase::Outdated)).then(|| self.rerun_id());
+        let job = Job::save(StartRerun { hw: self.hw.clone(), outdated, reason: String::new() });
+        if self.phase() != Some(RerunPhase::Applied) {
+            return job;
         }
+        let consequence = "You can then no longer undo the last rerun.".into();
+        job.confirm(Confirm { question: "Test all work again?".into(), consequence, yes: "rerun".into() })
     }
 }
 
 fn header(status: &RerunStatus, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let (theme, rerun) = (ctx.theme, status.rerun.clone().unwrap_or_default());
-    let results = format!("Test results: {}.", command::format_rerun(&rerun));
+    let results = format!("Test results: {}.", format_rerun(&rerun));
     let (headline, note) = match status.phase() {
         RerunPhase::None => {
             ("Test all work again with the current tests.".into(), "You see the effect before any grade changes.")
@@ -138,34 +121,45 @@ impl Screen<Instructor> for RerunScreen {
         };
         match self.phase() {
             None => Some("The rerun is not loaded yet.".into()),
-            Some(_) if self.change.is_under_way() => Some("The last change is still being saved.".into()),
+            Some(_) if self.saving.is_running() => Some("The last change is still being saved.".into()),
             Some(phase) => (!phases.contains(&phase)).then(|| reason.into()),
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(false, cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.list]
+    }
+
+    fn answered(&mut self, _cx: &mut Cx<'_>) {
+        let phase = self.list.live().arrived().map(RerunStatus::phase);
+        if matches!(phase, Some(RerunPhase::Checking | RerunPhase::Updating)) {
+            self.list.live().set(LastRerun { hw: self.hw.clone(), is_poll: true });
+        }
+        // Reload after a refusal too, because the rerun may have moved on.
+        if self.saving.take().is_some() {
+            self.list.live().set(LastRerun { hw: self.hw.clone(), is_poll: false });
+        }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        match *action {
-            RERUN => self.start(cx),
+        self.saving = cx.start(match *action {
+            RERUN => self.start(),
             APPLY_RERUN => {
                 let impact = self.list.value().and_then(|status| status.impact.as_ref());
                 let grades = impact.map(|impact| format!("Grades: {}. ", impact.summary())).unwrap_or_default();
                 let consequence = format!("{grades}Students see the new results. You can undo it.");
-                self.ask(RerunAction::Apply, "Apply the new results?", consequence, "apply", cx);
+                self.step(RerunAction::Apply, "Apply the new results?", consequence, "apply")
+                    .saying("Applied the new results.")
             }
             DISCARD_RERUN => {
-                self.ask(RerunAction::Drop, "Discard the new results?", "No grade changes.".into(), "discard", cx);
+                self.step(RerunAction::Drop, "Discard the new results?", "No grade changes.".into(), "discard")
             }
             UNDO_RERUN => {
                 let consequence = "The results and scores from before it come back.".into();
-                self.ask(RerunAction::Undo, "Undo the rerun?", consequence, "undo", cx);
+                self.step(RerunAction::Undo, "Undo the rerun?", consequence, "undo")
             }
-            REFRESH => self.load(false, cx),
             _ => return self.list.act(action),
-        }
+        });
         true
     }
 
@@ -178,42 +172,6 @@ impl Screen<Instructor> for RerunScreen {
     }
 
     fn on_outcome(&mut self, _outcome: Outcome, _cx: &mut Cx<'_>) {}
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::Rerun(result) => {
-                let phase = self.list.finish(request, result).map(|status| status.phase());
-                if self.list.is_stale() || matches!(phase, Some(RerunPhase::Checking | RerunPhase::Updating)) {
-                    self.load(true, cx);
-                }
-            }
-            Message::Changed(result) => {
-                let made = self.change.finish(request, result.map(|made| *made), cx);
-                let is_restarting = std::mem::take(&mut self.is_restarting);
-                if let Some(Made::RerunChecks(response)) = made {
-                    if is_restarting {
-                        return self.change.send(self.request(RerunAction::Start), cx);
-                    }
-                    if response.rerun.is_some_and(|rerun| rerun.applied && !rerun.undone) {
-                        cx.toast(Tone::Good, "Applied the new results.");
-                    }
-                }
-                self.load(false, cx);
-            }
-            _ => {}
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.change.confirmed(request, cx);
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        let kinds = [v1::EventKind::Assignment, v1::EventKind::Grade];
-        if concerns(change, cx.model.course_id(&self.hw.course), &kinds) {
-            self.load(true, cx);
-        }
-    }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &format!("Rerun of {}", self.hw.assignment), true);

@@ -1,17 +1,19 @@
 //! The list of all students' test results for an assignment, and the screen that shows one result in detail.
 
+use std::cell::Cell;
 use std::collections::HashMap;
+use std::rc::Rc;
 
 use crossterm::event::MouseEvent;
-use lectern_cli::courses::section::{InSection, Section};
+use lectern_cli::courses::section::InSection;
 use lectern_proto::v1::{self, CheckState};
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
-use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::check;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::{placeholders, text};
@@ -19,12 +21,13 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::keys::{ALL_ATTEMPTS, TEST_RESULTS_SCOPE};
-use crate::app::effects::{Effect, Message, Read};
-use crate::app::model::{AssignmentRef, Model, WorkRef};
+use super::{Check, Checks};
+use crate::app::Rows;
+use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
-use crate::legacy::listing::{Listing, Rows};
 use crate::ui::keys::DETAIL_SCOPE;
 use crate::ui::labels;
+use crate::ui::section_filter::SectionFilter;
 
 const EMPTY: &str = "Nothing was checked yet.";
 const METER_WIDTH: u8 = 8;
@@ -32,7 +35,9 @@ const METER_WIDTH: u8 = 8;
 /// Lists the result of each student's latest attempt, or of all attempts.
 pub struct TestResults {
     hw: AssignmentRef,
-    shows_all: bool,
+    /// Shared with the function that makes the rows.
+    shows_all: Rc<Cell<bool>>,
+    sections: SectionFilter<Row>,
 }
 
 /// The result of one attempt.
@@ -79,17 +84,13 @@ impl Row {
 impl TestResults {
     /// Creates the list for an assignment.
     pub fn new(hw: AssignmentRef) -> Self {
-        Self { hw, shows_all: false }
-    }
-
-    fn filter(&self, rows: &mut Rows<Self>) {
-        let shows_all = self.shows_all;
-        rows.keep_only(move |row| shows_all || row.is_latest, EMPTY);
+        let sections = SectionFilter::with(&hw.course, |row: &Row, section| row.check.is_in(section));
+        Self { hw, shows_all: Rc::default(), sections }
     }
 }
 
-fn rows(checks: Vec<v1::Check>) -> Vec<Row> {
-    let mut rows: Vec<Row> = checks.into_iter().map(|check| Row { check, is_latest: false }).collect();
+fn rows(checks: &[v1::Check]) -> Vec<Row> {
+    let mut rows: Vec<Row> = checks.iter().map(|check| Row { check: check.clone(), is_latest: false }).collect();
     rows.sort_by_cached_key(|row| (row.username(), row.check.attempt));
     let latest: HashMap<String, u32> = rows.iter().map(|row| (row.username(), row.check.attempt)).collect();
     for row in &mut rows {
@@ -98,15 +99,12 @@ fn rows(checks: Vec<v1::Check>) -> Vec<Row> {
     rows
 }
 
-impl Listing for TestResults {
+impl Listing<Instructor> for TestResults {
     type Row = Row;
-    type Value = Vec<Row>;
+    type Query = Checks;
 
-    const EVENTS: &'static [v1::EventKind] =
-        &[v1::EventKind::Assignment, v1::EventKind::Submission, v1::EventKind::Grade];
     const ROW_ACTIONS: &'static [Action] = &[OPEN];
     const NO_SELECTION_MESSAGE: &'static str = "No result is selected.";
-    const IS_IN_SECTION: fn(&Row, &Section) -> bool = |row, section| row.check.is_in(section);
 
     fn scope(&self) -> &'static Scope {
         &TEST_RESULTS_SCOPE
@@ -126,9 +124,11 @@ impl Listing for TestResults {
             .drop_order(1),
         ];
         let key = |row: &Row| format!("{} {}", row.username(), row.check.attempt);
-        let mut rows = List::new(Table::new(columns, key, EMPTY).extra_filter_text(Row::username), "the results");
-        self.filter(&mut rows);
-        rows
+        let table = Table::new(columns, key, EMPTY).extra_filter_text(Row::username);
+        let shows_all = self.shows_all.clone();
+        LiveTable::with_rows(Checks { hw: self.hw.clone() }, table, "the results", move |checks| {
+            rows(checks).into_iter().filter(|row| shows_all.get() || row.is_latest).collect()
+        })
     }
 
     fn title(&self) -> String {
@@ -136,44 +136,33 @@ impl Listing for TestResults {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        let attempts = if self.shows_all { "all attempts" } else { "latest attempts" };
-        format!("Test results of {}: {attempts}", self.hw.assignment)
+        let attempts = if self.shows_all.get() { "all attempts" } else { "latest attempts" };
+        self.sections.heading(&format!("Test results of {}: {attempts}", self.hw.assignment))
     }
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.hw.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Checks(self.hw.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Checks(checks) = message { Some(checks.map(rows)) } else { None }
-    }
-
-    fn open(&self, row: &Row, cx: &mut Cx<'_>) -> bool {
-        cx.push(ResultScreen {
-            work: WorkRef { hw: self.hw.clone(), user: row.username() },
-            name: labels::name(row.check.student.as_ref()),
-            attempt: row.check.attempt,
-            check: LiveQuery::default(),
-            scroll: Scroll::default(),
-        });
-        true
-    }
-
-    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, _cx: &mut Cx<'_>) -> bool {
-        if *action != ALL_ATTEMPTS {
-            return false;
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match (*action, rows.selected()) {
+            (OPEN, Some(row)) => cx.push(ResultScreen {
+                user: row.username(),
+                heading: format!("{}, attempt {}", labels::name(row.check.student.as_ref()), row.check.attempt),
+                check: Live::new(Check { hw: self.hw.clone(), user: row.username(), attempt: row.check.attempt }),
+                scroll: Scroll::default(),
+            }),
+            (ALL_ATTEMPTS, _) => {
+                self.shows_all.set(!self.shows_all.get());
+                rows.set_cached(rows.value().cloned());
+            }
+            _ => return self.sections.act(action, rows.table_mut(), cx),
         }
-        self.shows_all = !self.shows_all;
-        self.filter(rows);
         true
+    }
+
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.sections.answered(rows.table_mut(), cx);
     }
 
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
-        let latest: Vec<&Row> = rows.value().into_iter().flatten().filter(|row| row.is_latest).collect();
+        let latest: Vec<&Row> = rows.table().rows().iter().filter(|row| row.is_latest).collect();
         if latest.is_empty() {
             return rows.view(area, canvas);
         }
@@ -186,10 +175,9 @@ impl Listing for TestResults {
 
 /// Shows every test of one attempt, with its output.
 struct ResultScreen {
-    work: WorkRef,
-    name: String,
-    attempt: u32,
-    check: LiveQuery<Option<Box<v1::Check>>>,
+    user: String,
+    heading: String,
+    check: Live<Check>,
     scroll: Scroll,
 }
 
@@ -199,33 +187,23 @@ impl Screen<Instructor> for ResultScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        self.work.user.clone()
+        self.user.clone()
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.check.load(cx, Effect::Read(Read::Check(self.work.clone(), self.attempt)));
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.check]
     }
 
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        if *action != REFRESH {
-            return self.scroll.act(action);
-        }
-        self.opened(cx);
-        true
+    fn act(&mut self, action: &Action, _cx: &mut Cx<'_>) -> bool {
+        self.scroll.act(action)
     }
 
     fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
         self.scroll.mouse(event);
     }
 
-    fn received(&mut self, request: RequestId, message: Message, _cx: &mut Cx<'_>) {
-        if let Message::Check(result) = message {
-            self.check.finish(request, result);
-        }
-    }
-
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &format!("{}, attempt {}", self.name, self.attempt), true);
+        let inner = canvas.pane(area, &self.heading, true);
         let Some(area) = placeholders::draw_load_state(self.check.remote(), "the result", inner, canvas) else {
             return;
         };

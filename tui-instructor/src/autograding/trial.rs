@@ -24,7 +24,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 pub async fn wait(target: &AssignmentRef, session: &Session) -> Result<()> {
     let (began, progress) = (Instant::now(), Spinner::new(session.is_json()));
     loop {
-        let found = super::command::get(target, session).await?;
+        let found = super::get(target, session).await?;
         let timeout = match found.trial.unwrap_or_default().state() {
             CheckState::Waiting if found.runners > 0 => START_TIMEOUT,
             CheckState::Running => RESULT_TIMEOUT,

@@ -13,6 +13,7 @@ use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
@@ -326,7 +327,7 @@ impl Screen<Instructor> for HomeScreen {
                 }
             }
             WAITING => self.open_work_to_grade(cx),
-            ALL_COURSES => cx.push(screen_of(Courses)),
+            ALL_COURSES => cx.push(ListScreen::new(Courses)),
             ACCOUNTS => cx.push(screen_of(Accounts)),
             ALL_AUDIT => cx.push(screen_of(Audit { course: String::new() })),
             NEW_COURSE => cx.push(course::form::create()),

@@ -22,7 +22,6 @@ use crate::app::effects;
 use crate::app::effects::{Change, Effect, ImportFiles, Made, Message, Preview, Read};
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
-use crate::courses::course;
 use crate::ui::fields::split_commas;
 use crate::ui::keys::{APPLY, IMPORT_SCOPE};
 
@@ -208,10 +207,6 @@ impl Screen<Instructor> for PreviewScreen {
             }
             return;
         };
-        if let Made::CopyCourse(slug) = &made {
-            cx.pop();
-            return course::form::on_copied(slug, cx);
-        }
         if let Made::SaveFile(path) = &made {
             cx.toast(Tone::Good, format!("Saved as {}; only you can read it.", path.display()));
             return cx.pop();

@@ -47,13 +47,14 @@ fn assignments_can_be_filtered_by_section() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = super::settled(&mut fake);
     program.keys("enter v");
-    settle_altered(&mut program, &mut fake, |message| match message {
-        Message::People(Ok(members)) => members.last_mut().unwrap().more_sections = vec!["Section B".into()],
-        Message::Assignments(Ok(all)) => {
-            let settings = all[0].settings.as_mut().unwrap();
-            (settings.title, settings.sections) = ("Make-up".into(), vec!["Section B".into()]);
-        }
-        _ => {}
+    let mut members = super::fake::data::people(fake.students);
+    members.last_mut().unwrap().more_sections = vec!["Section B".into()];
+    let mut all = super::fake::data::assignments();
+    let settings = all[0].settings.as_mut().unwrap();
+    (settings.title, settings.sections) = ("Make-up".into(), vec!["Section B".into()]);
+    program.serve_with(&mut fake, |call| {
+        call.query(|_: &crate::people::roster::Roster| members.clone());
+        call.query(|_: &crate::assignments::assignment::Assignments| all.clone());
     });
     program.assert_shows("only Section A");
     program.assert_hides("Make-up");

@@ -14,7 +14,9 @@ use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
 use crate::app::effects::{Change, Effect, Message, Read};
 use crate::app::keys::SCOPES;
 use crate::app::program::Instructor;
+use crate::assignments::assignment::{self, Several};
 use crate::home::HomeScreen;
+use crate::rule_change::Reviewed;
 
 const DAY: i64 = 24 * 3_600_000;
 
@@ -27,11 +29,6 @@ fn typed_scores(fake: &Fake) -> Vec<(&str, &str, i64)> {
         }
     }
     scores
-}
-
-fn several(fake: &Fake) -> &[Change] {
-    let Some(Change::Several(changes)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    changes
 }
 
 #[test]
@@ -155,22 +152,21 @@ fn gradebook_filters_by_section_and_id() {
 
 #[test]
 fn extension_is_given_to_all_selected_students() {
-    let (_, fake) = start_and_press("enter 6 l space j space o 2 d tab f l u ctrl-s");
-    let user = |change: &Change| match change {
-        Change::PostponeDates(request) => format!("{} {}", request.user, request.seconds),
-        other => panic!("{other:?}"),
-    };
-    assert_eq!(several(&fake).iter().map(user).collect::<Vec<_>>(), ["u00 172800", "u02 172800"]);
+    let (program, _) = start_and_press("enter 6 l space j space o 2 d tab f l u ctrl-s");
+    let Several(sent) = program.last::<Several<Reviewed<v1::PostponeDatesRequest>>>();
+    let given: Vec<_> = sent.iter().map(|Reviewed(it)| format!("{} {}", it.user, it.seconds)).collect();
+    assert_eq!(given, ["u00 172800", "u02 172800"]);
+}
+
+fn updates(program: &Harness<Instructor>) -> Vec<v1::UpdateAssignmentRequest> {
+    program.last::<Several<Reviewed<v1::UpdateAssignmentRequest>>>().0.into_iter().map(|it| it.0).collect()
 }
 
 #[test]
 fn dates_of_selected_assignments_can_be_moved_together() {
-    let (_, fake) = start_and_press("enter space space > 7 ctrl-s");
-    let due = |change: &Change| match change {
-        Change::UpdateAssignment(request) => request.settings.as_ref().and_then(|it| it.due_at_ms).unwrap_or(0),
-        other => panic!("{other:?}"),
-    };
-    assert_eq!(several(&fake).iter().map(|it| (due(it) - NOW) / DAY).collect::<Vec<_>>(), [7, 14]);
+    let (program, _) = start_and_press("enter space space > 7 ctrl-s");
+    let due = |it: &v1::UpdateAssignmentRequest| it.settings.as_ref().and_then(|it| it.due_at_ms).unwrap_or(0);
+    assert_eq!(updates(&program).iter().map(|it| (due(it) - NOW) / DAY).collect::<Vec<_>>(), [7, 14]);
 }
 
 #[test]
@@ -178,13 +174,11 @@ fn opening_date_moves_only_on_request() {
     for (pressed, opens_at_ms) in [("> 7 ctrl-s", NOW - DAY), ("> 7 tab space ctrl-s", NOW + 6 * DAY)] {
         let (mut program, mut fake) = start_and_press("");
         program.keys("enter");
-        super::settle_altered(&mut program, &mut fake, |message| {
-            if let crate::app::effects::Message::Assignments(Ok(all)) = message {
-                all[0].settings.as_mut().unwrap().unlock_at_ms = Some(NOW - DAY);
-            }
-        });
+        let mut all = super::fake::data::assignments();
+        all[0].settings.as_mut().unwrap().unlock_at_ms = Some(NOW - DAY);
+        program.serve_with(&mut fake, |call| call.query(|_: &assignment::Assignments| all.clone()));
         keys(&mut program, &mut fake, pressed);
-        let [Change::UpdateAssignment(request)] = several(&fake) else { panic!("{:?}", fake.changes) };
+        let [request] = &updates(&program)[..] else { panic!("one assignment is selected") };
         assert_eq!(request.settings.as_ref().unwrap().unlock_at_ms, Some(opens_at_ms));
     }
 }
@@ -209,14 +203,14 @@ fn extension_finds_student_by_name() {
 
 #[test]
 fn bulk_publish_skips_already_published_assignments() {
-    let (_, fake) = start_and_press("enter space j space p y");
-    assert!(matches!(several(&fake), [Change::UpdateAssignment(it)] if it.assignment == "project"));
+    let (program, _) = start_and_press("enter space j space p y");
+    assert!(matches!(&updates(&program)[..], [it] if it.assignment == "project"));
 }
 
 #[test]
 fn duplicating_assignment_suggests_next_unused_number() {
-    let (_, fake) = start_and_press("enter d tab tab ctrl-u 3 ctrl-s");
-    let Some(Change::Duplicate(copies)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let (program, _) = start_and_press("enter d tab tab ctrl-u 3 ctrl-s");
+    let copies = program.last::<assignment::duplicate::Copies>();
     assert_eq!((&*copies.slug, &*copies.title, copies.count), ("hw3", "Homework 3: Minutes and change", 3));
 }
 
@@ -226,9 +220,9 @@ fn new_assignment_needs_only_title() {
     program.assert_hides("Prerequisite");
     program.type_text("Lab 4: Lists\nfri");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::CreateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let due = request.settings.as_ref().and_then(|settings| settings.due_at_ms).map(lectern_text::format::rfc3339);
-    assert_eq!((&*request.slug, due.as_deref()), ("lab-4", Some("2026-11-27T22:59:59Z")));
+    let request = program.last::<assignment::Create>();
+    let due = request.settings.due_at_ms.map(lectern_text::format::rfc3339);
+    assert_eq!((&*request.hw.assignment, due.as_deref()), ("lab-4", Some("2026-11-27T22:59:59Z")));
 }
 
 #[test]
@@ -238,20 +232,20 @@ fn can_excuse_work_due_before_student_joined() {
         program.assert_shows(text);
     }
     keys(&mut program, &mut fake, "J ctrl-s");
-    assert!(matches!(several(&fake), [Change::Excuse { hw, .. }] if hw.assignment == "hw2"), "{:?}", fake.changes);
+    assert!(matches!(&program.last::<Several<assignment::Excuse>>().0[..], [it] if it.hw.assignment == "hw2"));
 }
 
 #[test]
 fn extra_time_can_be_granted_from_student_page() {
-    let (_, fake) = start_and_press("enter 6 I + 5 0 ctrl-s");
-    let Some(Change::UpdateEnrollment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let (program, _) = start_and_press("enter 6 I + 5 0 ctrl-s");
+    let request = program.last::<Reviewed<v1::UpdateEnrollmentRequest>>().0;
     assert_eq!((&*request.user, request.extra_time_percent), ("ada", Some(50)));
 }
 
 #[test]
 fn submission_list_can_download_all_work() {
-    let (_, fake) = start_and_press("enter enter E enter");
-    assert!(matches!(fake.changes.last(), Some(Change::FetchWork(_, dir)) if dir.ends_with("cs101-hw1")));
+    let (program, _) = start_and_press("enter enter E enter");
+    assert!(program.last::<assignment::FetchWork>().dir.ends_with("cs101-hw1"));
 }
 
 #[test]
@@ -270,10 +264,12 @@ fn paper_exam_lists_students_despite_having_no_submissions() {
     let mut program = settled(&mut fake);
     for key in ["enter", "enter", "enter"] {
         program.keys(key);
+        if program.pending().any(|it| it.get::<assignment::Assignments>().is_some()) {
+            let mut all = super::fake::data::assignments();
+            all[0].settings.get_or_insert_default().submission_types = vec![v1::SubmissionType::OnPaper.into()];
+            program.answer_query::<assignment::Assignments>(Ok(all));
+        }
         settle_altered(&mut program, &mut fake, |message| match message {
-            Message::Assignments(Ok(all)) => {
-                all[0].settings.get_or_insert_default().submission_types = vec![v1::SubmissionType::OnPaper.into()];
-            }
             Message::Work(_, Ok(work)) => work.submission.attempt = 0,
             _ => {}
         });

@@ -14,7 +14,9 @@ use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
 use crate::app::effects::{Change, Effect, ImportFiles, Message, Read};
 use crate::app::model::Model;
 use crate::app::program::Instructor;
+use crate::assignments::assignment;
 use crate::home::HomeScreen;
+use crate::rule_change::Reviewed;
 
 /// Presses Tab until the field with this label has the focus.
 fn focus(program: &mut Harness<Instructor>, label: &str) {
@@ -67,17 +69,14 @@ fn unpublished_or_completed_course_shows_notice() {
 #[test]
 fn reloads_are_coalesced_during_burst_of_events() {
     let (mut program, mut fake) = start_and_press("enter");
+    let loads = program.sent::<assignment::Assignments>().len();
     for _ in 0..50 {
         program.change(event(v1::EventKind::Submission));
     }
-    let is_reload = |effect: &&Effect| matches!(effect, Effect::Read(Read::Assignments(_)));
-    assert_eq!(program.effects().filter(is_reload).count(), 1);
-    let mut reloads = 0;
-    program.settle(|effect| {
-        reloads += usize::from(matches!(effect, Effect::Read(Read::Assignments(_))));
-        fake.answer(effect)
-    });
-    assert_eq!(reloads, 2, "one reload in flight, plus one after the last change");
+    let reloads = |program: &Harness<Instructor>| program.sent::<assignment::Assignments>().len() - loads;
+    assert_eq!(reloads(&program), 1);
+    program.serve(&mut fake);
+    assert_eq!(reloads(&program), 2, "one reload in flight, plus one after the last change");
 }
 
 #[test]
@@ -99,10 +98,10 @@ fn new_assignment_uses_course_time_zone() {
     program.keys("tab tab tab tab");
     program.type_text("hw4");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::CreateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let settings = request.settings.clone().unwrap_or_default();
+    let request = program.last::<assignment::Create>();
+    let settings = request.settings;
     assert_eq!(
-        (request.slug.as_str(), settings.title.as_str(), settings.points_possible),
+        (request.hw.assignment.as_str(), settings.title.as_str(), settings.points_possible),
         ("hw4", "Homework 4", 125_000)
     );
     // The due time is 23:59:59 in the course's time zone, Europe/Berlin.
@@ -117,8 +116,8 @@ fn group_can_be_set_in_assignment_form() {
     program.keys("tab tab tab");
     program.assert_shows("work without a group doesn't count");
     keys(&mut program, &mut fake, "right ctrl-s");
-    let Some(Change::CreateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!(request.settings.as_ref().map(|settings| settings.group.as_str()), Some("g1"));
+    let request = program.last::<assignment::Create>();
+    assert_eq!(request.settings.group, "g1");
 }
 
 #[test]
@@ -156,19 +155,19 @@ fn adds_and_replaces_assignment_attachments() {
     focus(&mut program, "Files");
     program.type_text("start.py 'my data.csv'");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::AddAssignment { files, request, .. }) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!(request.slug, "hw4");
-    assert_eq!(*files, [PathBuf::from("start.py"), PathBuf::from("my data.csv")]);
+    let create = program.last::<assignment::Create>();
+    assert_eq!(create.hw.assignment, "hw4");
+    assert_eq!(create.attachments.files, [PathBuf::from("start.py"), PathBuf::from("my data.csv")]);
     keys(&mut program, &mut fake, "e shift-tab space");
     focus(&mut program, "Files");
     program.type_text("start.py");
     keys(&mut program, &mut fake, "ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::ReplaceAttachments { files, .. }) if files.len() == 1));
+    assert_eq!(program.last::<assignment::Update>().attachments.files.len(), 1);
     keys(&mut program, &mut fake, "e shift-tab space");
     focus(&mut program, "Starter folder");
     program.type_text("starter");
     keys(&mut program, &mut fake, "ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::ReplaceAttachments { starter: Some(_), .. })));
+    assert!(program.last::<assignment::Update>().attachments.starter.is_some());
 }
 
 #[test]
@@ -183,12 +182,9 @@ fn editing_quiz_keeps_submission_type() {
     let quiz = v1::Assignment { slug: "quiz1".into(), settings: Some(settings), ..Default::default() };
     for pressed in ["enter", "e", "ctrl-s"] {
         program.keys(pressed);
-        program.settle(|effect| match effect {
-            Effect::Read(Read::Assignments(_)) => Some(vec![Message::Assignments(Ok(vec![quiz.clone()]))]),
-            other => fake.answer(other),
-        });
+        program.serve_with(&mut fake, |call| call.query(|_: &assignment::Assignments| vec![quiz.clone()]));
     }
-    let Some(Change::UpdateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let request = program.last::<assignment::Update>().request;
     assert_eq!(request.settings.clone().unwrap_or_default().submission_types, quiz.settings.unwrap().submission_types);
 }
 
@@ -201,7 +197,7 @@ fn form_rejects_closing_date_before_due_date() {
     program.keys("ctrl-s");
     program.assert_shows("It cannot close before it is due.");
     program.serve(&mut fake);
-    assert!(fake.changes.is_empty());
+    assert_eq!(program.sent::<assignment::Update>(), []);
 }
 
 /// Sending unchanged fields could overwrite another user's edits.
@@ -210,10 +206,10 @@ fn forms_send_only_changed_fields() {
     let (mut program, mut fake) = start_and_press("enter S tab ctrl-u");
     program.type_text("Programming");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::UpdateCourse(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let request = program.last::<Reviewed<v1::UpdateCourseRequest>>().0;
     let title = Some("Programming".to_owned());
     let (course, base_revision) = ("cs101".into(), Some(0));
-    assert_eq!(*request, v1::UpdateCourseRequest { course, title, base_revision, ..Default::default() });
+    assert_eq!(request, v1::UpdateCourseRequest { course, title, base_revision, ..Default::default() });
 
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "A e ctrl-s");
@@ -542,11 +538,11 @@ fn deleting_course_requires_typing_its_name() {
     program.type_text("cs10");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("Type cs101.");
-    assert!(fake.changes.is_empty());
+    assert_eq!(program.sent::<crate::courses::course::SetState>(), []);
     program.type_text("1");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::UpdateCourse(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!((request.course.as_str(), request.state()), ("cs101", v1::CourseState::Deleted));
+    let request = program.last::<crate::courses::course::SetState>();
+    assert_eq!((request.course.as_str(), request.state), ("cs101", v1::CourseState::Deleted));
     program.assert_shows("cs101 deleted.");
 }
 

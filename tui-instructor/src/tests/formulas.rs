@@ -69,13 +69,11 @@ fn admission_list_shows_unmet_prerequisite() {
     let (mut program, mut fake) = start_and_press("enter A");
     program.assert_shows("This assignment has no prerequisite.");
     program.keys("ctrl-r");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Assignments(Ok(assignments)) = message {
-            for assignment in assignments {
-                assignment.settings.get_or_insert_default().prerequisite = "exam".into();
-            }
-        }
-    });
+    let mut all = super::fake::data::assignments();
+    for assignment in &mut all {
+        assignment.settings.get_or_insert_default().prerequisite = "exam".into();
+    }
+    program.serve_with(&mut fake, |call| call.query(|_: &crate::assignments::assignment::Assignments| all.clone()));
     keys(&mut program, &mut fake, "A");
     program.assert_shows(": 1 of 2");
     program.assert_shows("not admitted: percent(exam) is 39");

@@ -181,13 +181,9 @@ fn new_quiz_without_group_shows_warning() {
 fn shows_notice_when_weights_are_scaled() {
     let (mut program, mut fake) = start_and_press("enter 6");
     program.keys("w");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Policy(_, Ok(policy)) = message
-            && let Some(settings) = &mut policy.groups[1].settings
-        {
-            settings.weight = 3_000;
-        }
-    });
+    let mut policy = super::fake::data::policy();
+    policy.groups[1].settings.get_or_insert_default().weight = 3_000;
+    program.serve_with(&mut fake, |call| call.query(|_: &crate::results::policy::Policy| policy.clone()));
     program.assert_shows("The weights add up to 90 %, so they are scaled:");
     program.assert_shows("homework 66.67 %");
 }
@@ -221,9 +217,9 @@ fn copying_course_shows_preview_of_new_dates() {
     program.type_text("2027-04-12");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("due Mon 2027-04-12 23:59");
-    assert!(fake.changes.is_empty());
+    assert_eq!(program.sent::<crate::courses::folder::CopyOptions>(), []);
     keys(&mut program, &mut fake, "ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::CopyCourse(request)) if request.to == "cs101-s27"));
+    assert_eq!(program.last::<crate::courses::folder::CopyOptions>().to, "cs101-s27");
     program.assert_shows("cs101-s27 created.");
 }
 

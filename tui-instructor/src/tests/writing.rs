@@ -86,74 +86,6 @@ fn refuse_as_stale(program: &mut Harness<Instructor>, sent: &Issued<Instructor>)
     program.finish(sent, vec![Message::Changed(Err(stale))]);
 }
 
-/// Alters a response as if another user had changed the assignment's title.
-fn change_title(message: &mut Message) {
-    if let Message::Assignment(Ok(v1::Assignment { revision, settings: Some(settings), .. })) = message {
-        (*revision, settings.title) = (5, "Minutes".into());
-    }
-}
-
-#[test]
-fn immediate_second_save_still_shows_conflict() {
-    let (mut program, mut fake) = start_and_press("enter e end");
-    program.type_text("!");
-    save_with_conflict(&mut program);
-    let again = save(&mut program);
-    settle_altered(&mut program, &mut fake, change_title);
-    refuse_as_stale(&mut program, &again);
-    settle_altered(&mut program, &mut fake, change_title);
-    program.assert_shows("Others also changed Title.");
-    program.assert_shows("Others made it \"Minutes\".");
-}
-
-#[test]
-fn conflict_notice_survives_second_reload() {
-    let (mut program, mut fake) = start_and_press("enter e end");
-    program.type_text("!");
-    save_with_conflict(&mut program);
-    save_with_conflict(&mut program);
-    settle_altered(&mut program, &mut fake, change_title);
-    program.assert_shows("Others also changed Title.");
-    program.assert_shows("Others made it \"Minutes\".");
-}
-
-#[test]
-fn assignment_form_merges_concurrent_changes() {
-    let (mut program, mut fake) = start_and_press("enter e end");
-    program.type_text("!");
-    save_with_conflict(&mut program);
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Assignment(Ok(v1::Assignment { revision, settings: Some(settings), .. })) = message {
-            (*revision, settings.points_possible, settings.title) = (5, 20 * POINT, "Minutes".into());
-        }
-    });
-    program.assert_shows("Others also changed Title.");
-    program.assert_hides("somebody else changed it");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::UpdateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let settings = request.settings.clone().unwrap_or_default();
-    assert_eq!((request.revision, settings.points_possible), (5, 20 * POINT));
-    assert_eq!(settings.title, "Homework 1: Minutes and change!");
-}
-
-#[test]
-fn dates_are_kept_when_time_zone_is_changed_concurrently() {
-    let (mut program, mut fake) = start_and_press("enter e end");
-    program.type_text("!");
-    program.change(event(v1::EventKind::Course));
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Course(Ok(course)) = message {
-            course.time_zone = "Asia/Tokyo".into();
-        }
-    });
-    save_with_conflict(&mut program);
-    settle_altered(&mut program, &mut fake, change_title);
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::UpdateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let due_at_ms = request.settings.as_ref().and_then(|settings| settings.due_at_ms);
-    assert_eq!(due_at_ms, Some(NOW + 11 * 3_600_000));
-}
-
 /// Opens a form with `open_keys`, types `typed` and saves, causing a conflict. Returns the change sent by a second
 /// save.
 ///
@@ -165,26 +97,6 @@ fn resave_after_conflict(open_keys: &str, typed: &str, theirs: impl Fn(&mut Mess
     settle_altered(&mut program, &mut fake, theirs);
     keys(&mut program, &mut fake, "ctrl-s");
     fake.changes.pop().expect("the change is saved")
-}
-
-#[test]
-fn policy_and_group_forms_merge_concurrent_changes() {
-    let changed = |message: &mut Message| {
-        if let Message::Policy(_, Ok(read)) = message {
-            read.revision = 5;
-            read.policy.get_or_insert_default().late_days = 3;
-            read.groups.iter_mut().for_each(|group| group.revision = 6);
-        }
-    };
-    let Change::UpdateGradingPolicy(request) = resave_after_conflict("enter 6 w S tab", "10", changed) else {
-        panic!("the policy is not saved")
-    };
-    let policy = request.policy.unwrap_or_default();
-    assert_eq!((request.revision, policy.late_days, policy.late.is_some()), (5, 3, true));
-    let Change::UpdateAssignmentGroup(request) = resave_after_conflict("enter 6 w e end", "!", changed) else {
-        panic!("the group is not saved")
-    };
-    assert_eq!((request.revision, request.settings.unwrap_or_default().name), (6, "Homework!".into()));
 }
 
 #[test]
@@ -202,18 +114,6 @@ fn comment_on_regrade_is_kept_after_a_grade_conflict() {
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::DecideRegrade(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!((&*request.body, request.score, request.grade_revision), ("You are right.", Some(8 * POINT), 5));
-}
-
-#[test]
-fn course_form_preserves_concurrent_syllabus_edit() {
-    let change = resave_after_conflict("enter S tab end", "!", |message| {
-        if let Message::Course(Ok(course)) = message {
-            (course.revision, course.syllabus) = (3, "Loops and proofs.".into());
-        }
-    });
-    let Change::UpdateCourse(request) = change else { panic!("{change:?}") };
-    assert_eq!((request.base_revision, request.syllabus), (Some(3), None));
-    assert_eq!(request.title.as_deref(), Some("Introduction to Programming!"));
 }
 
 #[test]

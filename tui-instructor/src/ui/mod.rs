@@ -1,6 +1,7 @@
 //! The forms, lists and wording that several features use.
 
 pub mod charts;
+pub mod course_fields;
 pub mod dates;
 pub mod detail;
 pub mod editor;
@@ -14,5 +15,6 @@ pub mod names;
 pub mod pick;
 pub mod private_files;
 pub mod section_filter;
+pub mod settings;
 pub mod table_file;
 pub mod writing;

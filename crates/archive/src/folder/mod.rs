@@ -17,7 +17,7 @@ mod naming;
 mod pages;
 mod read;
 mod save;
-mod schema;
+pub(crate) mod schema;
 mod selection;
 mod titles;
 mod write;

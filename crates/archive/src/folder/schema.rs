@@ -1,35 +1,38 @@
 //! Defines the TOML settings of each kind of course part (module, assignment, etc.): their names and value formats.
 //!
 //! These definitions are used to read a folder, to write one, and to show planned changes to the user. Questions,
-//! quizzes and rubrics use the formats defined in `lectern_items` instead.
+//! quizzes and rubrics use the formats defined in `lectern_items` instead. The keys that also have flags and form
+//! fields come from [`crate::settings`].
 
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
-use lectern_grading::late_rule::LATE_DAYS;
 use lectern_grading::{Percent, late_text, points};
-use lectern_proto::v1::LateRule;
+use lectern_proto::v1::{self, LateRule};
 use serde_json::{Value, json};
 
 use super::document::{self, as_date};
 use crate::NEVER;
 use crate::parts::{Fields, Kind};
+use crate::settings::keys;
 
 /// What [`describe_value`] returns for a setting that is absent.
 pub const NO_VALUE: &str = "none";
 
 /// Describes a setting as (TOML name, struct field, type). For example, `due` is stored in the field `due_at`.
-type Setting = (&'static str, &'static str, Type);
+pub(crate) type Key = (&'static str, &'static str, Type);
 
 /// Whether a date without a time means the start or the end of that day.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Edge {
+pub enum Edge {
+    /// 00:00:00.
     Start,
+    /// 23:59:59.
     End,
 }
 
 #[derive(Clone, Copy)]
-enum Type {
+pub(crate) enum Type {
     Text,
     Texts,
     Flag,
@@ -47,87 +50,31 @@ enum Type {
     Days,
     /// A table whose values are lists of texts.
     Lists,
-    Table(&'static [Setting]),
-    Tables(&'static [Setting]),
+    Table(&'static [Key]),
+    Tables(&'static [Key]),
 }
 
-const COURSE: &[Setting] = &[
-    ("slug", "slug", Type::Text),
-    ("code", "code", Type::Text),
-    ("title", "title", Type::Text),
-    ("term", "term", Type::Text),
-    ("time_zone", "time_zone", Type::Text),
-    ("grace_seconds", "grace_seconds", Type::Count),
-    ("tutor", "tutor_mode", Type::Text),
-    ("student_quota_bytes", "student_quota_bytes", Type::Bytes),
-    ("course_quota_bytes", "course_quota_bytes", Type::Bytes),
-];
-const COLUMN: &[Setting] = &[("name", "name", Type::Text), ("formula", "formula", Type::Text)];
-const POLICY: &[Setting] = &[
-    ("scheme", "levels", Type::Scheme),
-    ("show_points", "show_points", Type::Flag),
-    ("missing", "missing", Type::Percentage),
-    ("late_days", "late_days", Type::Count),
-    ("late", "late_rule", Type::Late(LATE_DAYS)),
-    ("weekend", "weekend", Type::Weekdays),
-    ("holidays", "holidays", Type::Days),
-    ("results", "results", Type::Texts),
-    ("column", "columns", Type::Tables(COLUMN)),
-];
-const ALLOWANCE: &[Setting] = &[("units", "units", Type::Count)];
-const TEAM_SET: &[Setting] = &[("max_size", "max_size", Type::Count), ("sign_up", "sign_up", Type::Flag)];
-const GROUP: &[Setting] = &[
-    ("name", "name", Type::Text),
-    ("weight", "weight", Type::Percentage),
-    ("drop_lowest", "drop_lowest", Type::Count),
-    ("drop_highest", "drop_highest", Type::Count),
-    ("never_drop", "never_drop", Type::Texts),
-    ("bonus", "bonus", Type::Flag),
-    ("late", "late_rule", Type::Late("")),
-];
-const MODULE: &[Setting] = &[("name", "name", Type::Text), ("release", "release_at", Type::Moment(Edge::Start))];
-const MATERIAL: &[Setting] = &[("title", "title", Type::Text), ("release", "release_at", Type::Moment(Edge::Start))];
-const RETAKE: &[Setting] = &[("allowance", "allowance", Type::Text), ("units", "units", Type::Count)];
-const ASSIGNMENT: &[Setting] = &[
-    ("title", "title", Type::Text),
-    ("points", "points", Type::Points),
-    ("group", "group", Type::Text),
-    ("opens", "unlock_at", Type::Moment(Edge::Start)),
-    ("due", "due_at", Type::Moment(Edge::End)),
-    ("closes", "lock_at", Type::Moment(Edge::End)),
-    ("regrades_until", "regrades_until", Type::Moment(Edge::End)),
-    ("published", "published", Type::Flag),
-    ("sections", "sections", Type::Texts),
-    ("types", "submission_types", Type::Texts),
-    ("extensions", "allowed_extensions", Type::Texts),
-    ("attempts", "allowed_attempts", Type::Count),
-    ("max_file_bytes", "max_file_bytes", Type::Bytes),
-    ("max_text_bytes", "max_text_bytes", Type::Bytes),
-    ("teams", "team_set", Type::Text),
-    ("post_manually", "post_manually", Type::Flag),
-    ("anonymous", "anonymous_grading", Type::Flag),
-    ("points_for_submitting", "points_for_submitting", Type::Flag),
-    ("prerequisite", "prerequisite", Type::Text),
-    ("late", "late_rule", Type::Late("")),
-    ("retake", "retake", Type::Table(RETAKE)),
-    ("topics", "topics", Type::Texts),
-    ("tutor", "tutor_ceiling", Type::Text),
-];
-const CHECKER: &[Setting] = &[
-    ("scores", "scores", Type::Text),
-    ("criteria", "criteria", Type::Lists),
-    ("total", "total", Type::Points),
-    ("best_counts", "best_counts", Type::Flag),
-    ("results_per_day", "results_per_day", Type::Count),
-    ("runs_per_day", "runs_per_day", Type::Count),
-    ("history", "history", Type::Flag),
-    ("image", "image", Type::Text),
-    ("cpu_seconds", "cpu_seconds", Type::Count),
-    ("wall_seconds", "wall_seconds", Type::Count),
-    ("memory_mib", "memory_mib", Type::Count),
-    ("processes", "processes", Type::Count),
-];
-const OVERRIDE: &[Setting] = &[
+impl Type {
+    /// Returns the type's name in the reference.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Text => "text",
+            Self::Texts | Self::Weekdays | Self::Days => "list",
+            Self::Flag => "boolean",
+            Self::Count | Self::Bytes | Self::Points => "number",
+            Self::Percentage => "percentage",
+            Self::Moment(_) | Self::Moved(_) => "date",
+            Self::Late(_) | Self::Scheme | Self::Lists | Self::Table(_) => "table",
+            Self::Tables(_) => "list of tables",
+        }
+    }
+}
+
+const ALLOWANCE: &[Key] = &[("units", "units", Type::Count)];
+const TEAM_SET: &[Key] = &[("max_size", "max_size", Type::Count), ("sign_up", "sign_up", Type::Flag)];
+const MODULE: &[Key] = &[("name", "name", Type::Text), ("release", "release_at", Type::Moment(Edge::Start))];
+const MATERIAL: &[Key] = &[("title", "title", Type::Text), ("release", "release_at", Type::Moment(Edge::Start))];
+const OVERRIDE: &[Key] = &[
     ("opens", "unlock", Type::Moved(Edge::Start)),
     ("due", "due", Type::Moved(Edge::End)),
     ("closes", "lock", Type::Moved(Edge::End)),
@@ -136,33 +83,33 @@ const OVERRIDE: &[Setting] = &[
     ("admitted", "admitted", Type::Flag),
     ("excused", "excused", Type::Flag),
 ];
-const ANNOUNCEMENT: &[Setting] = &[
+const ANNOUNCEMENT: &[Key] = &[
     ("title", "title", Type::Text),
     ("sections", "sections", Type::Texts),
     ("posted", "posted_at", Type::Moment(Edge::Start)),
 ];
 const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 
-fn settings(kind: Kind) -> &'static [Setting] {
+fn settings(kind: Kind) -> Vec<Key> {
     match kind {
-        Kind::Course => COURSE,
-        Kind::Policy => POLICY,
-        Kind::Allowance => ALLOWANCE,
-        Kind::TeamSet => TEAM_SET,
-        Kind::Group => GROUP,
-        Kind::Module => MODULE,
-        Kind::Material => MATERIAL,
-        Kind::Assignment => ASSIGNMENT,
-        Kind::Checker => CHECKER,
-        Kind::Override => OVERRIDE,
-        Kind::Announcement => ANNOUNCEMENT,
-        Kind::Section | Kind::Question | Kind::Rubric | Kind::Quiz | Kind::Comment => &[],
+        Kind::Course => keys::<v1::Course>(),
+        Kind::Policy => keys::<v1::GradingPolicy>(),
+        Kind::Allowance => ALLOWANCE.to_vec(),
+        Kind::TeamSet => TEAM_SET.to_vec(),
+        Kind::Group => keys::<v1::AssignmentGroupSettings>(),
+        Kind::Module => MODULE.to_vec(),
+        Kind::Material => MATERIAL.to_vec(),
+        Kind::Assignment => keys::<v1::AssignmentSettings>(),
+        Kind::Checker => keys::<v1::Checker>(),
+        Kind::Override => OVERRIDE.to_vec(),
+        Kind::Announcement => ANNOUNCEMENT.to_vec(),
+        Kind::Section | Kind::Question | Kind::Rubric | Kind::Quiz | Kind::Comment => Vec::new(),
     }
 }
 
 /// Returns the name under which a part's field appears in the folder's files.
 pub fn setting_name(kind: Kind, field: &str) -> &str {
-    match (settings(kind).iter().find(|setting| setting.1 == field), field) {
+    match (settings(kind).into_iter().find(|setting| setting.1 == field), field) {
         (Some(setting), _) => setting.0,
         (None, "description" | "body") => "text",
         (None, "attachments") => "starter",
@@ -172,9 +119,9 @@ pub fn setting_name(kind: Kind, field: &str) -> &str {
 
 /// Formats a field's value on one line, in the syntax of the folder's files.
 pub fn describe_value(kind: Kind, field: &str, value: &Value, zone: &TimeZone) -> String {
-    let written = match settings(kind).iter().find(|setting| setting.1 == field) {
+    let written = match settings(kind).into_iter().find(|setting| setting.1 == field) {
         Some((.., Type::Flag)) if value.is_null() => Value::Bool(false),
-        Some((.., kind)) if !value.is_null() => write_value(*kind, value, zone),
+        Some((.., kind)) if !value.is_null() => write_value(kind, value, zone),
         None if field == "access_code" => Value::Bool(!value.is_null()),
         _ => value.clone(),
     };
@@ -202,21 +149,19 @@ pub(super) fn defaults(kind: Kind, variant: bool) -> Fields {
 /// Returns the (setting name, field name) of each date that can also be given relative to today. For example, `due` can
 /// be given as `due_in_days`.
 pub(super) fn dates(kind: Kind) -> impl Iterator<Item = (&'static str, &'static str)> {
-    settings(kind).iter().filter(|setting| matches!(setting.2, Type::Moment(_))).map(|setting| (setting.0, setting.1))
+    settings(kind)
+        .into_iter()
+        .filter(|setting| matches!(setting.2, Type::Moment(_)))
+        .map(|setting| (setting.0, setting.1))
 }
 
 /// Converts a part's settings to its fields. Skips the settings named in `others`, which the caller reads itself. On
 /// failure, returns the invalid setting's name and a message.
 pub(super) fn read(kind: Kind, table: &Fields, others: &[&str], zone: &TimeZone) -> Result<Fields, (String, String)> {
-    read_table(settings(kind), table, others, zone)
+    read_table(&settings(kind), table, others, zone)
 }
 
-fn read_table(
-    settings: &[Setting],
-    table: &Fields,
-    others: &[&str],
-    zone: &TimeZone,
-) -> Result<Fields, (String, String)> {
+fn read_table(settings: &[Key], table: &Fields, others: &[&str], zone: &TimeZone) -> Result<Fields, (String, String)> {
     let mut fields = Fields::new();
     for (name, value) in table.iter().filter(|(name, _)| !others.contains(&name.as_str())) {
         let Some((_, field, kind)) = settings.iter().find(|setting| setting.0 == name.as_str()) else {
@@ -324,10 +269,10 @@ fn in_zone(local: DateTime, zone: &TimeZone) -> Option<Timestamp> {
 
 /// Converts a part's fields to TOML settings. Omits each field whose value equals its default in `defaults`.
 pub(super) fn write(kind: Kind, fields: &Fields, defaults: &Fields, zone: &TimeZone) -> Fields {
-    write_table(settings(kind), fields, defaults, zone)
+    write_table(&settings(kind), fields, defaults, zone)
 }
 
-fn write_table(settings: &[Setting], fields: &Fields, defaults: &Fields, zone: &TimeZone) -> Fields {
+fn write_table(settings: &[Key], fields: &Fields, defaults: &Fields, zone: &TimeZone) -> Fields {
     let mut table = Fields::new();
     for (name, field, kind) in settings {
         match (fields.get(*field), defaults.get(*field)) {

@@ -13,16 +13,12 @@ use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{call_with_key, check_auth};
 
-use super::{Env, Message, TypedScore, daily};
+use super::{Env, TypedScore, daily};
 use crate::app::model::AssignmentRef;
 use crate::app::program::Instructor;
-use crate::assignments::assignment::duplicate;
-use crate::assignments::assignment::duplicate::Copies;
 use crate::assignments::builder::io_tests;
 use crate::assignments::builder::io_tests::IoTest;
 use crate::assignments::builder::quiz::add_question;
-use crate::courses::folder;
-use crate::courses::folder::CopyOptions;
 use crate::grading::bulk::grade_file;
 use crate::grading::rubrics::criteria;
 use crate::grading::rubrics::criteria::CriteriaImport;
@@ -119,12 +115,8 @@ macro_rules! changes {
                 /// The reason, for the audit trail.
                 reason: String,
             },
-            /// Duplicates an assignment.
-            Duplicate(Copies),
             /// Saves an assignment's submissions to a local folder.
             FetchWork(AssignmentRef, PathBuf),
-            /// Copies a course for another term.
-            CopyCourse(CopyOptions),
             /// Posts the hidden grades of all assignments in the course with this slug.
             PostAll(String),
             /// Writes a new local file, after its preview.
@@ -161,8 +153,6 @@ macro_rules! changes {
             Summary(String),
             /// A local file was written.
             SaveFile(PathBuf),
-            /// A course was copied. Contains the new course's slug.
-            CopyCourse(String),
             /// A course's hidden grades were posted.
             PostAll(Posted),
         }
@@ -222,17 +212,8 @@ macro_rules! changes {
                 Change::Excuse { hw, users, reason } => {
                     Made::Summary(check_auth(Box::pin(daily::excuse(&hw, &users, &reason, session)).await, reply).await?)
                 }
-                Change::Duplicate(copies) => {
-                    let created = check_auth(Box::pin(duplicate::create(&copies, session)).await, reply).await?;
-                    Made::Summary(duplicate::describe(&created, copies.published))
-                }
                 Change::FetchWork(hw, dir) => {
                     Made::Summary(check_auth(Box::pin(daily::fetch_work(&hw, &dir, session)).await, reply).await?)
-                }
-                Change::CopyCourse(wanted) => {
-                    let on_progress = |progress| reply.send_lossy(Message::Progress(progress));
-                    check_auth(folder::copy(&wanted, &on_progress, session).await, reply).await?;
-                    Made::CopyCourse(wanted.to)
                 }
                 Change::ImportGrades { request, excuses, criteria } => {
                     let (course, reason) = (request.course.clone(), request.reason.clone());

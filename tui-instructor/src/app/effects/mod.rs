@@ -24,7 +24,6 @@ use lectern_tui_kit::shared::{self, ChangeWatcher, call, call_with_key, check_au
 
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Instructor;
-use crate::courses::folder::CopyOptions;
 use crate::grading::marking::grade_drafts::Drafts;
 use crate::grading::marking::line_comments::LineRef;
 use crate::grading::marking::{grade_drafts, retry};
@@ -209,8 +208,6 @@ pub enum ImportFiles {
         /// The file to create.
         path: PathBuf,
     },
-    /// A course copy. It needs no file, but is previewed like an import.
-    Copy(CopyOptions),
     /// A bulk grade change, defined either by a file or by the request alone.
     Grades {
         /// The request, without the file's contents.

@@ -18,9 +18,6 @@ use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, Quiz
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Instructor;
 use crate::assignments::builder::blueprint::Blueprint;
-use crate::autograding;
-use crate::autograding::command::RerunStatus;
-use crate::courses::folder;
 use crate::grading::bulk::grade_file;
 use crate::grading::grades::command::EXCUSED_NOTE;
 use crate::grading::marking::grade_drafts::Drafts;
@@ -256,21 +253,10 @@ reads! {
         let AssignmentRef { course, assignment } = hw;
         Box::new(call(session, v1::GetCheckerRequest { course, assignment }, reply).await?)
     }
-    /// The overall test result of every attempt at an assignment, without the results of individual tests.
-    Checks(hw: AssignmentRef) => Vec<v1::Check> {
-        check_auth(autograding::command::all_results(&hw, session).await, reply).await?
-    }
     /// The test result of one attempt.
     Check(work_ref: WorkRef, attempt: u32) => Option<Box<v1::Check>> {
         let found = lectern_cli::checks::check::get(&work_ref.hw, &work_ref.user, attempt, session).await;
         check_auth(found, reply).await?.map(Box::new)
-    }
-    /// An assignment's last rerun and its effect on grades. With `wait`, it is read after a pause.
-    Rerun(hw: AssignmentRef, wait: bool) => Box<RerunStatus> {
-        if wait {
-            tokio::time::sleep(autograding::command::POLL_INTERVAL).await;
-        }
-        Box::new(check_auth(Box::pin(autograding::command::rerun_status(&hw, session)).await, reply).await?)
     }
     /// The pairs of similar submissions. This may export the work and run JPlag first.
     Comparison(options: CompareOptions) => Comparison {
@@ -645,13 +631,6 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
             let file = check_auth(file, reply).await?;
             let bytes = check_auth(Export::FinalGrades.encode(&file.csv, &path), reply).await?;
             Ok(registrar_preview(file, path, bytes))
-        }
-        ImportFiles::Copy(wanted) => {
-            let (assignments, rows) = check_auth(folder::preview_copy(&wanted, session).await, reply).await?;
-            let counts = vec![(u32::try_from(assignments).unwrap_or(u32::MAX), "assignments")];
-            let action = v1::ImportAction::Create.into();
-            let row = |(subject, message)| v1::ImportRow { action, subject, message, ..Default::default() };
-            Ok(Preview { change: Change::CopyCourse(wanted), rows: rows.into_iter().map(row).collect(), counts })
         }
         ImportFiles::Grades { request, file, excuses } => preview_grades(session, *request, file, excuses, reply).await,
     }

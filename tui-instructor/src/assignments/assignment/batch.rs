@@ -4,23 +4,35 @@
 use jiff::Span;
 use lectern_grading::late_text::parse_length;
 use lectern_proto::v1;
+use lectern_session::Change;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use super::form;
-use crate::app::effects::{Change, Made};
-use crate::app::model::{AssignmentRef, Model};
-use crate::app::program::Cx;
-use crate::assignments::assignment::duplicate::Copies;
-use crate::courses::course::form::{check_slug, zone_of};
-use crate::legacy::form::{FieldError, FormScreen};
-use crate::legacy::import::one_path;
+use super::duplicate::{self, Copies};
+use super::{Excuse, FetchWork, Several, due_at_ms, update};
+use crate::app::effects::Made;
+use crate::app::model::AssignmentRef;
+use crate::app::{Cx, Job, Model};
+use crate::rule_change::Reviewed;
+use crate::ui::course_fields::{check_slug, zone_of};
 use crate::ui::fields::{check_number, number, reason, toggle};
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::import::one_path;
 use crate::ui::labels;
+
+/// Returns the job that makes `changes`, and then says `done` or how far it got.
+pub fn several<C: Change>(changes: impl IntoIterator<Item = C>, done: impl Into<String>) -> Job {
+    let done = done.into();
+    Job::change(Several(changes.into_iter().collect()), |problem, cx| match problem {
+        Some(problem) => cx.toast(Tone::Bad, problem),
+        None => cx.toast(Tone::Good, done),
+    })
+}
 
 /// Shows the outcome of a change in a toast. Uses the summary or error message in `made` if there is one, and `done`
 /// otherwise.
+// MOVED: only screens that still send the old `Change` use this.
 pub fn report(made: &Made, done: &str, cx: &mut Cx<'_>) {
     match made {
         Made::Several(Some(problem)) => cx.toast(Tone::Bad, problem),
@@ -66,18 +78,18 @@ pub fn duplicate(source: &v1::Assignment, all: &[v1::Assignment], model: &Model)
             count: number(form, "weeks"),
             published: form.toggle("published"),
         };
-        Ok(Change::Duplicate(copies).into())
+        let published = copies.published;
+        Ok(Job::change(copies, move |created, cx| cx.toast(Tone::Good, duplicate::describe(&created, published))))
     })
     .note("Copies the task, files, rubric, quiz and tests. All dates move with the due date.")
     .zone(zone)
-    .on_success(|made, cx| report(made, "", cx))
 }
 
 /// Builds the form for moving all dates of some assignments by a number of days.
 pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model) -> FormScreen {
     let zone = zone_of(course, model);
     let names = describe_assignments(&assignments.iter().map(|it| it.slug.clone()).collect::<Vec<_>>());
-    let first = assignments.iter().find_map(|it| Some((it.slug.clone(), super::screen::due_at_ms(it)?)));
+    let first = assignments.iter().find_map(|it| Some((it.slug.clone(), due_at_ms(it)?)));
     let course_zone = zone.clone();
     let days = Field::text("days", "Days").required().hint("7 is a week later, -1 a day earlier").explain(
         move |typed, ctx| {
@@ -92,8 +104,8 @@ pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model)
         let invalid = || FieldError { field: "days", message: "Type a number of days from -365 to 365.".into() };
         let days =
             form.text("days").parse::<i16>().ok().filter(|days| (-365..=365).contains(days)).ok_or_else(invalid)?;
-        let update = |assignment: &v1::Assignment| {
-            form::update(assignment, form.text("reason"), |it| {
+        let shift = |assignment: &v1::Assignment| {
+            update(assignment, form.text("reason"), |it| {
                 let opens = it.unlock_at_ms.as_mut().filter(|_| form.toggle("opens"));
                 let dates = [&mut it.due_at_ms, &mut it.lock_at_ms, &mut it.regrades_until_ms];
                 for ms in dates.into_iter().flatten().chain(opens) {
@@ -101,11 +113,10 @@ pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model)
                 }
             })
         };
-        Ok(Change::Several(assignments.iter().map(update).collect()).into())
+        Ok(several(assignments.iter().map(shift).map(Reviewed), format!("Moved the dates of {names}.")))
     })
     .zone(course_zone)
     .note("Moves the due and closing dates. Students with an extension keep their own dates.")
-    .on_success(move |made, cx| report(made, &format!("Moved the dates of {names}."), cx))
 }
 
 /// Builds the form for giving each of the students more time in each of the assignments.
@@ -119,7 +130,7 @@ pub fn more_time(course: &str, slugs: Vec<String>, students: Vec<v1::PersonRef>)
     FormScreen::new(title, "this", form, move |form| {
         let seconds = parse_length(&form.text("by")).map_err(|message| FieldError { field: "by", message })?;
         let postpone = |student: &v1::PersonRef| {
-            Change::PostponeDates(v1::PostponeDatesRequest {
+            Reviewed(v1::PostponeDatesRequest {
                 course: course.clone(),
                 assignments: slugs.clone(),
                 user: student.user_id.clone(),
@@ -128,9 +139,8 @@ pub fn more_time(course: &str, slugs: Vec<String>, students: Vec<v1::PersonRef>)
                 ..Default::default()
             })
         };
-        Ok(Change::Several(students.iter().map(postpone).collect()).into())
+        Ok(several(students.iter().map(postpone), "Extensions saved."))
     })
-    .on_success(|made, cx| report(made, "Extensions saved.", cx))
 }
 
 /// Builds the form for excusing each of the students from each of the assignments.
@@ -140,15 +150,14 @@ pub fn excuse(course: &str, slugs: Vec<String>, students: &[v1::PersonRef], why:
     let users: Vec<String> = students.iter().map(|student| student.user_id.clone()).collect();
     let course = course.to_owned();
     FormScreen::new(format!("Excuse {subject}"), "this", Form::new([reason().required().value(why)]), move |form| {
-        let excuse = |slug: &String| Change::Excuse {
+        let excuse = |slug: &String| Excuse {
             hw: AssignmentRef { course: course.clone(), assignment: slug.clone() },
             users: users.clone(),
             reason: form.text("reason"),
         };
-        Ok(Change::Several(slugs.iter().map(excuse).collect()).into())
+        Ok(several(slugs.iter().map(excuse), format!("Excused {subject}.")))
     })
     .note(note)
-    .on_success(move |made, cx| report(made, &format!("Excused {subject}."), cx))
 }
 
 /// Builds the form for a student's extra time in all quizzes.
@@ -168,10 +177,9 @@ pub fn extra_time(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
             reason: form.text("reason"),
             ..Default::default()
         };
-        Ok(Change::UpdateEnrollment(request).into())
+        Ok(Job::save(Reviewed(request)).saying("Extra time saved."))
     })
     .note("Applies to all quizzes of the course, including a running attempt.")
-    .on_success(|made, cx| report(made, "Extra time saved.", cx))
 }
 
 /// Builds the form for saving everybody's work to a folder.
@@ -179,8 +187,8 @@ pub fn fetch_work(hw: &AssignmentRef) -> FormScreen {
     let form = Form::new([Field::paths("dir", "Folder").required().value(&format!("{}-{}", hw.course, hw.assignment))]);
     let hw = hw.clone();
     FormScreen::new(format!("Download the work of {}", hw.assignment), "this", form, move |form| {
-        Ok(Change::FetchWork(hw.clone(), one_path(form, "dir")?).into())
+        let fetch = FetchWork { hw: hw.clone(), dir: one_path(form, "dir")? };
+        Ok(Job::change(fetch, |summary, cx| cx.toast(Tone::Good, summary)))
     })
     .note("Saves a folder for each student, and grades.csv for `feedback upload`. Files that you edited are kept.")
-    .on_success(|made, cx| report(made, "", cx))
 }

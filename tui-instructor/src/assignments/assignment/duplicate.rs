@@ -5,20 +5,17 @@ use std::ops::Range;
 
 use jiff::Span;
 use jiff::tz::TimeZone;
-use lectern_cli::courses::course;
 use lectern_cli::coursework::assignment;
 use lectern_cli::grading::rubric;
-use lectern_cli::json;
 use lectern_cli::quizzes::quiz;
 use lectern_client::{Destination, LocalFile};
 use lectern_files::scratch::Scratch;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Result, Session, pages};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Error, Query as _, Result, Session};
 use lectern_text as text;
 
-use super::command::create_with_settings;
-use crate::ui::dates;
+use super::{Assignments, course_zone, create_with_settings};
 
 /// The maximum number of copies: one for each week of a year.
 const MAX_COPIES: u32 = 52;
@@ -129,32 +126,6 @@ fn next_title(title: &str, steps: u32) -> String {
     raise(title, numbers.iter().find(starts_word).or(numbers.last()).cloned(), steps, ' ')
 }
 
-/// The options of `assignment duplicate`.
-pub struct Choices {
-    pub name: Option<String>,
-    pub title: Option<String>,
-    pub due: Option<String>,
-    pub weeks: u32,
-    pub published: bool,
-}
-
-/// Runs `assignment duplicate`.
-pub async fn run(source: &AssignmentRef, choices: Choices, session: &Session) -> Result<()> {
-    let (zone, all) = zone_and_assignments(&source.course, session).await?;
-    let suggested = Copies::suggest(&assignment::get(source, session).await?, &all, &zone);
-    let copies = Copies {
-        slug: choices.name.unwrap_or(suggested.slug),
-        title: choices.title.unwrap_or(suggested.title),
-        due_at_ms: dates::apply_option(choices.due.as_deref(), dates::parse, &zone, suggested.due_at_ms)?,
-        count: choices.weeks,
-        published: choices.published,
-        source: suggested.source,
-    };
-    let created = create(&copies, session).await?;
-    let value = json::list("assignments", created.iter().map(json::assignment).collect());
-    session.show(value, || describe(&created, copies.published))
-}
-
 /// Returns a message that lists the new copies, and mentions if they are unpublished.
 pub fn describe(created: &[v1::Assignment], published: bool) -> String {
     let names = match created {
@@ -164,19 +135,23 @@ pub fn describe(created: &[v1::Assignment], published: bool) -> String {
     format!("Created {names}{}.", if published { "" } else { ", not published yet" })
 }
 
-async fn zone_and_assignments(slug: &str, session: &Session) -> Result<(TimeZone, Vec<v1::Assignment>)> {
-    let zone = dates::zone(&course::get(&CourseArg::new(slug), session).await?.time_zone)?;
-    let request = |page_token| v1::ListAssignmentsRequest { course: slug.to_owned(), page_token, ..Default::default() };
-    Ok((zone, pages::all(session, request).await?))
+/// Creates the copies. A copy is published only once it is complete. If a short name is taken, nothing is created.
+impl Change for Copies {
+    type Output = Vec<v1::Assignment>;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        Box::pin(create(&self, session)).await
+    }
 }
 
-/// Creates the copies. A copy is published only once it is complete. If a short name is taken, nothing is created.
-pub async fn create(copies: &Copies, session: &Session) -> Result<Vec<v1::Assignment>> {
+async fn create(copies: &Copies, session: &Session) -> Result<Vec<v1::Assignment>> {
     if !(1..=MAX_COPIES).contains(&copies.count) {
         return Err(Error::usage(format!("the number of weeks must be from 1 to {MAX_COPIES}")));
     }
     let course = &copies.source.course;
-    let (zone, all) = zone_and_assignments(course, session).await?;
+    let zone = course_zone(course, session).await?;
+    // A retry must not mistake its own copies for taken names.
+    let all = session.once("assignments", Assignments { course: course.clone() }.run(session)).await?;
     let slugs: Vec<String> = (0..copies.count).map(|index| next_slug(&copies.slug, index)).collect();
     if let Some(taken) = all.iter().find(|other| slugs.contains(&other.slug)) {
         return Err(Error::usage(format!("{course}/{} exists already; choose another short name", taken.slug)));
@@ -186,7 +161,7 @@ pub async fn create(copies: &Copies, session: &Session) -> Result<Vec<v1::Assign
     let mut created = Vec::new();
     for (index, slug) in (0..).zip(slugs) {
         let copy = AssignmentRef { course: course.clone(), assignment: slug };
-        match create_copy(&template, &copy, copies, (index, &zone), session).await {
+        match session.once(&copy.assignment, create_copy(&template, &copy, copies, (index, &zone), session)).await {
             Ok(assignment) => created.push(assignment),
             Err(error) => return Err(with_progress(error, &copy.assignment, created.len())),
         }
@@ -265,13 +240,9 @@ impl Template {
         let request = v1::GetCheckerRequest { course: course.clone(), assignment: assignment.clone() };
         let checker = session.call(request).await?.checker;
         let stored_tests = checker.clone().unwrap_or_default().files;
-        let request = |page_token| v1::ListOverridesRequest {
-            course: course.clone(),
-            assignment: assignment.clone(),
-            page_token,
-            ..Default::default()
-        };
-        let mut section_extensions: Vec<v1::Override> = pages::all(session, request).await?;
+        let request =
+            v1::ListOverridesRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
+        let mut section_extensions: Vec<v1::Override> = session.list(request).await?;
         section_extensions.retain(|extension| !extension.section.is_empty());
         let attachments = download(&found.attachments, "attachment", scratch, session).await?;
         let test_files = download(&stored_tests, "test", scratch, session).await?;
@@ -279,7 +250,7 @@ impl Template {
     }
 
     async fn create(&self, copy: &AssignmentRef, settings: v1::AssignmentSettings, session: &Session) -> Result<()> {
-        let upload_id = upload(&copy.course, &self.attachments, session).await?;
+        let upload_id = upload(copy, "attachments", &self.attachments, session).await?;
         create_with_settings(copy, settings, upload_id, session).await?;
         if !self.criteria.is_empty() {
             let AssignmentRef { course, assignment } = copy.clone();
@@ -290,7 +261,7 @@ impl Template {
             crate::quizzes::quiz::command::set_initial_questions(copy, settings, false, session).await?;
         }
         if let Some(checker) = &self.checker {
-            let upload_id = upload(&copy.course, &self.test_files, session).await?;
+            let upload_id = upload(copy, "tests", &self.test_files, session).await?;
             // Don't copy the approval of the tests' setup script, because only an administrator may give it.
             let settings = v1::CheckerSettings {
                 upload_id,
@@ -329,11 +300,13 @@ async fn download(files: &[v1::FileRef], prefix: &str, scratch: &Scratch, sessio
 }
 
 /// Uploads files and returns the upload's id, or an empty string if there are no files.
-async fn upload(course: &str, files: &[LocalFile], session: &Session) -> Result<String> {
+async fn upload(copy: &AssignmentRef, purpose: &str, files: &[LocalFile], session: &Session) -> Result<String> {
     if files.is_empty() {
         return Ok(String::new());
     }
-    lectern_client::upload_files(session.client(), course, files, &|_| {}).await
+    // Each copy needs an upload of its own, although the files are the same.
+    let upload = lectern_client::upload_files(session.client(), &copy.course, files, &|_| {});
+    session.once(format!("{purpose} of {copy}"), upload).await
 }
 
 #[cfg(test)]

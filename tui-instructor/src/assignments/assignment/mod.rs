@@ -8,10 +8,17 @@ pub mod duplicate;
 pub mod form;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+mod writes;
 
+use jiff::tz::TimeZone;
+use lectern_proto::POINT;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::args::AssignmentRef;
+use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Query, Result, Session};
+
+pub use writes::{Attachments, Create, Excuse, FetchWork, Several, Update, create_with_settings, delete, update};
 
 /// One assignment.
 #[derive(Clone, Debug, PartialEq)]
@@ -62,4 +69,43 @@ impl Query for Assignments {
         all.sort_by_key(|it| it.settings.as_ref().and_then(|settings| settings.due_at_ms).unwrap_or(i64::MAX));
         Ok(all)
     }
+}
+
+/// Returns the default settings of a new assignment. The assignment is published, is worth 100 points, and accepts text
+/// or files. Its grades are hidden until they are posted.
+pub fn default_settings(slug: &str) -> v1::AssignmentSettings {
+    v1::AssignmentSettings {
+        title: slug.to_owned(),
+        points_possible: 100 * POINT,
+        submission_types: vec![v1::SubmissionType::Text.into(), v1::SubmissionType::Files.into()],
+        post_manually: true,
+        published: true,
+        ..Default::default()
+    }
+}
+
+/// Returns the course and slug of an assignment.
+pub fn reference(assignment: &v1::Assignment) -> AssignmentRef {
+    AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() }
+}
+
+/// Returns true if students can see the assignment.
+pub fn is_published(assignment: &v1::Assignment) -> bool {
+    assignment.settings.as_ref().is_some_and(|settings| settings.published)
+}
+
+/// Returns true if students submit nothing through Lectern, as in an exam on paper.
+pub fn is_on_paper(assignment: &v1::Assignment) -> bool {
+    let mut kinds = assignment.settings.iter().flat_map(v1::AssignmentSettings::submission_types);
+    kinds.any(|kind| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None))
+}
+
+/// Returns an assignment's due date in milliseconds, if it has one.
+pub fn due_at_ms(assignment: &v1::Assignment) -> Option<i64> {
+    assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
+}
+
+/// Returns the time zone in which a course's dates are typed.
+async fn course_zone(course: &str, session: &Session) -> Result<TimeZone> {
+    crate::ui::dates::zone(&lectern_cli::courses::course::get(&CourseArg::new(course), session).await?.time_zone)
 }

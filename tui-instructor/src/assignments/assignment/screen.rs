@@ -2,14 +2,12 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::listing::Listing;
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::screen::Confirm;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::Form;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
@@ -17,80 +15,68 @@ use super::keys::{
     ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, BANK, DUPLICATE, LATE_RULES, MEETING, MOVE_DATES, OVERRIDES,
     QUIZ, TOPICS,
 };
-use super::{batch, form};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
+use super::{batch, delete, form, update};
+pub use super::{due_at_ms, is_on_paper, is_published, reference}; // MOVED
+use crate::app::effects::{Effect, Read};
 use crate::app::model::{AssignmentRef, Model};
-use crate::app::program::{Cx, Instructor};
-use crate::assignments::builder::{BuilderScreen, Part};
+use crate::app::{Cx, Instructor, Job, Rows, open};
 use crate::deadlines::extensions::screen::Overrides;
 use crate::deadlines::late_rules::screen::LateRuleList;
 use crate::grading::marking::queue::QueueScreen;
-use crate::legacy::form::{FormAction, FormScreen};
 use crate::legacy::listing::screen_of;
 use crate::quizzes::bank::screen::BankScreen;
 use crate::quizzes::mastery::screen::Topics;
 use crate::quizzes::quiz::screen::QuizScreen;
-use crate::results::formulas::admissions::Admissions;
+use crate::results::policy;
+use crate::rule_change::Reviewed;
 use crate::ui::fields::{name_confirmation, reason};
+use crate::ui::form::FormScreen;
 use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
+use crate::ui::section_filter::SectionFilter;
 use crate::ui::{charts, labels};
 
 /// Lists a course's assignments.
 pub struct Assignments {
     course: String,
-    publishing: ConfirmedChange<Change>,
+    sections: SectionFilter<v1::Assignment>,
 }
 
 impl Assignments {
     /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        Self { course: course.to_owned(), publishing: ConfirmedChange::default() }
-    }
-
-    /// Asks to publish several assignments, or to hide them if all are published.
-    fn confirm_publish_all(&mut self, assignments: &[&v1::Assignment], cx: &mut Cx<'_>) {
-        let publish = !assignments.iter().all(|it| is_published(it));
-        let changed: Vec<&v1::Assignment> =
-            assignments.iter().copied().filter(|it| is_published(it) != publish).collect();
-        let count = text::count(changed.len() as u64, "assignment");
-        let confirm = Confirm {
-            question: if publish { format!("Publish {count}?") } else { format!("Hide {count} from students?") },
-            consequence: changed.iter().map(|it| &*it.slug).collect::<Vec<_>>().join(", "),
-            yes: if publish { "publish" } else { "hide" }.into(),
-        };
-        let writes = changed.iter().map(|it| form::publish(it, publish)).collect();
-        self.publishing.ask(confirm, Change::Several(writes), cx);
+        Self { course: course.to_owned(), sections: SectionFilter::new(course) }
     }
 }
 
-/// Returns the question and the change that publish an assignment, or hide a published one.
-pub fn toggle_published(assignment: &v1::Assignment) -> (Confirm, Change) {
-    let name = slug_and_title(assignment);
-    let confirm = if is_published(assignment) {
-        Confirm {
-            question: format!("Hide {name} from students?"),
-            consequence: "Submissions are kept.".into(),
-            yes: "hide".into(),
-        }
-    } else {
-        Confirm {
-            question: format!("Publish {name}?"),
-            consequence: "Its students will see it.".into(),
-            yes: "publish".into(),
-        }
+fn publish(assignment: &v1::Assignment, published: bool) -> Reviewed<v1::UpdateAssignmentRequest> {
+    Reviewed(update(assignment, String::new(), |settings| settings.published = published))
+}
+
+/// Returns the job that asks to publish several assignments, or to hide them if all are published.
+fn toggle_all_published(assignments: &[&v1::Assignment]) -> Job {
+    let published = !assignments.iter().all(|it| is_published(it));
+    let changed: Vec<&v1::Assignment> =
+        assignments.iter().copied().filter(|it| is_published(it) != published).collect();
+    let count = text::count(changed.len() as u64, "assignment");
+    let question = Confirm {
+        question: if published { format!("Publish {count}?") } else { format!("Hide {count} from students?") },
+        consequence: changed.iter().map(|it| &*it.slug).collect::<Vec<_>>().join(", "),
+        yes: if published { "publish" } else { "hide" }.into(),
     };
-    let change = form::publish(assignment, !is_published(assignment));
-    (confirm, change)
+    batch::several(changed.iter().map(|it| publish(it, published)), "Saved.").confirm(question)
 }
 
-/// Returns the course and slug of an assignment.
-pub fn reference(assignment: &v1::Assignment) -> AssignmentRef {
-    AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() }
-}
-
-/// Returns true if students can see the assignment.
-pub fn is_published(assignment: &v1::Assignment) -> bool {
-    assignment.settings.as_ref().is_some_and(|settings| settings.published)
+/// Returns the job that asks to publish an assignment, or to hide a published one.
+pub fn toggle_published(assignment: &v1::Assignment) -> Job {
+    let name = slug_and_title(assignment);
+    let (question, consequence, yes, state) = if is_published(assignment) {
+        (format!("Hide {name} from students?"), "Submissions are kept.", "hide", "hidden")
+    } else {
+        (format!("Publish {name}?"), "Its students will see it.", "publish", "published")
+    };
+    Job::save(publish(assignment, !is_published(assignment)))
+        .confirm(Confirm { question, consequence: consequence.into(), yes: yes.into() })
+        .saying(format!("{} is {state}.", assignment.slug))
 }
 
 fn slug_and_title(assignment: &v1::Assignment) -> String {
@@ -100,27 +86,18 @@ fn slug_and_title(assignment: &v1::Assignment) -> String {
 
 /// Builds the form for deleting an assignment. The form requires a reason, which is recorded in the audit log.
 pub fn delete_form(assignment: &v1::Assignment) -> FormScreen {
-    let (course, slug) = (assignment.course_slug.clone(), assignment.slug.clone());
-    let form = Form::new([name_confirmation("Short name", &slug), reason().required()]);
-    let deleted_slug = slug.clone();
+    let hw = reference(assignment);
+    let form = Form::new([name_confirmation("Short name", &hw.assignment), reason().required()]);
     FormScreen::new(format!("Delete {}", slug_and_title(assignment)), "this", form, move |form| {
-        let request = v1::DeleteAssignmentRequest {
-            course: course.clone(),
-            assignment: slug.clone(),
-            reason: form.text("reason"),
-        };
-        Ok(FormAction::from(Change::DeleteAssignment(request)))
+        Ok(Job::save(delete(&hw, form.text("reason"))).saying(format!("{} deleted.", hw.assignment)))
     })
     .note("An assignment with submissions or grades cannot be deleted.")
-    .on_success(move |_, cx| cx.toast(Tone::Good, format!("{deleted_slug} deleted.")))
 }
 
 impl Listing<Instructor> for Assignments {
     type Row = v1::Assignment;
-    type Value = Vec<v1::Assignment>;
+    type Query = super::Assignments;
 
-    const EVENTS: &'static [v1::EventKind] =
-        &[v1::EventKind::Assignment, v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::Submission];
     const ROW_ACTIONS: &'static [Action] = &[
         OPEN, EDIT, DELETE, PUBLISH, QUIZ, OVERRIDES, ADMISSIONS, DUPLICATE, MOVE_DATES, SELECT_ROW, LIVE_QUIZ,
         ATTENDANCE, BUILD,
@@ -131,53 +108,25 @@ impl Listing<Instructor> for Assignments {
         &ASSIGNMENTS_SCOPE
     }
 
-    fn list(&self) -> List<v1::Assignment> {
+    fn list(&self) -> Rows<Self> {
         let empty = "No assignments yet. Press a to add one, or Q for a quiz.";
-        List::new(Table::new(columns(), |it: &v1::Assignment| it.slug.clone(), empty), "the assignments")
+        let table = Table::new(columns(), |it: &v1::Assignment| it.slug.clone(), empty);
+        LiveTable::new(super::Assignments { course: self.course.clone() }, table, "the assignments")
     }
 
     fn title(&self) -> String {
         "assignments".into()
     }
 
-    fn heading(&self, rows: &List<v1::Assignment>) -> String {
-        labels::with_selected("Assignments", rows.table().marked().len())
+    fn heading(&self, rows: &Rows<Self>) -> String {
+        self.sections.heading(&labels::with_selected("Assignments", rows.table().marked().len()))
     }
 
-    fn course_id<'a>(&'a self, model: &'a Model) -> Option<&'a str> {
-        model.course_id(&self.course)
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.sections.answered(rows.table_mut(), cx);
     }
 
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Assignments(self.course.clone()))
-    }
-
-    fn received(
-        &mut self,
-        request: RequestId,
-        message: Message,
-        rows: &mut List<v1::Assignment>,
-        cx: &mut Cx<'_>,
-    ) -> Option<Result<Vec<v1::Assignment>, Failure>> {
-        match message {
-            Message::Assignments(result) => return Some(result),
-            Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
-            Message::Changed(result) => {
-                let made = self.publishing.finish(request, result, cx)?;
-                if let Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: Some(it), .. }) = &*made {
-                    let state = if is_published(it) { "published" } else { "hidden" };
-                    cx.toast(Tone::Good, format!("{} is {state}.", it.slug));
-                } else {
-                    batch::report(&made, "Saved.", cx);
-                }
-                rows.ask(cx, self.read());
-            }
-            _ => {}
-        }
-        None
-    }
-
-    fn disabled(&self, action: &Action, rows: &List<v1::Assignment>) -> Option<String> {
+    fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         if [DUPLICATE, DELETE, OVERRIDES].contains(action) && !rows.table().marked().is_empty() {
             return Some("This works on one assignment. Press esc to unselect the others.".into());
         }
@@ -190,7 +139,7 @@ impl Listing<Instructor> for Assignments {
             .then(|| "This assignment is not a quiz.".into())
     }
 
-    fn act(&mut self, action: &Action, rows: &mut List<v1::Assignment>, cx: &mut Cx<'_>) -> bool {
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         if *action == SELECT_ROW {
             rows.table_mut().toggle_mark();
             return true;
@@ -206,14 +155,11 @@ impl Listing<Instructor> for Assignments {
             (MOVE_DATES, _) => {
                 cx.push(batch::move_dates(&self.course, targets.into_iter().cloned().collect(), cx.model));
             }
-            (PUBLISH, _) if targets.len() == 1 => {
-                let (confirm, change) = toggle_published(targets[0]);
-                self.publishing.ask(confirm, change, cx);
-            }
-            (PUBLISH, _) => self.confirm_publish_all(&targets, cx),
-            (BUILD, Some(assignment)) => cx.push(BuilderScreen::new(hw(assignment), Part::Task)),
+            (PUBLISH, _) if targets.len() == 1 => _ = cx.start(toggle_published(targets[0])),
+            (PUBLISH, _) => _ = cx.start(toggle_all_published(&targets)),
+            (BUILD, Some(assignment)) => open::builder(&hw(assignment), cx),
             (ADD_QUIZ, _) => cx.push(form::create_quiz(&self.course, cx.model)),
-            (MEETING, _) => crate::assignments::attendance::meeting::open(&self.course, rows.table().rows(), cx),
+            (MEETING, _) => open::todays_meeting(&self.course, rows.table().rows(), cx),
             (BANK, _) => cx.push(BankScreen::new(&self.course)),
             (LATE_RULES, _) => cx.push(screen_of(LateRuleList { course: self.course.clone() })),
             (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
@@ -222,15 +168,13 @@ impl Listing<Instructor> for Assignments {
                 cx.run(Effect::Read(Read::Directory(self.course.clone())));
                 cx.push(screen_of(Overrides { hw: hw(assignment) }));
             }
-            (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),
+            (ADMISSIONS, Some(assignment)) => open::admissions(&hw(assignment), cx),
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
             (LIVE_QUIZ, Some(assignment)) => {
                 cx.push(crate::quizzes::proctoring::screen::LiveQuizScreen::new(hw(assignment)))
             }
-            (ATTENDANCE, Some(assignment)) => {
-                cx.push(crate::assignments::attendance::screen::AttendanceScreen::new(hw(assignment)));
-            }
-            _ => return false,
+            (ATTENDANCE, Some(assignment)) => open::attendance(&hw(assignment), cx),
+            _ => return self.sections.act(action, rows.table_mut(), cx),
         }
         true
     }
@@ -245,14 +189,10 @@ impl Listing<Instructor> for Assignments {
 
     /// Loads the grading policy, because the assignment form needs the policy to show group names.
     fn opened(&mut self, cx: &mut Cx<'_>) {
-        cx.request(Effect::Read(Read::Policy(self.course.clone())));
+        policy::load(&self.course, cx);
     }
 
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.publishing.confirmed(request, cx);
-    }
-
-    fn wakes_at(&self, rows: &List<v1::Assignment>, now_ms: i64) -> Option<i64> {
+    fn wakes_at(&self, rows: &Rows<Self>, now_ms: i64) -> Option<i64> {
         let dues = rows.table().shown().filter_map(|it| it.settings.as_ref()?.due_at_ms);
         dues.map(|due| text::relative_time_changes_at(due, now_ms)).min()
     }
@@ -300,12 +240,6 @@ pub fn title(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> 
     }
 }
 
-/// Returns true if students submit nothing through Lectern, as in an exam on paper.
-pub fn is_on_paper(assignment: &v1::Assignment) -> bool {
-    let mut kinds = assignment.settings.iter().flat_map(v1::AssignmentSettings::submission_types);
-    kinds.any(|kind| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None))
-}
-
 /// Renders how many students have submitted, such as `22/30`.
 pub fn submitted(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
     if is_on_paper(assignment) {
@@ -334,9 +268,4 @@ pub fn short_distance(ms: i64, ctx: &RenderContext) -> String {
 /// Renders an assignment's due date.
 pub fn due(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
     Line::raw(ctx.optional_time(due_at_ms(assignment)))
-}
-
-/// Returns an assignment's due date in milliseconds, if it has one.
-pub fn due_at_ms(assignment: &v1::Assignment) -> Option<i64> {
-    assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
 }

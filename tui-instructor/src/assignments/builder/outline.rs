@@ -8,7 +8,6 @@ use lectern_tui_kit::text;
 use super::blueprint::Blueprint;
 use super::{criterion, quiz, test_form};
 use crate::app::effects::{Change, Message, Read};
-use crate::app::model::Model;
 use crate::assignments::assignment;
 use crate::legacy::form::FormScreen;
 use crate::quizzes::bank::command::first_line;
@@ -143,11 +142,10 @@ impl Part {
     }
 
     /// Builds the part's form. After a conflict, the form is built again from what a colleague saved.
-    pub(super) fn form(&self, blueprint: &Blueprint, model: &Model) -> Option<FormScreen> {
+    pub(super) fn form(&self, blueprint: &Blueprint) -> Option<FormScreen> {
         let index = self.index(blueprint);
         let form = match self {
-            Self::Task => return Some(assignment::form::edit(&blueprint.assignment, model)),
-            Self::Dates => return Some(assignment::form::edit_dates(&blueprint.assignment, model)),
+            Self::Task | Self::Dates => return None,
             Self::Criterion(_) => criterion::form(blueprint, Some(index?)),
             Self::NewCriterion => criterion::form(blueprint, None),
             Self::Test(_) => test_form::form(blueprint, Some(index?)),
@@ -160,9 +158,9 @@ impl Part {
             Self::NewTest | Self::TestFiles | Self::FromBank => return None,
         };
         let part = self.clone();
-        Some(form.on_conflict(Read::Blueprint(blueprint.hw()), move |message, _, model| {
+        Some(form.on_conflict(Read::Blueprint(blueprint.hw()), move |message, _, _| {
             let Message::Blueprint(Ok(latest)) = message else { return None };
-            part.form(latest, model)
+            part.form(latest)
         }))
     }
 

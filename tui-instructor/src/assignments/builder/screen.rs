@@ -66,8 +66,10 @@ impl BuilderScreen {
     }
 
     fn open(&self, part: &Part, blueprint: &Blueprint, cx: &mut Cx<'_>) {
-        match part.form(blueprint, cx.model) {
+        match part.form(blueprint) {
             Some(form) => cx.push(form),
+            None if *part == Part::Task => cx.push(assignment::form::edit(&blueprint.assignment, cx.model)),
+            None if *part == Part::Dates => cx.push(assignment::form::edit_dates(&blueprint.assignment, cx.model)),
             None if blueprint.quiz.is_some() => cx.push(screen_of(QuestionPicker(self.hw.clone()))),
             None => cx.push(CheckerScreen::new(self.hw.clone())),
         }
@@ -224,8 +226,7 @@ impl Screen<Instructor> for BuilderScreen {
                 }
             }
             (PUBLISH, Some(blueprint)) => {
-                let (question, change) = assignment::screen::toggle_published(&blueprint.assignment);
-                self.change.ask(question, change, cx);
+                cx.start(assignment::screen::toggle_published(&blueprint.assignment));
             }
             (REHEARSE, Some(blueprint)) => rehearsal::open(blueprint, cx),
             _ => return self.cursor.act(action, self.parts.len()),

@@ -2,30 +2,15 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand, ValueEnum};
+use clap::{Args, Subcommand};
 use lectern_proto::v1;
-use lectern_session::args::{CourseArg, ForceArg};
+use lectern_session::args::CourseArg;
 
-/// The tutor's mode in a course.
-#[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TutorModeArg {
-    /// The tutor answers students.
-    On,
-    /// The tutor answers students after a staff member approves the answer.
-    Review,
-    /// The tutor doesn't answer.
-    Off,
-}
-
-impl From<TutorModeArg> for v1::TutorMode {
-    fn from(mode: TutorModeArg) -> Self {
-        match mode {
-            TutorModeArg::On => Self::On,
-            TutorModeArg::Review => Self::Review,
-            TutorModeArg::Off => Self::Off,
-        }
-    }
-}
+use crate::courses::folder::args::{
+    ApplyCourseArgs, ConvertCourseArgs, CopyCourseArgs, ExportCourseArgs, ImportCourseArgs, PlanCourseArgs,
+    PullCourseArgs,
+};
+use crate::ui::settings::flags::Flags;
 
 /// The `course` subcommands.
 #[derive(Subcommand, Debug)]
@@ -107,15 +92,15 @@ pub enum CourseCommand {
         dir: PathBuf,
     },
     /// Show what `course apply` would change, including whose grades.
-    Plan(crate::courses::folder::args::PlanCourseArgs),
+    Plan(PlanCourseArgs),
     /// Create or update a course from its folder.
     ///
     /// Shows the plan and asks first. Changes made on the server stay. If the command is interrupted, run it again.
-    Apply(crate::courses::folder::args::ApplyCourseArgs),
+    Apply(ApplyCourseArgs),
     /// Write a course's changes into its folder, or into a new folder.
     ///
     /// Your comments and your own edits stay.
-    Pull(crate::courses::folder::args::PullCourseArgs),
+    Pull(PullCourseArgs),
     /// Export a course to a file.
     ///
     /// The file is the course's folder as a zip file, with its rules, quizzes and tests.
@@ -174,40 +159,13 @@ pub struct CreateCourseArgs {
 pub struct UpdateCourseArgs {
     /// The course, such as `cs101`.
     pub course: CourseArg,
-    /// The course code as printed.
-    #[arg(long)]
-    pub code: Option<String>,
-    /// The course's id in the registrar's files; "" removes it.
-    #[arg(long)]
-    pub sis_id: Option<String>,
-    /// The title.
-    #[arg(long)]
-    pub title: Option<String>,
-    /// The term.
-    #[arg(long)]
-    pub term: Option<String>,
-    /// The time zone of the course's dates.
-    #[arg(long)]
-    pub time_zone: Option<String>,
+    /// The settings to change.
+    #[command(flatten)]
+    pub settings: Flags<v1::Course>,
     /// Move all dates so that they keep their times of day in the new time zone. With `false`, they stay at the same
     /// moments. Without this option, a terminal asks.
     #[arg(long, requires = "time_zone", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     pub keep_times: Option<bool>,
-    /// A file with the syllabus (Markdown).
-    #[arg(long)]
-    pub syllabus: Option<PathBuf>,
-    /// The grace period after a due date, in seconds.
-    #[arg(long)]
-    pub grace_seconds: Option<u32>,
-    /// Whether the tutor answers: always, after approval by the staff, or never.
-    #[arg(long)]
-    pub tutor: Option<TutorModeArg>,
-    /// The storage quota for one student's files, in bytes.
-    #[arg(long)]
-    pub student_quota_bytes: Option<u64>,
-    /// The storage quota for all files of the course, in bytes.
-    #[arg(long)]
-    pub course_quota_bytes: Option<u64>,
     /// The revision that your change is based on, from `course show --json`. Your change is refused if somebody else
     /// has changed the course since that revision.
     #[arg(long)]
@@ -215,21 +173,6 @@ pub struct UpdateCourseArgs {
     /// Whether to preview the change, and whether posted grades may fall.
     #[command(flatten)]
     pub consent: crate::rule_change::args::ConsentArgs,
-}
-
-/// The arguments of `course convert`.
-#[derive(Args, Debug)]
-pub struct ConvertCourseArgs {
-    /// The .imscc file, from Settings → Export Course Content in Canvas, or from Canvas Commons.
-    pub file: PathBuf,
-    /// The folder to create.
-    pub dir: PathBuf,
-    /// The course's short name; by default made from its code.
-    #[arg(long = "as", value_name = "SLUG")]
-    pub slug: Option<String>,
-    /// The time zone of the course's dates; by default the export's, or else your own.
-    #[arg(long)]
-    pub time_zone: Option<String>,
 }
 
 /// The arguments of `course retention`.
@@ -251,82 +194,5 @@ pub struct RetentionArgs {
     pub least: Option<u32>,
     /// Only show what would be deleted in the named course, and when.
     #[arg(long, requires = "course", conflicts_with = "default")]
-    pub preview: bool,
-}
-
-/// The arguments of `course export`.
-#[derive(Args, Debug)]
-pub struct ExportCourseArgs {
-    /// The course, such as `cs101`.
-    pub course: CourseArg,
-    /// The output file; by default named after the course, such as `cs101.zip`, in the current folder.
-    #[arg(long, short)]
-    pub output: Option<PathBuf>,
-    /// Also export the roster. `course import` ignores the roster.
-    #[arg(long)]
-    pub people: bool,
-    /// Also export the roster, submissions with their files, and grades. `course import` ignores these.
-    #[arg(long)]
-    pub work: bool,
-    /// Leave out the JSON files for scripts, and their copy of each material. Release 0.3.0 imports only such a file.
-    #[arg(long)]
-    pub folder_only: bool,
-    /// Whether to replace an existing file.
-    #[command(flatten)]
-    pub force: ForceArg,
-}
-
-/// The arguments of `course import`.
-#[derive(Args, Debug)]
-pub struct ImportCourseArgs {
-    /// The file from `course export`.
-    pub file: PathBuf,
-    /// The new course's short name; by default the old one.
-    #[arg(long = "as", value_name = "SLUG")]
-    pub slug: Option<String>,
-    /// The new course's term, such as "Spring 2027"; "" for none. If the server has terms, it must be one of them.
-    #[arg(long)]
-    pub term: Option<String>,
-    /// The instructor's username; by default you.
-    #[arg(long, default_value = "")]
-    pub instructor: String,
-    /// Add missing content to an existing course.
-    #[arg(long)]
-    pub add: bool,
-    /// Only check the file, and show what it contains.
-    #[arg(long)]
-    pub check: bool,
-}
-
-/// The arguments of `course copy`.
-#[derive(Args, Debug)]
-pub struct CopyCourseArgs {
-    /// The course to copy, such as `cs101`.
-    pub from: CourseArg,
-    /// The new course's short name, such as `cs101-s27`.
-    pub to: String,
-    /// Move the dates so that the first one falls on this day, such as 2027-04-12.
-    #[arg(long, value_name = "DAY", conflicts_with = "shift")]
-    pub start: Option<String>,
-    /// How far to move the dates, such as 26w or 182d; -7d moves them a week back.
-    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
-    pub shift: Option<String>,
-    /// The new course's title.
-    #[arg(long)]
-    pub title: Option<String>,
-    /// The term, such as "Spring 2027".
-    #[arg(long, default_value = "")]
-    pub term: String,
-    /// The instructor's username; by default you.
-    #[arg(long, default_value = "")]
-    pub instructor: String,
-    /// Also copy the announcements.
-    #[arg(long)]
-    pub announcements: bool,
-    /// Add missing content to an existing course.
-    #[arg(long)]
-    pub add: bool,
-    /// Only show what would be copied, and the new dates.
-    #[arg(long)]
     pub preview: bool,
 }

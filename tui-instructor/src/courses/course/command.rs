@@ -1,14 +1,16 @@
 //! Runs the `course` subcommands.
 
+use jiff::tz::TimeZone;
+use lectern_archive::settings::update_course_request;
 use lectern_cli::courses::course;
 use lectern_cli::json;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session, input, output};
+use lectern_session::{Change as _, Result, Session, input, output};
 use lectern_text as text;
 use serde_json::json;
 
-use super::{retention, time_zone};
+use super::{Create, SetState, retention, time_zone};
 use crate::courses::course::args::{CourseCommand, CreateCourseArgs, UpdateCourseArgs};
 use crate::courses::folder;
 use crate::courses::folder::convert;
@@ -52,18 +54,16 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
 }
 
 async fn create(args: CreateCourseArgs, session: &Session) -> Result<()> {
-    let time_zone =
-        if args.time_zone.is_empty() { time_zone::current_default_zone(session).await? } else { args.time_zone };
     let request = v1::CreateCourseRequest {
-        code: if args.code.is_empty() { args.slug.clone() } else { args.code },
+        code: args.code,
         slug: args.slug,
         title: args.title,
         term: args.term,
-        time_zone,
+        time_zone: args.time_zone,
         syllabus: args.syllabus.as_deref().map(input::read_text).transpose()?.unwrap_or_default(),
         instructor: args.instructor,
     };
-    let created = session.call(request).await?.course.unwrap_or_default();
+    let created = Create(request).apply(session).await?;
     session.show(json::course(&created), || {
         let (slug, zone) = (&created.slug, text::clean(&created.time_zone));
         format!("Created {slug}. Its dates are in {zone}.\nTo show it to students: course publish {slug}")
@@ -71,7 +71,9 @@ async fn create(args: CreateCourseArgs, session: &Session) -> Result<()> {
 }
 
 async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
-    let example = match (&args.time_zone, args.keep_times) {
+    let unchanged = v1::Course { slug: args.course.to_string(), ..Default::default() };
+    let request = update_course_request(args.settings.apply(&unchanged, &TimeZone::UTC)?, &args.settings.edited());
+    let example = match (&request.time_zone, args.keep_times) {
         (Some(zone), None) if !session.is_json() => time_zone::Example::find(&args.course, zone, session).await?,
         _ => None,
     };
@@ -80,29 +82,8 @@ async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
         Some(example) if may_ask => example.ask()?,
         _ => args.keep_times.unwrap_or(false),
     };
-    if keep_times {
-        crate::rule_change::require_new_server("keeping the times of day", session).await?;
-    }
-    let request = v1::UpdateCourseRequest {
-        course: args.course.to_string(),
-        keep_times,
-        code: args.code,
-        title: args.title,
-        term: args.term,
-        time_zone: args.time_zone,
-        syllabus: args.syllabus.as_deref().map(input::read_text).transpose()?,
-        state: None,
-        grace_seconds: args.grace_seconds,
-        tutor_mode: args.tutor.map(|mode| v1::TutorMode::from(mode).into()),
-        student_quota_bytes: args.student_quota_bytes,
-        course_quota_bytes: args.course_quota_bytes,
-        base_revision: args.base,
-        sis_course_id: args.sis_id,
-        with_work: false,
-        bind_formulas_like: String::new(),
-        lower: false,
-    };
-    let Some(response) = rule_change::command::apply(request, args.consent, session).await? else { return Ok(()) };
+    let request = v1::UpdateCourseRequest { keep_times, base_revision: args.base, ..request };
+    let Some(response) = rule_change::apply(request, args.consent, session).await? else { return Ok(()) };
     let changed = response.course.unwrap_or_default();
     let mut value = json::course(&changed);
     if keep_times {
@@ -119,9 +100,7 @@ async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
 
 /// Changes a course's state and prints the new state.
 async fn set_state(course: &CourseArg, state: v1::CourseState, session: &Session) -> Result<()> {
-    let request =
-        v1::UpdateCourseRequest { course: course.to_string(), state: Some(state.into()), ..Default::default() };
-    let changed = session.call(request).await?.course.unwrap_or_default();
+    let changed = SetState { course: course.to_string(), state, with_work: false }.apply(session).await?;
     session.show(json::course(&changed), || {
         format!("{course} is {}.", json::enum_name(changed.state().as_str_name(), "COURSE_STATE"))
     })
@@ -152,8 +131,8 @@ async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -
     if !options.yes && !input::confirm_name(&question, &slug)? {
         return session.show(json!({"deleted": false}), || "Nothing was changed.".into());
     }
-    let state = Some(v1::CourseState::Deleted.into());
-    let with_work = options.with_work;
-    session.call(v1::UpdateCourseRequest { course: found.course_id, state, with_work, ..Default::default() }).await?;
+    SetState { course: found.course_id, state: v1::CourseState::Deleted, with_work: options.with_work }
+        .apply(session)
+        .await?;
     session.show(json!({"deleted": true, "course": slug}), || format!("Deleted {slug}."))
 }

@@ -6,10 +6,12 @@ pub mod form;
 pub mod keys;
 pub mod retention;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
 pub mod time_zone;
 
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
+use lectern_session::{Change, Query, Result, Session};
 
 /// One course.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,5 +37,57 @@ impl Query for Course {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         Ok(session.call(v1::GetCourseRequest { course: self.course.clone() }).await?.course.unwrap_or_default())
+    }
+}
+
+/// All courses on the server, for administrators.
+#[derive(Clone, Debug, PartialEq)]
+pub struct AllCourses;
+
+impl Query for AllCourses {
+    type Output = Vec<v1::Course>;
+    const EVENTS: &[EventKind] = &[EventKind::Course];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListCoursesRequest { all: true, ..Default::default() }).await
+    }
+}
+
+/// Creates a course. An empty code becomes the short name, and an empty time zone the user's own.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Create(pub v1::CreateCourseRequest);
+
+impl Change for Create {
+    type Output = v1::Course;
+
+    async fn apply(mut self, session: &Session) -> Result<v1::Course> {
+        if self.0.code.is_empty() {
+            self.0.code.clone_from(&self.0.slug);
+        }
+        if self.0.time_zone.is_empty() {
+            self.0.time_zone = session.once("time zone", time_zone::current_default_zone(session)).await?;
+        }
+        Ok(session.call(self.0).await?.course.unwrap_or_default())
+    }
+}
+
+/// Publishes, hides, completes or deletes a course. This changes no grade, so there is nothing to review.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SetState {
+    /// The course's slug or id.
+    pub course: String,
+    /// The new state.
+    pub state: v1::CourseState,
+    /// Whether deleting the course may delete students' work.
+    pub with_work: bool,
+}
+
+impl Change for SetState {
+    type Output = v1::Course;
+
+    async fn apply(self, session: &Session) -> Result<v1::Course> {
+        let Self { course, state, with_work } = self;
+        let request = v1::UpdateCourseRequest { course, state: Some(state.into()), with_work, ..Default::default() };
+        Ok(session.call(request).await?.course.unwrap_or_default())
     }
 }

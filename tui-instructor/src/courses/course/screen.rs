@@ -2,29 +2,26 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::form;
 use super::keys::{COURSES_SCOPE, TERMS};
+use super::{AllCourses, form};
 use crate::admin::terms::screen::Terms;
-use crate::app::course_screen::{CourseScreen, Section};
-use crate::app::effects::{Effect, Message, Read};
-use crate::app::program::Cx;
+use crate::app::{Cx, Instructor, Rows, open};
 use crate::legacy::import;
-use crate::legacy::listing::{Listing, Rows, screen_of};
+use crate::legacy::listing::screen_of;
 use crate::ui::keys::{DELETE_COURSE, IMPORT};
 
 /// Lists all courses on the server.
 pub struct Courses;
 
-impl Listing for Courses {
+impl Listing<Instructor> for Courses {
     type Row = v1::Course;
-    type Value = Vec<v1::Course>;
+    type Query = AllCourses;
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Course];
     const ROW_ACTIONS: &'static [Action] = &[OPEN, DELETE_COURSE];
     const NO_SELECTION_MESSAGE: &'static str = "No course is selected.";
 
@@ -34,7 +31,7 @@ impl Listing for Courses {
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |course: &v1::Course| course.course_id.clone(), "No courses yet.");
-        List::new(table, "the courses")
+        LiveTable::new(AllCourses, table, "the courses")
     }
 
     fn title(&self) -> String {
@@ -45,25 +42,9 @@ impl Listing for Courses {
         "All courses".into()
     }
 
-    fn course(&self) -> Option<&str> {
-        None
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::AllCourses)
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::AllCourses(courses) = message { Some(courses) } else { None }
-    }
-
-    fn open(&self, course: &v1::Course, cx: &mut Cx<'_>) -> bool {
-        cx.push(CourseScreen::new(&course.slug, Section::Assignments));
-        true
-    }
-
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
+            (OPEN, Some(course)) => open::course(&course.slug, cx),
             (TERMS, _) => cx.push(screen_of(Terms)),
             (IMPORT, _) => cx.push(import::roster("")),
             (DELETE_COURSE, Some(course)) => cx.push(form::deletion(&course.slug, &course.title)),

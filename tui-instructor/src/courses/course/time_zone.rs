@@ -4,18 +4,13 @@ use jiff::tz::TimeZone;
 use lectern_cli::courses::course;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session, input, pages};
-use lectern_text::{self as text, zone};
+use lectern_session::{Result, Session, input};
+use lectern_text as text;
 
+use crate::ui::course_fields::default_zone;
 use crate::ui::dates;
 
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M";
-
-/// Returns the default time zone for a new course. This is the account's last known zone, falling back to this
-/// computer's zone and then to UTC.
-pub fn default_zone() -> String {
-    zone::current().iana_name().filter(|name| *name != "Etc/UTC").unwrap_or("UTC").to_owned()
-}
 
 /// Like [`default_zone`], but asks the server for the account's zone first.
 pub async fn current_default_zone(session: &Session) -> Result<String> {
@@ -40,9 +35,8 @@ impl Example {
         let load = |name: &str| dates::zone(if name.is_empty() { "UTC" } else { name });
         // If a zone is unknown, give no example and leave it to the server to report the error.
         let (Ok(old), Ok(new)) = (load(&old_zone), load(new_zone)) else { return Ok(None) };
-        let request =
-            |page_token| v1::ListAssignmentsRequest { course: slug.to_string(), page_token, ..Default::default() };
-        let assignments = pages::all(session, request).await?;
+        let assignments =
+            session.list(v1::ListAssignmentsRequest { course: slug.to_string(), ..Default::default() }).await?;
         let mut dues: Vec<(i64, String)> =
             assignments.into_iter().filter_map(|it| Some((it.settings?.due_at_ms?, it.slug))).collect();
         let now_ms = text::now_ms();

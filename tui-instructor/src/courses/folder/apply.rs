@@ -103,7 +103,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     if directory.follows_git {
         base.set_follows_git();
     }
-    super::with_terminal_listener(session, async |listener| {
+    super::with_listener(session, async |listener| {
         Box::pin(review.comparison.run(&review.wanted, &review.plan, &mut files, listener, session)).await
     })
     .await?;

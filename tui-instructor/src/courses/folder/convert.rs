@@ -11,8 +11,8 @@ use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 use serde_json::json;
 
-use crate::courses::course::args::ConvertCourseArgs;
-use crate::courses::course::time_zone;
+use super::args::ConvertCourseArgs;
+use crate::ui::course_fields::{check_slug, default_zone};
 use crate::ui::dates;
 
 /// The report file in the new course folder. It lists everything that the conversion left out or changed.
@@ -23,8 +23,7 @@ const MAX_LINES: usize = 12;
 pub fn run(args: &ConvertCourseArgs, session: &Session) -> Result<()> {
     let ConvertCourseArgs { file, dir, slug, time_zone } = args;
     if let Some(slug) = slug {
-        crate::courses::course::form::check_slug(slug)
-            .map_err(|rule| Error::usage(format!("{slug} is not a short name. {rule}")))?;
+        check_slug(slug).map_err(|rule| Error::usage(format!("{slug} is not a short name. {rule}")))?;
     }
     let chosen_zone = time_zone.as_deref().map(dates::zone).transpose()?;
     let existed = require_empty(dir)?;
@@ -47,7 +46,7 @@ pub fn run(args: &ConvertCourseArgs, session: &Session) -> Result<()> {
     if let Some(zone) = chosen_zone {
         zone.iana_name().unwrap_or("UTC").clone_into(&mut about.time_zone);
     } else if is_zone_guessed {
-        about.time_zone = time_zone::default_zone();
+        about.time_zone = default_zone();
     }
     let files = folder::write(&course).map_err(failed)?;
     let report = dir.join(REPORT);

@@ -4,21 +4,21 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use lectern_archive::{Course, Parts, Shift, first_date, normalize};
 use lectern_cli::json;
-use lectern_client::OnProgress;
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session};
+use lectern_session::{Change, Error, Query, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
+use super::args::CopyCourseArgs;
 use super::create::{self, CreateOptions, IfExisting, Outcome};
 use super::engine::Wanted;
 use super::files::Files;
 use super::first_day::FirstDay;
 use super::live::Live;
 use super::{Listener, invalid};
-use crate::courses::course::args::CopyCourseArgs;
 use crate::ui::dates;
+use crate::ui::import::Preview;
 
 /// The feature level from which the server stores what formulas refer to.
 const BOUND_FORMULAS_LEVEL: u32 = 11;
@@ -73,12 +73,8 @@ pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
         announcements: args.announcements,
         add: args.add,
     };
-    let (summary, made) = if args.preview {
-        dry_run(&options, session).await?
-    } else {
-        super::with_terminal_listener(session, async |listener| copy_with_listener(&options, listener, session).await)
-            .await?
-    };
+    let (summary, made) =
+        if args.preview { dry_run(&options, session).await? } else { copy(&options, session).await? };
     show(args, &summary, &made, session)
 }
 
@@ -105,29 +101,43 @@ async fn prepare(options: &CopyOptions, session: &Session) -> Result<(Live, Want
     Ok((source, Wanted { course, original, ..Wanted::default() }, summary))
 }
 
-/// Returns the number of assignments, and rows that describe their due dates and the first day. Changes nothing.
-pub async fn preview(options: &CopyOptions, session: &Session) -> Result<(usize, Vec<(String, String)>)> {
-    let (Summary { due, zone, first_day }, _) = dry_run(options, session).await?;
-    let describe = |due: DueDateChange| match due.after {
-        Some(_) => format!(
-            "due {}; in {} it was {}",
-            format_time(due.after, &zone),
-            options.from,
-            format_time(due.before, &zone)
-        ),
-        None => "no due date".into(),
-    };
-    Ok((
-        due.len(),
-        due.into_iter().map(|due| (due.assignment.clone(), describe(due))).chain(first_day.rows()).collect(),
-    ))
+/// What a copy would hold: a row for each due date, and rows about the first day.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PreviewCopy(pub CopyOptions);
+
+impl Query for PreviewCopy {
+    type Output = Preview<CopyOptions>;
+    const EVENTS: &[v1::EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let (Summary { due, zone, first_day }, _) = Box::pin(dry_run(&self.0, session)).await?;
+        let describe = |due: &DueDateChange| match due.after {
+            Some(_) => {
+                let [before, after] = [due.before, due.after].map(|ms| format_time(ms, &zone));
+                format!("due {after}; in {} it was {before}", self.0.from)
+            }
+            None => "no due date".into(),
+        };
+        let action = v1::ImportAction::Create.into();
+        let rows = due.iter().map(|due| (due.assignment.clone(), describe(due))).chain(first_day.rows());
+        let rows = rows.map(|(subject, message)| v1::ImportRow { action, subject, message, line: 0 }).collect();
+        let counts = vec![(u32::try_from(due.len()).unwrap_or(u32::MAX), "assignments")];
+        Ok(Preview { change: self.0.clone(), rows, counts })
+    }
 }
 
-/// Creates the copy as an unpublished course. Keeps anything that an interrupted run already created.
-pub async fn copy(options: &CopyOptions, progress: OnProgress<'_>, session: &Session) -> Result<()> {
-    // Discard the notes. They are about permissions and about adding to an existing course, and the course screen shows
-    // both.
-    copy_with_listener(options, Listener { note: &|_| {}, progress }, session).await.map(|_| ())
+/// Creates the copy as an unpublished course, and returns its slug. Keeps what an interrupted run has created.
+impl Change for CopyOptions {
+    type Output = String;
+
+    async fn apply(self, session: &Session) -> Result<String> {
+        Box::pin(copy(&self, session)).await?;
+        Ok(self.to)
+    }
+}
+
+async fn copy(options: &CopyOptions, session: &Session) -> Result<(Summary, Outcome)> {
+    super::with_listener(session, async |listener| copy_with_listener(options, listener, session).await).await
 }
 
 async fn copy_with_listener(

@@ -10,15 +10,15 @@ use lectern_cli::json;
 use lectern_client::Destination;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Result, Session, pages};
+use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 use serde_json::{Value, json};
 
+use super::args::ExportCourseArgs;
 use super::files::Files;
 use super::invalid;
 use super::live::Live;
 use super::pull::warn_about_secrets;
-use crate::courses::course::args::ExportCourseArgs;
 use crate::grading::submissions;
 use crate::results::gradebook;
 
@@ -76,13 +76,8 @@ async fn write(args: &ExportCourseArgs, found: &Live, path: &Path, session: &Ses
         archive.file(&files.read(&file, session).await?).map_err(invalid)?;
     }
     if args.people || args.work {
-        let people: Vec<v1::Enrollment> = pages::all(session, |page_token| v1::ListEnrollmentsRequest {
-            course: args.course.to_string(),
-            page_size: 500,
-            page_token,
-            ..Default::default()
-        })
-        .await?;
+        let people: Vec<v1::Enrollment> =
+            session.list(v1::ListEnrollmentsRequest { course: args.course.to_string(), ..Default::default() }).await?;
         archive.record("people.json", &people.iter().map(json::enrollment).collect::<Value>()).map_err(invalid)?;
     }
     if args.work {
@@ -105,14 +100,14 @@ async fn add_submissions(archive: &mut Archive, course: &CourseArg, slug: &str, 
     // Work on paper has a grade but no attempt.
     for row in rows.iter().filter(|row| row.attempts > 0 || row.grade.is_some()) {
         let student = row.submitter.clone().unwrap_or_default();
-        let attempts: Vec<v1::Submission> = pages::all(session, |page_token| v1::ListAttemptsRequest {
-            course: course.to_string(),
-            assignment: slug.into(),
-            user: student.user_id.clone(),
-            page_token,
-            ..Default::default()
-        })
-        .await?;
+        let attempts: Vec<v1::Submission> = session
+            .list(v1::ListAttemptsRequest {
+                course: course.to_string(),
+                assignment: slug.into(),
+                user: student.user_id.clone(),
+                ..Default::default()
+            })
+            .await?;
         let feedback_files = row.grade.iter().flat_map(|grade| &grade.feedback_files);
         let stored: Vec<&v1::FileRef> =
             attempts.iter().flat_map(|attempt| &attempt.files).chain(feedback_files).collect();

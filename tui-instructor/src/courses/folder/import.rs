@@ -8,11 +8,11 @@ use lectern_archive::{Archive, Parts};
 use lectern_session::{Error, Result, Session};
 use serde_json::json;
 
+use super::args::ImportCourseArgs;
 use super::create::{self, CreateOptions, IfExisting};
 use super::engine::Wanted;
 use super::files::Files;
 use super::{invalid, report};
-use crate::courses::course::args::ImportCourseArgs;
 
 pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
     let file = File::open(&args.file).map_err(|error| Error::io(&args.file, error))?;
@@ -40,7 +40,7 @@ pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
     }
     let (seed, wanted) = (archive.digest(), Wanted { course, ..Wanted::default() });
     let mut files = Files::of_archive(archive)?;
-    let outcome = super::with_terminal_listener(session, async |listener| {
+    let outcome = super::with_listener(session, async |listener| {
         let existing = if args.add { IfExisting::Add } else { IfExisting::Refuse };
         let options = CreateOptions { instructor: args.instructor.as_str(), existing, seed: &seed, listener };
         let before = create::course(&options, &wanted.course, session).await?;

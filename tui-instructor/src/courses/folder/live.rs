@@ -13,7 +13,7 @@ use lectern_cli::quizzes::quiz;
 use lectern_files::zip_file::is_zip;
 use lectern_proto::{PUBLIC_TESTS, v1};
 use lectern_session::args::CourseArg;
-use lectern_session::{Error, Result, Session, pages};
+use lectern_session::{Error, Result, Session};
 
 use super::files::{Place, Places};
 use super::{bundles, invalid};
@@ -281,11 +281,9 @@ async fn read_lists(course: &str, session: &Session) -> Result<Lists> {
 }
 
 async fn read_coursework(course: &str, session: &Session) -> Result<Coursework> {
-    let request = |page_token| v1::ListAssignmentsRequest { course: course.into(), page_size: PAGE_SIZE, page_token };
-    let (policy, assignments): (_, Vec<v1::Assignment>) = tokio::try_join!(
-        session.call(v1::GetGradingPolicyRequest { course: course.into() }),
-        pages::all(session, request),
-    )?;
+    let request = v1::ListAssignmentsRequest { course: course.into(), ..Default::default() };
+    let (policy, assignments): (_, Vec<v1::Assignment>) =
+        tokio::try_join!(session.call(v1::GetGradingPolicyRequest { course: course.into() }), session.list(request),)?;
     let mut details = Vec::new();
     for chunk in assignments.chunks(CONCURRENT_READS) {
         let mut reads = Vec::new();
@@ -298,26 +296,19 @@ async fn read_coursework(course: &str, session: &Session) -> Result<Coursework> 
 }
 
 async fn read_materials(course: &str, session: &Session) -> Result<(Vec<v1::Module>, Vec<v1::Material>)> {
-    let modules = |page_token| v1::ListModulesRequest { course: course.into(), page_size: PAGE_SIZE, page_token };
-    let materials = |page_token| v1::ListMaterialsRequest {
-        course: course.into(),
-        page_size: PAGE_SIZE,
-        page_token,
-        ..Default::default()
-    };
-    tokio::try_join!(pages::all(session, modules), pages::all(session, materials))
+    let modules = v1::ListModulesRequest { course: course.into(), ..Default::default() };
+    let materials = v1::ListMaterialsRequest { course: course.into(), ..Default::default() };
+    tokio::try_join!(session.list(modules), session.list(materials))
 }
 
 /// Reads the whole question bank, including archived questions and drafts. Returns it sorted by number.
 async fn read_questions(course: &str, session: &Session) -> Result<Vec<v1::Item>> {
     let mut reads = Vec::new();
     for (archived, drafted) in [(false, false), (true, false), (false, true)] {
-        reads.push(pages::all(session, move |page_token| v1::ListItemsRequest {
+        reads.push(session.list(v1::ListItemsRequest {
             course: course.into(),
             archived,
             drafted,
-            page_size: PAGE_SIZE,
-            page_token,
             ..Default::default()
         }));
     }
@@ -329,8 +320,8 @@ async fn read_questions(course: &str, session: &Session) -> Result<Vec<v1::Item>
 
 /// Reads the announcements. Returns them with the oldest first.
 async fn read_announcements(course: &str, session: &Session) -> Result<Vec<v1::Announcement>> {
-    let request = |page_token| v1::ListAnnouncementsRequest { course: course.into(), page_token, ..Default::default() };
-    let mut listed: Vec<v1::Announcement> = pages::all(session, request).await?;
+    let request = v1::ListAnnouncementsRequest { course: course.into(), ..Default::default() };
+    let mut listed: Vec<v1::Announcement> = session.list(request).await?;
     listed.sort_by(|one, other| one.announcement_id.cmp(&other.announcement_id));
     Ok(listed)
 }
@@ -339,17 +330,16 @@ async fn read_base(slug: &str, is_wanted: bool, session: &Session) -> Result<Opt
     if !is_wanted || !session.has_feature_level(BASE_LEVEL).await? {
         return Ok(None);
     }
-    let request = |page_token| v1::ListCourseBaseRequest { course: slug.into(), page_size: PAGE_SIZE, page_token };
-    Ok(Some(Base::new(pages::all(session, request).await?)))
+    let request = v1::ListCourseBaseRequest { course: slug.into(), ..Default::default() };
+    Ok(Some(Base::new(session.list(request).await?)))
 }
 
 async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Details> {
     let names = || (found.course_id.clone(), found.assignment_id.clone());
-    let overrides = pages::all(session, |page_token| v1::ListOverridesRequest {
+    let overrides = session.list(v1::ListOverridesRequest {
         course: found.course_id.clone(),
         assignment: found.assignment_id.clone(),
-        page_size: PAGE_SIZE,
-        page_token,
+        ..Default::default()
     });
     let quiz_or_rubric = async {
         let (course, assignment) = names();

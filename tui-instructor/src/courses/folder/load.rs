@@ -49,7 +49,7 @@ pub async fn run(dir: &Path, session: &Session) -> Result<()> {
         let imported = session.call(v1::ImportUsersRequest { csv, ..Default::default() }).await?;
         made.extend((imported.created > 0).then(|| text::count(imported.created, "account", "accounts")));
     }
-    let outcome = super::with_terminal_listener(session, async |listener| {
+    let outcome = super::with_listener(session, async |listener| {
         let (instructor, seed) = (people.instructor.as_str(), slug.as_bytes());
         let options = CreateOptions { instructor, existing: IfExisting::AddOwn, seed, listener };
         let before = create::course(&options, &wanted.course, session).await?;

@@ -38,10 +38,10 @@ mod steps;
 
 use lectern_client::OnProgress;
 use lectern_session::progress::Bar;
-use lectern_session::{Error, Result, Session, output};
+use lectern_session::{Error, Result, Session};
 
 pub use apply::{apply, check, plan};
-pub use copy::{CopyOptions, copy, preview as preview_copy, run as copy_command};
+pub use copy::{CopyOptions, PreviewCopy, run as copy_command};
 pub use export::run as export;
 pub use import::run as import;
 pub use init::run as init;
@@ -56,10 +56,10 @@ struct Listener<'a> {
     progress: OnProgress<'a>,
 }
 
-/// Runs `work` with a listener that prints notes and upload progress to the terminal.
-async fn with_terminal_listener<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>) -> Result<T>) -> Result<T> {
+/// Runs `work` with a listener that prints notes, and reports the progress of uploads to the terminal or the screen.
+async fn with_listener<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>) -> Result<T>) -> Result<T> {
     let bar = Bar::of("Uploading", session);
-    let result = work(Listener { note: &output::note, progress: &|progress| bar.update(progress) }).await;
+    let result = work(Listener { note: &|note| session.note(note), progress: &|progress| bar.update(progress) }).await;
     bar.finish();
     result
 }

@@ -1,26 +1,21 @@
 //! Shows a course's assignment groups with their weights and drop rules, and the grading scheme.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Confirm;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::form;
 use super::keys::{GROUPS_SCOPE, POLICY};
-use crate::app::effects::{Change, Effect, Message, Read};
-use crate::app::model::Model;
-use crate::app::program::Cx;
-use crate::legacy::form::FormScreen;
-use crate::legacy::listing::{Listing, Rows};
-use crate::results::groups::command;
-use crate::results::policy::command::format_scheme;
-use crate::ui::keys::DELETE;
+use super::{delete, form, format_drop_rules};
+use crate::app::{Cx, Instructor, Job, Model, Rows};
+use crate::results::policy::{self, Policy, format_scheme, format_weight, weight_scaling_note};
+use crate::ui::keys::{ADD, DELETE, EDIT};
 
 /// Lists the assignment groups of a course.
 pub struct Groups {
@@ -28,13 +23,12 @@ pub struct Groups {
     pub course: String,
 }
 
-impl Listing for Groups {
+impl Listing<Instructor> for Groups {
     type Row = v1::AssignmentGroup;
-    type Value = v1::GetGradingPolicyResponse;
+    type Query = Policy;
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Grading];
+    const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &'static str = "No group is selected.";
-    const DELETED_MESSAGE: &'static str = "Group deleted.";
 
     fn scope(&self) -> &'static Scope {
         &GROUPS_SCOPE
@@ -42,7 +36,7 @@ impl Listing for Groups {
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |it: &v1::AssignmentGroup| it.slug.clone(), EMPTY);
-        List::with_rows(table, "the groups", |response: &v1::GetGradingPolicyResponse| response.groups.clone())
+        LiveTable::with_rows(Policy::of(&self.course), table, "the groups", |response| response.groups.clone())
     }
 
     fn title(&self) -> String {
@@ -53,55 +47,37 @@ impl Listing for Groups {
         "Groups and weights".into()
     }
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Policy(self.course.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Policy(_, policy) = message { Some(policy) } else { None }
-    }
-
-    fn form(&self, group: Option<&v1::AssignmentGroup>, _rows: &Rows<Self>, model: &Model) -> Option<FormScreen> {
-        let assignments = model.cache.assignments.get(&self.course).map(Vec::as_slice).unwrap_or_default();
-        Some(match group {
-            None => form::create(&self.course),
-            Some(group) => form::edit(&self.course, group, assignments),
-        })
-    }
-
-    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
-        let group = rows.selected().filter(|_| *action == DELETE)?;
-        let question = Confirm {
-            question: format!("Delete the group {}?", group.slug),
-            consequence: "This works only if no assignment is in it.".into(),
-            yes: "delete".into(),
-        };
-        let (course, group) = (self.course.clone(), group.group_id.clone());
-        Some((
-            question,
-            Change::DeleteAssignmentGroup(v1::DeleteAssignmentGroupRequest { course, group, reason: String::new() }),
-        ))
-    }
-
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         (*action == POLICY && rows.value().is_none()).then(|| "The policy is not loaded yet.".into())
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        let Some(response) = rows.value().filter(|_| *action == POLICY) else { return false };
-        cx.push(form::policy(&self.course, response));
+        match (*action, rows.selected(), rows.value()) {
+            (ADD, ..) => cx.push(form::create(&self.course)),
+            (EDIT | OPEN, Some(group), _) => {
+                let assignments = cx.model.cache.assignments.get(&self.course).map(Vec::as_slice).unwrap_or_default();
+                cx.push(form::edit(&self.course, group, assignments));
+            }
+            (DELETE, Some(group), _) => {
+                let question = Confirm {
+                    question: format!("Delete the group {}?", group.slug),
+                    consequence: "This works only if no assignment is in it.".into(),
+                    yes: "delete".into(),
+                };
+                let request = delete(&self.course, &group.group_id, String::new());
+                cx.start(Job::save(request).confirm(question).saying("Group deleted."));
+            }
+            (POLICY, _, Some(current)) => cx.push(policy::form::edit(&self.course, current)),
+            _ => return false,
+        }
         true
     }
 
-    fn cached(&self, model: &Model) -> Option<Self::Value> {
+    fn cached(&self, model: &Model) -> Option<v1::GetGradingPolicyResponse> {
         model.cache.policies.get(&self.course).cloned()
     }
 
-    fn store_in_cache(&self, policy: &Self::Value, model: &mut Model) {
+    fn store_in_cache(&self, policy: &v1::GetGradingPolicyResponse, model: &mut Model) {
         model.cache.policies.insert(self.course.clone(), policy.clone());
     }
 
@@ -110,7 +86,7 @@ impl Listing for Groups {
         let Some(response) = rows.value() else { return };
         let theme = canvas.ctx.theme;
         let has_weights = response.groups.iter().filter_map(|it| it.settings.as_ref()).any(|it| it.weight > 0);
-        let weights = match command::weight_scaling_note(&response.groups) {
+        let weights = match weight_scaling_note(&response.groups) {
             Some(note) => (note, theme.warn),
             None if has_weights => ("The weights add up to 100 %.".to_owned(), theme.dim),
             None => ("No group has a weight: points are added up.".to_owned(), theme.dim),
@@ -143,16 +119,15 @@ fn columns() -> Vec<Column<v1::AssignmentGroup>> {
         Column::new("name", Width::Fill(1), move |it: &v1::AssignmentGroup, _| Line::raw(settings(it).name)),
         Column::new("weight", Width::Fixed(8), move |it: &v1::AssignmentGroup, ctx| match settings(it).weight {
             0 => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
-            _ => Line::raw(command::format_weight(&settings(it))),
+            _ => Line::raw(format_weight(&settings(it))),
         })
         .right(),
         Column::new("dropped", Width::Fixed(22), move |it: &v1::AssignmentGroup, ctx| {
             let settings = settings(it);
             match (settings.drop_lowest, settings.drop_highest) {
                 (0, 0) => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
-                (lowest, 0) => Line::raw(format!("{lowest} lowest")),
-                (0, highest) => Line::raw(format!("{highest} highest")),
-                (lowest, highest) => Line::raw(format!("{lowest} lowest, {highest} highest")),
+                // The column has no room for the exceptions.
+                _ => Line::raw(format_drop_rules(&v1::AssignmentGroupSettings { never_drop: Vec::new(), ..settings })),
             }
         })
         .drop_order(1),

@@ -3,7 +3,7 @@
 use lectern_proto::{POINT, v1};
 
 use super::person;
-use crate::autograding::command::RerunStatus;
+use crate::autograding::reruns::RerunStatus;
 use crate::grading::similar::{Comparison, LineRange, ListedPair, Pair, PairDetails, Passage};
 use crate::rule_change::Impact;
 

@@ -6,7 +6,6 @@ use lectern_tui_kit::shared::material;
 use super::{DAY, HOUR, NOW};
 use crate::app::effects::{Change, Preview, Work};
 use crate::app::model::AssignmentRef;
-use crate::courses::folder::CopyOptions;
 
 const NAMES: [&str; 8] = [
     "Ada Lovelace",
@@ -431,17 +430,6 @@ pub fn accounts() -> Vec<v1::User> {
     vec![user(0, v1::UserState::Active), user(1, v1::UserState::Invited), user(2, v1::UserState::Suspended)]
 }
 
-/// Returns the preview of a course copy.
-pub fn copy_preview(request: &CopyOptions) -> Preview {
-    let row = v1::ImportRow {
-        action: v1::ImportAction::Create.into(),
-        subject: "hw1".into(),
-        message: "due Mon 2027-04-12 23:59; in cs101 it was Tue 2026-11-24 23:59".into(),
-        ..Default::default()
-    };
-    Preview { change: Change::CopyCourse(request.clone()), rows: vec![row], counts: vec![(1, "assignments")] }
-}
-
 pub fn roster_preview() -> Preview {
     let row = |line: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
         line,
@@ -532,4 +520,10 @@ pub fn library() -> material::Library {
             item("reading", "How to read a proof", "", v1::MaterialKind::Markdown),
         ],
     }
+}
+
+/// Returns the refusal of a change that is based on an old revision.
+pub fn stale() -> lectern_tui_kit::remote::Failure {
+    use lectern_tui_kit::remote::Failure;
+    Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") }
 }

@@ -20,7 +20,6 @@ use lectern_tui_kit::shared::{self, account, calendar, discussion, material, not
 use crate::app::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::assignments::builder::blueprint::Blueprint;
-use crate::autograding::command::RerunStatus;
 use crate::grading::marking::grade_drafts::Drafts;
 use crate::grading::similar::Comparison;
 use crate::grading::submissions::diff::{Base, Diff, FileDiff};
@@ -82,7 +81,15 @@ pub struct Fake {
 pub type Call<'a> = lectern_tui_kit::testkit::FakeCall<'a, crate::app::Instructor>;
 
 /// Each feature's tests answer that feature's operations.
-const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[shared_queries, crate::people::join_codes::tests::answer];
+const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
+    shared_queries,
+    crate::assignments::assignment::tests::answer,
+    crate::autograding::tests::answer,
+    crate::courses::course::tests::answer,
+    crate::people::join_codes::tests::answer,
+    crate::results::groups::tests::answer,
+    crate::results::policy::tests::answer,
+];
 
 fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
     call.change(|file: &crate::ui::private_files::SaveFile| file.path.clone());
@@ -230,11 +237,7 @@ impl Fake {
             } else {
                 v1::GetCheckerResponse::default()
             }))),
-            Read::Checks(_) => Message::Checks(Ok(if busy { checks::results() } else { Vec::new() })),
             Read::Check(..) => Message::Check(Ok(busy.then(|| Box::new(rubrics::check())))),
-            Read::Rerun(..) => {
-                Message::Rerun(Ok(Box::new(if busy { checks::rerun() } else { RerunStatus::default() })))
-            }
             Read::Comparison(_) => {
                 Message::Comparison(Ok(if busy { checks::comparison() } else { Comparison::default() }))
             }
@@ -293,7 +296,6 @@ impl Fake {
             Read::Preview(ImportFiles::Items { course, topics, .. }) => {
                 Message::Preview(Ok(quizzes::preview(course, topics)))
             }
-            Read::Preview(ImportFiles::Copy(wanted)) => Message::Preview(Ok(data::copy_preview(wanted))),
             Read::Preview(_) => Message::Preview(Ok(roster_preview())),
             Read::LateRules(course) => Message::LateRules(Ok(Box::new(crate::deadlines::late_rules::LateRules {
                 course: course.clone(),
@@ -427,12 +429,11 @@ const CODE: &str = "def minutes(hours, rest):\n    return 60 * hours + rest\n\np
 fn change_result(change: &Change) -> Made {
     match change {
         Change::Several(_) | Change::AddQuestion(..) => Made::Several(None),
-        Change::Excuse { .. } | Change::Duplicate(_) | Change::FetchWork(..) => Made::Summary("Done.".into()),
+        Change::Excuse { .. } | Change::FetchWork(..) => Made::Summary("Done.".into()),
         Change::SetScore(typed) => Made::SetGrade(v1::SetGradeResponse {
             grade: Some(v1::Grade { score: typed.score, revision: typed.base_revision + 1, ..Default::default() }),
             ..Default::default()
         }),
-        Change::CopyCourse(wanted) => Made::CopyCourse(wanted.to.clone()),
         Change::CreateCourse(_) => Made::CreateCourse(v1::CreateCourseResponse { course: Some(course()) }),
         Change::UpdateCourse(request) => {
             let state = request.state.unwrap_or(course().state);

@@ -9,6 +9,7 @@ use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::Canvas;
@@ -304,7 +305,7 @@ impl Screen<Instructor> for GradebookSection {
                     cx.push(bulk::screen::curve(&hw, column.points_possible));
                 }
             }
-            GROUPS => cx.push(screen_of(Groups { course: self.course.clone() })),
+            GROUPS => cx.push(ListScreen::new(Groups { course: self.course.clone() })),
             FORMULAS => cx.push(screen_of(Formulas { course: self.course.clone() })),
             EXPLAIN_GRADE => {
                 if let Some(student) = self.grid.selected().and_then(|row| row.student.as_ref()) {

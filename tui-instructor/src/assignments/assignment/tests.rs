@@ -1,0 +1,137 @@
+use jiff::tz::TimeZone;
+use lectern_proto::v1;
+use lectern_text::format;
+use lectern_tui_kit::testkit::Harness;
+
+use super::args::SettingsArgs;
+use super::duplicate::Copies;
+use super::{Assignment, Create, Excuse, FetchWork, Several, Update, default_settings};
+use crate::app::Instructor;
+use crate::courses::course::Course;
+use crate::rule_change::Reviewed;
+use crate::tests::fake::data::{assignments, stale};
+use crate::tests::fake::{Call, Fake, NOW, data, event};
+use crate::tests::{keys, start_and_press};
+
+pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
+    call.change(|_: &Create| assignments().pop().unwrap());
+    call.accept::<Update>();
+    call.accept::<Reviewed<v1::UpdateAssignmentRequest>>();
+    call.accept::<v1::DeleteAssignmentRequest>();
+    call.change(|copies: &Copies| vec![v1::Assignment { slug: copies.slug.clone(), ..Default::default() }]);
+    call.accept::<Several<Reviewed<v1::UpdateAssignmentRequest>>>();
+    call.accept::<Several<Reviewed<v1::PostponeDatesRequest>>>();
+    call.accept::<Several<Excuse>>();
+    call.accept::<Reviewed<v1::UpdateEnrollmentRequest>>();
+    call.change(|_: &FetchWork| "Done.".into());
+}
+
+fn with_flags(flags: &[&str]) -> v1::AssignmentSettings {
+    SettingsArgs::parse(flags).unwrap().apply(&default_settings("hw1"), &TimeZone::UTC).unwrap()
+}
+
+/// An opening date without a time means the start of that day. A due date without a time means the end of that day.
+#[test]
+fn dates_without_time_cover_whole_day() {
+    let settings = with_flags(&["--opens=2026-10-01", "--due=2026-10-08"]);
+    let dates = [settings.unlock_at_ms, settings.due_at_ms].map(|date| date.map(format::rfc3339));
+    assert_eq!(dates, ["2026-10-01T00:00:00Z", "2026-10-08T23:59:59Z"].map(|date| Some(date.to_owned())));
+}
+
+#[test]
+fn new_quiz_has_no_points_unless_they_are_given() {
+    assert_eq!(with_flags(&["--types=quiz"]).points_possible, 0);
+    assert_eq!(with_flags(&["--types=quiz", "--points=1"]).points_possible, lectern_proto::POINT);
+}
+
+#[test]
+fn released_spellings_keep_their_meaning() {
+    let old = "--type on-paper --type meeting --extension py,txt --section A,B --topic a --post-at-once --regrades 2027-01-01";
+    let new = "--types on_paper,none --extensions .PY,txt --sections A,B --topics a --post-manually false --regrades-until 2027-01-01";
+    let [old, new] = [old, new].map(|flags| with_flags(&flags.split(' ').collect::<Vec<_>>()));
+    assert_eq!(old, new);
+    assert_eq!((old.sections, old.post_manually), (vec!["A,B".to_owned()], false));
+    assert!(SettingsArgs::parse(&["--post-at-once", "--post-manually"]).is_err());
+    assert!(SettingsArgs::parse(&["--description=a", "--description-file=b"]).is_err());
+}
+
+/// Opens an assignment's form, and edits the title.
+fn edit_title() -> (Harness<Instructor>, Fake) {
+    let (mut program, fake) = start_and_press("enter e end");
+    program.type_text("!");
+    (program, fake)
+}
+
+fn save_with_conflict(program: &mut Harness<Instructor>) {
+    program.keys("ctrl-s");
+    program.answer_change::<Update>(Err(stale()));
+}
+
+/// Returns the assignment after a colleague has changed its title and points.
+fn theirs() -> v1::Assignment {
+    let mut assignment = v1::Assignment { revision: 5, ..assignments().remove(0) };
+    let settings = assignment.settings.get_or_insert_default();
+    settings.title = "Minutes".into();
+    settings.points_possible = 20 * lectern_proto::POINT;
+    assignment
+}
+
+fn reload_theirs(program: &mut Harness<Instructor>, fake: &mut Fake) {
+    program.serve_with(fake, |call| call.query(|_: &Assignment| theirs()));
+}
+
+#[test]
+fn immediate_second_save_still_shows_conflict() {
+    let (mut program, mut fake) = edit_title();
+    save_with_conflict(&mut program);
+    program.keys("ctrl-s");
+    if program.pending().any(|it| it.get::<Assignment>().is_some()) {
+        program.answer_query::<Assignment>(Ok(theirs()));
+    }
+    program.answer_change::<Update>(Err(stale()));
+    reload_theirs(&mut program, &mut fake);
+    program.assert_shows("Others also changed Title.");
+    program.assert_shows("Others made it \"Minutes\".");
+}
+
+#[test]
+fn conflict_notice_survives_second_reload() {
+    let (mut program, mut fake) = edit_title();
+    save_with_conflict(&mut program);
+    save_with_conflict(&mut program);
+    reload_theirs(&mut program, &mut fake);
+    program.assert_shows("Others also changed Title.");
+    program.assert_shows("Others made it \"Minutes\".");
+}
+
+#[test]
+fn form_merges_concurrent_changes() {
+    let (mut program, mut fake) = edit_title();
+    save_with_conflict(&mut program);
+    reload_theirs(&mut program, &mut fake);
+    program.assert_shows("Others also changed Title.");
+    program.assert_hides("somebody else changed it");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let request = program.last::<Update>().request;
+    let settings = request.settings.unwrap_or_default();
+    assert_eq!((request.revision, settings.points_possible), (5, 20 * lectern_proto::POINT));
+    assert_eq!(settings.title, "Homework 1: Minutes and change!");
+}
+
+#[test]
+fn dates_are_kept_when_time_zone_is_changed_concurrently() {
+    let (mut program, mut fake) = edit_title();
+    program.change(event(v1::EventKind::Course));
+    let moved = v1::Course { time_zone: "Asia/Tokyo".into(), ..data::course() };
+    program.serve_with(&mut fake, |call| call.query(|_: &Course| moved.clone()));
+    save_with_conflict(&mut program);
+    reload_theirs(&mut program, &mut fake);
+    keys(&mut program, &mut fake, "ctrl-s");
+    assert_eq!(program.last::<Update>().request.settings.unwrap().due_at_ms, Some(NOW + 11 * 3_600_000));
+}
+
+#[test]
+fn form_chooses_among_common_types() {
+    let (program, _) = start_and_press("enter a H tab tab tab tab right right ctrl-s");
+    assert_eq!(program.last::<Create>().settings.submission_types, [v1::SubmissionType::Directory as i32]);
+}

@@ -1,0 +1,197 @@
+//! The changes to assignments, and those that forms make for several students or assignments at once.
+
+use std::path::PathBuf;
+
+use lectern_cli::coursework::{folder, transfer};
+use lectern_proto::v1;
+use lectern_proto::v1::rule_change::Request;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Error, Result, Session};
+use lectern_text as text;
+use lectern_tui_kit::remote::Failure;
+
+use crate::deadlines::extensions;
+use crate::grading::offline;
+use crate::rule_change::{self, ConsentArgs};
+
+/// The local files that become an assignment's attachments.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Attachments {
+    /// The folder of starter code.
+    pub starter: Option<PathBuf>,
+    /// Other files and folders.
+    pub files: Vec<PathBuf>,
+}
+
+impl Attachments {
+    /// Returns the upload's id, or `None` if there is nothing to upload.
+    async fn upload(&self, course: &str, session: &Session) -> Result<Option<String>> {
+        if *self == Self::default() {
+            return Ok(None);
+        }
+        let (files, left_out) = folder::collect_attachments(self.starter.as_deref(), &self.files)?;
+        for note in left_out {
+            session.note(&note);
+        }
+        transfer::upload_named(course, &files, session).await.map(Some)
+    }
+}
+
+/// Creates an assignment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Create {
+    /// The course, and the new short name.
+    pub hw: AssignmentRef,
+    /// Its settings.
+    pub settings: v1::AssignmentSettings,
+    /// Its files.
+    pub attachments: Attachments,
+}
+
+impl Change for Create {
+    type Output = v1::Assignment;
+
+    async fn apply(self, session: &Session) -> Result<v1::Assignment> {
+        let upload_id = self.attachments.upload(&self.hw.course, session).await?.unwrap_or_default();
+        create_with_settings(&self.hw, self.settings, upload_id, session).await
+    }
+}
+
+/// Creates an assignment whose attachments are uploaded already.
+pub async fn create_with_settings(
+    assignment: &AssignmentRef,
+    settings: v1::AssignmentSettings,
+    attachments_upload_id: String,
+    session: &Session,
+) -> Result<v1::Assignment> {
+    let request = v1::CreateAssignmentRequest {
+        course: assignment.course.clone(),
+        slug: assignment.assignment.clone(),
+        settings: Some(settings),
+        attachments_upload_id,
+    };
+    rule_change::check_server(&Request::CreateAssignment(request.clone()), session).await?;
+    Ok(session.call(request).await?.assignment.unwrap_or_default())
+}
+
+/// Builds the request that saves an assignment's settings after `edit` has changed them.
+pub fn update(
+    assignment: &v1::Assignment,
+    reason: String,
+    edit: impl FnOnce(&mut v1::AssignmentSettings),
+) -> v1::UpdateAssignmentRequest {
+    let mut settings = assignment.settings.clone().unwrap_or_default();
+    edit(&mut settings);
+    v1::UpdateAssignmentRequest {
+        course: assignment.course_slug.clone(),
+        assignment: assignment.slug.clone(),
+        settings: Some(settings),
+        reason,
+        revision: assignment.revision,
+        ..Default::default()
+    }
+}
+
+/// Saves an assignment's settings, and replaces its attachments if there are new ones.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Update {
+    /// The request, without an upload.
+    pub request: v1::UpdateAssignmentRequest,
+    /// The new files.
+    pub attachments: Attachments,
+}
+
+impl Update {
+    /// Returns `None` after a dry run, or if the user cancels. With `scale`, typed scores follow a change of points.
+    pub async fn send(
+        mut self,
+        consent: ConsentArgs,
+        scale: bool,
+        session: &Session,
+    ) -> Result<Option<v1::Assignment>> {
+        if !consent.dry_run {
+            self.request.attachments_upload_id = self.attachments.upload(&self.request.course, session).await?;
+        }
+        let responses = rule_change::apply_all(vec![self.request], consent, scale, session).await?;
+        Ok(responses.map(|mut all| all.pop().and_then(|it| it.assignment).unwrap_or_default()))
+    }
+}
+
+impl Change for Update {
+    type Output = ();
+
+    async fn apply(self, session: &Session) -> Result<()> {
+        self.send(ConsentArgs::default(), false, session).await.map(drop)
+    }
+}
+
+/// Builds the request that deletes an assignment.
+pub fn delete(hw: &AssignmentRef, reason: String) -> v1::DeleteAssignmentRequest {
+    v1::DeleteAssignmentRequest { course: hw.course.clone(), assignment: hw.assignment.clone(), reason }
+}
+
+/// Makes several changes in order, and stops at the first that fails.
+///
+/// If a change is refused after earlier ones were saved, this succeeds with a description of the refusal. That closes
+/// the form, so the user can't repeat the earlier changes by sending it again.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Several<C>(pub Vec<C>);
+
+impl<C: Change> Change for Several<C> {
+    type Output = Option<String>;
+
+    async fn apply(self, session: &Session) -> Result<Option<String>> {
+        let count = self.0.len();
+        for (index, change) in self.0.into_iter().enumerate() {
+            let saved = session.once(format!("change {index}"), async { change.apply(session).await.map(drop) }).await;
+            match saved {
+                Ok(()) => {}
+                Err(error) if index == 0 || Error::is_transient(&error) => return Err(error),
+                Err(error) => {
+                    return Ok(Some(format!("Only {index} of {count} saved: {}", Failure::from(error).sentence())));
+                }
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// Excuses students from an assignment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Excuse {
+    /// The assignment.
+    pub hw: AssignmentRef,
+    /// The students' ids.
+    pub users: Vec<String>,
+    /// The reason, for the audit trail.
+    pub reason: String,
+}
+
+impl Change for Excuse {
+    type Output = ();
+
+    async fn apply(self, session: &Session) -> Result<()> {
+        let users: Vec<&str> = self.users.iter().map(String::as_str).collect();
+        Box::pin(extensions::command::excuse(&self.hw, &users, &self.reason, session)).await
+    }
+}
+
+/// Saves an assignment's submissions to a folder, and returns a summary with any warnings.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FetchWork {
+    /// The assignment.
+    pub hw: AssignmentRef,
+    /// The folder.
+    pub dir: PathBuf,
+}
+
+impl Change for FetchWork {
+    type Output = String;
+
+    async fn apply(self, session: &Session) -> Result<String> {
+        let fetched = Box::pin(offline::fetch_into(&self.hw, &self.dir, session)).await?;
+        let submissions = text::count(fetched.students, "submission", "submissions");
+        let summary = format!("Saved {submissions} and grades.csv in {}.", self.dir.display());
+        Ok([vec![summary], fetched.warnings].concat().join(" "))
+    }
+}

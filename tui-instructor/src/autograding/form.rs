@@ -1,0 +1,78 @@
+//! The form that uploads an assignment's tests or changes their settings.
+
+use jiff::tz::TimeZone;
+use lectern_proto::v1::{self, CheckScores};
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::{Checker, SetTests, request};
+use crate::app::model::AssignmentRef;
+use crate::app::{Job, Model};
+use crate::ui::fields::{reason, toggle};
+use crate::ui::form::FormScreen;
+use crate::ui::import::one_path;
+use crate::ui::settings::fields;
+
+const FIRST_FIELDS: [&str; 5] = ["scores", "total", "criteria", "results_per_day", "runs_per_day"];
+
+/// Builds the form. `criteria` are the keys of the rubric's criteria.
+pub fn edit(hw: &AssignmentRef, current: Option<v1::Checker>, criteria: Vec<String>, model: &Model) -> FormScreen {
+    let mut before = current.clone().unwrap_or_default();
+    let settings = before.settings.get_or_insert_default();
+    if !criteria.is_empty() && settings.scores() != CheckScores::Shown {
+        settings.set_scores(CheckScores::Criteria);
+    }
+    let (is_shown, is_approved) = (settings.scores() == CheckScores::Shown, settings.setup_approved);
+    let mut fields = vec![tests_field(current.as_ref())];
+    fields.extend(fields::build(&before, &TimeZone::UTC, &FIRST_FIELDS, |name, field| {
+        match (name, criteria.first()) {
+            ("total", _) if current.is_none() => field.hint("the score that earns all points; empty: the assignment's"),
+            // With a rubric, scores can't become the grade.
+            ("scores", Some(_)) => {
+                Field::choice(name, "Scores", [("criteria", "fill the rubric"), ("shown", "are only shown")])
+                    .value(if is_shown { "shown" } else { "criteria" })
+            }
+            ("criteria", Some(first)) => {
+                field.hint(format!("such as: {first}=test1,test2. Separate criteria with ; ({})", criteria.join(", ")))
+            }
+            _ => field,
+        }
+    }));
+    let is_admin = model.rights().admin;
+    fields.extend(is_admin.then(|| toggle("setup", "Allow network", is_approved)));
+    fields.push(reason());
+    let target = hw.clone();
+    let hw = hw.clone();
+    FormScreen::new(format!("Tests of {}", hw.assignment), "the changed tests", Form::new(fields), move |form| {
+        let tests = if form.paths("tests").is_empty() { None } else { Some(one_path(form, "tests")?) };
+        let wanted = fields::read(form, &before)?;
+        let mut settings = wanted.settings.unwrap_or_default();
+        // The server decides whether new files keep an earlier approval.
+        settings.setup_approved =
+            if is_admin { form.toggle("setup") } else { settings.setup_approved && tests.is_none() };
+        let request = v1::SetCheckerRequest {
+            total: Some(wanted.total).filter(|total| *total != before.total),
+            ..request(&target, Some(settings), before.version, form.text("reason"))
+        };
+        Ok(Job::change(SetTests { request, tests }, |warnings, cx| match &warnings[..] {
+            [] => cx.toast(Tone::Good, "The tests are set."),
+            _ => cx.toast(Tone::Plain, warnings.join(" ")),
+        }))
+    })
+    .file_fields(&["tests"])
+    .on_conflict(Checker { hw: hw.clone() }, move |latest, _, model| {
+        Some(edit(&hw, latest.checker, criteria.clone(), model))
+    })
+    .note("Each submission is checked by the tests from now on. Scores that a person gave stay.")
+}
+
+fn tests_field(current: Option<&v1::Checker>) -> Field {
+    let field = Field::paths("tests", "Tests");
+    match current {
+        None => field.required().hint("a zip or a folder, as for Gradescope or GitHub Classroom"),
+        Some(checker) if checker.files.iter().any(|file| file.name == lectern_proto::PUBLIC_TESTS) => {
+            field.hint("empty: they stay. New ones remove the public tests")
+        }
+        Some(_) => field.hint("a zip or a folder; empty: they stay"),
+    }
+}

@@ -1,0 +1,42 @@
+//! The form for a course's grading scheme, late deductions and score for missing work.
+
+use jiff::tz::TimeZone;
+use lectern_archive::settings::has_late_steps;
+use lectern_cli::deadlines::late_rule;
+use lectern_proto::v1;
+use lectern_tui_kit::widgets::form::Form;
+
+use super::{Policy, update};
+use crate::app::Job;
+use crate::rule_change::Reviewed;
+use crate::ui::fields::reason;
+use crate::ui::form::FormScreen;
+use crate::ui::settings::fields;
+
+const FIRST_FIELDS: [&str; 6] = ["scheme", "show_points", "late_percent", "late_every", "late_floor", "late_days"];
+
+/// Builds the form for a course's grading policy.
+pub fn edit(course: &str, current: &v1::GetGradingPolicyResponse) -> FormScreen {
+    let before = current.policy.clone().unwrap_or_default();
+    let is_simple = !has_late_steps(&before);
+    let note = match before.late_rule.as_ref().filter(|_| !is_simple) {
+        Some(rule) => {
+            format!("Late rule: {}. To change it, press : and type late rules.", late_rule::describe(rule, &before))
+        }
+        None => "Changes apply to existing grades too. You see their effect first.".into(),
+    };
+    let mut fields = fields::build(&before, &TimeZone::UTC, &FIRST_FIELDS, |name, field| match name {
+        "late_percent" | "late_every" | "late_floor" => field.shown_if(move |_| is_simple),
+        _ => field,
+    });
+    fields.push(reason());
+    let revision = current.revision;
+    let slug = course.to_owned();
+    let course = course.to_owned();
+    FormScreen::new("Grading policy", "the changed policy", Form::new(fields), move |form| {
+        let request = update(&slug, fields::read(form, &before)?, revision, form.text("reason"));
+        Ok(Job::save(Reviewed(request)).saying("Grading policy saved."))
+    })
+    .on_conflict(Policy::of(&course), move |latest, _, _| Some(edit(&course, &latest)))
+    .note(note)
+}
