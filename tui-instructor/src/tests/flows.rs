@@ -55,11 +55,8 @@ fn unpublished_or_completed_course_shows_notice() {
         let mut fake = Fake::new(Scenario::Busy);
         let mut program = settled(&mut fake);
         program.keys("enter");
-        settle_altered(&mut program, &mut fake, |message| {
-            if let Message::Course(Ok(course)) = message {
-                course.set_state(state);
-            }
-        });
+        let course = v1::Course { state: state.into(), ..super::fake::data::course() };
+        program.serve_with(&mut fake, |call| call.query(|_: &crate::courses::course::Course| course.clone()));
         program.assert_shows(notice);
         keys(&mut program, &mut fake, make_available_keys);
         program.assert_hides(notice);
@@ -551,11 +548,8 @@ fn warns_when_course_storage_is_nearly_full() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     program.keys("enter");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Course(Ok(course)) = message {
-            (course.used_bytes, course.course_quota_bytes) = (83, 100);
-        }
-    });
+    let course = v1::Course { used_bytes: 83, course_quota_bytes: 100, ..super::fake::data::course() };
+    program.serve_with(&mut fake, |call| call.query(|_: &crate::courses::course::Course| course.clone()));
     program.assert_shows("Storage: 83 B of 100 B used, 83 %. When it is full, students cannot submit.");
 }
 

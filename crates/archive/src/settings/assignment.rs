@@ -44,8 +44,7 @@ const ALL: &[Setting] = &[
     Setting::new("title", "Title", Text(|it| &mut it.title), "the name that people see").required(),
     Setting::new("points", "Points", Points(|it| &mut it.points_possible), "the full score, such as 100 or 12.5")
         .required()
-        .default("0")
-        .note("; a rubric or quiz sets it instead"),
+        .default("required, unless a rubric or quiz sets it"),
     Setting::new("group", "Group", Name(|it| &mut it.group), "its assignment group, such as homework")
         .empty("no group"),
     Setting::new("opens", "Opens", Date(Edge::Start, |it| &mut it.unlock_at_ms), "when students see the task")

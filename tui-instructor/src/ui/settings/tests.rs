@@ -1,6 +1,7 @@
 //! Sets, reads and clears every declared setting by flag, by form and by course folder.
 
 use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 
 use jiff::tz::TimeZone;
@@ -24,15 +25,16 @@ const FILES: [(&str, &str); 4] = [
     ),
     ("assignments/hw1/task.md", "+++\n<3>\n[checker]\n<4>\n+++\n"),
     ("assignments/hw1/tests/run_autograder", "#!/bin/sh\n"),
-    ("assignments/hw2/task.md", "+++\ntitle = 'Two'\ngroup = 'homework'\n+++\n"),
+    ("assignments/hw2/task.md", "+++\ntitle = 'Two'\npoints = 2\ngroup = 'homework'\n+++\n"),
 ];
 /// The keys that a folder must have, by their mark.
-const REQUIRED: [(usize, &str, &str); 5] = [
+const REQUIRED: [(usize, &str, &str); 6] = [
     (0, "slug", "'cs101'"),
     (0, "title", "'Old'"),
     (0, "time_zone", "'UTC'"),
     (2, "name", "'Old'"),
     (3, "title", "'Old'"),
+    (3, "points", "2"),
 ];
 
 /// Connects a message with its place in a course folder.
@@ -234,62 +236,69 @@ fn values<T: Settings>(settings: &T) -> Vec<(&'static str, Vec<String>)> {
     T::ALL.iter().map(|setting| (setting.name, get(setting, settings))).collect()
 }
 
-fn check_routes<T: Subject>() {
+fn check_setting<T: Subject>(setting: &Setting<T>) {
     let base_course = by_folder::<T>(None);
-    for setting in T::ALL {
-        let name = setting.name;
-        let reasons = [setting.no_flag, setting.no_field, setting.no_key];
-        assert!(reasons.iter().flatten().all(|why| why.split(' ').count() >= 3), "say why `{name}` lacks a route");
-        assert!(reasons.contains(&None), "nothing sets `{name}`");
-        assert!(setting.no_field.is_some() || !setting.label.is_empty(), "`{name}` needs a label");
+    let name = setting.name;
+    let reasons = [setting.no_flag, setting.no_field, setting.no_key];
+    assert!(reasons.iter().flatten().all(|why| why.split(' ').count() >= 3), "say why `{name}` lacks a route");
+    assert!(reasons.contains(&None), "nothing sets `{name}`");
+    assert!(setting.no_field.is_some() || !setting.label.is_empty(), "`{name}` needs a label");
 
-        let mut base = T::read(&base_course);
-        if name.starts_with("late_") && setting.no_key.is_some() {
-            // The three parts of a simple late rule only exist together.
-            let rule = [("late_percent", "5".to_owned()), ("late_every", "day".to_owned())];
-            base = by_flag(&base, &rule);
-        }
-        let (typed, toml) = sample(setting, &base);
-        let mut results = Vec::new();
-        let routes: [(_, Route<T>); 2] = [(setting.no_flag, by_flag), (setting.no_field, by_form)];
-        for (_, route) in routes.into_iter().filter(|(reason, _)| reason.is_none()) {
-            let changed = route(&base, &[(name, typed.clone())]);
-            assert_ne!(get(setting, &changed), get(setting, &base), "`{name}` is ignored");
-            let mut undo = vec![(name, get(setting, &base).join(","))];
-            undo.extend((name == "criteria").then(|| ("scores", "grade".to_owned())));
-            // The server has no request that clears the tests' total.
-            if name != "total" {
-                assert_eq!(get(setting, &route(&changed, &undo)), get(setting, &base), "`{name}` is not cleared");
-            }
-            results.push(changed);
-        }
-        if setting.no_key.is_none() {
-            let course = by_folder::<T>(Some((name, &toml)));
-            assert_ne!(course, base_course, "the key `{name}` is ignored");
-            let read = T::read(&course);
-            let mut pulled = base_course.clone();
-            read.store(&mut pulled);
-            assert_eq!(format!("{:?}", T::read(&pulled)), format!("{read:?}"), "`course pull` loses `{name}`");
-            results.push(read);
-        }
-        for result in &results {
-            assert_eq!(values(result), values(&results[0]), "the routes disagree about `{name}`");
-        }
-        if setting.no_field.is_none() {
-            let shown = form_of(&results[0]).text(name);
-            let retyped = by_form(&base, &[(name, shown)]);
-            assert_eq!(values(&retyped), values(&results[0]), "the form shows `{name}` wrongly");
-        }
+    let mut base = T::read(&base_course);
+    if name.starts_with("late_") && setting.no_key.is_some() {
+        // The three parts of a simple late rule only exist together.
+        let rule = [("late_percent", "5".to_owned()), ("late_every", "day".to_owned())];
+        base = by_flag(&base, &rule);
     }
+    let (typed, toml) = sample(setting, &base);
+    let mut results = Vec::new();
+    let routes: [(_, Route<T>); 2] = [(setting.no_flag, by_flag), (setting.no_field, by_form)];
+    for (_, route) in routes.into_iter().filter(|(reason, _)| reason.is_none()) {
+        let changed = route(&base, &[(name, typed.clone())]);
+        assert_ne!(get(setting, &changed), get(setting, &base), "`{name}` is ignored");
+        let mut undo = vec![(name, get(setting, &base).join(","))];
+        undo.extend((name == "criteria").then(|| ("scores", "grade".to_owned())));
+        // The server has no request that clears the tests' total.
+        if name != "total" {
+            assert_eq!(get(setting, &route(&changed, &undo)), get(setting, &base), "`{name}` is not cleared");
+        }
+        results.push(changed);
+    }
+    if setting.no_key.is_none() {
+        let course = by_folder::<T>(Some((name, &toml)));
+        assert_ne!(course, base_course, "the key `{name}` is ignored");
+        let read = T::read(&course);
+        let mut pulled = base_course.clone();
+        read.store(&mut pulled);
+        assert_eq!(format!("{:?}", T::read(&pulled)), format!("{read:?}"), "`course pull` loses `{name}`");
+        results.push(read);
+    }
+    for result in &results {
+        assert_eq!(values(result), values(&results[0]), "the routes disagree about `{name}`");
+    }
+    if setting.no_field.is_none() {
+        let shown = form_of(&results[0]).text(name);
+        let retyped = by_form(&base, &[(name, shown)]);
+        assert_eq!(values(&retyped), values(&results[0]), "the form shows `{name}` wrongly");
+    }
+}
+
+/// Returns the settings of `T` that fail, so that one run reports them all.
+fn failing<T: Subject>() -> Vec<&'static str> {
+    let fails = |setting: &&Setting<T>| catch_unwind(AssertUnwindSafe(|| check_setting(*setting))).is_err();
+    T::ALL.iter().filter(fails).map(|setting| setting.name).collect()
 }
 
 #[test]
 fn flag_form_and_folder_agree_on_every_setting() {
-    check_routes::<v1::Course>();
-    check_routes::<v1::GradingPolicy>();
-    check_routes::<v1::AssignmentGroupSettings>();
-    check_routes::<v1::AssignmentSettings>();
-    check_routes::<v1::Checker>();
+    let failed = [
+        failing::<v1::Course>(),
+        failing::<v1::GradingPolicy>(),
+        failing::<v1::AssignmentGroupSettings>(),
+        failing::<v1::AssignmentSettings>(),
+        failing::<v1::Checker>(),
+    ];
+    assert!(failed.iter().all(Vec::is_empty), "{failed:?}");
 }
 
 /// A course is the only subject whose request has just the edited settings.
