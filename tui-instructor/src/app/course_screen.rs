@@ -132,7 +132,7 @@ impl CourseScreen {
         let slug = self.slug.as_str();
 
         match section {
-            Section::Assignments => Box::new(ListingScreen::new(BySection::new(Assignments::new(slug), slug))),
+            Section::Assignments => Box::new(ListScreen::new(Assignments::new(slug))),
             Section::People => Box::new(roster::screen::list(slug)),
             Section::Materials => Box::new(materials::screen::list(slug)),
             Section::Threads => Box::new(ListScreen::new(Filtered::new(

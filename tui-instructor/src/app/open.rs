@@ -2,11 +2,13 @@
 
 use crate::app::{Cx};
 use crate::assignments::assignment::{batch, self};
-use crate::assignments::{builder};
+use crate::assignments::{attendance, builder};
 use crate::assignments::builder::{BuilderScreen, Part};
 use crate::grading::{offline, similar};
+use crate::legacy::listing::{screen_of};
 use crate::people::student::screen::{StudentScreen};
 use crate::quizzes::bank::{SelectedQuestions};
+use crate::results::formulas::admissions::{Admissions};
 use lectern_proto::{v1};
 use lectern_session::args::{AssignmentRef};
 use super::{Cx};
@@ -88,4 +90,33 @@ pub fn similar_form(hw: &AssignmentRef, cx: &mut Cx<'_>) {
 /// Opens a student's page.
 pub fn student(course: &str, student: &v1::PersonRef, cx: &mut Cx<'_>) {
     cx.push(StudentScreen::new(course, student));
+}
+
+
+pub fn admissions(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(screen_of(Admissions { hw: hw.clone() }));
+}
+
+pub fn attendance(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(attendance::screen::AttendanceScreen::new(hw.clone()));
+}
+
+pub fn builder(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(BuilderScreen::new(hw.clone(), Part::Task));
+}
+
+pub fn builder_at_new_question(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(BuilderScreen::new(hw.clone(), Part::NewQuestion));
+}
+
+pub fn builder_at_new_test(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(BuilderScreen::new(hw.clone(), Part::NewTest));
+}
+
+pub fn course(slug: &str, cx: &mut Cx<'_>) {
+    cx.push(CourseScreen::new(slug, Section::Assignments));
+}
+
+pub fn todays_meeting(course: &str, assignments: &[lectern_proto::v1::Assignment], cx: &mut Cx<'_>) {
+    attendance::meeting::open(course, assignments, cx);
 }

@@ -67,7 +67,7 @@ const COURSE_SCREENS: &[(&str, &str, OpenFn)] = &[
     ("Extension requests", "more time", |course, cx| cx.push(crate::deadlines::extensions::requests::list(&course))),
     ("Late rules", "penalty policy", |course, cx| cx.push(crate::deadlines::late_rules::screen::list(&course))),
     ("Late days", "allowances", |course, cx| cx.push(crate::deadlines::late_rules::balances::list(&course))),
-    ("Groups and weights", "policy drops scheme", |course, cx| cx.push(screen_of(Groups { course }))),
+    ("Groups and weights", "policy drops scheme", |course, cx| cx.push(ListScreen::new(Groups { course }))),
     ("Formulas", "columns result table", |course, cx| cx.push(ListScreen::new(Formulas::new(&course)))),
     ("Final grades", "registrar end of term", |course, cx| cx.push(FinalGradesScreen::new(&course))),
     ("Statistics", "histogram distribution", |course, cx| {
@@ -230,7 +230,7 @@ pub fn visit(place: &Place, cx: &mut Cx<'_>) {
         }
         (_, "notifications") => cx.push(ListScreen::new(NotificationList::default())),
         (_, "calendar") => cx.push(CalendarScreen::default()),
-        (_, "courses") => cx.push(screen_of(Courses)),
+        (_, "courses") => cx.push(ListScreen::new(Courses)),
         (_, "accounts") => cx.push(accounts::screen::list()),
         (_, "audit") => cx.push(audit::screen::list("")),
         _ => cx.push(SearchScreen::new("")),

@@ -185,7 +185,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     )
     .then(&SIMILAR),
     Task::new("Show test results", ASSIGNMENT, "test results {}", "see failed autograder")
-        .opens(|it, cx| cx.push(screen_of(TestResults::new(hw(it))))),
+        .opens(|it, cx| cx.push(ListScreen::new(TestResults::new(hw(it))))),
     Task::new("Rerun tests", ASSIGNMENT, "test rerun {}", "run again autograder")
         .opens(|it, cx| cx.push(RerunScreen::new(hw(it)))),
     Task::new(
@@ -298,7 +298,7 @@ fn build(place: &Place, cx: &mut Cx<'_>) {
 }
 
 fn groups(place: &Place, cx: &mut Cx<'_>) {
-    cx.push(screen_of(Groups { course: place.name.clone() }));
+    cx.push(ListScreen::new(Groups { course: place.name.clone() }));
 }
 
 fn materials(place: &Place, cx: &mut Cx<'_>) {

@@ -340,7 +340,7 @@ impl Screen<Instructor> for HomeScreen {
                 }
             }
             WAITING => self.open_work_to_grade(cx),
-            ALL_COURSES => cx.push(screen_of(Courses)),
+            ALL_COURSES => cx.push(ListScreen::new(Courses)),
             ACCOUNTS => cx.push(accounts::screen::list()),
             ALL_AUDIT => cx.push(audit::screen::list("")),
             NEW_COURSE => cx.push(course::form::create()),

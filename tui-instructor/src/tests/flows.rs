@@ -3,6 +3,8 @@
 
 use crate::app::effects::{Change, Effect, Message, Read};
 use crate::app::program::{Instructor};
+use crate::assignments::{assignment};
+use crate::rule_change::{Reviewed};
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::screen::{Work};
 use lectern_tui_kit::shared::{discussion, self};
@@ -31,11 +33,8 @@ fn unpublished_or_completed_course_shows_notice() {
         let mut fake = Fake::new(Scenario::Busy);
         let mut program = settled(&mut fake);
         program.keys("enter");
-        settle_altered(&mut program, &mut fake, |message| {
-            if let Message::Course(Ok(course)) = message {
-                course.set_state(state);
-            }
-        });
+        let course = v1::Course { state: state.into(), ..super::fake::data::course() };
+        program.serve_with(&mut fake, |call| call.query(|_: &crate::courses::course::Course| course.clone()));
         program.assert_shows(notice);
         keys(&mut program, &mut fake, make_available_keys);
         program.assert_hides(notice);
@@ -45,17 +44,14 @@ fn unpublished_or_completed_course_shows_notice() {
 #[test]
 fn reloads_are_coalesced_during_burst_of_events() {
     let (mut program, mut fake) = start_and_press("enter");
+    let loads = program.sent::<assignment::Assignments>().len();
     for _ in 0..50 {
         program.change(event(v1::EventKind::Submission));
     }
-    let is_reload = |effect: &&Effect| matches!(effect, Effect::Read(Read::Assignments(_)));
-    assert_eq!(program.effects().filter(is_reload).count(), 1);
-    let mut reloads = 0;
-    program.settle(|effect| {
-        reloads += usize::from(matches!(effect, Effect::Read(Read::Assignments(_))));
-        fake.answer(effect)
-    });
-    assert_eq!(reloads, 2, "one reload in flight, plus one after the last change");
+    let reloads = |program: &Harness<Instructor>| program.sent::<assignment::Assignments>().len() - loads;
+    assert_eq!(reloads(&program), 1);
+    program.serve(&mut fake);
+    assert_eq!(reloads(&program), 2, "one reload in flight, plus one after the last change");
 }
 
 #[test]
@@ -77,10 +73,10 @@ fn new_assignment_uses_course_time_zone() {
     program.keys("tab tab tab tab");
     program.type_text("hw4");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::CreateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let settings = request.settings.clone().unwrap_or_default();
+    let request = program.last::<assignment::Create>();
+    let settings = request.settings;
     assert_eq!(
-        (request.slug.as_str(), settings.title.as_str(), settings.points_possible),
+        (request.hw.assignment.as_str(), settings.title.as_str(), settings.points_possible),
         ("hw4", "Homework 4", 125_000)
     );
     // The due time is 23:59:59 in the course's time zone, Europe/Berlin.
@@ -95,8 +91,8 @@ fn group_can_be_set_in_assignment_form() {
     program.keys("tab tab tab");
     program.assert_shows("work without a group doesn't count");
     keys(&mut program, &mut fake, "right ctrl-s");
-    let Some(Change::CreateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!(request.settings.as_ref().map(|settings| settings.group.as_str()), Some("g1"));
+    let request = program.last::<assignment::Create>();
+    assert_eq!(request.settings.group, "g1");
 }
 
 #[test]
@@ -136,19 +132,19 @@ fn adds_and_replaces_assignment_attachments() {
     focus(&mut program, "Files");
     program.type_text("start.py 'my data.csv'");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::AddAssignment { files, request, .. }) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!(request.slug, "hw4");
-    assert_eq!(*files, [PathBuf::from("start.py"), PathBuf::from("my data.csv")]);
+    let create = program.last::<assignment::Create>();
+    assert_eq!(create.hw.assignment, "hw4");
+    assert_eq!(create.attachments.files, [PathBuf::from("start.py"), PathBuf::from("my data.csv")]);
     keys(&mut program, &mut fake, "e shift-tab space");
     focus(&mut program, "Files");
     program.type_text("start.py");
     keys(&mut program, &mut fake, "ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::ReplaceAttachments { files, .. }) if files.len() == 1));
+    assert_eq!(program.last::<assignment::Update>().attachments.files.len(), 1);
     keys(&mut program, &mut fake, "e shift-tab space");
     focus(&mut program, "Starter folder");
     program.type_text("starter");
     keys(&mut program, &mut fake, "ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::ReplaceAttachments { starter: Some(_), .. })));
+    assert!(program.last::<assignment::Update>().attachments.starter.is_some());
 }
 
 #[test]
@@ -163,12 +159,9 @@ fn editing_quiz_keeps_submission_type() {
     let quiz = v1::Assignment { slug: "quiz1".into(), settings: Some(settings), ..Default::default() };
     for pressed in ["enter", "e", "ctrl-s"] {
         program.keys(pressed);
-        program.settle(|effect| match effect {
-            Effect::Read(Read::Assignments(_)) => Some(vec![Message::Assignments(Ok(vec![quiz.clone()]))]),
-            other => fake.answer(other),
-        });
+        program.serve_with(&mut fake, |call| call.query(|_: &assignment::Assignments| vec![quiz.clone()]));
     }
-    let Some(Change::UpdateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let request = program.last::<assignment::Update>().request;
     assert_eq!(request.settings.clone().unwrap_or_default().submission_types, quiz.settings.unwrap().submission_types);
 }
 
@@ -181,7 +174,7 @@ fn form_rejects_closing_date_before_due_date() {
     program.keys("ctrl-s");
     program.assert_shows("It cannot close before it is due.");
     program.serve(&mut fake);
-    assert!(fake.changes.is_empty());
+    assert_eq!(program.sent::<assignment::Update>(), []);
 }
 
 /// Sending unchanged fields could overwrite another user's edits.
@@ -190,10 +183,10 @@ fn forms_send_only_changed_fields() {
     let (mut program, mut fake) = start_and_press("enter S tab ctrl-u");
     program.type_text("Programming");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::UpdateCourse(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let request = program.last::<Reviewed<v1::UpdateCourseRequest>>().0;
     let title = Some("Programming".to_owned());
     let (course, base_revision) = ("cs101".into(), Some(0));
-    assert_eq!(*request, v1::UpdateCourseRequest { course, title, base_revision, ..Default::default() });
+    assert_eq!(request, v1::UpdateCourseRequest { course, title, base_revision, ..Default::default() });
 }
 
 #[test]
@@ -353,11 +346,11 @@ fn deleting_course_requires_typing_its_name() {
     program.type_text("cs10");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("Type cs101.");
-    assert!(fake.changes.is_empty());
+    assert_eq!(program.sent::<crate::courses::course::SetState>(), []);
     program.type_text("1");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::UpdateCourse(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!((request.course.as_str(), request.state()), ("cs101", v1::CourseState::Deleted));
+    let request = program.last::<crate::courses::course::SetState>();
+    assert_eq!((request.course.as_str(), request.state), ("cs101", v1::CourseState::Deleted));
     program.assert_shows("cs101 deleted.");
 }
 
@@ -366,11 +359,8 @@ fn warns_when_course_storage_is_nearly_full() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     program.keys("enter");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Course(Ok(course)) = message {
-            (course.used_bytes, course.course_quota_bytes) = (83, 100);
-        }
-    });
+    let course = v1::Course { used_bytes: 83, course_quota_bytes: 100, ..super::fake::data::course() };
+    program.serve_with(&mut fake, |call| call.query(|_: &crate::courses::course::Course| course.clone()));
     program.assert_shows("Storage: 83 B of 100 B used, 83 %. When it is full, students cannot submit.");
 }
 

@@ -1,6 +1,7 @@
 //! The forms, lists and wording that several features use.
 
 pub mod charts;
+pub mod course_fields;
 pub mod dates;
 pub mod deleted_work;
 pub mod detail;
@@ -19,5 +20,6 @@ pub mod private_files;
 pub mod records;
 pub mod section_filter;
 pub mod slots;
+pub mod settings;
 pub mod table_file;
 pub mod writing;

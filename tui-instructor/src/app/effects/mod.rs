@@ -8,7 +8,6 @@ mod reads;
 
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::{Instructor};
-use crate::courses::folder::{CopyOptions};
 use crate::grading::{marking};
 use crate::grading::marking::grade_drafts::{Drafts};
 use crate::grading::marking::line_comments::{LineRef};
@@ -158,8 +157,6 @@ pub enum ImportFiles {
         /// The CSV file with the memberships.
         file: PathBuf,
     },
-    /// A course copy. It needs no file, but is previewed like an import.
-    Copy(CopyOptions),
 }
 
 /// The preview of an import. The preview includes the `Change` that applies the import, so the files are only read

@@ -1,10 +1,9 @@
 //! Sample data for test results, a rerun of the tests, and a similarity comparison of submissions.
 
+use crate::autograding::reruns::{RerunStatus};
+use crate::rule_change::{Impact};
 use lectern_proto::{POINT, v1};
-
-use super::person;
-use crate::autograding::command::RerunStatus;
-use crate::rule_change::Impact;
+use super::{person};
 
 /// Returns test results for two attempts by one student, and for another student whose tests couldn't be run.
 pub fn results() -> Vec<v1::Check> {

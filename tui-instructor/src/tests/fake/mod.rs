@@ -14,7 +14,6 @@ pub mod teams;
 
 use crate::admin::links::tests::{links};
 use crate::app::effects::{Change, Effect, ImportFiles, Made, Message, Read};
-use crate::autograding::command::{RerunStatus};
 use crate::grading::marking::{effects};
 use crate::grading::marking::grade_drafts::{Drafts};
 use crate::results::final_grades::{Posted};
@@ -86,8 +85,11 @@ const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
     crate::admin::codes::tests::answer,
     crate::admin::links::tests::answer,
     crate::admin::terms::tests::answer,
+    crate::assignments::assignment::tests::answer,
     crate::assignments::attendance::tests::answer,
     crate::assignments::builder::tests::answer,
+    crate::autograding::tests::answer,
+    crate::courses::course::tests::answer,
     crate::courses::materials::tests::answer,
     crate::deadlines::extensions::tests::answer,
     crate::deadlines::late_rules::tests::answer,
@@ -115,6 +117,8 @@ const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
     crate::results::final_grades::tests::answer,
     crate::results::formulas::tests::answer,
     crate::results::gradebook::tests::answer,
+    crate::results::groups::tests::answer,
+    crate::results::policy::tests::answer,
 ];
 
 fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
@@ -259,11 +263,7 @@ impl Fake {
             } else {
                 v1::GetCheckerResponse::default()
             }))),
-            Read::Checks(_) => Message::Checks(Ok(if busy { checks::results() } else { Vec::new() })),
             Read::Check(..) => Message::Check(Ok(busy.then(|| Box::new(rubrics::check())))),
-            Read::Rerun(..) => {
-                Message::Rerun(Ok(Box::new(if busy { checks::rerun() } else { RerunStatus::default() })))
-            }
             Read::Graders(_) => {
                 Message::Graders(Ok(if busy { rubrics::progress() } else { v1::GetGradingProgressResponse::default() }))
             }
@@ -310,7 +310,6 @@ impl Fake {
             Read::Preview(ImportFiles::Teams { course, team_set, .. }) => {
                 Message::Preview(Ok(teams::preview(course, team_set)))
             }
-            Read::Preview(ImportFiles::Copy(wanted)) => Message::Preview(Ok(data::copy_preview(wanted))),
             Read::Preview(_) => Message::Preview(Ok(roster_preview())),
             Read::Allowances(_) => Message::Allowances(Ok((Vec::new(), vec![data::allowances()]))),
             Read::TimeRequests(_) => Message::TimeRequests(Ok(vec![data::time_request()])),
@@ -365,12 +364,11 @@ impl Fake {
 fn change_result(change: &Change) -> Made {
     match change {
         Change::Several(_) => Made::Several(None),
-        Change::Excuse { .. } | Change::Duplicate(_) | Change::FetchWork(..) => Made::Summary("Done.".into()),
+        Change::Excuse { .. } | Change::FetchWork(..) => Made::Summary("Done.".into()),
         Change::SetScore(typed) => Made::SetGrade(v1::SetGradeResponse {
             grade: Some(v1::Grade { score: typed.score, revision: typed.base_revision + 1, ..Default::default() }),
             ..Default::default()
         }),
-        Change::CopyCourse(wanted) => Made::CopyCourse(wanted.to.clone()),
         Change::CreateCourse(_) => Made::CreateCourse(v1::CreateCourseResponse { course: Some(course()) }),
         Change::UpdateCourse(request) => {
             let state = request.state.unwrap_or(course().state);

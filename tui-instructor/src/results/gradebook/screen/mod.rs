@@ -4,55 +4,51 @@ mod pages;
 mod rows;
 mod typing;
 
-use crossterm::event::{KeyEvent, MouseEvent};
-use lectern_cli::grading::explanation;
-use lectern_client::WatchItem;
-use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
-use lectern_tui_kit::list_screen::ListScreen;
-use lectern_tui_kit::operation::{Live, LiveData as _, Ticket};
-use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
-use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Screen, Unsaved};
-use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, text};
-use ratatui::layout::Rect;
-use ratatui::text::Line;
-
-use super::statistics::StatisticsScreen;
-use super::{GradebookCsv, ScoresCsv, form};
-use crate::app::Job;
+use crate::app::{Job};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
-use crate::assignments::assignment;
-use crate::assignments::assignment::batch;
-use crate::deadlines::extensions;
-use crate::grading::bulk;
-use crate::grading::grades::Scores;
-use crate::grading::marking::screen::GradingScreen;
-use crate::legacy::listing::screen_of;
-use crate::people::student::screen::StudentScreen;
-use crate::results::final_grades;
-use crate::results::final_grades::screen::FinalGradesScreen;
-use crate::results::formulas::course_grade::CourseGradeScreen;
-use crate::results::formulas::screen::Formulas;
-use crate::results::gradebook::keys::{
-    CHANGES, CURVE, EXPLAIN_SCORES, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, FORMULAS,
-    GRADEBOOK_SCOPE, GROUPS, IMPORT_GRADES, RECALCULATE, REGISTRAR, STATISTICS, TYPE_SCORES,
-};
-use crate::results::groups::screen::Groups;
-use crate::rule_change::Reviewed;
-use crate::ui::detail::DetailScreen;
+use crate::assignments::{assignment};
+use crate::assignments::assignment::{batch};
+use crate::deadlines::{extensions};
+use crate::grading::{bulk};
+use crate::grading::grades::{Scores};
+use crate::grading::marking::screen::{GradingScreen};
+use crate::legacy::listing::{screen_of};
+use crate::people::student::screen::{StudentScreen};
+use crate::results::{final_grades};
+use crate::results::final_grades::screen::{FinalGradesScreen};
+use crate::results::formulas::course_grade::{CourseGradeScreen};
+use crate::results::formulas::screen::{Formulas};
+use crate::results::gradebook::keys::{CHANGES, CURVE, EXPLAIN_SCORES, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, FORMULAS, GRADEBOOK_SCOPE, GROUPS, IMPORT_GRADES, RECALCULATE, REGISTRAR, STATISTICS, TYPE_SCORES};
+use crate::results::groups::screen::{Groups};
+use crate::rule_change::{Reviewed};
+use crate::ui::detail::{DetailScreen};
 use crate::ui::grid::{Grid, GridColumn, GridRow};
 use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
-use crate::ui::private_files::save_as;
-use crate::ui::records::GradebookPage;
-use crate::ui::table_file::Export;
 use crate::ui::{labels, names};
+use crate::ui::private_files::{save_as};
+use crate::ui::records::{GradebookPage};
+use crate::ui::table_file::{Export};
+use crossterm::event::{KeyEvent, MouseEvent};
+use lectern_cli::grading::{explanation};
+use lectern_client::{WatchItem};
+use lectern_proto::{v1};
+use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
+use lectern_tui_kit::list_screen::{ListScreen};
+use lectern_tui_kit::operation::{Live, LiveData as _, Ticket};
+use lectern_tui_kit::{placeholders, text};
+use lectern_tui_kit::program::{concerns};
+use lectern_tui_kit::remote::{RequestId};
+use lectern_tui_kit::render_context::{Canvas};
+use lectern_tui_kit::screen::{Screen, Unsaved};
+use lectern_tui_kit::widgets::{Outcome, Part};
 use pages::{Pages, Reload};
+use ratatui::layout::{Rect};
+use ratatui::text::{Line};
 use rows::{TOTAL_COLUMNS, columns};
-use typing::Typing;
+use super::{GradebookCsv, ScoresCsv, form};
+use super::statistics::{StatisticsScreen};
+use typing::{Typing};
 
 /// The course tab that shows the gradebook.
 pub struct GradebookSection {
@@ -332,7 +328,7 @@ impl Screen<Instructor> for GradebookSection {
                     cx.push(bulk::screen::curve(&hw, column.points_possible));
                 }
             }
-            GROUPS => cx.push(screen_of(Groups { course: self.course.clone() })),
+            GROUPS => cx.push(ListScreen::new(Groups { course: self.course.clone() })),
             FORMULAS => cx.push(ListScreen::new(Formulas::new(&self.course))),
             EXPLAIN_GRADE => {
                 if let Some(student) = self.grid.selected().and_then(|row| row.student.as_ref()) {
