@@ -1,5 +1,6 @@
 //! Fault tests: nodes that stop, lag or have a wrong clock, lost replies, and reused idempotency keys.
 
+use lectern_client::Reason;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -158,7 +159,7 @@ async fn requests_with_same_idempotency_key_create_one_submission() {
     let id = |response: v1::SubmitResponse| response.submission.expect("submitted").submission_id;
     assert_eq!(id(one.expect("accepted")), id(two.expect("accepted")));
     let reused = first.call_with_key(&key, submit_request("something else")).await.expect_err("another request");
-    assert!(reused.is_refused_for("KEY_REUSED"), "{reused:?}");
+    assert!(reused.is_refused_for(Reason::KeyReused), "{reused:?}");
     let attempts = tokio::task::spawn_blocking(move || class.attempts(&class.student, "cs101/hw1"));
     assert_eq!(attempts.await.expect("counted"), 1);
 }
@@ -477,7 +478,7 @@ fn student_cannot_obtain_a_classmates_chunk_by_knowing_its_digest() {
         assert_eq!(missing, [0], "the response doesn't reveal that the content exists");
         let request = v1::SubmitRequest { pledge_id: pledge.pledge_id, ..submit_request("") };
         let refused = thief.call(request).await.expect_err("the content was never uploaded");
-        assert!(refused.is_refused_for("CHUNKS_MISSING"), "{refused:?}");
+        assert!(refused.is_refused_for(Reason::ChunksMissing), "{refused:?}");
     });
 }
 

@@ -1,5 +1,6 @@
 //! Tests support for spreadsheet files, Word documents and other systems' gradebooks, using the real programs.
 
+use lectern_client::Reason;
 use std::fs;
 use std::io::{Cursor, Write as _};
 
@@ -90,6 +91,6 @@ fn rendering_a_page_requires_read_access() {
         runtime.block_on(student.call(request))
     };
     assert!(draw("drawn", 2).expect("released material renders").png.starts_with(b"\x89PNG"));
-    assert!(draw("drawn", 99).expect_err("page 99 is out of range").is_refused_for("UNREADABLE_FILE"));
-    assert!(draw("undrawn", 1).expect_err("the material is not released").is_refused_for("NOT_FOUND"));
+    assert!(draw("drawn", 99).expect_err("page 99 is out of range").is_refused_for(Reason::UnreadableFile));
+    assert!(draw("undrawn", 1).expect_err("the material is not released").is_refused_for(Reason::NotFound));
 }

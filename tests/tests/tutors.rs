@@ -1,5 +1,6 @@
 //! Tests running several tutors: failover, per-student limits, registration and metrics.
 
+use lectern_client::Reason;
 use std::fs;
 
 use lectern_client::{Client, ClientOptions, Secret, v1};
@@ -123,7 +124,7 @@ fn delegation_token_only_reads_one_material() {
         runtime.block_on(delegated_client.call(pages))
     };
     assert_eq!(read("notes").expect("the delegated token can read the source material").total_pages, 1);
-    assert!(read("solutions").expect_err("other materials are out of scope").is_refused_for("NOT_FOUND"));
+    assert!(read("solutions").expect_err("other materials are out of scope").is_refused_for(Reason::NotFound));
     let create_token = v1::CreateTokenRequest { name: "for a year".into(), ..Default::default() };
     let refused =
         runtime.block_on(delegated_client.call(create_token)).expect_err("a delegated token cannot create tokens");

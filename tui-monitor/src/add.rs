@@ -1,5 +1,6 @@
 //! The `add` subcommand. It prints the command to run on a new machine to make it join the cluster.
 
+use lectern_client::Reason;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
@@ -105,7 +106,7 @@ fn check(cluster: &Cluster, kind: Kind) -> Result<()> {
     let leader = cluster.leader.and_then(|leader| cluster.nodes.get(&leader));
     let leader = &leader.ok_or_else(|| orders::no_leader_error(cluster))?.status;
     let refuse = |message: String, advice| {
-        Err(Error::refused(Code::FailedPrecondition, "MEMBERSHIP", message).with_advice(advice))
+        Err(Error::refused(Code::FailedPrecondition, Reason::Membership, message).with_advice(advice))
     };
     if cluster.feature_level < MIN_FEATURE_LEVEL {
         let message =

@@ -1,5 +1,6 @@
 //! The `members` subcommand, which shows the cluster's members, their health, the next planned change and past changes.
 
+use lectern_client::Reason;
 use lectern_cli::cluster::{Cluster, Member, member_status_label};
 use lectern_cli::json as shared;
 use lectern_proto::v1::{self, Membership};
@@ -15,7 +16,7 @@ use crate::orders::{explain_no_leader, sentence};
 pub async fn list(session: &Session) -> Result<()> {
     let cluster = Cluster::fetch(session.client()).await?;
     let Some(membership) = &cluster.membership else {
-        return Err(Error::unavailable("NOT_KNOWN", "no node knows the members of the cluster yet"));
+        return Err(Error::unavailable(Reason::NotKnown, "no node knows the members of the cluster yet"));
     };
     session.show(json(&cluster, membership), || describe(&cluster, membership))
 }

@@ -1,6 +1,7 @@
 //! The `drain`, `restore`, `remove` and `transfer-leader` subcommands. Each subcommand gets a preview from the leader,
 //! asks the user to confirm, makes the change, and optionally waits for the change to complete.
 
+use lectern_client::Reason;
 use std::time::{Duration, Instant};
 
 use lectern_cli::cluster::Cluster;
@@ -61,7 +62,7 @@ fn successor(cluster: &Cluster) -> Result<u64> {
     let furthest = eligible.max_by_key(|(_, node)| node.status.last_index);
     furthest.map(|(number, _)| *number).ok_or_else(|| {
         let message = "no other voter can take over: none answers, or they are drained";
-        Error::refused(Code::FailedPrecondition, "NO_SUCCESSOR", message)
+        Error::refused(Code::FailedPrecondition, Reason::NoSuccessor, message)
     })
 }
 
@@ -83,7 +84,7 @@ pub async fn explain_no_leader<T>(outcome: Result<T>, session: &Session) -> Resu
 pub fn no_leader_error(cluster: &Cluster) -> Error {
     let (voters, up) = cluster.voter_counts();
     if up * 2 > voters {
-        return Error::unavailable("NO_LEADER", "no majority of the nodes reports one leader");
+        return Error::unavailable(Reason::NoLeader, "no majority of the nodes reports one leader");
     }
     let silent =
         cluster.voters().into_iter().filter(|number| !cluster.nodes.get(number).is_some_and(|it| it.reachable));
@@ -93,7 +94,7 @@ pub fn no_leader_error(cluster: &Cluster) -> Error {
         many => (format!("nodes {} are silent", many.join(", ")), "them"),
     };
     let answers = if up == 1 { "answers" } else { "answer" };
-    Error::unavailable("NO_QUORUM", format!("no majority: {up} of {voters} voters {answers}; {who}")).with_advice(format!(
+    Error::unavailable(Reason::NoQuorum, format!("no majority: {up} of {voters} voters {answers}; {who}")).with_advice(format!(
         "start {them} again: nothing that was acknowledged is lost; if they are gone for good, `lectern-server recover \
          --help` explains how to continue with one node"
     ))
@@ -104,7 +105,7 @@ pub fn confirm(question: &str) -> Result<()> {
     if input::confirm(question)? {
         return Ok(());
     }
-    Err(Error::refused(Code::Cancelled, "DECLINED", "nothing was changed"))
+    Err(Error::refused(Code::Cancelled, Reason::Declined, "nothing was changed"))
 }
 
 /// Waits until a node has joined the cluster in the role given by `standing`, which is either learner or voter.
@@ -166,7 +167,7 @@ async fn wait_until(
 /// still happen.
 fn timeout_error(node: u64, timeout: Duration, cluster: &Cluster) -> Error {
     let waited = format!("it was not done after {}", text::span(timeout.as_secs()));
-    let not_yet = |why: String| Error::unavailable("NOT_YET", format!("{waited}{why}"));
+    let not_yet = |why: String| Error::unavailable(Reason::NotYet, format!("{waited}{why}"));
     match cluster.member(node) {
         _ if cluster.nodes.is_empty() => not_yet(": no node answers".into()),
         _ if cluster.leader.is_none() => {

@@ -1,5 +1,6 @@
 //! The `purge` subcommand, which makes all nodes remove deleted data from their files and waits until they finish.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -41,7 +42,7 @@ pub async fn run(within: Duration, session: &Session) -> Result<()> {
         if started.elapsed() >= within || last_busy.elapsed() >= SILENCE {
             let lines: Vec<String> = pending.iter().map(|(node, step)| format!("node {node}: {step}")).collect();
             let lines = if lines.is_empty() { "no node answers".to_owned() } else { lines.join("; ") };
-            return Err(Error::unavailable("NOT_YET", format!("the purge is not finished ({lines})"))
+            return Err(Error::unavailable(Reason::NotYet, format!("the purge is not finished ({lines})"))
                 .with_advice("each node continues by itself; `lectern-monitor status --json` shows its progress"));
         }
         tokio::time::sleep(POLL).await;

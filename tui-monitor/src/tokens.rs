@@ -1,5 +1,6 @@
 //! The `members token` subcommands, which manage the tokens that new nodes use to join the cluster.
 
+use lectern_client::Reason;
 use std::time::Duration;
 
 use lectern_cli::account::revoked_note;
@@ -127,11 +128,11 @@ fn resolve_id(tokens: &[v1::JoinToken], prefix: &str) -> Result<String> {
         (Some(id), None) => Ok(id.clone()),
         (Some(_), Some(_)) => {
             let message = format!("several ids begin with `{prefix}`; give more characters");
-            Err(Error::refused(Code::InvalidArgument, "NOT_FOUND", message))
+            Err(Error::refused(Code::InvalidArgument, Reason::NotFound, message))
         }
         (None, _) => {
             let message = format!("no token's id begins with `{prefix}`");
-            Err(Error::refused(Code::NotFound, "NOT_FOUND", message))
+            Err(Error::refused(Code::NotFound, Reason::NotFound, message))
         }
     }
 }

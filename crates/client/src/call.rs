@@ -3,6 +3,7 @@
 //! Each failed attempt is classified as a `FailureKind`. A write that may have been applied is retried with the same
 //! idempotency key. A write that creates a secret has no key, so it is only retried if it definitely wasn't applied.
 
+use crate::Reason;
 use std::error::Error;
 use std::io;
 use std::time::Duration;
@@ -140,7 +141,7 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
     if bytes > MAX_REQUEST_BYTES {
         let (size, limit) = (bytes.div_ceil(1 << 20), MAX_REQUEST_BYTES >> 20);
         let message = format!("this is {size} MiB, and a request can have {limit} MiB; send less at a time");
-        return Err(ClientError::refused(Code::InvalidArgument, "TOO_LARGE", message));
+        return Err(ClientError::refused(Code::InvalidArgument, Reason::TooLarge, message));
     }
     client.discover();
     let options = client.options();
@@ -181,7 +182,7 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
             client.update_link(|link| link.down(&failure.message));
             return Err(deadline_error(client, &state, &failure, raw).await);
         }
-        busy = Some(failure).filter(|failure| failure.reason == "BUSY");
+        busy = Some(failure).filter(|failure| failure.reason == Reason::Busy.as_str());
         tokio::time::sleep(pause).await;
     }
 }
@@ -266,7 +267,7 @@ fn fatal_error(
 /// tried again.
 fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &mut RetryState) {
     client.update_link(|link| link.retrying(std::time::Instant::now(), &failure.message));
-    if failure.reason == "BUSY" {
+    if failure.reason == Reason::Busy.as_str() {
         return;
     }
     client.nodes().forget_leader(&node.address);

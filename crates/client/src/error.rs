@@ -1,5 +1,6 @@
 //! The client's error type, with advice for the user and an exit code for each error.
 
+use crate::Reason;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -129,19 +130,19 @@ impl ClientError {
     }
 
     /// Creates a refusal locally, without calling the cluster. Use the code and reason that the cluster would return.
-    pub fn refused(code: Code, reason: &str, message: impl Into<String>) -> Self {
-        let (reason, message) = (reason.to_owned(), message.into());
+    pub fn refused(code: Code, reason: Reason, message: impl Into<String>) -> Self {
+        let (reason, message) = (reason.as_str().to_owned(), message.into());
         Self::Refused { code, reason, message, metadata: BTreeMap::new(), rows: Vec::new() }
     }
 
     /// Creates an error for a request that no node responded to.
     pub fn unreachable(message: impl Into<String>) -> Self {
-        Self::unavailable(UNREACHABLE, message)
+        Self::unavailable(Reason::Unreachable, message)
     }
 
     /// Creates an `Unreachable` error with the given reason, for a request that no node could handle in time.
-    pub fn unavailable(reason: &str, message: impl Into<String>) -> Self {
-        Self::Unreachable { reason: reason.into(), message: message.into(), advice: None }
+    pub fn unavailable(reason: Reason, message: impl Into<String>) -> Self {
+        Self::Unreachable { reason: reason.as_str().into(), message: message.into(), advice: None }
     }
 
     /// Creates an error for a write whose response was lost. `key` is the write's idempotency key.
@@ -208,13 +209,18 @@ impl ClientError {
     }
 
     /// Returns true if this error is a refusal with the given reason.
-    pub fn is_refused_for(&self, reason: &str) -> bool {
-        matches!(self, Self::Refused { reason: actual, .. } if actual == reason)
+    pub fn is_refused_for(&self, reason: Reason) -> bool {
+        matches!(self, Self::Refused { .. }) && self.has_reason(reason)
+    }
+
+    /// Returns true if this error, of whatever kind, has the given reason.
+    pub fn has_reason(&self, reason: Reason) -> bool {
+        self.reason() == reason.as_str()
     }
 
     /// Returns true if the server doesn't implement the call, for example because it runs an older release.
     pub fn is_unknown_call(&self) -> bool {
-        self.is_refused_for("UNIMPLEMENTED")
+        self.is_refused_for(Reason::Unimplemented)
             || matches!(self, Self::Unreachable { message, .. } if message.contains(UNKNOWN_CALL))
     }
 

@@ -48,6 +48,7 @@ pub mod outbox;
 mod partial_file;
 pub mod private_file;
 mod profile;
+mod reason;
 pub mod receipt;
 mod retry;
 mod save;
@@ -78,6 +79,7 @@ pub use local::{
 pub use operator::OperatorKey;
 pub use options::ClientOptions;
 pub use profile::{ClusterIds, ClusterTrust, DEFAULT_PROFILE, Identity, Overrides, Profile, Profiles, SavedToken};
+pub use reason::Reason;
 pub use retry::{CreatedSecret, ListedSecret, RetryJournal, WriteOutcome};
 pub use save::{Destination, Saved, save};
 pub use secret::Secret;

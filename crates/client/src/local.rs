@@ -1,5 +1,6 @@
 //! Prepares local files for upload: lists them, normalises their names and computes their digests.
 
+use crate::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::fmt;
@@ -249,7 +250,7 @@ fn check_limits(files: &[LocalFile]) -> Result<(), ClientError> {
         let count = files.len();
         let message =
             format!("{count} files are too many for one upload; send at most {MAX_FILES}, or pack some together");
-        return Err(ClientError::refused(Code::ResourceExhausted, "TOO_MANY", message));
+        return Err(ClientError::refused(Code::ResourceExhausted, Reason::TooMany, message));
     }
     let mut total = 0;
     for file in files {
@@ -439,7 +440,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let file = LocalFile::named(dir.path().join("large"), "large");
         File::create(&file.path).unwrap().set_len(MAX_FILE_BYTES).unwrap();
-        for (count, reason) in [(11, "TOO_LARGE"), (MAX_FILES + 1, "TOO_MANY")] {
+        for (count, reason) in [(11, Reason::TooLarge), (MAX_FILES + 1, Reason::TooMany)] {
             let error = declare(&vec![file.clone(); count], &|_| panic!("a file was read")).await.unwrap_err();
             assert!(error.is_refused_for(reason), "{error}");
         }

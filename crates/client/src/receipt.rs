@@ -126,9 +126,9 @@ fn path_component(name: &str) -> String {
 /// Converts a receipt error into a refusal. Each kind of error gets its own reason.
 pub fn to_client_error(error: &ReceiptError) -> ClientError {
     let reason = match error {
-        ReceiptError::NotAReceipt(_) => "NOT_A_RECEIPT",
-        ReceiptError::UnknownKey(_) => "RECEIPT_KEY_UNKNOWN",
-        ReceiptError::Changed => "RECEIPT_CHANGED",
+        ReceiptError::NotAReceipt(_) => crate::Reason::NotAReceipt,
+        ReceiptError::UnknownKey(_) => crate::Reason::ReceiptKeyUnknown,
+        ReceiptError::Changed => crate::Reason::ReceiptChanged,
     };
     ClientError::refused(Code::DataLoss, reason, error.to_string())
 }

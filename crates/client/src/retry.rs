@@ -13,6 +13,7 @@
 //!
 //! Submissions use a separate journal (see `submit.rs`).
 
+use crate::Reason;
 use std::any::Any;
 use std::fs::{self, File};
 use std::io::{Read as _, Seek as _, Write as _};
@@ -176,7 +177,7 @@ impl RetryJournal {
             }
             Err(error) => {
                 // A node can fail with an internal error after it has created the secret.
-                let may_exist = matches!(error, ClientError::OutcomeUnknown { .. }) || error.is_refused_for("INTERNAL");
+                let may_exist = matches!(error, ClientError::OutcomeUnknown { .. }) || error.is_refused_for(Reason::Internal);
                 if may_exist {
                     entry.sync();
                 } else {

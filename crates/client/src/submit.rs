@@ -9,6 +9,7 @@
 //! The journal is deleted once the cluster has responded. If the disk is full, the work is submitted without a journal
 //! and the caller is notified.
 
+use crate::Reason;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -225,8 +226,8 @@ pub(crate) async fn submit_with_journal(
             }
             Err(error) => {
                 let changed =
-                    matches!(error, ClientError::DigestMismatch { .. }) || error.is_refused_for("DIGEST_MISMATCH");
-                if changed || error.is_refused_for(conflicts::NEWER_WORK) {
+                    matches!(error, ClientError::DigestMismatch { .. }) || error.is_refused_for(Reason::DigestMismatch);
+                if changed || error.is_refused_for(Reason::NewerWork) {
                     withdraw(client, &journal.keys.pledge_id).await;
                 }
                 withdraw_if_behind(client, &error, &journal.keys).await;
@@ -255,15 +256,15 @@ async fn withdraw(client: &Client, pledge_id: &str) {
 
 /// Withdraws the pledge if a git push was refused because another submission arrived first.
 async fn withdraw_if_behind(client: &Client, error: &ClientError, keys: &Keys) {
-    if error.is_refused_for("STALE_REVISION") {
+    if error.is_refused_for(Reason::StaleRevision) {
         withdraw(client, &keys.pledge_id).await;
     }
 }
 
 /// Returns true if `error` means that the pledge has expired or that the journal's keys are no longer usable.
 fn must_start_over(error: &ClientError, resumed: bool) -> bool {
-    let is_stale_journal = || ["NOT_FOUND", "KEY_REUSED", "WRONG_STATE"].iter().any(|it| error.is_refused_for(it));
-    error.is_refused_for("UPLOAD_EXPIRED") || (resumed && is_stale_journal())
+    let is_stale_journal = || [Reason::NotFound, Reason::KeyReused, Reason::WrongState].into_iter().any(|it| error.is_refused_for(it));
+    error.is_refused_for(Reason::UploadExpired) || (resumed && is_stale_journal())
 }
 
 async fn try_submit(
@@ -283,7 +284,7 @@ async fn try_submit(
         match upload_missing(client, session.upload_id, work, on_stage).await {
             // Submitting consumes the upload. A missing upload may therefore mean that an earlier submit call succeeded
             // but its response was lost. Submitting with the same key below returns that response.
-            Err(error) if error.is_refused_for("NOT_FOUND") => {}
+            Err(error) if error.is_refused_for(Reason::NotFound) => {}
             result => result?,
         }
         if let Some(item) = queued {
@@ -293,7 +294,7 @@ async fn try_submit(
     }
     for _ in 1..MAX_SUBMIT_CALLS {
         match submit(client, &journal.keys, work, on_stage).await {
-            Err(error) if error.is_refused_for("CHUNKS_MISSING") && !work.files.is_empty() => {
+            Err(error) if error.is_refused_for(Reason::ChunksMissing) && !work.files.is_empty() => {
                 // Retrying with the same key would only return the same refusal, so use a new key.
                 journal.keys.submit_key = new_key();
                 journal.save(on_stage);

@@ -1,5 +1,6 @@
 //! Sends questions to the cluster's first available tutor, and formats the citations in the tutor's answers.
 
+use crate::Reason;
 use std::time::Duration;
 
 use lectern_proto::v1;
@@ -140,9 +141,9 @@ impl Client {
             }
             .await;
             match result {
-                Err(error) if error.is_refused_for("BUSY") => busy = Some(error),
+                Err(error) if error.is_refused_for(Reason::Busy) => busy = Some(error),
                 // Treat a tutor with an internal error as unavailable, and try the next one.
-                Err(error) if error.is_transient() || error.is_refused_for("INTERNAL") => unavailable = error,
+                Err(error) if error.is_transient() || error.is_refused_for(Reason::Internal) => unavailable = error,
                 result => return result,
             }
         }
@@ -164,7 +165,7 @@ impl Client {
     async fn connect_to_tutor(&self, tutor: &v1::Tutor) -> Result<Channel, ClientError> {
         let address = &tutor.address;
         let unreachable = |message: String| {
-            ClientError::unavailable(TUTOR_AWAY, format!("cannot reach the tutor at {address}: {message}"))
+            ClientError::unavailable(Reason::TutorAway, format!("cannot reach the tutor at {address}: {message}"))
         };
         let on_this_machine = address
             .parse::<ClusterAddress>()
@@ -194,7 +195,7 @@ impl Client {
 }
 
 fn no_tutor(advice: &str) -> ClientError {
-    ClientError::refused(Code::FailedPrecondition, "NO_TUTOR", format!("no tutor is running; {advice}"))
+    ClientError::refused(Code::FailedPrecondition, Reason::NoTutor, format!("no tutor is running; {advice}"))
 }
 
 /// Converts the gRPC status of a failed tutor call into a client error.
@@ -204,7 +205,7 @@ fn tutor_error(status: &Status) -> ClientError {
     }
     // A status without a reason comes from the transport rather than from the tutor.
     let message = if status.message().is_empty() { status.code().description() } else { status.message() };
-    ClientError::unavailable(TUTOR_AWAY, format!("the connection to the tutor broke: {message}"))
+    ClientError::unavailable(Reason::TutorAway, format!("the connection to the tutor broke: {message}"))
 }
 
 #[cfg(test)]
@@ -255,6 +256,6 @@ mod tests {
         }
         let details = ErrorDetails::with_error_info("BUSY", "lectern", []);
         let busy_status = Status::with_error_details(Code::ResourceExhausted, "too many wait", details);
-        assert!(tutor_error(&busy_status).is_refused_for("BUSY"));
+        assert!(tutor_error(&busy_status).is_refused_for(Reason::Busy));
     }
 }

@@ -1,6 +1,7 @@
 //! Uploads files in chunks. Missing chunks are sent concurrently. After an error, the upload is retried as long as it
 //! keeps making progress.
 
+use crate::Reason;
 use std::collections::VecDeque;
 use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
@@ -76,7 +77,7 @@ pub async fn upload(
         let error = match put_all(caller, concurrency, &upload, missing, sources, &mut totals, progress).await {
             // The session is fetched again below, to confirm that all chunks arrived.
             Ok(()) => None,
-            Err(error) if error.is_transient() || error.is_refused_for("INTERNAL") => Some(error),
+            Err(error) if error.is_transient() || error.is_refused_for(Reason::Internal) => Some(error),
             Err(error) => return Err(error),
         };
         if totals.bytes_done > before {
@@ -128,7 +129,7 @@ pub async fn upload_declared(
 
 /// Returns the error for a server response that lacks a required field.
 pub(crate) fn malformed(field: &str) -> ClientError {
-    ClientError::refused(tonic::Code::Internal, "INTERNAL", format!("the server's answer lacks {field}"))
+    ClientError::refused(tonic::Code::Internal, Reason::Internal, format!("the server's answer lacks {field}"))
 }
 
 fn missing_chunks(upload: &v1::Upload) -> VecDeque<MissingChunk> {

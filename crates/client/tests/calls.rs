@@ -1,5 +1,6 @@
 //! Tests unary calls against nodes that lose replies, have no leader, hang or crash.
 
+use lectern_client::Reason;
 use std::time::Duration;
 
 use crate::support::{Cluster, Fault};
@@ -97,7 +98,7 @@ async fn refusal_is_not_retried() {
     let cluster = Cluster::start(1);
     cluster.fail::<v1::RevokeTokenRequest>([Fault::Refuse(Code::PermissionDenied, "WRONG_ROLE")]);
     let error = cluster.client(&[0]).call(revoke()).await.unwrap_err();
-    assert!(error.is_refused_for("WRONG_ROLE"), "{error:?}");
+    assert!(error.is_refused_for(Reason::WrongRole), "{error:?}");
     assert_eq!((error.exit_code(), cluster.received::<v1::RevokeTokenRequest>().len()), (1, 1));
     cluster.fail::<v1::RevokeTokenRequest>([Fault::Refuse(Code::ResourceExhausted, "QUOTA_EXCEEDED")]);
     assert_eq!(cluster.client(&[0]).call(revoke()).await.unwrap_err().exit_code(), 1);
@@ -159,7 +160,7 @@ async fn call_fails_without_quorum() {
     let mut error = client.call(revoke()).await.unwrap_err();
     // On a busy machine, an attempt can time out before it is refused. The client then rightly can't tell the outcome.
     for _ in 0..3 {
-        if error.reason() == "OUTCOME_UNKNOWN" {
+        if error.has_reason(Reason::OutcomeUnknown) {
             error = client.call(revoke()).await.unwrap_err();
         }
     }
@@ -179,7 +180,7 @@ async fn lost_majority_is_reported_as_no_quorum() {
     // Retry, because the client waits only one second for the remaining node's status. On a busy machine, the node may
     // need longer.
     for _ in 0..3 {
-        if error.reason() == "UNREACHABLE" {
+        if error.has_reason(Reason::Unreachable) {
             error = client.call(v1::WhoAmIRequest {}).await.unwrap_err();
         }
     }
@@ -234,7 +235,7 @@ async fn oversized_request_is_not_sent() {
     let cluster = Cluster::start(1);
     let request = v1::RevokeTokenRequest { token_id: "x".repeat(lectern_proto::MAX_REQUEST_BYTES) };
     let error = cluster.client(&[0]).call(request).await.unwrap_err();
-    assert!(error.is_refused_for("TOO_LARGE") && error.exit_code() == 1, "{error}");
+    assert!(error.is_refused_for(Reason::TooLarge) && error.exit_code() == 1, "{error}");
     assert!(cluster.received::<v1::RevokeTokenRequest>().is_empty());
 }
 
@@ -264,11 +265,11 @@ async fn token_is_only_sent_to_its_issuer() {
         let client = signed_in_to(issuer);
         cluster.fail::<v1::WhoAmIRequest>([Fault::Refuse(Code::Unauthenticated, "NOT_SIGNED_IN")]);
         let error = client.call(v1::WhoAmIRequest {}).await.unwrap_err();
-        assert!(error.is_refused_for("OTHER_CLUSTER") && error.exit_code() == 3, "{error:?}");
+        assert!(error.is_refused_for(Reason::OtherCluster) && error.exit_code() == 3, "{error:?}");
         assert!(error.to_string().contains(&cluster.world().addresses[0]), "{error}");
-        assert!(client.call(revoke()).await.unwrap_err().is_refused_for("OTHER_CLUSTER"));
+        assert!(client.call(revoke()).await.unwrap_err().is_refused_for(Reason::OtherCluster));
         let mut events = client.watch(0, Vec::new());
-        assert!(events.next().await.unwrap().unwrap_err().is_refused_for("OTHER_CLUSTER"));
+        assert!(events.next().await.unwrap().unwrap_err().is_refused_for(Reason::OtherCluster));
         client.call(sign_in()).await.unwrap();
         client.set_token(Some(lectern_client::Secret::new("lct_2")));
         client.call(v1::WhoAmIRequest {}).await.unwrap();
@@ -328,5 +329,5 @@ async fn recognises_unknown_call() {
     let cluster = Cluster::start(1);
     let error = cluster.client(&[0]).call(v1::GetHistoryRequest::default()).await.unwrap_err();
     assert!(error.is_unknown_call(), "{error:?}");
-    assert!(!ClientError::unavailable("NO_LEADER", "there is no leader").is_unknown_call());
+    assert!(!ClientError::unavailable(Reason::NoLeader, "there is no leader").is_unknown_call());
 }

@@ -1,5 +1,6 @@
 //! Tests the retry journal by rerunning commands whose responses were lost.
 
+use lectern_client::Reason;
 use crate::support::{Cluster, Fault};
 use lectern_client::{Client, ClientError, CreatedSecret, Dirs, ListedSecret, RetryJournal, WriteOutcome, v1};
 
@@ -91,7 +92,7 @@ async fn rerun_succeeds_when_deletion_was_already_applied() {
     let client = cluster.client(&[0]);
     delete(&client).await.unwrap();
     assert!(
-        delete(&client).await.unwrap_err().is_refused_for("NOT_FOUND"),
+        delete(&client).await.unwrap_err().is_refused_for(Reason::NotFound),
         "repeating an acknowledged delete is a new request"
     );
     assert_eq!(fixture.pending_writes(), 0);

@@ -1,5 +1,6 @@
 //! Tests uploads, submissions, downloads and watches against nodes that drop streams or crash.
 
+use lectern_client::Reason;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -184,7 +185,7 @@ async fn pledge_is_kept_when_cluster_disks_are_full() {
     let client = cluster.client(&[0]);
     cluster.fail::<v1::PutChunkRequest>(std::iter::repeat_n(Fault::Refuse(Code::ResourceExhausted, "DISKS_FULL"), 400));
     let error = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap_err();
-    assert!(error.is_refused_for("DISKS_FULL") && fixture.journals() == 1, "{error:?}");
+    assert!(error.is_refused_for(Reason::DisksFull) && fixture.journals() == 1, "{error:?}");
     cluster.heal();
     let outcome = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
     assert!(outcome.resumed && outcome.submission.is_some());
@@ -248,7 +249,7 @@ async fn rerun_does_not_duplicate_file_submission() {
 async fn undeletable_outbox_item_is_submitted_once() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
     let item = outbox.queue(&homework(vec![fixture.file("a", b"1")]), &unavailable).await.unwrap();
     // Replace the item's file with a directory, so that deleting the file fails even for root.
     let item_path = fixture.path("state/outbox").join(&item.id).join("item.json");
@@ -265,13 +266,13 @@ async fn undeletable_outbox_item_is_submitted_once() {
 async fn queued_work_does_not_replace_newer_submission() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
     let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
     // The fake cluster's time is always 7 ms, so an attempt at 8 ms is newer than the queued item.
     let attempt = |submitted_at_ms| v1::Submission { attempt: 1, submitted_at_ms, ..Default::default() };
     cluster.world().attempts = vec![attempt(8)];
     let refused = outbox.send(&client, &item, &|_| {}).await.unwrap_err();
-    assert!(refused.is_refused_for("NEWER_WORK") && refused.to_string().contains("attempt 1"), "{refused}");
+    assert!(refused.is_refused_for(Reason::NewerWork) && refused.to_string().contains("attempt 1"), "{refused}");
     assert!(!outbox.can_auto_send(&outbox.find(&item.id).unwrap()));
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 0);
     // Attempt 1 is an earlier submission of the queued item, and its reply was lost. Sending the item succeeds even
@@ -293,7 +294,7 @@ async fn queued_work_does_not_replace_newer_submission() {
 async fn outbox_detects_newer_work_despite_clock_change() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
     let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
     let item_path = fixture.path("state/outbox").join(&item.id).join("item.json");
     // Simulate a clock that was two hours ahead when the work was queued.
@@ -302,7 +303,7 @@ async fn outbox_detects_newer_work_despite_clock_change() {
     fs::write(&item_path, ahead(ahead(text, item.queued_at_ms), item.newest_at_ms)).unwrap();
     cluster.world().attempts = vec![v1::Submission { attempt: 1, submitted_at_ms: 8, ..Default::default() }];
     let refused = outbox.send(&client, &outbox.find(&item.id).unwrap(), &|_| {}).await.unwrap_err();
-    assert!(refused.is_refused_for("NEWER_WORK"), "{refused}");
+    assert!(refused.is_refused_for(Reason::NewerWork), "{refused}");
 }
 
 /// Another machine submitted the same work as the queued item, and then submitted a better version.
@@ -310,7 +311,7 @@ async fn outbox_detects_newer_work_despite_clock_change() {
 async fn queued_duplicate_does_not_replace_later_version() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
     let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
     let attempt = |attempt, text: &str| {
         let text = text.to_owned();
@@ -318,7 +319,7 @@ async fn queued_duplicate_does_not_replace_later_version() {
     };
     cluster.world().attempts = vec![attempt(1, "see file"), attempt(2, "better")];
     let refused = outbox.send(&client, &item, &|_| {}).await.unwrap_err();
-    assert!(refused.is_refused_for("NEWER_WORK") && refused.to_string().contains("attempt 2"), "{refused}");
+    assert!(refused.is_refused_for(Reason::NewerWork) && refused.to_string().contains("attempt 2"), "{refused}");
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 0);
 }
 
@@ -326,7 +327,7 @@ async fn queued_duplicate_does_not_replace_later_version() {
 async fn outbox_detects_newer_work_during_upload() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
     let item = outbox.queue(&homework(vec![fixture.file("a", b"1")]), &unavailable).await.unwrap();
     let newer = v1::Submission { attempt: 1, submitted_at_ms: 8, ..Default::default() };
     let submit_newer_work = |stage: Stage<'_>| {
@@ -335,7 +336,7 @@ async fn outbox_detects_newer_work_during_upload() {
         }
     };
     let refused = outbox.send(&client, &item, &submit_newer_work).await.unwrap_err();
-    assert!(refused.is_refused_for("NEWER_WORK") && outbox.contains(&item), "{refused}");
+    assert!(refused.is_refused_for(Reason::NewerWork) && outbox.contains(&item), "{refused}");
     assert_eq!(
         (cluster.applied_count::<v1::SubmitRequest>(), cluster.received::<v1::WithdrawPledgeRequest>().len()),
         (0, 1)
@@ -347,7 +348,7 @@ async fn outbox_detects_newer_work_during_upload() {
 async fn sent_item_does_not_block_next_item() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
     for text in ["old", "new"] {
         let work = NewSubmission { text: text.into(), ..homework(Vec::new()) };
         outbox.queue(&work, &unavailable).await.unwrap();
@@ -367,12 +368,12 @@ async fn sent_item_does_not_block_next_item() {
 async fn refused_item_is_not_resent_automatically() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let outbox = Outbox::new(&fixture.dirs(), "ada in C1");
-    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
     let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
     for (owner, is_auto_sent) in [("ada in C2", true), ("ada in C1", false)] {
         cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
         let sent = Outbox::new(&fixture.dirs(), owner).send(&cluster.client(&[0]), &item, &|_| {}).await;
-        assert!(sent.unwrap_err().is_refused_for("NO_ATTEMPTS_LEFT"));
+        assert!(sent.unwrap_err().is_refused_for(Reason::NoAttemptsLeft));
         assert_eq!(outbox.can_auto_send(&outbox.find(&item.id).unwrap()), is_auto_sent);
     }
 }
@@ -383,7 +384,7 @@ async fn journal_is_deleted_when_submission_is_refused() {
     cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
     let client = cluster.client(&[0]);
     let error = submit_work(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap_err();
-    assert!(error.is_refused_for("NO_ATTEMPTS_LEFT"));
+    assert!(error.is_refused_for(Reason::NoAttemptsLeft));
     assert_eq!(fixture.journals(), 0);
 }
 
@@ -431,7 +432,7 @@ async fn in_memory_keys_prevent_duplicate_submission() {
 async fn outbox_write_error_does_not_hide_server_refusal() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let outbox = Outbox::new(&fixture.dirs(), "ada in C1");
-    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
     let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
     // Replace the lock file with a directory, so that updating the outbox fails even for root.
     let lock = fixture.path("state/outbox/.lock");
@@ -439,7 +440,7 @@ async fn outbox_write_error_does_not_hide_server_refusal() {
     fs::create_dir(&lock).unwrap();
     cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
     let error = outbox.send(&cluster.client(&[0]), &item, &|_| {}).await.unwrap_err();
-    assert!(error.is_refused_for("NO_ATTEMPTS_LEFT"), "{error}");
+    assert!(error.is_refused_for(Reason::NoAttemptsLeft), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,5 +1,6 @@
 //! Reads a student's attempts and the versions of the starter files from the cluster.
 
+use lectern_client::Reason;
 use lectern_cli::coursework::assignment::accepts;
 use lectern_cli::coursework::{assignment, transfer};
 use lectern_proto::v1::{self, SubmissionType};
@@ -28,7 +29,7 @@ impl History {
         let request = v1::GetHistoryRequest { course, assignment: slug, user: user.into(), attempt, before: 0 };
         let (loaded, stores_packs) = match session.call(request.clone()).await {
             Ok(response) => (response, true),
-            Err(error) if error.is_unknown_call() || error.is_refused_for("WRONG_STATE") => {
+            Err(error) if error.is_unknown_call() || error.is_refused_for(Reason::WrongState) => {
                 (read_from_old_cluster(assignment, &request, session).await?, false)
             }
             Err(error) => return Err(error),

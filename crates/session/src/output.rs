@@ -181,6 +181,7 @@ fn bad_rows(error: &Error) -> &[BadRow] {
 
 #[cfg(test)]
 mod tests {
+    use lectern_client::Reason;
     use lectern_client::Code;
 
     use super::*;
@@ -191,7 +192,7 @@ mod tests {
 
     fn refusal() -> Error {
         let rows = vec![BadRow { location: EVIL.into(), message: EVIL.into() }];
-        match Error::refused(Code::InvalidArgument, "BAD_ROWS", EVIL) {
+        match Error::refused(Code::InvalidArgument, Reason::BadRows, EVIL) {
             Error::Refused { code, reason, message, metadata, .. } => {
                 Error::Refused { code, reason, message, metadata, rows }
             }
@@ -218,7 +219,7 @@ mod tests {
     #[test]
     fn shows_opening_time_in_user_time_zone() {
         let mut refusal =
-            Error::refused(Code::FailedPrecondition, "NOT_UNLOCKED", "`hw1` opens at 1970-01-01T00:00:00Z");
+            Error::refused(Code::FailedPrecondition, Reason::NotUnlocked, "`hw1` opens at 1970-01-01T00:00:00Z");
         if let Error::Refused { metadata, .. } = &mut refusal {
             metadata.insert("unlock_at_ms".into(), "0".into());
         }

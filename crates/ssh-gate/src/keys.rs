@@ -1,5 +1,6 @@
 //! Public key authentication: looks up keys for sshd, and signs in with the key that sshd verified.
 
+use lectern_client::Reason;
 use std::time::Duration;
 
 use lectern_client::{Client, v1};
@@ -39,7 +40,7 @@ pub async fn sign_in(client: &Client) -> Result<v1::SignInResponse> {
     loop {
         match client.call(request.clone()).await {
             Err(Error::OutcomeUnknown { .. }) if tries < MAX_SIGN_IN_ATTEMPTS => tries += 1,
-            Err(Error::OutcomeUnknown { message, .. }) => return Err(Error::unavailable("UNREACHABLE", message)),
+            Err(Error::OutcomeUnknown { message, .. }) => return Err(Error::unavailable(Reason::Unreachable, message)),
             answer => return answer,
         }
     }

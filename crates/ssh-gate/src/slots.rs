@@ -3,6 +3,7 @@
 //! A connection takes a slot by binding an abstract Unix socket name. Only one process can bind each name, and the
 //! kernel frees the name when the process exits, even after a crash.
 
+use lectern_client::Reason;
 use std::io::ErrorKind;
 use std::net::{IpAddr, Ipv6Addr};
 use std::os::linux::net::SocketAddrExt as _;
@@ -32,7 +33,7 @@ fn take_one(pool: &str, limit: u16, full_message: &str) -> Result<UnixDatagram> 
             taken => return taken.map_err(|error| Error::io("a socket", error)),
         }
     }
-    Err(Error::unavailable("BUSY", full_message).with_advice("try again in a moment"))
+    Err(Error::unavailable(Reason::Busy, full_message).with_advice("try again in a moment"))
 }
 
 #[cfg(test)]

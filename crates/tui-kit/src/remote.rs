@@ -1,6 +1,7 @@
 //! Tracks the loading state of a value fetched from the server: idle, loading, ready or failed. The old value stays
 //! available during a reload.
 
+use lectern_client::Reason;
 use std::fmt::Write as _;
 
 use lectern_client::ClientError;
@@ -29,13 +30,13 @@ impl Failure {
     }
 
     /// Returns whether the cluster refused the request with the given `reason`.
-    pub fn has_reason(&self, reason: &str) -> bool {
-        self.reason == reason
+    pub fn has_reason(&self, reason: Reason) -> bool {
+        self.reason == reason.as_str()
     }
 
     /// Returns true if the user must sign in again.
     pub fn is_session_ended(&self) -> bool {
-        self.has_reason("NOT_SIGNED_IN")
+        self.has_reason(Reason::NotSignedIn)
     }
 
     /// Joins the message and the advice into one sentence.

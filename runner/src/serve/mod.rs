@@ -21,6 +21,7 @@ mod processes;
 mod report;
 mod worker;
 
+use lectern_client::Reason;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -82,7 +83,7 @@ pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output
         let pause = match service.lease().await {
             Ok(pause) => pause,
             // During an upgrade, the cluster may not support checks yet.
-            Err(error) if error.is_transient() || error.is_refused_for("WRONG_STATE") => {
+            Err(error) if error.is_transient() || error.is_refused_for(Reason::WrongState) => {
                 tracing::warn!("the cluster cannot be asked for work: {error}");
                 RETRY_DELAY
             }

@@ -1,5 +1,6 @@
 //! Previews and describes how a change to the grading rules would affect a course's grades.
 
+use lectern_client::Reason;
 use lectern_cli::json;
 use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
@@ -136,7 +137,7 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
 /// error as an unreachable one, and a partly upgraded cluster refuses with `WRONG_STATE`. Both errors have other causes
 /// too, so this also checks the cluster's feature level.
 async fn is_too_old(error: &Error, session: &Session) -> bool {
-    (error.is_transient() || error.reason() == "WRONG_STATE")
+    (error.is_transient() || error.has_reason(Reason::WrongState))
         && session.has_feature_level(GRADING_RULES_LEVEL).await.is_ok_and(|has_level| !has_level)
 }
 

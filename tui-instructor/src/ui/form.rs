@@ -1,6 +1,7 @@
 //! A generic screen for a form that makes one change, such as editing a role, module, account or assignment. The user's
 //! input is kept until the server has accepted the change.
 
+use lectern_client::Reason;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -261,7 +262,7 @@ impl FormScreen {
         self.form.set_busy(false);
         match &self.on_conflict {
             // Fetch the latest version first. The conflict is reported once that version arrives.
-            Some(reload) if failure.has_reason("STALE_REVISION") => self.latest = Some(reload(cx)),
+            Some(reload) if failure.has_reason(Reason::StaleRevision) => self.latest = Some(reload(cx)),
             _ => cx.toast(Tone::Bad, failure.sentence()),
         }
         self.failure = Some(failure);

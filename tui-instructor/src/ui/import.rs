@@ -1,6 +1,7 @@
 //! The screen that previews an import or another bulk change. It lists every change and every rejected row. Applying
 //! the import saves exactly the listed changes.
 
+use lectern_client::Reason;
 use std::path::PathBuf;
 
 use lectern_proto::v1;
@@ -148,7 +149,7 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
             }
             Some(Err(failure)) => {
                 cx.toast(Tone::Bad, failure.sentence());
-                if failure.has_reason("STALE_REVISION") {
+                if failure.has_reason(Reason::StaleRevision) {
                     self.next_preview = self.preview.change.preview_again(cx);
                 }
                 self.failure = Some(failure);

@@ -1,5 +1,6 @@
 //! Reads the files of an import, and reports what becomes of their rows.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -30,7 +31,7 @@ pub fn display_name(path: &Path) -> String {
 /// Returns the `BAD_ROWS` error for a file that isn't the expected kind of table.
 #[allow(clippy::needless_pass_by_value, reason = "`map_err` passes the error by value")]
 pub fn bad_file(refused: FileError) -> Error {
-    Error::refused(Code::InvalidArgument, "BAD_ROWS", refused.to_string())
+    Error::refused(Code::InvalidArgument, Reason::BadRows, refused.to_string())
 }
 
 /// Returns a `BAD_ROWS` error that lists `rows`.

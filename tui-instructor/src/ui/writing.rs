@@ -1,6 +1,7 @@
 //! Lets the user edit a value as text in an external editor. If saving fails, the text is kept for the next edit. If
 //! someone else changes the value while the editor is open, the user is warned before overwriting that change.
 
+use lectern_client::Reason;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
@@ -77,7 +78,7 @@ impl<T: Clone> ExternalEdit<T> {
     pub fn answered(&mut self) {
         match (self.saving.take(), &mut self.draft) {
             (Some(Ok(())), draft) => *draft = None,
-            (Some(Err(failure)), Some((base, _))) if failure.has_reason("STALE_REVISION") => *base = None,
+            (Some(Err(failure)), Some((base, _))) if failure.has_reason(Reason::StaleRevision) => *base = None,
             _ => {}
         }
     }

@@ -5,6 +5,7 @@
 
 mod checks;
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -98,7 +99,7 @@ pub async fn run(session: &Session) -> Result<()> {
         return Ok(());
     }
     let message = format!("the cluster has {}", text::count(problems, "problem", "problems"));
-    Err(Error::refused(Code::FailedPrecondition, "UNHEALTHY", message)
+    Err(Error::refused(Code::FailedPrecondition, Reason::Unhealthy, message)
         .with_advice("follow the remedies, then check again"))
 }
 

@@ -1,5 +1,6 @@
 //! The `test run` subcommand. It runs the public tests on this machine, or on the server if they can't run here.
 
+use lectern_client::Reason;
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
@@ -92,7 +93,7 @@ async fn run_remotely(remote: &RemoteRun, tested: &Tested<'_>, session: &Session
     let finished = tokio::select! {
         finished = remote.finish(session, on_wait) => finished,
         Ok(()) = tokio::signal::ctrl_c() => {
-            Err(Error::refused(Code::Cancelled, "CANCELLED", "the run was cancelled, and nothing was submitted"))
+            Err(Error::refused(Code::Cancelled, Reason::Cancelled, "the run was cancelled, and nothing was submitted"))
         }
     };
     line.finish();
@@ -126,7 +127,7 @@ async fn show(found: &v1::Check, quota: Value, closing: &str, tested: &Tested<'_
         }
     }
     if tested.args.exit_code && check::is_failing(&check::summarise(report)) {
-        return Err(Error::refused(Code::FailedPrecondition, "TESTS_FAILED", "some tests failed"));
+        return Err(Error::refused(Code::FailedPrecondition, Reason::TestsFailed, "some tests failed"));
     }
     Ok(())
 }

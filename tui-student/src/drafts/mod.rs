@@ -12,6 +12,7 @@ pub mod version;
 
 pub use local::{Drafts, LOST_REVISION, LocalDraft, contains_text};
 
+use lectern_client::Reason;
 use std::fmt;
 
 use lectern_proto::v1;
@@ -54,7 +55,7 @@ pub async fn find(
     session: &Session,
 ) -> Result<Option<v1::DraftRevision>> {
     match get(assignment, revision, own, session).await {
-        Err(error) if error.is_refused_for("NOT_FOUND") => Ok(None),
+        Err(error) if error.is_refused_for(Reason::NotFound) => Ok(None),
         found => found.map(Some),
     }
 }

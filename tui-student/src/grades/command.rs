@@ -1,5 +1,6 @@
 //! The `grade list`, `explain`, `what-if`, `show` and `fetch` subcommands.
 
+use lectern_client::Reason;
 use lectern_cli::coursework::{source, transfer};
 use lectern_cli::deadlines::late_rule;
 use lectern_cli::grading::course_grade::{current_grade, final_grade};
@@ -89,7 +90,7 @@ async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Sessio
     let (grades, last_page) = fetch_all(course, session).await?;
     if let Some(unknown) = scores.iter().find(|it| !grades.iter().any(|row| row.assignment_slug == it.assignment)) {
         let message = format!("{course} has no assignment {}", unknown.assignment);
-        return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
+        return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
     }
     let scores: what_if::Scores = scores.iter().map(|it| (it.assignment.clone(), it.score)).collect();
     let request = v1::ListMyGradesRequest {
@@ -171,7 +172,7 @@ async fn fetch_one(assignment: &AssignmentRef, session: &Session) -> Result<v1::
     let (grades, _) = fetch_all(&CourseArg::new(&assignment.course), session).await?;
     grades.into_iter().find(|row| row.assignment_slug == assignment.assignment).ok_or_else(|| {
         let message = format!("{} has no assignment {}", assignment.course, assignment.assignment);
-        Error::refused(Code::NotFound, "NOT_FOUND", message)
+        Error::refused(Code::NotFound, Reason::NotFound, message)
     })
 }
 

@@ -1,5 +1,6 @@
 //! `own-data DIR`: exports everything that the cluster stores about the signed-in user as files.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_cli::account::ssh;
@@ -168,7 +169,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
                 );
             }
             // Older servers either have no check results, or hide the results from students who have left the course.
-            Err(error) if error.is_refused_for("NOT_FOUND") || error.is_unknown_call() => {}
+            Err(error) if error.is_refused_for(Reason::NotFound) || error.is_unknown_call() => {}
             Err(error) => return Err(error),
         }
     }
@@ -177,7 +178,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
         Ok(answer) => {
             files.extend(answer.draft.iter().map(|it| json_file(&format!("{dir}/draft.json"), &json::draft(it))));
         }
-        Err(error) if error.is_refused_for("NOT_FOUND") || error.is_unknown_call() => {}
+        Err(error) if error.is_refused_for(Reason::NotFound) || error.is_unknown_call() => {}
         Err(error) => return Err(error),
     }
     let requests: Vec<v1::ExtensionRequest> = session

@@ -1,5 +1,6 @@
 //! The `practice` subcommands, which fetch and answer practice questions.
 
+use lectern_client::Reason;
 use lectern_cli::quizzes::{practice, quiz};
 use lectern_client::Code;
 use lectern_session::{Error, Query as _, Result, Session};
@@ -24,7 +25,7 @@ async fn submit_answer(course: &str, number: u32, typed: &str, session: &Session
     let asked = NextQuestion { course: course.into(), topic: String::new() }.run(session).await?;
     if asked.number != number {
         let message = format!("question {number} is not the current question; answer question {}", asked.number);
-        return Err(Error::refused(Code::FailedPrecondition, "WRONG_STATE", message));
+        return Err(Error::refused(Code::FailedPrecondition, Reason::WrongState, message));
     }
     let question = asked.question.clone().unwrap_or_default();
     let answer = quiz::parse_answer(question.kind(), typed).map_err(Error::usage)?;

@@ -1,5 +1,6 @@
 //! The `quiz` subcommands, which let a student take a quiz from the command line, one answer per command.
 
+use lectern_client::Reason;
 use lectern_cli::deadlines::late_rule;
 use lectern_cli::json;
 use lectern_cli::quizzes::{quiz, quiz_json};
@@ -78,14 +79,14 @@ async fn current_attempt(quiz: &AssignmentRef, session: &Session) -> Result<v1::
         return Ok(latest);
     }
     let message = format!("you have no current attempt at {quiz}; start one with `quiz start {quiz}`");
-    Err(Error::refused(Code::FailedPrecondition, "ATTEMPT_OVER", message))
+    Err(Error::refused(Code::FailedPrecondition, Reason::AttemptOver, message))
 }
 
 async fn save(quiz: &AssignmentRef, number: u32, typed: &str, base: Option<u64>, session: &Session) -> Result<()> {
     let attempt = current_attempt(quiz, session).await?;
     let Some(question) = attempt.questions.iter().find(|question| question.number == number) else {
         let message = format!("attempt {} at {quiz} has no question {number}", attempt.attempt);
-        return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
+        return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
     };
     let answer = quiz::parse_answer(question.kind(), typed).map_err(Error::usage)?;
     if let Some(remark) = quiz::non_numeric_warning(question.kind(), typed) {

@@ -1,6 +1,7 @@
 //! The `submit` subcommand, which submits text, files or a directory. It first sends the files' digests to the cluster,
 //! in a step called the pledge. It then uploads the files' contents.
 
+use lectern_client::Reason;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -77,7 +78,7 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         Err(error) if is_cluster_unavailable(&error) && guest::is_on() => return Err(not_queued(error)),
         Err(error) if is_cluster_unavailable(&error) => return Err(outbox::command::queue(&work, error, session).await),
         Err(error) => {
-            if let Some(hint) = folder::largest_folder_hint(&work.files).filter(|_| error.is_refused_for("TOO_MANY")) {
+            if let Some(hint) = folder::largest_folder_hint(&work.files).filter(|_| error.is_refused_for(Reason::TooMany)) {
                 output::note(&hint);
             }
             return Err(error);
@@ -153,7 +154,7 @@ async fn report(
         }
         (None, None) => Err(Error::refused(
             Code::Internal,
-            "INTERNAL",
+            Reason::Internal,
             "the server answered with neither a submission nor a request",
         )),
     }

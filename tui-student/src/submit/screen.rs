@@ -1,5 +1,6 @@
 //! The submit screen. The student reviews and confirms the submission, watches its progress, and gets a receipt.
 
+use lectern_client::Reason;
 use std::path::PathBuf;
 
 use crossterm::event::KeyEvent;
@@ -301,7 +302,7 @@ impl SubmitScreen {
             );
             footer.extend(text::wrapped(&message, area.width, theme.bad));
             let advice = self.scan.value().and_then(|scan| scan.largest_folder_hint.as_ref());
-            if let Some(advice) = advice.filter(|_| failure.has_reason("TOO_MANY")) {
+            if let Some(advice) = advice.filter(|_| failure.has_reason(Reason::TooMany)) {
                 footer.extend(text::wrapped(&text::clean(advice), area.width, theme.text));
             }
         } else if let Some(why) = self.validation_error(model) {
@@ -519,7 +520,7 @@ impl Screen<Student> for SubmitScreen {
             self.test_warning = None;
             self.scan_files(cx);
         }
-        if self.failure.as_ref().is_some_and(|failure| failure.has_reason("QUEUED")) {
+        if self.failure.as_ref().is_some_and(|failure| failure.has_reason(Reason::Queued)) {
             // The work is now in the outbox. Close this screen, since submitting again would create a second attempt.
             cx.pop();
         }

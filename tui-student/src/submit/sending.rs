@@ -1,5 +1,6 @@
 //! Effects for submitting work. They scan the files, then retry the submission until the cluster accepts or refuses it.
 
+use lectern_client::Reason;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -170,7 +171,7 @@ async fn unreachable_error(client: &Client) -> Option<Error> {
         let _ = tokio::time::timeout_at((since + ELECTION_WAIT).into(), retrying_ended).await;
     }
     match &*link.borrow() {
-        Link::Retrying { reason, .. } | Link::Down { reason } => Some(Error::unavailable("UNREACHABLE", reason)),
+        Link::Retrying { reason, .. } | Link::Down { reason } => Some(Error::unavailable(Reason::Unreachable, reason)),
         Link::Connecting | Link::Up { .. } => None,
     }
 }
@@ -253,7 +254,7 @@ pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Stude
                 reply.send_lossy(Message::Progress(Progress::Waiting { failure, queued: item.is_some() }));
             }
             // The work stays in the outbox and is sent once its owner signs in again.
-            Err(failure) if item.is_some() && failure.has_reason("NOT_SIGNED_IN") => {
+            Err(failure) if item.is_some() && failure.has_reason(Reason::NotSignedIn) => {
                 return Err(Failure { reason: "QUEUED".into(), ..failure });
             }
             Err(failure) => return Err(failure),

@@ -1,5 +1,6 @@
 //! Reads a question and its context from the cluster, using the asker's delegation token.
 
+use lectern_client::Reason;
 use std::collections::{HashMap, HashSet};
 use std::time::Instant;
 
@@ -164,7 +165,7 @@ impl QuestionContext {
             match fetch_assignment(client, &self.course, slug).await {
                 Ok(found) => quoted.extend(found),
                 // Skip assignments that aren't assigned to the asker.
-                Err(error) if error.is_refused_for("NOT_FOUND") => {}
+                Err(error) if error.is_refused_for(Reason::NotFound) => {}
                 Err(error) => return Err(from_cluster_error(&error)),
             }
         }

@@ -1,6 +1,7 @@
 //! Fetches digests of the correct answers that the tutor must not reveal. The digests are requested with the tutor's
 //! own account.
 
+use lectern_client::Reason;
 use std::time::Duration;
 
 use lectern_client::{Client, v1};
@@ -48,7 +49,7 @@ pub(super) async fn wait_for_exam_start(tutor_client: &Client, question: &Questi
     loop {
         tokio::time::sleep(EXAM_POLL_INTERVAL).await;
         if let Err(error) = tutor_client.call(request.clone()).await
-            && error.is_refused_for("EXAM_RUNNING")
+            && error.is_refused_for(Reason::ExamRunning)
         {
             return from_tutor_account_error(&error);
         }

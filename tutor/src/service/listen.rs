@@ -1,5 +1,6 @@
 //! Runs the tutor's gRPC server, with health checks and reflection, from startup to graceful shutdown.
 
+use lectern_client::Reason;
 use std::net::SocketAddr;
 use std::option;
 use std::pin::pin;
@@ -187,7 +188,7 @@ async fn keep_registered(
                 }
                 tokio::time::sleep(interval).await;
             }
-            Err(error) if is_registered || error.is_transient() || error.is_refused_for("WRONG_STATE") => {
+            Err(error) if is_registered || error.is_transient() || error.is_refused_for(Reason::WrongState) => {
                 tracing::warn!("cannot tell the cluster about this tutor: {error}");
                 tokio::time::sleep(if is_registered { interval } else { REGISTER_RETRY_DELAY }).await;
             }

@@ -8,6 +8,7 @@
 //! material is removed from the index as soon as a listing lacks it. Other texts may be for one section only, and stay
 //! until no listing has had them for a day.
 
+use lectern_client::Reason;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -450,7 +451,7 @@ impl Searchable<'_> {
 fn classify_read(read: Result<asker::MaterialText, ClientError>) -> Result<Option<asker::MaterialText>, ClientError> {
     match read {
         Ok(text) => Ok(Some(text)),
-        Err(error) if error.is_refused_for("UNREADABLE_FILE") => Ok(Some(asker::MaterialText::default())),
+        Err(error) if error.is_refused_for(Reason::UnreadableFile) => Ok(Some(asker::MaterialText::default())),
         Err(ClientError::Refused { .. }) => Ok(None),
         Err(error) => Err(error),
     }
@@ -580,7 +581,7 @@ mod tests {
             assert!(matches!(refused(code, reason), Ok(None)), "{reason}");
         }
         assert!(
-            classify_read(Err(ClientError::unavailable("NO_LEADER", "away"))).is_err(),
+            classify_read(Err(ClientError::unavailable(Reason::NoLeader, "away"))).is_err(),
             "an unavailable cluster is an error"
         );
     }

@@ -6,6 +6,7 @@
 //! - With a browser on another machine, the user pastes the URL that the browser was redirected to.
 //! - With a device code, the program polls until the user has confirmed the code (RFC 8628).
 
+use lectern_client::Reason;
 use std::io::{self, BufRead as _, IsTerminal as _};
 use std::net::Ipv4Addr;
 use std::time::Duration;
@@ -117,11 +118,11 @@ async fn call_with_retry<Q: lectern_rpc::Call>(session: &Session, request: Q) ->
 
 /// Returns true if the sign-in can be retried after this error.
 fn is_retryable(error: &Error) -> bool {
-    error.is_transient() || error.is_refused_for("PROVIDER_UNREACHABLE")
+    error.is_transient() || error.is_refused_for(Reason::ProviderUnreachable)
 }
 
 fn sign_in_ended_error(reason: &str) -> Error {
-    Error::refused(lectern_client::Code::FailedPrecondition, "SIGN_IN_ENDED", format!("{reason}; sign in again"))
+    Error::refused(lectern_client::Code::FailedPrecondition, Reason::SignInEnded, format!("{reason}; sign in again"))
 }
 
 /// Returns the port of an address such as `http://127.0.0.1:4711/callback`.
@@ -227,7 +228,7 @@ async fn finish_with_pasted_url(session: &Session, pending: &[u8], device_label:
     while let Some(line) = lines.recv().await {
         match finish(session, pending, &line, device_label).await {
             Err(error)
-                if io::stdin().is_terminal() && (error.is_refused_for("INVALID_ARGUMENT") || is_retryable(&error)) =>
+                if io::stdin().is_terminal() && (error.is_refused_for(Reason::InvalidArgument) || is_retryable(&error)) =>
             {
                 output::note(&format!("error: {error}\nPaste the address again, or press Ctrl-C:"));
             }

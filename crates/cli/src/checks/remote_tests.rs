@@ -1,5 +1,6 @@
 //! Runs an assignment's public tests on one of the cluster's runners, without submitting.
 
+use lectern_client::Reason;
 use std::time::Duration;
 
 use lectern_client::{Code, LocalFile, declare, upload};
@@ -33,7 +34,7 @@ impl RemoteRun {
         let begun = session.client().call(request).await.map_err(|error| {
             if error.is_unknown_call() {
                 let message = "the server is too old to run tests without a submission; submit your work to test it";
-                return Error::refused(Code::FailedPrecondition, "WRONG_STATE", message);
+                return Error::refused(Code::FailedPrecondition, Reason::WrongState, message);
             }
             error.with_advice("nothing was submitted; try again later")
         })?;
@@ -50,7 +51,7 @@ impl RemoteRun {
             let AssignmentRef { course, assignment } = self.assignment.clone();
             let latest = session.call(v1::GetPublicRunRequest { course, assignment }).await?.run;
             let Some(run) = latest.filter(|run| run.run_id == *run_id) else {
-                return Err(Error::refused(Code::Aborted, "WRONG_STATE", "a newer run has replaced this one"));
+                return Err(Error::refused(Code::Aborted, Reason::WrongState, "a newer run has replaced this one"));
             };
             match run.check.as_ref().filter(|found| check::is_pending(found)) {
                 Some(pending) => on_wait(pending),

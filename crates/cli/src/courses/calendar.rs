@@ -1,5 +1,6 @@
 //! The `calendar` subcommands, which list assignment dates or export them as an iCalendar file.
 
+use lectern_client::Reason;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
@@ -81,7 +82,7 @@ pub async fn fetch_ics(filter: &DateFilterArgs, session: &Session) -> Result<(St
     .await?;
     if dates.is_empty() {
         let message = "your courses have no dates yet, so no calendar was written";
-        return Err(Error::refused(lectern_client::Code::NotFound, "NO_DATES", message));
+        return Err(Error::refused(lectern_client::Code::NotFound, Reason::NoDates, message));
     }
     Ok((ics::calendar(&dates, now_ms), dates.len()))
 }

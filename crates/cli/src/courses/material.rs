@@ -1,5 +1,6 @@
 //! Subcommands that list, read and download course materials.
 
+use lectern_client::Reason;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -239,7 +240,7 @@ pub fn show_pages(response: &v1::ReadPagesResponse, session: &Session) -> Result
     if response.pages.is_empty() {
         let pages = text::count(response.total_pages, "page", "pages");
         let message = format!("the text has no such page; it has {pages}");
-        return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
+        return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
     }
     let value = json!({
         "total_pages": response.total_pages,
@@ -262,7 +263,7 @@ async fn mark_opened(material: &AssignmentRef, session: &Session) -> Result<()> 
     let request = v1::MarkOpenedRequest { course: material.course.clone(), material: material.assignment.clone() };
     match session.call(request).await {
         // The server records the opening of a material only for students. Staff get a `WRONG_ROLE` error, so ignore it.
-        Err(error) if error.is_refused_for("WRONG_ROLE") => Ok(()),
+        Err(error) if error.is_refused_for(Reason::WrongRole) => Ok(()),
         other => other.map(|_| ()),
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! The filtering is done by the client, so it works for every list and with older servers.
 
+use lectern_client::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
@@ -115,7 +116,7 @@ impl SectionArg {
         let Some(found) = known.iter().find(|it| it.name == typed).or_else(by_id) else {
             let names: Vec<&str> = known.iter().map(|it| it.name.as_str()).collect();
             let message = format!("{course} has no section `{typed}`; choose one of: {}", names.join(", "));
-            return Err(Error::refused(Code::NotFound, "NOT_FOUND", text::clean(&message)));
+            return Err(Error::refused(Code::NotFound, Reason::NotFound, text::clean(&message)));
         };
         let request = v1::ListEnrollmentsRequest { course: course.into(), ..Default::default() };
         let section = Section::all(&session.list(request).await?).into_iter().find(|it| it.name == found.name);
@@ -152,7 +153,7 @@ pub async fn require_audiences(session: &Session) -> Result<()> {
         return Ok(());
     }
     let message = "choosing sections needs a server of version 0.3 or later";
-    Err(Error::refused(Code::FailedPrecondition, "WRONG_STATE", message))
+    Err(Error::refused(Code::FailedPrecondition, Reason::WrongState, message))
 }
 
 /// Describes which sections something is for, such as `for Lab 101, Lab 102`. Returns `None` if `sections` is empty,

@@ -1,5 +1,6 @@
 //! Fetches submission receipts from the server, saves them locally and verifies them offline.
 
+use lectern_client::Reason;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
@@ -190,5 +191,5 @@ pub fn compare(presented: &SignedReceipt, record: &SignedReceipt) -> Result<()> 
         text::clean(presented_line),
         text::clean(recorded_line)
     );
-    Err(Error::refused(lectern_client::Code::DataLoss, "RECEIPT_DIFFERS", message))
+    Err(Error::refused(lectern_client::Code::DataLoss, Reason::ReceiptDiffers, message))
 }

@@ -1,5 +1,6 @@
 //! Fetches and prints submissions, and explains which attempt counts for the grade.
 
+use lectern_client::Reason;
 use lectern_files::archive;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, PagesArg};
@@ -223,7 +224,7 @@ pub async fn latest(assignment: &AssignmentRef, session: &Session) -> Result<Opt
     };
     let counted = match session.call(request(0)).await {
         Ok(counted) => counted,
-        Err(error) if error.is_refused_for("NOT_FOUND") => return Ok(None),
+        Err(error) if error.is_refused_for(Reason::NotFound) => return Ok(None),
         Err(error) => return Err(error),
     };
     if counted.submission.as_ref().is_some_and(|submission| submission.attempt == counted.attempts) {

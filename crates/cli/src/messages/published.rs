@@ -1,6 +1,7 @@
 //! Published answers. The staff reword a question and publish it with an answer, and the tutor shows that answer to
 //! students who ask the same question.
 
+use lectern_client::Reason;
 use clap::Args;
 use lectern_client::{ClientError, Code};
 use lectern_proto::v1;
@@ -40,7 +41,7 @@ pub async fn publish(args: PublishArgs, session: &Session) -> Result<()> {
         let answer = last_approved(&thread, &messages).ok_or_else(|| {
             let message =
                 format!("{source} has no answer that is endorsed or by the staff; endorse one, or use --answer");
-            Error::refused(Code::FailedPrecondition, "WRONG_STATE", message)
+            Error::refused(Code::FailedPrecondition, Reason::WrongState, message)
         })?;
         if let Some(name) = thread.author.as_ref().and_then(|asker| find_name(asker, &[&question, &answer.body])) {
             let message = format!("the text names {name}, who asked; reword it, and use --answer instead of --thread");
@@ -87,7 +88,7 @@ pub fn check_published(response: v1::CreateThreadResponse) -> std::result::Resul
         "the server can't publish answers until it is upgraded; only the question was saved, for the staff, as {}/{}",
         thread.course_slug, thread.number
     );
-    Err(ClientError::refused(Code::FailedPrecondition, "WRONG_STATE", message))
+    Err(ClientError::refused(Code::FailedPrecondition, Reason::WrongState, message))
 }
 
 /// Returns the thread's last visible answer that was written or endorsed by staff.
@@ -134,6 +135,6 @@ mod tests {
         let response =
             |published| v1::CreateThreadResponse { thread: Some(v1::Thread { published, ..Default::default() }) };
         assert!(check_published(response(true)).is_ok());
-        assert!(check_published(response(false)).unwrap_err().is_refused_for("WRONG_STATE"));
+        assert!(check_published(response(false)).unwrap_err().is_refused_for(Reason::WrongState));
     }
 }

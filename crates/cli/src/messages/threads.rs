@@ -2,6 +2,7 @@
 
 pub use super::queries::{AnnouncementList, Conversation, ThreadList, ThreadMessages};
 
+use lectern_client::Reason;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
@@ -258,7 +259,7 @@ pub async fn announcement(command: AnnouncementCommand, session: &Session) -> Re
             let all = announcements(&course, usize::MAX, session).await?;
             let found = all.into_iter().find(|it| it.announcement_id == announcement).ok_or_else(|| {
                 let message = format!("{course} has no announcement {announcement}");
-                Error::refused(Code::NotFound, "NOT_FOUND", message)
+                Error::refused(Code::NotFound, Reason::NotFound, message)
             })?;
             mark_announcement_read(&course, &found, session).await?;
             session.show(json::announcement(&found), || describe_announcement(&found))

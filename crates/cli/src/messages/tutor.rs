@@ -1,5 +1,6 @@
 //! Subcommands for asking the staff or the tutor a question, and for showing and reviewing the tutor's answers.
 
+use lectern_client::Reason;
 use clap::{Args, Subcommand};
 use lectern_client::TUTOR_AWAY;
 use lectern_client::v1::ask_event::Event;
@@ -191,7 +192,7 @@ pub async fn stream_answer(course: &str, number: u64, session: &Session) -> Resu
     loop {
         let Some(event) = events.next().await? else {
             return Err(Error::unavailable(
-                TUTOR_AWAY,
+                Reason::TutorAway,
                 "the connection to the tutor broke before the end of the answer",
             ));
         };

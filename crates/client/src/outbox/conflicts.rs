@@ -1,6 +1,7 @@
 //! Detects conflicts between a queued item and newer work. The newer work may come from the student's other machines or
 //! from their team.
 
+use crate::Reason;
 use lectern_proto::v1;
 use tonic::Code;
 
@@ -44,7 +45,7 @@ pub(crate) async fn check_no_newer_work(client: &Client, item: &Queued) -> Resul
         "attempt {attempt} was submitted from elsewhere after you queued this, and this would replace it; \
          `outbox send {id}` submits it anyway, `outbox delete {id}` deletes it"
     );
-    Err(ClientError::refused(Code::FailedPrecondition, NEWER_WORK, message))
+    Err(ClientError::refused(Code::FailedPrecondition, Reason::NewerWork, message))
 }
 
 async fn list_attempts(client: &Client, item: &Queued) -> Result<Vec<v1::Submission>, ClientError> {

@@ -14,6 +14,7 @@
 
 pub(crate) mod conflicts;
 
+use crate::Reason;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -145,7 +146,7 @@ impl Queued {
 /// Returns false for certificate errors.
 pub fn is_cluster_unavailable(error: &ClientError) -> bool {
     match error {
-        ClientError::Unreachable { reason, .. } => reason != "UNTRUSTED",
+        ClientError::Unreachable { reason, .. } => reason != Reason::Untrusted.as_str(),
         ClientError::OutcomeUnknown { .. } => true,
         _ => false,
     }
@@ -671,7 +672,7 @@ mod tests {
     fn queues_only_when_cluster_is_unavailable() {
         assert!(is_cluster_unavailable(&ClientError::unreachable("no route")));
         assert!(is_cluster_unavailable(&ClientError::outcome_unknown(None, "")));
-        assert!(!is_cluster_unavailable(&ClientError::unavailable("UNTRUSTED", "another authority")));
+        assert!(!is_cluster_unavailable(&ClientError::unavailable(Reason::Untrusted, "another authority")));
         assert!(!is_cluster_unavailable(&ClientError::usage("no")));
     }
 }

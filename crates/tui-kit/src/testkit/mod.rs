@@ -3,6 +3,7 @@
 
 mod cluster;
 mod fake_server;
+mod features;
 mod guides;
 mod harness;
 mod help;
@@ -12,6 +13,7 @@ mod svg;
 
 pub use cluster::cluster_status;
 pub use fake_server::{FakeCall, FakeServer};
+pub use features::check_features;
 pub use guides::{check_guides, check_picture};
 pub use harness::{Harness, check_scopes};
 pub use help::{check_help, check_released_commands, resolve};

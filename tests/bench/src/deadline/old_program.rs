@@ -3,6 +3,7 @@
 //! That program tells every screen of every event at once, whether it is shown or hidden. A screen has one read of each
 //! kind in flight, and repeats it if an event came meanwhile. The replay leaves out the reload after an outage.
 
+use lectern_client::Reason;
 use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -232,7 +233,7 @@ async fn read(session: &Session, query: Query) -> Result<Vec<v1::UnreadItem>, Cl
             tokio::try_join!(client.call(attempts), client.call(requests))?;
         }
         Query::Draft => match client.call(v1::GetDraftRequest { course, assignment, ..Default::default() }).await {
-            Err(error) if !error.is_refused_for("NOT_FOUND") => return Err(error),
+            Err(error) if !error.is_refused_for(Reason::NotFound) => return Err(error),
             _ => {}
         },
     }

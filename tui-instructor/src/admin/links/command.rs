@@ -1,6 +1,7 @@
 //! Runs `account links`, `account link`, `account unlink` and `account sign-out`. A link connects a Lectern account to
 //! an identity at a single sign-on provider.
 
+use lectern_client::Reason;
 use lectern_cli::json;
 use lectern_client::Code;
 use lectern_proto::v1;
@@ -144,7 +145,7 @@ async fn in_batches(call: impl AsyncFn(String) -> Result<(u32, String)>) -> Resu
 fn require_some(accounts: u32) -> Result<()> {
     if accounts == 0 {
         let message = "no account is linked to this provider; `account links` shows the providers";
-        return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
+        return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
     }
     Ok(())
 }

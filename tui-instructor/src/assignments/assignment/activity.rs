@@ -1,5 +1,6 @@
 //! Runs `assignment activity`, which shows the number of submissions per day and the tests that fail most often.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_client::Code;
@@ -15,7 +16,7 @@ pub fn explain_old_server(error: Error) -> Error {
     if !error.is_unknown_call() {
         return error;
     }
-    Error::refused(Code::Unimplemented, "UNIMPLEMENTED", "this needs a server of version 0.3 or later")
+    Error::refused(Code::Unimplemented, Reason::Unimplemented, "this needs a server of version 0.3 or later")
 }
 
 /// Prints an assignment's activity. Days are in the user's time zone.
@@ -51,7 +52,7 @@ mod tests {
 
     #[test]
     fn unknown_call_error_names_required_version() {
-        let unknown = Error::refused(Code::Unimplemented, "UNIMPLEMENTED", "no such method");
+        let unknown = Error::refused(Code::Unimplemented, Reason::Unimplemented, "no such method");
         assert!(explain_old_server(unknown).to_string().contains("version 0.3"));
         assert_eq!(explain_old_server(Error::usage("other")).to_string(), "other");
     }

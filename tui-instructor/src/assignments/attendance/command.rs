@@ -1,5 +1,6 @@
 //! The `attendance` subcommands, which give students points for attending a class.
 
+use lectern_client::Reason;
 use lectern_cli::courses::course;
 use lectern_cli::coursework::attendance::{format_code, note, state, summary};
 use lectern_cli::json;
@@ -67,7 +68,7 @@ async fn room(meeting: MeetingArg, section: Option<String>, create: bool, sessio
         let settings = request.settings.clone().unwrap_or_default();
         match session.call(request).await {
             // A colleague in another room was faster.
-            Err(error) if error.reason() == "DUPLICATE_NAME" => {}
+            Err(error) if error.has_reason(Reason::DuplicateName) => {}
             Err(error) => return Err(error),
             Ok(_) => {
                 session.note(&format!("Created {hw}, for {}.", text::with_points(settings.points_possible)));

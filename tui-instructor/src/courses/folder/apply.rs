@@ -1,5 +1,6 @@
 //! The subcommands `course check`, `course plan` and `course apply`.
 
+use lectern_client::Reason;
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -67,7 +68,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     require_no_conflicts(&review.sorted(folder).conflicts)?;
     if let Some(reason) = review.outdated.as_ref().filter(|_| has_changes && !args.force) {
         let message = format!("{reason}, so it may undo newer edits. Get them with git, or apply anyway with --force");
-        return Err(Error::refused(Code::FailedPrecondition, "OLD_CHECKOUT", message));
+        return Err(Error::refused(Code::FailedPrecondition, Reason::OldCheckout, message));
     }
     require_no_renames(&review.renames(&review.sorted(folder)), args)?;
     // Without `--lower`, the server normally keeps a posted grade at its old value instead of lowering it. It can't do
@@ -75,7 +76,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     if let Some(impact) = review.impact.as_ref().filter(|impact| impact.posted_down > 0 && !args.plan.lower) {
         let grades = text::count(impact.posted_down, "posted grade", "posted grades");
         let message = format!("{grades} would fall, so nothing was changed. To allow that, add --lower");
-        return Err(Error::refused(Code::FailedPrecondition, "LOWERS_GRADES", message));
+        return Err(Error::refused(Code::FailedPrecondition, Reason::LowersGrades, message));
     }
     if review.is_too_long {
         require_safe_without_preview(&review.sorted(folder).changes, args.plan.lower)?;
@@ -134,7 +135,7 @@ fn require_no_undo(conflicts: &[&Difference], made_elsewhere: &BTreeSet<String>,
         dir.display(),
         part.key
     );
-    Err(Error::refused(Code::FailedPrecondition, "OLD_CHECKOUT", message))
+    Err(Error::refused(Code::FailedPrecondition, Reason::OldCheckout, message))
 }
 
 /// Fails if the plan would create a second copy of a part whose key has changed.
@@ -147,7 +148,7 @@ fn require_no_renames(renames: &[Rename], args: &ApplyCourseArgs) -> Result<()> 
     };
     let hint = report::rename_hint(rename);
     let message = format!("nothing was changed, because {hint} Otherwise add --new \"{}\"", rename.new.key);
-    Err(Error::refused(Code::FailedPrecondition, "LIKELY_RENAME", message))
+    Err(Error::refused(Code::FailedPrecondition, Reason::LikelyRename, message))
 }
 
 /// Checks a plan that has too many changes for the server to preview. Fails if the plan does either of the following:
@@ -179,7 +180,7 @@ pub(super) fn require_no_conflicts(conflicts: &[&Difference]) -> Result<()> {
          `course apply` to keep the folder's version, or to `course pull` to keep the server's",
         keys.iter().copied().collect::<Vec<_>>().join(", ")
     );
-    Err(Error::refused(Code::Aborted, "CONFLICT", message))
+    Err(Error::refused(Code::Aborted, Reason::Conflict, message))
 }
 
 /// Returns true if `--overwrite` names the part that differs, or if it is `all` and the difference is a conflict.

@@ -1,6 +1,7 @@
 //! Keeps a local record of the courses that this account started to create, and of the input for each. With this
 //! record, an interrupted run can resume without writing into an unrelated course that has the same name.
 
+use lectern_client::Reason;
 use std::path::PathBuf;
 
 use lectern_client::private_file;
@@ -79,7 +80,7 @@ impl Journal {
                 self.write(&key, &made.course_id)?;
                 Ok(Some(made))
             }
-            Err(error) if error.is_refused_for("DUPLICATE_NAME") => Err(hidden_course_error(&slug)),
+            Err(error) if error.is_refused_for(Reason::DuplicateName) => Err(hidden_course_error(&slug)),
             Err(error) => Err(error),
         }
     }
@@ -147,8 +148,8 @@ mod tests {
         let created = |course: &v1::Course| Ok(v1::CreateCourseResponse { course: Some(course.clone()) });
         assert!(was_created_by_us(created(&existing), &existing).unwrap());
         assert!(!was_created_by_us(created(&v1::Course::default()), &existing).unwrap());
-        let refused = Error::refused(Code::AlreadyExists, "DUPLICATE_NAME", "it exists already");
+        let refused = Error::refused(Code::AlreadyExists, Reason::DuplicateName, "it exists already");
         assert!(!was_created_by_us(Err(refused), &existing).unwrap());
-        assert!(was_created_by_us(Err(Error::unavailable("NO_LEADER", "no node leads")), &existing).is_err());
+        assert!(was_created_by_us(Err(Error::unavailable(Reason::NoLeader, "no node leads")), &existing).is_err());
     }
 }

@@ -1,6 +1,7 @@
 //! Reads a course from the cluster. Also reads and writes the course's merge base, which records each field as it was
 //! last applied from a folder.
 
+use lectern_client::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::try_join_all;
@@ -387,7 +388,7 @@ pub async fn save_base(course: &str, base: &Base, stored: &Base, session: &Sessi
 pub async fn find(slug: &str, session: &Session) -> Result<Option<v1::Course>> {
     match session.call(v1::GetCourseRequest { course: slug.into() }).await {
         Ok(response) => Ok(response.course),
-        Err(error) if error.is_refused_for("NOT_FOUND") => Ok(None),
+        Err(error) if error.is_refused_for(Reason::NotFound) => Ok(None),
         Err(error) => Err(error),
     }
 }

@@ -1,5 +1,6 @@
 //! Sends the planned requests that update a whole course, and uploads the files that those requests need.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
@@ -138,7 +139,7 @@ impl Sender<'_> {
             Write::CreateItems(request) => {
                 if session.call(request).await?.first_number != step.first_number {
                     let message = "somebody else has just added questions; run the command again";
-                    return Err(Error::refused(Code::Aborted, "STALE_REVISION", message));
+                    return Err(Error::refused(Code::Aborted, Reason::StaleRevision, message));
                 }
             }
             Write::UpdateItem(request) => {
@@ -152,7 +153,7 @@ impl Sender<'_> {
                 }
             }
             Write::SetQuotas(request) => match session.call(request).await {
-                Err(error) if error.is_refused_for("WRONG_ROLE") => {
+                Err(error) if error.is_refused_for(Reason::WrongRole) => {
                     note("the course keeps its storage for files; only an administrator can increase it");
                 }
                 other => drop(other?),

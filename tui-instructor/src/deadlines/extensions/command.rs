@@ -1,5 +1,6 @@
 //! The `extend` subcommands (alias `override`), which manage extensions for a student or section.
 
+use lectern_client::Reason;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
@@ -66,7 +67,7 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
             let target = target(whom);
             let Some(revision) = target.find(&Extensions::of(&assignment).run(session).await?).map(|it| it.revision)
             else {
-                return Err(Error::refused(Code::NotFound, "NOT_FOUND", format!("{assignment} has no such extension")));
+                return Err(Error::refused(Code::NotFound, Reason::NotFound, format!("{assignment} has no such extension")));
             };
             set(target.set(&assignment, v1::OverrideSettings::default(), revision, reason.reason), consent, session)
                 .await

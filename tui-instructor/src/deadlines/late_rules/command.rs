@@ -1,6 +1,7 @@
 //! The `late` and `allowance` subcommands. An allowance is a budget, such as three late days, that each student can
 //! spend on late work or retakes.
 
+use lectern_client::Reason;
 use lectern_cli::courses::section::SectionArg;
 use lectern_cli::coursework::assignment;
 use lectern_cli::deadlines::late_rule::{balances, balances_json, to_json, units};
@@ -184,5 +185,5 @@ fn student_json(it: &v1::StudentAllowances) -> Value {
 }
 
 fn not_found(message: String) -> Error {
-    Error::refused(Code::NotFound, "NOT_FOUND", message)
+    Error::refused(Code::NotFound, Reason::NotFound, message)
 }

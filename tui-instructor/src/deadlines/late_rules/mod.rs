@@ -10,6 +10,7 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_client::Reason;
 use lectern_cli::deadlines::late_rule::{describe, units};
 use lectern_client::Code;
 use lectern_grading::late_rule;
@@ -241,7 +242,7 @@ async fn fetch_balances(course: &str, student: &str, session: &Session) -> Resul
     let request = v1::ListAllowancesRequest { course: course.into(), page_size: 1, ..Default::default() };
     if session.call(request.clone()).await?.withheld {
         let message = "only instructors see balances during anonymous grading";
-        return Err(Error::refused(Code::PermissionDenied, "WRONG_ROLE", message));
+        return Err(Error::refused(Code::PermissionDenied, Reason::WrongRole, message));
     }
     session.list(v1::ListAllowancesRequest { user: student.into(), ..request }).await
 }

@@ -1,6 +1,7 @@
 //! The list of cluster outages, and the screen for extending a course's dates after an outage. The extension screen
 //! previews which dates would move and for whom. If the user confirms, exactly the previewed changes are applied.
 
+use lectern_client::Reason;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
@@ -189,7 +190,7 @@ impl Screen<Instructor> for ExtendScreen {
     }
 
     fn answered(&mut self, _cx: &mut Cx<'_>) {
-        if self.change.take().is_some_and(|result| result.is_err_and(|failure| failure.has_reason("STALE_REVISION"))) {
+        if self.change.take().is_some_and(|result| result.is_err_and(|failure| failure.has_reason(Reason::StaleRevision))) {
             self.list.live().reload();
         }
     }

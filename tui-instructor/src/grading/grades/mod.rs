@@ -6,6 +6,7 @@ mod mark;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_client::Reason;
 use crate::app::model::{WorkRef};
 use crate::rule_change::{require_new_server};
 use lectern_cli::coursework::{submission};
@@ -80,7 +81,7 @@ pub async fn current_attempt_and_grade(
     match submission::get(assignment, user, 0, session).await {
         Ok(submission) => Ok((submission.attempt, submission.grade)),
         // There may be a grade without a submission.
-        Err(error) if error.is_refused_for("NOT_FOUND") => {
+        Err(error) if error.is_refused_for(Reason::NotFound) => {
             Ok((0, Marks { work_ref: WorkRef { hw: assignment.clone(), user: user.into() } }.run(session).await?.grade))
         }
         Err(error) => Err(error),

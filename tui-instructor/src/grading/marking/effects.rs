@@ -3,6 +3,7 @@
 //! These aren't operations, because they belong to no screen, are retried until the cluster decides, and keep their
 //! idempotency keys in the drafts on disk.
 
+use lectern_client::Reason;
 use lectern_cli::coursework::local_drafts;
 use lectern_client::Call;
 use lectern_proto::v1;
@@ -223,7 +224,7 @@ fn report_save_outcome(work_ref: &WorkRef, failure: Option<&Failure>, cx: &mut C
     };
     cx.model.grading.refused.insert(work_ref.clone());
     cx.toast(Tone::Bad, format!("{}: grade NOT saved: {}", work_ref.user, failure.sentence()));
-    if failure.has_reason("STALE_REVISION") || failure.has_reason("ATTEMPT_REQUIRED") {
+    if failure.has_reason(Reason::StaleRevision) || failure.has_reason(Reason::AttemptRequired) {
         // Another grader changed the grade, or the student submitted meanwhile. Reload the submission. Its new state
         // then appears next to the typed input, and becomes the base for the next save.
         loading::reload_work(work_ref, cx);

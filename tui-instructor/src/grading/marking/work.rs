@@ -1,5 +1,6 @@
 //! Loads a student's submission and the contents of its files for grading.
 
+use lectern_client::Reason;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -89,7 +90,7 @@ impl Query for Attempt {
         };
         let (response, mut check) = tokio::join!(session.call(request), fetch_check(session, work_ref, self.number));
         let response = match response {
-            Err(error) if error.is_refused_for("NOT_FOUND") => {
+            Err(error) if error.is_refused_for(Reason::NotFound) => {
                 return Marks { work_ref: work_ref.clone() }.run(session).await.map(without_files);
             }
             response => response?,

@@ -1,6 +1,7 @@
 //! Finds the grader's edits in a grading folder, by comparing the folder's contents with the values that
 //! `submission download` wrote.
 
+use lectern_client::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -100,7 +101,7 @@ async fn resolve_names<'a>(
                 named.extend(student_row.map(|row| (pseudonym, row)));
             }
             // No student has this pseudonym.
-            Err(error) if error.is_refused_for("NOT_FOUND") || error.is_refused_for("WRONG_STATE") => {}
+            Err(error) if error.is_refused_for(Reason::NotFound) || error.is_refused_for(Reason::WrongState) => {}
             Err(error) => return Err(error),
         }
     }

@@ -1,5 +1,6 @@
 //! Reads the pairs of a JPlag result, and opens a case about a pair.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::File;
@@ -119,7 +120,7 @@ async fn fetch_author(compared: &ComparedSubmission, assignment: &AssignmentRef,
     let user = row.map_or(&*compared.folder, |(_, row)| layout::username(row));
     match submission::get(source, user, 0, session).await {
         Ok(_) => Ok(compared.to_string()),
-        Err(error) if error.is_refused_for("NOT_FOUND") => {
+        Err(error) if error.is_refused_for(Reason::NotFound) => {
             Err(Error::usage(format!("{source} has no submission of {compared}; is the result of another assignment?")))
         }
         Err(error) => Err(error),

@@ -2,6 +2,7 @@
 //!
 //! The submitted files are compared, so this also works without git and while grading is anonymous.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -116,11 +117,11 @@ async fn attempt_before(
 ) -> Result<v1::Submission> {
     for earlier in (1..attempt).rev() {
         match submission::get(assignment, user, earlier, session).await {
-            Err(error) if error.is_refused_for("NOT_FOUND") => {}
+            Err(error) if error.is_refused_for(Reason::NotFound) => {}
             result => return result,
         }
     }
-    Err(Error::refused(Code::NotFound, "NOT_FOUND", format!("there is no attempt before attempt {attempt}")))
+    Err(Error::refused(Code::NotFound, Reason::NotFound, format!("there is no attempt before attempt {attempt}")))
 }
 
 /// Compares the old and the new version of a file. Subtracts the downloaded bytes from `budget`.

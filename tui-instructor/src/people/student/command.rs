@@ -1,5 +1,6 @@
 //! Runs `roster show` and `roster excuse`.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_cli::deadlines::late_rule::balances_json;
@@ -94,7 +95,7 @@ async fn find_missed_work(course: &CourseArg, users: &[String], session: &Sessio
         |student: &v1::PersonRef, user: &str| student.user_id == user || user.eq_ignore_ascii_case(&student.username);
     for user in users {
         if !book.rows.iter().any(|row| row.student.as_ref().is_some_and(|student| matches_user(student, user))) {
-            return Err(Error::refused(Code::NotFound, "NOT_FOUND", format!("{course} has no student `{user}`")));
+            return Err(Error::refused(Code::NotFound, Reason::NotFound, format!("{course} has no student `{user}`")));
         }
     }
     let knows_absences = session.has_feature_level(AWAY_LEVEL).await?;

@@ -1,5 +1,6 @@
 //! The `question` subcommands (alias `item`), which manage a course's question bank.
 
+use lectern_client::Reason;
 use std::path::Path;
 
 use lectern_cli::json;
@@ -229,7 +230,7 @@ async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result
         items.extend(Questions(filter).run(session).await?.iter().map(|item| item.number));
         if items.is_empty() {
             let message = format!("{course} has no question on `{topic}`");
-            return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
+            return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
         }
     }
     let response = super::release(&course, items, withdraw).apply(session).await?;

@@ -1,5 +1,6 @@
 //! Reads questions that another system exported.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -62,10 +63,10 @@ pub async fn read(
 fn skip_rejected(imported: &mut Imported, error: Error) -> Result<()> {
     let parse_index = |location: &str| location.strip_prefix("line ")?.parse::<usize>().ok()?.checked_sub(1);
     let refused: BTreeMap<usize, String> = match &error {
-        Error::Refused { reason, rows, .. } if reason == "BAD_ROWS" => {
+        Error::Refused { reason, rows, .. } if reason == Reason::BadRows.as_str() => {
             rows.iter().filter_map(|row| Some((parse_index(&row.location)?, row.message.clone()))).collect()
         }
-        Error::Refused { reason, message, .. } if reason == "INVALID_ARGUMENT" && imported.questions.len() == 1 => {
+        Error::Refused { reason, message, .. } if reason == Reason::InvalidArgument.as_str() && imported.questions.len() == 1 => {
             BTreeMap::from([(0, message.clone())])
         }
         _ => BTreeMap::new(),

@@ -1,5 +1,6 @@
 //! Creates a quiz in several steps, which can be resumed.
 
+use lectern_client::Reason;
 use lectern_cli::quizzes::quiz;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
@@ -39,7 +40,7 @@ impl Change for Create {
         };
         if let Err(error) = session.call(request).await {
             let incomplete =
-                if error.reason() == "DUPLICATE_NAME" { find_incomplete(&hw, &quiz, session).await } else { None };
+                if error.has_reason(Reason::DuplicateName) { find_incomplete(&hw, &quiz, session).await } else { None };
             let Some(v1::Quiz { revision, points_possible, .. }) = incomplete else { return Err(error) };
             if revision > 0 {
                 update_assignment(&hw, |_| v1::AssignmentSettings { published, points_possible, ..hidden }, session)

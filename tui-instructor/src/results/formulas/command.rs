@@ -1,5 +1,6 @@
 //! The `column`, `result` and `admission` subcommands.
 
+use lectern_client::Reason;
 use lectern_cli::grading::course_grade;
 use lectern_cli::json;
 use lectern_client::Code;
@@ -138,7 +139,7 @@ fn require_column(policy: &v1::GradingPolicy, name: &str) -> Result<()> {
     if policy.columns.iter().any(|column| column.name == name) {
         return Ok(());
     }
-    Err(Error::refused(Code::NotFound, "NOT_FOUND", format!("there is no column `{name}`; see `column list`")))
+    Err(Error::refused(Code::NotFound, Reason::NotFound, format!("there is no column `{name}`; see `column list`")))
 }
 
 fn show_columns(policy: &v1::GradingPolicy, session: &Session) -> Result<()> {

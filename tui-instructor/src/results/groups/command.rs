@@ -1,5 +1,6 @@
 //! Runs the `group` subcommands, which manage assignment groups.
 
+use lectern_client::Reason;
 use jiff::tz::TimeZone;
 use lectern_cli::json;
 use lectern_client::Code;
@@ -28,7 +29,7 @@ pub async fn run(command: GroupCommand, session: &Session) -> Result<()> {
             let groups = Policy::of(&group.course).run(session).await?.groups;
             let Some(current) = groups.iter().find(|it| it.slug == group.assignment) else {
                 let message = format!("{} has no group {}", group.course, group.assignment);
-                return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
+                return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
             };
             let settings = settings.apply(&current.settings.clone().unwrap_or_default(), &TimeZone::UTC)?;
             let request = update(&group.course, current, settings, reason.reason);

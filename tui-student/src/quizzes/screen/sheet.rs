@@ -1,5 +1,6 @@
 //! Tracks each answer that the student enters in a quiz attempt until the cluster has saved that answer.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_proto::v1::{self, Answer, QuizAttemptState};
@@ -157,7 +158,7 @@ impl Sheet {
         let number = *number;
         let Some(saved) = pending.sending.finish(request, result) else {
             let failure = pending.sending.failure().cloned().unwrap_or_else(|| Failure::local("not kept"));
-            if failure.has_reason("STALE_REVISION") {
+            if failure.has_reason(Reason::StaleRevision) {
                 let local_answer = format_answer(&pending.answer);
                 self.pending.remove(&number);
                 return SaveOutcome::Conflict(number, local_answer);

@@ -4,6 +4,7 @@
 //! automatically. Typed text is saved periodically and when the student leaves the field. The cluster's clock decides
 //! when the attempt ends, regardless of the timer on this screen.
 
+use lectern_client::Reason;
 use crossterm::event::{KeyCode, KeyEvent};
 use lectern_cli::quizzes::quiz::non_numeric_warning;
 use lectern_client::{WatchItem, new_key};
@@ -283,7 +284,7 @@ impl QuizAttemptScreen {
                 self.loaded.reload();
             }
             SaveOutcome::Refused(failure) => {
-                if failure.has_reason("ATTEMPT_OVER") {
+                if failure.has_reason(Reason::AttemptOver) {
                     self.sheet.clear();
                     self.input = None;
                     self.loaded.reload();

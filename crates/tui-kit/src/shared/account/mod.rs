@@ -13,6 +13,7 @@ mod screens;
 mod tokens;
 mod zone;
 
+use lectern_client::Reason;
 use lectern_cli::account::single_sign_on::PendingSignIn;
 use lectern_cli::account::{set_time_zone, single_sign_on};
 use lectern_client::{ClientError, ClusterAddress, Secret};
@@ -351,7 +352,7 @@ async fn sign_in_with_browser<P: SharedScreens>(
 /// user, who can simply sign in again.
 fn unknown_as_unreachable(error: ClientError) -> ClientError {
     match error {
-        ClientError::OutcomeUnknown { message, .. } => ClientError::unavailable("UNREACHABLE", message),
+        ClientError::OutcomeUnknown { message, .. } => ClientError::unavailable(Reason::Unreachable, message),
         other => other,
     }
 }

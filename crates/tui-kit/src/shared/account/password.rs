@@ -1,5 +1,6 @@
 //! The screen for changing the signed-in user's password.
 
+use lectern_client::Reason;
 use lectern_client::Secret;
 
 use super::form::{AccountForm, AccountFormScreen};
@@ -59,7 +60,7 @@ impl AccountFormScreen for NewPassword {
         if self.form.sending.finish(request, answer).is_some() {
             cx.pop();
             cx.toast(Tone::Good, "Password changed. All other sessions are signed out.");
-        } else if self.form.sending.failure().is_some_and(|failure| failure.has_reason("BAD_CREDENTIALS")) {
+        } else if self.form.sending.failure().is_some_and(|failure| failure.has_reason(Reason::BadCredentials)) {
             self.form.fields.clear(OLD);
         }
     }

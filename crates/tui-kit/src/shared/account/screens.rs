@@ -1,5 +1,6 @@
 //! The connect, sign-in and account activation screens.
 
+use lectern_client::Reason;
 use lectern_client::{ClusterAddress, Secret};
 use ratatui::layout::Rect;
 
@@ -189,7 +190,7 @@ impl<P: SharedScreens> Screen<P> for SignIn {
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
         let Some(shared::Message::Account(Message::SignedIn(answer))) = P::into_shared(message) else { return };
-        let bad_credentials = answer.as_ref().is_err_and(|failure| failure.has_reason("BAD_CREDENTIALS"));
+        let bad_credentials = answer.as_ref().is_err_and(|failure| failure.has_reason(Reason::BadCredentials));
         match self.form.sending.finish(request, answer) {
             Some(signed_in) => on_signed_in(signed_in, self.is_reauth, cx),
             None if bad_credentials => {

@@ -12,6 +12,7 @@ mod threads;
 mod tutor;
 mod write;
 
+use lectern_client::Reason;
 use std::path::Path;
 
 use lectern_cli::messages::published;
@@ -198,7 +199,7 @@ impl Query for AnnouncementDetails {
     async fn run(&self, session: &Session) -> Result<Self::Output, ClientError> {
         let all = AnnouncementList { course: self.course.clone(), limit: usize::MAX }.run(session).await?;
         let found = all.into_iter().find(|it| it.announcement_id == self.id);
-        found.ok_or_else(|| ClientError::refused(Code::NotFound, "NOT_FOUND", "the announcement was deleted"))
+        found.ok_or_else(|| ClientError::refused(Code::NotFound, Reason::NotFound, "the announcement was deleted"))
     }
 }
 

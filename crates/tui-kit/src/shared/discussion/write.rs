@@ -1,6 +1,7 @@
 //! The screen for writing a question, a regrade request, a published answer or an announcement. It also edits existing
 //! announcements.
 
+use lectern_client::Reason;
 use std::marker::PhantomData;
 
 use crossterm::event::{KeyEvent, MouseEvent};
@@ -537,7 +538,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
             cx.toast(Tone::Good, done);
             cx.pop();
         } else if let Some(failure) = self.draft.failure() {
-            if failure.has_reason(STALE_REVISION) {
+            if failure.has_reason(Reason::StaleRevision) {
                 return self.fetch_their_version(cx);
             }
             cx.toast(Tone::Bad, failure.sentence());
@@ -574,7 +575,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
         if self.draft.is_under_way() {
             footer.push(Line::styled("Being sent", theme.info));
         } else if let Some(failure) = self.draft.failure() {
-            let conflict = self.theirs.as_ref().filter(|_| failure.has_reason(STALE_REVISION));
+            let conflict = self.theirs.as_ref().filter(|_| failure.has_reason(Reason::StaleRevision));
             let why = conflict.map_or_else(|| failure.sentence(), TheirVersion::conflict_message);
             let message = format!("NOT sent: {}", text::clean(&why));
             footer.extend(text::wrapped(&message, inner.width, theme.bad));

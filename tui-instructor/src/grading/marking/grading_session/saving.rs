@@ -1,5 +1,6 @@
 //! Sends typed grades to the cluster and handles the responses.
 
+use lectern_client::Reason;
 use lectern_proto::v1;
 use lectern_text::format::parse_points;
 use lectern_tui_kit::remote::Failure;
@@ -109,9 +110,9 @@ impl GradingSession {
             }
             Err(failure) => {
                 let refused = save.next.take().unwrap_or_else(|| save.sent_grade());
-                let attempt_required = failure.has_reason("ATTEMPT_REQUIRED");
+                let attempt_required = failure.has_reason(Reason::AttemptRequired);
                 // Once the grader has been told about a conflict, the next save is based on the newest grade.
-                let is_conflict = attempt_required || failure.has_reason("STALE_REVISION");
+                let is_conflict = attempt_required || failure.has_reason(Reason::StaleRevision);
                 let base_revision = (!is_conflict).then_some(save.request.base_revision);
                 save.state = SaveState::Failed(failure);
                 let input = self.inputs.entry(work_ref.clone()).or_default();

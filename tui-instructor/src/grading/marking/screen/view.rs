@@ -1,6 +1,7 @@
 //! Draws the grading screen. The submission is on the left, and the score, feedback and student list are on the right.
 //! A narrow screen stacks the panes vertically.
 
+use lectern_client::Reason;
 use lectern_extract::is_notebook;
 use lectern_proto::v1;
 use lectern_text::format::{parse_points, points};
@@ -503,7 +504,7 @@ pub(super) fn state_lines(model: &Model, work_ref: &WorkRef, ctx: &RenderContext
             label = format!("waiting for the server, retrying: {}", text::clean(&failure.message));
         }
         Some(SaveState::Failed(failure)) if status == GradeState::Failed => {
-            let next = if failure.has_reason("INVALID_ARGUMENT") { "correct it" } else { "press ctrl-s to try again" };
+            let next = if failure.has_reason(Reason::InvalidArgument) { "correct it" } else { "press ctrl-s to try again" };
             label = format!("NOT saved: {}; {next}", text::clean(&failure.sentence()));
         }
         _ => {}

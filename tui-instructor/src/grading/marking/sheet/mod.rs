@@ -4,6 +4,7 @@
 //! score meanwhile, that change is reported and never silently overwritten. Typed input is kept until the cluster has
 //! saved it.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_grading::rubric;
@@ -472,7 +473,7 @@ impl Sheet {
                 has_queued
             }
             Err(failure) => {
-                let attempt_required = failure.has_reason("ATTEMPT_REQUIRED");
+                let attempt_required = failure.has_reason(Reason::AttemptRequired);
                 save.state = SaveState::Failed(failure);
                 let sent = std::mem::take(&mut save.sent);
                 self.restore_refused(sent, attempt_required);

@@ -1,0 +1,85 @@
+//! The reasons for errors that programs test for or report themselves.
+
+macro_rules! reasons {
+    ($($variant:ident = $name:literal,)*) => {
+        /// Why a call failed. A newer server may give other reasons, so an error keeps the name that it received.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum Reason {
+            $(#[doc = concat!("`", $name, "`")] $variant,)*
+        }
+
+        impl Reason {
+            /// Returns the name that the API and JSON output use.
+            pub const fn as_str(self) -> &'static str {
+                match self { $(Self::$variant => $name,)* }
+            }
+
+            /// Returns the reason with this name, if there is one.
+            pub fn named(name: &str) -> Option<Self> {
+                match name { $($name => Some(Self::$variant),)* _ => None }
+            }
+        }
+    };
+}
+
+reasons! {
+    AccountInactive = "ACCOUNT_INACTIVE",
+    AttemptOver = "ATTEMPT_OVER",
+    AttemptRequired = "ATTEMPT_REQUIRED",
+    BadCredentials = "BAD_CREDENTIALS",
+    BadRows = "BAD_ROWS",
+    Busy = "BUSY",
+    Cancelled = "CANCELLED",
+    ChunksMissing = "CHUNKS_MISSING",
+    Conflict = "CONFLICT",
+    Declined = "DECLINED",
+    DigestMismatch = "DIGEST_MISMATCH",
+    DisksFull = "DISKS_FULL",
+    DuplicateName = "DUPLICATE_NAME",
+    ExamRunning = "EXAM_RUNNING",
+    Internal = "INTERNAL",
+    InvalidArgument = "INVALID_ARGUMENT",
+    KeyReused = "KEY_REUSED",
+    LikelyRename = "LIKELY_RENAME",
+    LocalFile = "LOCAL_FILE",
+    LowersGrades = "LOWERS_GRADES",
+    Membership = "MEMBERSHIP",
+    NewerWork = "NEWER_WORK",
+    NotAnOperator = "NOT_AN_OPERATOR",
+    NotAReceipt = "NOT_A_RECEIPT",
+    NotFound = "NOT_FOUND",
+    NotKnown = "NOT_KNOWN",
+    NotSignedIn = "NOT_SIGNED_IN",
+    NotUnlocked = "NOT_UNLOCKED",
+    NotYet = "NOT_YET",
+    NoAttemptsLeft = "NO_ATTEMPTS_LEFT",
+    NoDates = "NO_DATES",
+    NoLeader = "NO_LEADER",
+    NoQuorum = "NO_QUORUM",
+    NoSuccessor = "NO_SUCCESSOR",
+    NoTutor = "NO_TUTOR",
+    OldCheckout = "OLD_CHECKOUT",
+    OtherCluster = "OTHER_CLUSTER",
+    OutcomeUnknown = "OUTCOME_UNKNOWN",
+    ProviderUnreachable = "PROVIDER_UNREACHABLE",
+    Queued = "QUEUED",
+    ReceiptChanged = "RECEIPT_CHANGED",
+    ReceiptDiffers = "RECEIPT_DIFFERS",
+    ReceiptKeyUnknown = "RECEIPT_KEY_UNKNOWN",
+    SignInEnded = "SIGN_IN_ENDED",
+    StaleRevision = "STALE_REVISION",
+    TestsFailed = "TESTS_FAILED",
+    TooLarge = "TOO_LARGE",
+    TooMany = "TOO_MANY",
+    TutorAway = "TUTOR_AWAY",
+    Unhealthy = "UNHEALTHY",
+    Unimplemented = "UNIMPLEMENTED",
+    Unreachable = "UNREACHABLE",
+    UnreadableFile = "UNREADABLE_FILE",
+    Untrusted = "UNTRUSTED",
+    UploadExpired = "UPLOAD_EXPIRED",
+    Usage = "USAGE",
+    WrongRole = "WRONG_ROLE",
+    WrongState = "WRONG_STATE",
+    WrongType = "WRONG_TYPE",
+}
