@@ -3,8 +3,6 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_lms::tables;
-
 /// The layers, from top to bottom. The files directly in `src/` are above all of them.
 const LAYERS: [&str; 5] = ["requests", "rules", "records", "access", "store"];
 

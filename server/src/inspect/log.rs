@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use lectern_lms::{StoreExt as _, Table, tables};
+use lectern_lms::{StoreExt as _, tables};
 use lectern_proto::internal::v1::{Command, TokenRecord};
 use lectern_raft::eraftpb::{ConfChangeSingle, Entry, EntryType};
 use lectern_raft::{configuration_change, inspect_entries};

@@ -48,7 +48,7 @@ service! {
             let v1::DownloadRequest { file_id, offset } = request.into_inner();
             let wanted = file_id.clone();
             let asked =
-                self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), files::open_download(view, &wanted)?)));
+                self.query(&caller, move |view| Ok((view.actor.user_id().to_string(), files::open_download(view, &wanted)?)));
             let (user_id, Download { file, content }) = asked.await?;
             // Acquire a slot in the per-account quota first, so that one account can't fill the download queue.
             let share = self.downloads_per_account.take(&user_id)?;

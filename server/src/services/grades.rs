@@ -20,7 +20,7 @@ service! {
             let course = request.into_inner().course;
             let wanted = course.clone();
             let asked =
-                self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), gradebook::csv_header(view, &wanted)?)));
+                self.query(&caller, move |view| Ok((view.actor.user_id().to_string(), gradebook::csv_header(view, &wanted)?)));
             let (user_id, head) = asked.await?;
             let share = self.downloads_per_account.take(&user_id)?;
             let (api, turn) = (self.clone(), DeferredPermit::default());

@@ -47,7 +47,7 @@ impl WatchService for Api {
         let address_slot = caller.address.map(|from| self.watchers_per_address.take(&network(from))).transpose()?;
         let permit = self.watchers.enter().await?;
         let lookup =
-            self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), course_ids(view, &courses)?)));
+            self.query(&caller, move |view| Ok((view.actor.user_id().to_string(), course_ids(view, &courses)?)));
         let (user_id, courses) = lookup.await?;
         let account_slot = self.watchers_per_account.take(&user_id)?;
         // The query above was a linearizable read, so this node has caught up with the cluster.

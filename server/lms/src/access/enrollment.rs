@@ -68,7 +68,7 @@ pub fn find(
 
 /// Returns all enrolments in a course, regardless of state, ordered by user id.
 pub fn of_course(store: &dyn Store, course_id: &CourseId) -> std::result::Result<Vec<EnrollmentRecord>, StoreError> {
-    Ok(store.scan(tables::Enrollments, course_id, usize::MAX)?)
+    store.scan(tables::Enrollments, course_id, usize::MAX)
 }
 
 /// Returns all of a user's enrolments, regardless of state, ordered by course id.

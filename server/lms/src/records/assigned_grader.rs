@@ -18,8 +18,8 @@ pub(crate) fn grader_of(
         return Ok(None);
     };
     let grader = UserId::decode(&grader);
-    let is_staff = is_current_staff(store, assignment.course_id(), &grader)?;
-    is_staff.then(|| lookup::person(store, &grader)).transpose()
+    let is_staff = is_current_staff(store, assignment.course_id(), grader)?;
+    is_staff.then(|| lookup::person(store, grader)).transpose()
 }
 
 /// Returns whether a user is currently a TA or instructor of the course.

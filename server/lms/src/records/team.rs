@@ -19,7 +19,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, 
 /// Returns a course's team sets, oldest first.
 pub(crate) fn sets(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<TeamSetRecord>> {
     let limit = limits::TEAM_SETS;
-    Ok(store.scan(tables::TeamSets, course_id, limit)?)
+    store.scan(tables::TeamSets, course_id, limit)
 }
 
 /// Looks up a team set by name or id.

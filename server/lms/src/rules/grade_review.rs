@@ -58,7 +58,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledGradeReview) -> Result<usi
     let mut new = Ledger::of(course);
     let students = batches::next_students(&*tx.store, course_id, &[], job.after_user_id(), BATCH)?;
     let mut corrections = 0;
-    for user_id in students.iter().filter(|it| enrollment::is_graded_student(it)).map(|it| it.user_id()) {
+    for user_id in students.iter().filter(|it| enrollment::is_graded_student(it)).map(HasUserId::user_id) {
         let before = grades(&*tx.store, &mut old, course_id, user_id)?;
         let after = grades(&*tx.store, &mut new, course_id, user_id)?;
         let Some((before, after)) = before.iter().zip(&after).find(|(before, after)| before != after) else { continue };

@@ -140,13 +140,13 @@ pub(crate) fn drop_hold(tx: &mut Tx<'_, '_>, digest: &[u8], holder_id: &str) -> 
 /// Deletes a chunk, unless it has gained a new hold since its deletion was scheduled.
 pub(crate) fn collect_chunk(tx: &mut Tx<'_, '_>, digest: &[u8]) -> StoreResult<()> {
     if !is_held(&*tx.store, digest)? {
-        tx.delete(tables::Chunks, digest.into());
+        tx.delete(tables::Chunks, digest);
     }
     Ok(())
 }
 
 fn is_held(store: &dyn Store, digest: &[u8]) -> StoreResult<bool> {
-    Ok(store.contains_prefix(tables::ChunkHolds, digest)?)
+    store.contains_prefix(tables::ChunkHolds, digest)
 }
 
 fn check_digest(declaration: &FileDeclaration, chunks: &[(Vec<u8>, UploadChunkRecord)]) -> Result<()> {

@@ -162,7 +162,7 @@ pub(crate) fn limit_names(store: &dyn Store, enrollment: &EnrollmentRecord) -> S
 /// Returns every section of a course.
 pub(crate) fn all(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<SectionRecord>> {
     let max_sections = limits::SECTIONS_PER_COURSE;
-    Ok(store.scan(tables::Sections, course_id, max_sections)?)
+    store.scan(tables::Sections, course_id, max_sections)
 }
 
 #[cfg(test)]

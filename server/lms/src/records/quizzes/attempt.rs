@@ -58,7 +58,7 @@ pub(crate) fn has_open_attempt(store: &dyn Store, assignment_id: &AssignmentId, 
 
 /// Returns whether any student has ever started the quiz.
 pub(crate) fn has_any(store: &dyn Store, assignment_id: &AssignmentId) -> StoreResult<bool> {
-    Ok(store.contains_prefix(tables::QuizAttempts, assignment_id)?)
+    store.contains_prefix(tables::QuizAttempts, assignment_id)
 }
 
 /// Returns the ids of students with an attempt in progress, in ascending order. Returns at most `limit` ids, starting

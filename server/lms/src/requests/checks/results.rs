@@ -99,9 +99,9 @@ pub fn list_checks(view: &View<'_>, request: &v1::ListChecksRequest) -> Result<v
         let is_wanted =
             |check: &CheckRecord| request.state() == CheckState::Unspecified || request.state() == check.state();
         match check(view.store, &row.check_id)?.filter(is_wanted) {
-            Some(check) if access.sees_user(view.store, &user_id)? => {
+            Some(check) if access.sees_user(view.store, user_id)? => {
                 let mut shown = summary(view, &access, &assignment, (user_id, attempt), row, &check)?;
-                anonymous::redact_check(view, &assignment, &user_id, &mut shown)?;
+                anonymous::redact_check(view, &assignment, user_id, &mut shown)?;
                 Ok(Some(shown))
             }
             _ => Ok(None),

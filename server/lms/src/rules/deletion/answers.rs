@@ -100,7 +100,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) -> StoreResult<u
             continue;
         }
         let (caller_id, _) = tables::Idempotency.parts(&key);
-        let outcome = match classify(&*tx.store, &subjects, &caller_id, &record)? {
+        let outcome = match classify(&*tx.store, &subjects, caller_id, &record)? {
             Action::Keep => continue,
             Action::Refuse => refusal.clone(),
             Action::Replace(response) => encode_outcome(outcome::Result::Response(response)),

@@ -116,8 +116,8 @@ pub(super) fn delete(
         Table::TeamSets => return Ok(teams(tx, key, decode(table, value)?)?),
         Table::Enrollments if cursor.with_grades && is_complete(tx) => {
             let user_id = user_at(key, ID_BYTES);
-            return Ok(delete_read_markers(tx, cursor.course_id(), &user_id)?
-                + announcement_reads(tx, cursor.course_id(), &user_id)?);
+            return Ok(delete_read_markers(tx, cursor.course_id(), user_id)?
+                + announcement_reads(tx, cursor.course_id(), user_id)?);
         }
         Table::Enrollments => return Ok(delete_read_markers(tx, cursor.course_id(), user_at(key, ID_BYTES))?),
         Table::Usage if user_at(key, ID_BYTES) == UserId::NONE => return Ok(0),

@@ -71,7 +71,7 @@ pub fn require_unexpired(until_ms: i64, now_ms: i64) -> Result<()> {
 /// Returns true if a user is signed in on the given gate connection.
 pub fn has_sign_ins(store: &dyn Store, connection: &GateConnection) -> StoreResult<bool> {
     let prefix = (&*connection.gate_id, &*connection.connection_id);
-    Ok(store.contains_prefix(tables::TokensByGate, prefix)?)
+    store.contains_prefix(tables::TokensByGate, prefix)
 }
 
 /// Ends all sign-ins made on a gate connection.

@@ -43,12 +43,12 @@ pub fn list_openings(view: &View<'_>, request: &v1::ListOpeningsRequest) -> Resu
     let prefix = (material.course_id(), &*material.material_id);
     let pick = |key: &[u8], opened_at: &[u8]| {
         let (.., user_id) = tables::MaterialsOpened.parts(key);
-        if !access.sees_user(view.store, &user_id)? || is_former(view.store, material.course_id(), &user_id)? {
+        if !access.sees_user(view.store, user_id)? || is_former(view.store, material.course_id(), user_id)? {
             return Ok(None);
         }
         let opened_at = opened_at.try_into().map_or(0, u64::from_be_bytes);
         Ok(Some(v1::Opening {
-            student: Some(lookup::person(view.store, &user_id)?),
+            student: Some(lookup::person(view.store, user_id)?),
             opened_at_ms: i64::try_from(opened_at).unwrap_or(i64::MAX),
         }))
     };

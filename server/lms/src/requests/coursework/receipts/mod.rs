@@ -73,7 +73,7 @@ pub fn no_signing_key() -> Refusal {
 /// Returns all public keys. Anyone may call this.
 pub fn list_receipt_keys(store: &dyn Store) -> Result<v1::ListReceiptKeysResponse> {
     let rows = store.scan(tables::ReceiptKeys, (), MAX_KEYS)?;
-    let keys = rows.into_iter().map(|key| to_proto(key)).collect();
+    let keys = rows.into_iter().map(to_proto).collect();
     Ok(v1::ListReceiptKeysResponse { cluster_id: lookup::cluster(store)?.cluster_id, keys })
 }
 

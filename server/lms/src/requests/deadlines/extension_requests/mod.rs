@@ -252,7 +252,7 @@ fn put(
     record: TimeRequestRecord,
 ) -> StoreResult<v1::TimeRequest> {
     let key = time_request::key(assignment, record.user_id());
-    tx.put(tables::TimeRequests, key.clone(), &record);
+    tx.put(tables::TimeRequests, key, &record);
     if record.state() == TimeRequestState::Pending {
         tx.put_raw(tables::PendingTimeRequests, key, Vec::new());
     } else {

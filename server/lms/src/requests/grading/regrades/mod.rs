@@ -121,7 +121,7 @@ fn teammates_sharing(store: &dyn Store, grade: &GradeRecord) -> Result<Vec<Regra
 
 /// Returns the user ids of the students that a regrade request affects, starting with the requester.
 pub(crate) fn affected_students(thread: &ThreadRecord) -> impl Iterator<Item = &UserId> {
-    let team = thread.regrade.iter().flat_map(|regrade| &regrade.team).map(|member| member.user_id());
+    let team = thread.regrade.iter().flat_map(|regrade| &regrade.team).map(HasUserId::user_id);
     std::iter::once(thread.author_user_id()).chain(team)
 }
 

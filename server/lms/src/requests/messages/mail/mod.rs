@@ -75,12 +75,12 @@ pub fn list_refused_addresses(
     let pick = |key: &[u8], bytes: &[u8]| {
         let person: MailPersonRecord = decode(Table::MailPeople, bytes)?;
         let user_id = tables::MailPeople.parts(key);
-        let user = lookup::user(view.store, &user_id)?.and_then(|record| record.user).unwrap_or_default();
+        let user = lookup::user(view.store, user_id)?.and_then(|record| record.user).unwrap_or_default();
         if person.refused_address.is_empty() || person.refused_address != user.email {
             return Ok(None);
         }
         Ok(Some(v1::RefusedAddress {
-            person: Some(lookup::person(view.store, &user_id)?),
+            person: Some(lookup::person(view.store, user_id)?),
             address: person.refused_address,
             refusal: person.refusal,
             refused_at_ms: person.refused_at_ms,

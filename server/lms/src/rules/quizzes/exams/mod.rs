@@ -42,11 +42,11 @@ pub(crate) fn require_no_running_exam(store: &dyn Store, user_id: &UserId) -> Re
     for (key, course_id) in store.prefix(tables::RunningExams, user_id, None, Order::Ascending, MAX_RUNNING)? {
         let course_id = CourseId::decode(&course_id);
         let (_, assignment_id) = tables::RunningExams.parts(&key);
-        let course = lookup::course(store, &course_id)?.unwrap_or_default();
+        let course = lookup::course(store, course_id)?.unwrap_or_default();
         if !can_submit(store, &course, user_id)? {
             continue;
         }
-        let exam = lookup::assignment(store, &course_id, &assignment_id)?.map(|exam| exam.slug).unwrap_or_default();
+        let exam = lookup::assignment(store, course_id, assignment_id)?.map(|exam| exam.slug).unwrap_or_default();
         let course = course.slug;
         return Err(because::exam_running(&course, &exam).with("exam", format!("{course}/{exam}")).into());
     }
