@@ -1,12 +1,13 @@
 //! Dates for team assignments. If one member gets later dates or extra attempts, the whole team gets them.
 
-use crate::records::dates::{EffectiveDates, self};
-use crate::records::{extension};
-use crate::records::team::{member_ids, self, team_for_assignment};
-use crate::store::{Store, StoreResult, levels};
-use crate::store::prelude::{*};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
+
+use crate::records::dates::{self, EffectiveDates};
+use crate::records::extension;
+use crate::records::team::{self, member_ids, team_for_assignment};
+use crate::store::prelude::*;
+use crate::store::{Store, StoreResult, levels};
 
 /// A student's dates with and without their team members' extensions.
 ///
@@ -100,11 +101,11 @@ pub(crate) fn without_finished(
 fn teammates_since_ms(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
-    other_id: &str,
+    user_id: &UserId,
+    other_id: &UserId,
 ) -> StoreResult<Option<i64>> {
-    let joined_at_ms = |user_id: &str| -> StoreResult<Option<i64>> {
-        let joins = team_for_assignment(store, &assignment.assignment_id, user_id)?.unwrap_or_default().joins;
+    let joined_at_ms = |user_id: &UserId| -> StoreResult<Option<i64>> {
+        let joins = team_for_assignment(store, assignment.id(), user_id)?.unwrap_or_default().joins;
         Ok(joins.iter().find(|join| join.user_id == user_id).map(|join| join.at_ms))
     };
     Ok(joined_at_ms(user_id)?.max(joined_at_ms(other_id)?))
@@ -116,11 +117,11 @@ pub(crate) fn relied_on(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
 ) -> StoreResult<OverrideSettings> {
     let dates = own_dates(store, course, assignment, user_id)?;
     let mut in_time = Vec::new();
-    for other in member_ids(store, &assignment.assignment_id, user_id)? {
+    for other in member_ids(store, assignment.id(), user_id)? {
         if !teammates_since_ms(store, assignment, user_id, &other)?.is_some_and(|since_ms| dates.is_late(since_ms)) {
             in_time.push(other);
         }
@@ -136,15 +137,15 @@ pub(crate) fn most_generous(
     user_id: &UserId,
     own: OverrideSettings,
 ) -> StoreResult<OverrideSettings> {
-    merge_members(store, assignment, user_id, own, member_ids(store, &assignment.assignment_id, user_id)?)
+    merge_members(store, assignment, user_id, own, member_ids(store, assignment.id(), user_id)?)
 }
 
 fn merge_members(
     store: &dyn Store,
     assignment: &AssignmentRecord,
-    user_id: &str,
+    user_id: &UserId,
     own: OverrideSettings,
-    member_ids: impl IntoIterator<Item = String>,
+    member_ids: impl IntoIterator<Item = UserIdBuf>,
 ) -> StoreResult<OverrideSettings> {
     let mut merged = own;
     let settings = assignment.settings.clone().unwrap_or_default();

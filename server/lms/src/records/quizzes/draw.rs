@@ -6,10 +6,10 @@
 //! The numbers come from a hash of the log index at which the attempt started, the student's id and a cluster secret.
 //! The secret is needed because log indexes and ids are public.
 
-use crate::access::context::{Context};
-use crate::records::anonymous::{secret_hasher};
+use crate::access::context::Context;
+use crate::records::anonymous::secret_hasher;
+use crate::store::prelude::*;
 use crate::store::{Store, StoreResult};
-use crate::store::prelude::{*};
 
 /// The BLAKE3 key derivation context, which separates these numbers from other uses of the cluster secret.
 const PURPOSE: &str = "lectern 2026 what a quiz attempt draws";
