@@ -1,10 +1,12 @@
 //! `lectern-instructor`: the program for staff and administrators. Staff run courses with it, and administrators manage
 //! accounts.
 //!
-//! With a subcommand, the program runs once and exits. `cli` defines the subcommands and `commands` implements them.
-//! Without a subcommand, the program opens a full-screen interface. `screens` handles input and drawing, `model` holds
-//! the screens' shared state, and `effects` performs calls and file I/O. Start reading at `program`, which connects
-//! these parts to `lectern_tui_kit`.
+//! With a subcommand, it runs once and exits. Without one, it opens a full-screen interface built on `lectern_tui_kit`.
+//!
+//! Each feature has a folder, such as `people/join_codes`: its operations in `mod.rs`, its subcommands in `args` and
+//! `command`, and its screens in `screen`, `form` and `keys`. `app` joins the features, and `ui` has what several of
+//! them use. Start with `app::dispatch::run` for a subcommand, or `app::program::Instructor` for the full-screen
+//! interface.
 
 mod admin;
 mod app;
@@ -14,7 +16,6 @@ mod courses;
 mod deadlines;
 mod grading;
 mod home;
-mod legacy;
 mod messages;
 mod people;
 mod quizzes;

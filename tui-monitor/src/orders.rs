@@ -70,7 +70,7 @@ fn successor(cluster: &Cluster) -> Result<u64> {
 /// unchanged.
 pub async fn explain_no_leader<T>(outcome: Result<T>, session: &Session) -> Result<T> {
     match outcome {
-        Err(error) if matches!(error.reason(), "NO_QUORUM" | "NO_LEADER") => {
+        Err(error) if matches!(Reason::named(error.reason()), Some(Reason::NoQuorum | Reason::NoLeader)) => {
             Err(match Cluster::fetch(session.client()).await {
                 Ok(cluster) if cluster.leader.is_none() => no_leader_error(&cluster),
                 _ => error,

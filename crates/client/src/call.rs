@@ -21,13 +21,11 @@ use tonic::{Code, ConnectError, Request, Status};
 
 use crate::backoff::Backoff;
 use crate::diagnosis::diagnose_unreachable;
-use crate::error::{FailureKind, UNKNOWN_CALL, UNREACHABLE, classify_failure, final_error, server_reason};
+use crate::error::{FailureKind, UNKNOWN_CALL, classify_failure, final_error, server_reason};
 use crate::issuer::{TokenDecision, other_cluster_status};
 use crate::nodes::Node;
 use crate::{Client, ClientError, Secret};
 
-/// The error reason when the client or the server rejects the other's certificate.
-pub(crate) const UNTRUSTED: &str = "UNTRUSTED";
 /// The response header that holds the leader's client address.
 const LEADER_HEADER: &str = "lectern-leader";
 /// The maximum size of a response.
@@ -55,28 +53,28 @@ struct AttemptError {
 impl AttemptError {
     fn connect_failed(address: &str, error: &(dyn Error + 'static)) -> Self {
         let message = format!("{address}: {}", root_cause(error));
-        Self { kind: FailureKind::NotApplied, status: None, reason: connect_failure_reason(error).into(), message }
+        Self { kind: FailureKind::NotApplied, status: None, reason: connect_failure_reason(error).as_str().into(), message }
     }
 
     fn connect_timed_out(address: &str) -> Self {
         let message = format!("{address}: no connection in time");
-        Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }
+        Self { kind: FailureKind::NotApplied, status: None, reason: Reason::Unreachable.as_str().into(), message }
     }
 
     /// Creates the error for when a node's cluster id can't be fetched. The id is fetched before the actual call, so
     /// that call was never sent.
     fn cluster_check_failed(address: &str, status: &Status) -> Self {
         let message = format!("{address}: {}", status_message(status));
-        Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }
+        Self { kind: FailureKind::NotApplied, status: None, reason: Reason::Unreachable.as_str().into(), message }
     }
 
     fn no_response(message: String) -> Self {
-        Self { kind: FailureKind::MaybeApplied, status: None, reason: UNREACHABLE.into(), message }
+        Self { kind: FailureKind::MaybeApplied, status: None, reason: Reason::Unreachable.as_str().into(), message }
     }
 
     fn from_status(status: Status, address: &str) -> Self {
         // If connecting or certificate verification failed, the request can't have changed anything.
-        if is_connect_error(&status) || connect_failure_reason(&status) == UNTRUSTED {
+        if is_connect_error(&status) || connect_failure_reason(&status) == Reason::Untrusted {
             return Self::connect_failed(address, &status);
         }
         let kind = classify_failure(&status);
@@ -86,12 +84,12 @@ impl AttemptError {
         } else {
             format!("{address}: {}", status_message(&status))
         };
-        Self { kind, reason: node_reason.unwrap_or_else(|| UNREACHABLE.into()), message, status: Some(status) }
+        Self { kind, reason: node_reason.unwrap_or_else(|| Reason::Unreachable.as_str().into()), message, status: Some(status) }
     }
 
     /// Returns true if the error's `reason` came from a node, which shows that the connection works.
     fn has_server_reason(&self) -> bool {
-        self.reason != UNREACHABLE && self.reason != UNTRUSTED
+        self.reason != Reason::Unreachable.as_str() && self.reason != Reason::Untrusted.as_str()
     }
 }
 
@@ -426,17 +424,17 @@ pub(crate) fn is_connect_error(status: &Status) -> bool {
 }
 
 /// Classifies a connection failure: `UNTRUSTED` for a certificate problem, and `UNREACHABLE` otherwise.
-pub(crate) fn connect_failure_reason(error: &(dyn Error + 'static)) -> &'static str {
+pub(crate) fn connect_failure_reason(error: &(dyn Error + 'static)) -> Reason {
     let mut cause = Some(error);
     while let Some(error) = cause {
         let problem = error.downcast_ref::<io::Error>().and_then(Problem::from_io_error);
         if problem.is_some_and(|problem| !matches!(problem, Problem::Tls(_))) {
-            return UNTRUSTED;
+            return Reason::Untrusted;
         }
         cause = error.source();
     }
     // The HTTP/2 layer keeps only the message of the error that broke the connection, so compare the text.
-    if root_cause(error) == Problem::SpeaksTls.to_string() { UNTRUSTED } else { UNREACHABLE }
+    if root_cause(error) == Problem::SpeaksTls.to_string() { Reason::Untrusted } else { Reason::Unreachable }
 }
 
 /// Returns the error message for a request that timed out after `timeout`.

@@ -1,5 +1,6 @@
 //! The `Client` type. A program creates one client and clones it as needed. Cloning is cheap.
 
+use crate::Reason;
 use std::fmt;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
@@ -256,11 +257,11 @@ impl Client {
             let (_, channel) = node.channel().await.map_err(|error| explain(&error))?;
             let answer = ClusterServiceClient::new(channel).get_status(v1::GetStatusRequest {}).await;
             answer.map(tonic::Response::into_inner).map_err(|status| match call::connect_failure_reason(&status) {
-                crate::error::UNREACHABLE => (crate::error::UNREACHABLE, call::status_message(&status)),
+                Reason::Unreachable => (Reason::Unreachable, call::status_message(&status)),
                 _ => explain(&status),
             })
         };
-        let timed_out = |_| Err((crate::error::UNREACHABLE, "no answer in time".into()));
+        let timed_out = |_| Err((Reason::Unreachable, "no answer in time".into()));
         let answer = tokio::time::timeout(timeout, fetch).await.unwrap_or_else(timed_out);
         let status = answer
             .map_err(|(reason, message)| ClientError::unavailable(reason, format!("{}: {message}", node.address)))?;

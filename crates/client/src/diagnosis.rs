@@ -1,12 +1,12 @@
 //! Works out why a call got no response. The last attempt's error may be a mere timeout, which doesn't reveal the
 //! cause. This module therefore asks every node for its status.
 
+use crate::Reason;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lectern_proto::v1::GetStatusResponse;
 
-use crate::error::UNREACHABLE;
 use crate::{Client, ClientError};
 
 /// How long to wait for each node's status.
@@ -15,8 +15,8 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
 /// Builds the error for a call that has run out of retries. `reason` is the reason that a node gave, if any. `message`
 /// is the last attempt's error message.
 pub(crate) async fn diagnose_unreachable(client: &Client, reason: Option<String>, message: &str) -> ClientError {
-    let reason = reason.unwrap_or_else(|| UNREACHABLE.into());
-    if matches!(&*reason, UNREACHABLE | "NO_LEADER" | "NO_QUORUM") {
+    let reason = reason.unwrap_or_else(|| Reason::Unreachable.as_str().into());
+    if matches!(Reason::named(&reason), Some(Reason::Unreachable | Reason::NoLeader | Reason::NoQuorum)) {
         let views = client
             .statuses_within(STATUS_TIMEOUT)
             .await
@@ -27,11 +27,11 @@ pub(crate) async fn diagnose_unreachable(client: &Client, reason: Option<String>
             return ClientError::unavailable(reason, message);
         }
     }
-    ClientError::unavailable(&reason, message)
+    ClientError::Unreachable { reason, message: message.into(), advice: None }
 }
 
 /// Returns an error reason and message if the nodes' statuses show that the cluster has no majority or no leader.
-fn diagnose_cluster(views: &[GetStatusResponse]) -> Option<(&'static str, String)> {
+fn diagnose_cluster(views: &[GetStatusResponse]) -> Option<(Reason, String)> {
     let answered = views.iter().filter_map(|view| view.self_.as_ref()).map(|node| node.node_id);
     let answered = answered.collect::<BTreeSet<_>>().len();
     let members = views.iter().map(|view| view.nodes.len()).max().unwrap_or(0).max(answered);
@@ -39,9 +39,9 @@ fn diagnose_cluster(views: &[GetStatusResponse]) -> Option<(&'static str, String
     if answered == 0 {
         None
     } else if answered * 2 <= members {
-        Some(("NO_QUORUM", format!("no majority: {answered} of {members} nodes {verb}")))
+        Some((Reason::NoQuorum, format!("no majority: {answered} of {members} nodes {verb}")))
     } else if views.iter().all(|view| view.leader_id == 0) {
-        Some(("NO_LEADER", format!("no leader: {answered} of {members} nodes {verb}, and none of them leads")))
+        Some((Reason::NoLeader, format!("no leader: {answered} of {members} nodes {verb}, and none of them leads")))
     } else {
         None
     }
@@ -62,9 +62,9 @@ mod tests {
     #[test]
     fn distinguishes_no_quorum_from_no_leader() {
         let (reason, message) = diagnose_cluster(&[view(1, 1)]).unwrap();
-        assert_eq!((reason, &*message), ("NO_QUORUM", "no majority: 1 of 3 nodes answers"));
-        assert_eq!(diagnose_cluster(&[view(1, 0), view(1, 0)]).unwrap().0, "NO_QUORUM", "one node under two addresses");
-        assert_eq!(diagnose_cluster(&[view(1, 0), view(2, 0)]).unwrap().0, "NO_LEADER");
+        assert_eq!((reason, &*message), (Reason::NoQuorum, "no majority: 1 of 3 nodes answers"));
+        assert_eq!(diagnose_cluster(&[view(1, 0), view(1, 0)]).unwrap().0, Reason::NoQuorum, "one node under two addresses");
+        assert_eq!(diagnose_cluster(&[view(1, 0), view(2, 0)]).unwrap().0, Reason::NoLeader);
         assert_eq!(diagnose_cluster(&[view(1, 2), view(2, 2)]), None);
         assert_eq!(diagnose_cluster(&[]), None);
     }

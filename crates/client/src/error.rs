@@ -8,12 +8,6 @@ use std::path::{Path, PathBuf};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-/// The error reason when no node responded.
-pub const UNREACHABLE: &str = "UNREACHABLE";
-/// The error reason when the cluster is reachable but no tutor is.
-pub const TUTOR_AWAY: &str = "TUTOR_AWAY";
-/// The error reason when the cluster being called did not issue the token.
-pub(crate) const OTHER_CLUSTER: &str = "OTHER_CLUSTER";
 
 /// The message for a call that the other side doesn't implement.
 pub(crate) const UNKNOWN_CALL: &str = "it does not know this call; check that this is a node's address for clients";
@@ -57,7 +51,7 @@ pub enum ClientError {
     },
     /// No node could handle the request before the deadline. Either nothing was changed, or the request is safe to
     /// repeat.
-    #[error("{}{message}", if reason == UNREACHABLE { "cannot reach the server: " } else { "" })]
+    #[error("{}{message}", if reason == Reason::Unreachable.as_str() { "cannot reach the server: " } else { "" })]
     Unreachable {
         /// The server's reason, such as `NO_LEADER`, `NO_QUORUM` or `BUSY`. It is `UNREACHABLE` if no node responded,
         /// and `UNTRUSTED` if a certificate was rejected.
@@ -183,7 +177,7 @@ impl ClientError {
     /// - 6: outcome unknown
     pub fn exit_code(&self) -> u8 {
         match self {
-            Self::Refused { reason, .. } if reason == OTHER_CLUSTER => 3,
+            Self::Refused { reason, .. } if reason == Reason::OtherCluster.as_str() => 3,
             Self::Refused { .. } | Self::Io { .. } | Self::LocalFile { .. } | Self::DigestMismatch { .. } => 1,
             Self::Usage { .. } => 2,
             Self::NotSignedIn { .. } => 3,
@@ -198,13 +192,13 @@ impl ClientError {
     pub fn reason(&self) -> &str {
         match self {
             Self::Refused { reason, .. } | Self::Unreachable { reason, .. } => reason,
-            Self::NotSignedIn { .. } => "NOT_SIGNED_IN",
-            Self::Queued { .. } => "QUEUED",
-            Self::PastLockDate { .. } => "PAST_LOCK_DATE",
-            Self::OutcomeUnknown { .. } => "OUTCOME_UNKNOWN",
-            Self::Usage { .. } => "USAGE",
-            Self::Io { .. } | Self::LocalFile { .. } => "LOCAL_FILE",
-            Self::DigestMismatch { .. } => "DIGEST_MISMATCH",
+            Self::NotSignedIn { .. } => Reason::NotSignedIn.as_str(),
+            Self::Queued { .. } => Reason::Queued.as_str(),
+            Self::PastLockDate { .. } => Reason::PastLockDate.as_str(),
+            Self::OutcomeUnknown { .. } => Reason::OutcomeUnknown.as_str(),
+            Self::Usage { .. } => Reason::Usage.as_str(),
+            Self::Io { .. } | Self::LocalFile { .. } => Reason::LocalFile.as_str(),
+            Self::DigestMismatch { .. } => Reason::DigestMismatch.as_str(),
         }
     }
 
@@ -227,7 +221,7 @@ impl ClientError {
     /// Returns true if this error is a permanent refusal. `DISKS_FULL` and `OTHER_CLUSTER` are not permanent, because
     /// the same request may succeed later.
     pub fn is_permanent_refusal(&self) -> bool {
-        matches!(self, Self::Refused { reason, .. } if !matches!(&**reason, "DISKS_FULL" | OTHER_CLUSTER))
+        matches!(self, Self::Refused { .. }) && !self.has_reason(Reason::DisksFull) && !self.has_reason(Reason::OtherCluster)
     }
 
     /// Returns true if retrying the same request later may succeed.
@@ -272,26 +266,26 @@ fn io_advice(kind: io::ErrorKind) -> &'static str {
 }
 
 fn refusal_advice(reason: &str) -> &'static str {
-    match reason {
-        "ACCOUNT_INACTIVE" => "ask an administrator to reactivate the account",
-        "WRONG_ROLE" => "ask the course's instructor or an administrator for access",
-        "NOT_FOUND" => "check the name",
-        "DUPLICATE_NAME" => "choose another name",
-        "STALE_REVISION" => "somebody else changed it: reload it, then repeat your change",
-        "KEY_REUSED" => "use a new idempotency key for each change",
-        "BAD_ROWS" => "correct the rows and import again",
-        "CHUNKS_MISSING" => "repeat the command: the upload continues where it stopped",
-        "UPLOAD_EXPIRED" => "repeat the command: a new upload starts",
-        "RECEIPT_KEY_UNKNOWN" => {
+    match Reason::named(reason) {
+        Some(Reason::AccountInactive) => "ask an administrator to reactivate the account",
+        Some(Reason::WrongRole) => "ask the course's instructor or an administrator for access",
+        Some(Reason::NotFound) => "check the name",
+        Some(Reason::DuplicateName) => "choose another name",
+        Some(Reason::StaleRevision) => "somebody else changed it: reload it, then repeat your change",
+        Some(Reason::KeyReused) => "use a new idempotency key for each change",
+        Some(Reason::BadRows) => "correct the rows and import again",
+        Some(Reason::ChunksMissing) => "repeat the command: the upload continues where it stopped",
+        Some(Reason::UploadExpired) => "repeat the command: a new upload starts",
+        Some(Reason::ReceiptKeyUnknown) => {
             "`receipt keys` gets the keys from the server; --key takes one that somebody you trust gave you"
         }
-        "RECEIPT_CHANGED" => "`receipt download` gets a new one while the server still has the submission",
-        "QUOTA_EXCEEDED" => "submit less, or ask your instructor for more space",
-        "INTERNAL" => "try again; if it happens again, tell the operator",
-        "NOT_AN_OPERATOR" => {
+        Some(Reason::ReceiptChanged) => "`receipt download` gets a new one while the server still has the submission",
+        Some(Reason::QuotaExceeded) => "submit less, or ask your instructor for more space",
+        Some(Reason::Internal) => "try again; if it happens again, tell the operator",
+        Some(Reason::NotAnOperator) => {
             "identify yourself: with TLS by --cert FILE --key FILE, without TLS by --operator-key DIR, a node's data directory"
         }
-        OTHER_CLUSTER => {
+        Some(Reason::OtherCluster) => {
             "to use this server as well, save it under a name of its own: `--profile NAME connect ADDRESS`; otherwise check \
              --endpoint and LECTERN_ENDPOINTS"
         }
@@ -300,14 +294,14 @@ fn refusal_advice(reason: &str) -> &'static str {
 }
 
 fn unreachable_advice(reason: &str) -> &'static str {
-    match reason {
-        "NO_QUORUM" => "try again later, and tell the operator; what was saved is safe",
-        "NO_LEADER" => "the cluster is choosing a leader; try again in a moment",
-        "NOT_YET" => "it continues automatically; `lectern-monitor members` shows the progress",
-        "NOT_KNOWN" => "ask again in a moment; nodes of older releases never say",
-        "BUSY" => "the server is busy; try again in a moment",
-        TUTOR_AWAY => "your question is saved; ask again in a moment, or send it to your instructor",
-        "UNTRUSTED" => {
+    match Reason::named(reason) {
+        Some(Reason::NoQuorum) => "try again later, and tell the operator; what was saved is safe",
+        Some(Reason::NoLeader) => "the cluster is choosing a leader; try again in a moment",
+        Some(Reason::NotYet) => "it continues automatically; `lectern-monitor members` shows the progress",
+        Some(Reason::NotKnown) => "ask again in a moment; nodes of older releases never say",
+        Some(Reason::Busy) => "the server is busy; try again in a moment",
+        Some(Reason::TutorAway) => "your question is saved; ask again in a moment, or send it to your instructor",
+        Some(Reason::Untrusted) => {
             "nothing was sent; run `connect` with the whole address that the operator gave you, fingerprint included, or \
              give --ca ca.pem"
         }
@@ -331,7 +325,7 @@ pub(crate) enum FailureKind {
 }
 
 /// An `UNAVAILABLE` status with one of these reasons guarantees that the request wasn't applied.
-const NOT_APPLIED_REASONS: [&str; 4] = ["NO_LEADER", "NO_QUORUM", "CLOCK_OFFSET", "STOPPING"];
+const NOT_APPLIED_REASONS: [Reason; 4] = [Reason::NoLeader, Reason::NoQuorum, Reason::ClockOffset, Reason::Stopping];
 
 /// Returns the reason that a node attached to `status`, or `None` if the status came from the transport layer.
 pub(crate) fn server_reason(status: &Status) -> Option<String> {
@@ -341,14 +335,13 @@ pub(crate) fn server_reason(status: &Status) -> Option<String> {
 /// Classifies the status of a failed attempt.
 pub(crate) fn classify_failure(status: &Status) -> FailureKind {
     let reason = server_reason(status);
-    match (status.code(), reason.as_deref()) {
+    match (status.code(), reason.as_deref().and_then(Reason::named)) {
         (Code::Unavailable, Some(reason)) if NOT_APPLIED_REASONS.contains(&reason) => FailureKind::NotApplied,
-        (Code::ResourceExhausted, Some("BUSY")) => FailureKind::NotApplied,
+        (Code::ResourceExhausted, Some(Reason::Busy)) => FailureKind::NotApplied,
         (Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled, _) => FailureKind::MaybeApplied,
         // `NO_SEARCH_INDEX` counts as a node failure, because another node may have an index.
-        (Code::Internal, _)
-        | (Code::Unknown | Code::ResourceExhausted, None)
-        | (Code::FailedPrecondition, Some("NO_SEARCH_INDEX")) => FailureKind::NodeFailed,
+        (Code::Internal, _) | (Code::FailedPrecondition, Some(Reason::NoSearchIndex)) => FailureKind::NodeFailed,
+        (Code::Unknown | Code::ResourceExhausted, _) if reason.is_none() => FailureKind::NodeFailed,
         _ => FailureKind::Final,
     }
 }
@@ -365,7 +358,7 @@ pub(crate) fn final_error(status: &Status) -> ClientError {
     let advice = metadata.get(ADVICE_KEY).map_or("", String::as_str);
     let message = status.message().strip_suffix(advice).and_then(|message| message.strip_suffix("; "));
     let message = message.unwrap_or(status.message()).to_owned();
-    if status.code() == Code::Unauthenticated && matches!(&*reason, "NOT_SIGNED_IN" | "UNAUTHENTICATED") {
+    if status.code() == Code::Unauthenticated && matches!(Reason::named(&reason), Some(Reason::NotSignedIn | Reason::Unauthenticated)) {
         return ClientError::NotSignedIn { message };
     }
     let rows = status.get_details_bad_request().map(|bad| bad.field_violations).unwrap_or_default();
@@ -375,12 +368,12 @@ pub(crate) fn final_error(status: &Status) -> ClientError {
 
 fn code_name(code: Code) -> &'static str {
     match code {
-        Code::Unauthenticated => "UNAUTHENTICATED",
-        Code::Unimplemented => "UNIMPLEMENTED",
-        Code::Internal => "INTERNAL",
-        Code::InvalidArgument => "INVALID_ARGUMENT",
-        Code::NotFound => "NOT_FOUND",
-        Code::PermissionDenied => "WRONG_ROLE",
+        Code::Unauthenticated => Reason::Unauthenticated.as_str(),
+        Code::Unimplemented => Reason::Unimplemented.as_str(),
+        Code::Internal => Reason::Internal.as_str(),
+        Code::InvalidArgument => Reason::InvalidArgument.as_str(),
+        Code::NotFound => Reason::NotFound.as_str(),
+        Code::PermissionDenied => Reason::WrongRole.as_str(),
         _ => "REFUSED",
     }
 }

@@ -1,5 +1,6 @@
 //! Exports a gradebook as a single CSV file.
 
+use crate::Reason;
 use lectern_proto::v1;
 use lectern_rpc::v1::grade_service_client::GradeServiceClient;
 use tokio::time::{Instant, timeout};
@@ -72,7 +73,7 @@ async fn export_once(
 /// Returns true if retrying the export would fail too. `STALE_REVISION` isn't permanent, because it only means that the
 /// columns changed.
 fn is_permanent_failure(status: &Status) -> bool {
-    classify_failure(status) == FailureKind::Final && server_reason(status).as_deref() != Some("STALE_REVISION")
+    classify_failure(status) == FailureKind::Final && server_reason(status).as_deref() != Some(Reason::StaleRevision.as_str())
 }
 
 #[cfg(test)]

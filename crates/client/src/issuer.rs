@@ -4,13 +4,13 @@
 //! for its cluster id, once per connection. If the node belongs to a different cluster, calls are sent to it without
 //! the token. Calls that need a token then fail with `OTHER_CLUSTER`.
 
+use crate::Reason;
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::call::attach_token;
-use crate::error::OTHER_CLUSTER;
 use crate::nodes::Node;
 use crate::{Client, Secret};
 
@@ -75,6 +75,6 @@ impl Client {
 /// Creates the `OTHER_CLUSTER` refusal, for a call that needs a token but reached a node of a different cluster.
 pub(crate) fn other_cluster_status(address: &str) -> Status {
     let message = format!("{address} is not the server that you signed in to; your token was not sent there");
-    let details = ErrorDetails::with_error_info(OTHER_CLUSTER, "lectern", []);
+    let details = ErrorDetails::with_error_info(Reason::OtherCluster.as_str(), "lectern", []);
     Status::with_error_details(Code::Unauthenticated, message, details)
 }

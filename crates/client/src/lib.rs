@@ -65,7 +65,7 @@ pub use address::{ClusterAddress, DEFAULT_PORT};
 pub use client::{Client, new_key};
 pub use dirs::Dirs;
 pub use download::download;
-pub use error::{BadRow, ClientError, TUTOR_AWAY, UNREACHABLE};
+pub use error::{BadRow, ClientError};
 pub use issuer::Issuer;
 pub use lectern_proto::v1;
 pub use lectern_receipt::to_hex;

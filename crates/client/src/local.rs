@@ -266,7 +266,7 @@ fn check_limits(files: &[LocalFile]) -> Result<(), ClientError> {
     }
     Err(ClientError::Refused {
         code: Code::FailedPrecondition,
-        reason: "TOO_LARGE".into(),
+        reason: Reason::TooLarge.as_str().into(),
         message: format!("the files have {total} bytes together; at most {MAX_UPLOAD_BYTES} are allowed"),
         metadata: BTreeMap::from([
             ("limit".into(), MAX_UPLOAD_BYTES.to_string()),

@@ -11,7 +11,7 @@ use tonic::{Code, Request, Response, Status, Streaming};
 
 use crate::address::is_loopback;
 use crate::call::{attach_token, root_cause};
-use crate::error::{TUTOR_AWAY, final_error, server_reason};
+use crate::error::{final_error, server_reason};
 use crate::{Client, ClientError, ClusterAddress, Secret};
 
 /// The HTTP/2 keepalive interval, which is also the keepalive timeout. The value is generous, because running a model
@@ -251,7 +251,7 @@ mod tests {
     fn transport_errors_are_transient() {
         for code in [Code::Unavailable, Code::Internal, Code::Unknown, Code::Unimplemented] {
             let error = tutor_error(&Status::new(code, ""));
-            assert!(error.is_transient() && error.reason() == TUTOR_AWAY, "{code:?}: {error:?}");
+            assert!(error.is_transient() && error.has_reason(Reason::TutorAway), "{code:?}: {error:?}");
             assert!(!error.to_string().ends_with(": "), "{error}");
         }
         let details = ErrorDetails::with_error_info("BUSY", "lectern", []);

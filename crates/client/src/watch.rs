@@ -1,5 +1,6 @@
 //! Streams course events and cluster status. Both streams reconnect automatically.
 
+use crate::Reason;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -168,7 +169,7 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
             return;
         }
         subscription.on_disconnect();
-        if server_reason(&status).as_deref() == Some("BUSY") {
+        if server_reason(&status).as_deref() == Some(Reason::Busy.as_str()) {
             // The node has reached its limit of watches but still serves calls, so report the link as up.
             let leader = client.leader();
             client.update_link(|link| !matches!(link, Link::Up { .. }) && link.up(&node.address, leader.as_deref()));

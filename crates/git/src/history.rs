@@ -5,7 +5,7 @@ use lectern_cli::coursework::assignment::accepts;
 use lectern_cli::coursework::{assignment, transfer};
 use lectern_proto::v1::{self, SubmissionType};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session, pages};
+use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 
 /// A submission made by `git push` has a comment that consists of this prefix and the commit id.
@@ -109,11 +109,10 @@ async fn read_from_old_cluster(
     session: &Session,
 ) -> Result<v1::GetHistoryResponse> {
     let found = assignment::get(assignment, session).await?;
-    let submissions = pages::all(session, |page_token| v1::ListAttemptsRequest {
+    let submissions = session.list(v1::ListAttemptsRequest {
         course: request.course.clone(),
         assignment: request.assignment.clone(),
         user: request.user.clone(),
-        page_token,
         ..v1::ListAttemptsRequest::default()
     })
     .await?;

@@ -3,7 +3,7 @@
 use lectern_cli::coursework::assignment;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session, pages};
+use lectern_session::{Result, Session};
 use lectern_text as text;
 use serde::{Deserialize, Serialize};
 
@@ -24,10 +24,9 @@ impl TeamChange {
     /// Returns the caller's change of teams, if there was one.
     pub async fn read(assignment: &AssignmentRef, session: &Session) -> Result<Option<Self>> {
         let Some(team) = assignment::get(assignment, session).await?.team else { return Ok(None) };
-        let attempts = pages::all(session, |page_token| v1::ListAttemptsRequest {
+        let attempts = session.list(v1::ListAttemptsRequest {
             course: assignment.course.clone(),
             assignment: assignment.assignment.clone(),
-            page_token,
             ..v1::ListAttemptsRequest::default()
         });
         let mut former_name = None;

@@ -36,7 +36,17 @@ impl Session {
     /// Fetches the first `limit` items of a list.
     pub async fn list_at_most<R: PageRequest>(&self, limit: usize, request: R) -> Result<Vec<Item<R>>> {
         let size = u32::try_from(limit).unwrap_or(PAGE_SIZE).clamp(1, PAGE_SIZE);
-        at_most(self, limit, |token| request.page(token, size)).await
+        let mut all = Vec::new();
+        let mut token = String::new();
+        loop {
+            let (mut items, next) = self.call(request.page(token, size)).await?.into_items();
+            all.append(&mut items);
+            if next.is_empty() || all.len() >= limit {
+                all.truncate(limit);
+                return Ok(all);
+            }
+            token = next;
+        }
     }
 }
 
@@ -114,34 +124,4 @@ impl Page for v1::ListOwnRecordsResponse {
     }
 }
 
-/// Fetches every page of a list. `request` builds the request for a given page token.
-pub async fn all<Q>(session: &Session, request: impl FnMut(String) -> Q) -> Result<Vec<<Q::Response as Page>::Item>>
-where
-    Q: Call,
-    Q::Response: Page,
-{
-    at_most(session, usize::MAX, request).await
-}
 
-/// Fetches up to `limit` items of a paginated list. `request` builds the request for a given page token.
-pub async fn at_most<Q>(
-    session: &Session,
-    limit: usize,
-    mut request: impl FnMut(String) -> Q,
-) -> Result<Vec<<Q::Response as Page>::Item>>
-where
-    Q: Call,
-    Q::Response: Page,
-{
-    let mut all = Vec::new();
-    let mut token = String::new();
-    loop {
-        let (mut items, next) = session.call(request(token)).await?.into_items();
-        all.append(&mut items);
-        if next.is_empty() || all.len() >= limit {
-            all.truncate(limit);
-            return Ok(all);
-        }
-        token = next;
-    }
-}

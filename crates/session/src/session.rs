@@ -1,5 +1,6 @@
 //! The context that subcommands run in: the server connection, the signed-in account and the output format.
 
+use lectern_client::Reason;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -456,7 +457,7 @@ async fn status_with_retries(client: &Client, timeout: Option<Duration>) -> Resu
     let attempts = async {
         loop {
             match client.status().await {
-                Err(error) if error.reason() == lectern_client::UNREACHABLE => last_error = error,
+                Err(error) if error.has_reason(Reason::Unreachable) => last_error = error,
                 result => return result,
             }
             tokio::time::sleep(STATUS_RETRY_PAUSE).await;
@@ -470,7 +471,7 @@ async fn status_with_retries(client: &Client, timeout: Option<Duration>) -> Resu
 /// because the programs try localhost when no address is saved.
 fn explain_missing_address(error: Error) -> Error {
     match error {
-        Error::Unreachable { reason, advice: None, .. } if reason == lectern_client::UNREACHABLE => {
+        Error::Unreachable { reason, advice: None, .. } if reason == Reason::Unreachable.as_str() => {
             let message = "no address is saved, and no server runs on this machine".into();
             let advice = Some("run `connect ADDRESS` first, with the address that you were given".into());
             Error::Unreachable { reason, message, advice }
@@ -507,7 +508,7 @@ mod tests {
             () = drop_connections => {}
         }
         let error = status_with_retries(&client, Some(Duration::from_millis(1))).await.unwrap_err();
-        assert_eq!(error.reason(), lectern_client::UNREACHABLE);
+        assert_eq!(error.reason(), Reason::Unreachable.as_str());
     }
 
     /// The missing address must not be blamed for unrelated failures, such as an unavailable tutor.
@@ -520,9 +521,9 @@ mod tests {
                 other => panic!("{other}"),
             }
         };
-        let (message, advice) = unreachable(lectern_client::UNREACHABLE);
+        let (message, advice) = unreachable(Reason::Unreachable.as_str());
         assert!(message.starts_with("no address is saved") && advice.contains("connect ADDRESS"), "{message} {advice}");
-        assert_eq!(unreachable(lectern_client::TUTOR_AWAY), ("no answer".into(), String::new()));
+        assert_eq!(unreachable(Reason::TutorAway.as_str()), ("no answer".into(), String::new()));
     }
 
     #[test]

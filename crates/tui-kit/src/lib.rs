@@ -2,8 +2,8 @@
 //!
 //! A program defines its model, messages, effects and screens by implementing [`program::Program`]. Start there, then
 //! read `screen` for the `Screen` trait. `app` holds the state and routes input, `runtime` runs the event loop, and
-//! `launch` starts a program. `widgets` and `shared` provide reusable widgets and screens, and `testkit` runs programs
-//! in tests.
+//! `launch` starts a program. `operation` runs the queries and changes of screens, and `list_screen` turns a query into
+//! a list. `widgets` and `shared` provide reusable widgets and screens, and `testkit` runs programs in tests.
 //!
 //! A single task owns all of a program's state:
 //!
@@ -27,7 +27,6 @@ pub mod app;
 pub mod chord;
 pub mod cluster;
 pub mod code;
-pub mod confirmed_change;
 mod console_keys;
 pub mod contrast;
 pub mod external_programs;
@@ -39,8 +38,6 @@ pub mod headless;
 pub mod keymap;
 pub mod launch;
 pub mod list_screen;
-pub mod listing;
-pub mod live_query;
 pub mod mutation;
 pub mod operation;
 pub mod painter;

@@ -1,5 +1,6 @@
 //! Loading messages, load errors and stale-data warnings, shared by all screens.
 
+use lectern_client::Reason;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
@@ -44,9 +45,9 @@ pub fn draw_failure(failure: &Failure, what: &str, area: Rect, canvas: &mut Canv
 
 /// Formats a failure's message and advice as one sentence. Advice that only applies to the command line is omitted.
 pub fn failure_message(failure: &Failure) -> String {
-    match failure.reason.as_str() {
-        "UNREACHABLE" => strip_os_error_code(&failure.message).to_owned(),
-        "USAGE" | "NOT_SIGNED_IN" | "LOCAL_FILE" => failure.message.clone(),
+    match Reason::named(&failure.reason) {
+        Some(Reason::Unreachable) => strip_os_error_code(&failure.message).to_owned(),
+        Some(Reason::Usage | Reason::NotSignedIn | Reason::LocalFile) => failure.message.clone(),
         _ => failure.sentence(),
     }
 }

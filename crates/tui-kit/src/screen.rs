@@ -353,10 +353,6 @@ impl<P: Program> Cx<'_, P> {
         self.issue(self.screen, Work::Program(effect))
     }
 
-    /// Returns the work of a request that was made during this update, and so hasn't started yet.
-    pub(crate) fn unsent(&mut self, request: RequestId) -> Option<&mut Work<P>> {
-        self.out.issued.iter_mut().find(|issued| issued.request == request).map(|issued| &mut issued.work)
-    }
 
     /// Starts an effect whose messages go to the model.
     pub fn run(&mut self, effect: P::Effect) -> RequestId {

@@ -17,7 +17,7 @@ use crate::grading::{comments, graders, offline, regrades, rubrics, similar, sub
 use crate::messages::{announcements, threads};
 use crate::people::roster::args::RosterCommand;
 use crate::people::{join_codes, roster, sections, student, teams};
-use crate::quizzes::{bank, mastery, quiz};
+use crate::quizzes::{bank, mastery};
 use crate::results::{formulas, gradebook, groups, policy};
 
 /// Runs one subcommand.
@@ -49,7 +49,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Checker(command) => autograding::command::run(command, &session).await,
         Command::Item(command) => bank::command::run(command, &session).await,
         Command::Mastery(command) => mastery::command::run(command, &session).await,
-        Command::Quiz(command) => quiz::command::run(command, &session).await,
+        Command::Quiz(command) => super::cli::quiz::run(command, &session).await,
         Command::Attendance(command) => attendance::command::run(command, &session).await,
         Command::Submission(command) => submissions::command::run(command, &session).await,
         Command::Similar(command) => similar::command::run(command, &session).await,

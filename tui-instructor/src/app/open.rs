@@ -1,45 +1,48 @@
 //! Opens screens for the features that those screens depend on.
 
+use crate::grading::regrades::screen::Regrades;
+use lectern_tui_kit::list_screen::ListScreen;
 use crate::app::{Cx};
 use crate::assignments::assignment::{batch, self};
 use crate::assignments::{attendance, builder};
 use crate::assignments::builder::{BuilderScreen, Part};
 use crate::grading::{offline, similar};
-use crate::legacy::listing::{screen_of};
 use crate::people::student::screen::{StudentScreen};
 use crate::quizzes::bank::{SelectedQuestions};
 use crate::results::formulas::admissions::{Admissions};
 use lectern_proto::{v1};
 use lectern_session::args::{AssignmentRef};
-use super::{Cx};
 use super::course_screen::{CourseScreen, Section};
-use super::model::{AssignmentRef};
 
-/// Opens a course at its assignments.
-pub fn course(course: &str, cx: &mut Cx<'_>) {
-    cx.push(CourseScreen::new(course, Section::Assignments));
+/// Opens the list of who is admitted to an assignment.
+pub fn admissions(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(ListScreen::new(Admissions::new(hw)));
 }
 
-/// Opens a course at its late-work requests.
-pub fn late_work_requests(course: &str, cx: &mut Cx<'_>) {
-    cx.push(CourseScreen::new(course, Section::Requests));
+/// Opens the form for editing an assignment.
+pub fn assignment_form(assignment: &v1::Assignment, cx: &mut Cx<'_>) {
+    cx.push(assignment::form::edit(assignment, cx.model));
 }
 
-/// Opens a student's page.
-pub fn student(course: &str, student: &v1::PersonRef, cx: &mut Cx<'_>) {
-    cx.push(StudentScreen::new(course, student));
+/// Opens a meeting's attendance.
+pub fn attendance(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(attendance::screen::AttendanceScreen::new(hw.clone()));
 }
 
-/// Opens a course at its threads.
-pub fn threads(course: &str, cx: &mut Cx<'_>) {
-    cx.push(CourseScreen::new(course, Section::Threads));
+/// Opens the builder at an assignment's task.
+pub fn builder(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(BuilderScreen::new(hw.clone(), Part::Task));
 }
 
-/// Opens a course at the threads that wait for an answer.
-pub fn unanswered_threads(course: &str, cx: &mut Cx<'_>) {
-    cx.push(CourseScreen::open_threads(course));
+/// Opens the builder at a new question.
+pub fn builder_at_new_question(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(BuilderScreen::new(hw.clone(), Part::NewQuestion));
 }
 
+/// Opens the builder at a new test.
+pub fn builder_at_new_test(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(BuilderScreen::new(hw.clone(), Part::NewTest));
+}
 
 /// Opens the builder at an assignment's rubric.
 pub fn builder_at_rubric(hw: &AssignmentRef, cx: &mut Cx<'_>) {
@@ -51,25 +54,9 @@ pub fn builder_at_rules(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     cx.push(BuilderScreen::new(hw.clone(), Part::Rules));
 }
 
-/// Opens the form for a new quiz.
-pub fn new_quiz(course: &str, selected: &SelectedQuestions, cx: &mut Cx<'_>) {
-    builder::new_quiz::open(course, selected, cx);
-}
-
-/// Opens a course's regrade requests.
-pub fn regrades(course: &str, cx: &mut Cx<'_>) {
-    cx.push(crate::legacy::listing::screen_of(crate::grading::regrades::screen::Regrades::new(course)));
-}
-
-
-/// Opens the form for editing an assignment.
-pub fn assignment_form(assignment: &v1::Assignment, cx: &mut Cx<'_>) {
-    cx.push(assignment::form::edit(assignment, cx.model));
-}
-
-/// Opens the builder at an assignment's task.
-pub fn builder(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(BuilderScreen::new(hw.clone(), Part::Task));
+/// Opens a course at its assignments.
+pub fn course(course: &str, cx: &mut Cx<'_>) {
+    cx.push(CourseScreen::new(course, Section::Assignments));
 }
 
 /// Opens the form for saving everybody's work to a folder.
@@ -77,9 +64,24 @@ pub fn download_form(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     cx.push(offline::form::download(hw));
 }
 
+/// Opens a course at its late-work requests.
+pub fn late_work_requests(course: &str, cx: &mut Cx<'_>) {
+    cx.push(CourseScreen::new(course, Section::Requests));
+}
+
 /// Opens the form that gives several students more time.
 pub fn more_time_form(hw: &AssignmentRef, students: Vec<v1::PersonRef>, cx: &mut Cx<'_>) {
     cx.push(batch::more_time(&hw.course, vec![hw.assignment.clone()], students));
+}
+
+/// Opens the form for a new quiz.
+pub fn new_quiz(course: &str, selected: &SelectedQuestions, cx: &mut Cx<'_>) {
+    builder::new_quiz::open(course, selected, cx);
+}
+
+/// Opens a course's regrade requests.
+pub fn regrades(course: &str, cx: &mut Cx<'_>) {
+    cx.push(ListScreen::new(Regrades::new(course)));
 }
 
 /// Opens the form that compares an assignment's submissions.
@@ -92,31 +94,17 @@ pub fn student(course: &str, student: &v1::PersonRef, cx: &mut Cx<'_>) {
     cx.push(StudentScreen::new(course, student));
 }
 
-
-pub fn admissions(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(screen_of(Admissions { hw: hw.clone() }));
+/// Opens a course at its threads.
+pub fn threads(course: &str, cx: &mut Cx<'_>) {
+    cx.push(CourseScreen::new(course, Section::Threads));
 }
 
-pub fn attendance(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(attendance::screen::AttendanceScreen::new(hw.clone()));
-}
-
-pub fn builder(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(BuilderScreen::new(hw.clone(), Part::Task));
-}
-
-pub fn builder_at_new_question(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(BuilderScreen::new(hw.clone(), Part::NewQuestion));
-}
-
-pub fn builder_at_new_test(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(BuilderScreen::new(hw.clone(), Part::NewTest));
-}
-
-pub fn course(slug: &str, cx: &mut Cx<'_>) {
-    cx.push(CourseScreen::new(slug, Section::Assignments));
-}
-
-pub fn todays_meeting(course: &str, assignments: &[lectern_proto::v1::Assignment], cx: &mut Cx<'_>) {
+/// Opens the attendance of today's meeting.
+pub fn todays_meeting(course: &str, assignments: &[v1::Assignment], cx: &mut Cx<'_>) {
     attendance::meeting::open(course, assignments, cx);
+}
+
+/// Opens a course at the threads that wait for an answer.
+pub fn unanswered_threads(course: &str, cx: &mut Cx<'_>) {
+    cx.push(CourseScreen::open_threads(course));
 }

@@ -11,7 +11,6 @@ use crate::courses::course::screen::{Courses};
 use crate::deadlines::outages::screen::{Outages};
 use crate::grading::regrades::screen::{Regrades};
 use crate::home::{waiting};
-use crate::legacy::listing::{screen_of};
 use crate::people::{join_codes, roster, teams};
 use crate::people::roster::{Roster};
 use crate::people::student::screen::{StudentScreen};

@@ -5,15 +5,15 @@ use crate::app::effects::{Effect, Env, Message};
 use crate::app::model::{Model};
 use crate::grading::{marking};
 use crate::grading::marking::queue::{QueueScreen};
-use crate::home::{HomeScreen};
+use crate::home::screen::{HomeScreen};
 use crate::rule_change::screen::{ConsentScreen};
 use lectern_proto::{v1};
 use lectern_tui_kit::action::{Scope};
 use lectern_tui_kit::place::{Place, Task};
-use lectern_tui_kit::{placeholders, text};
+use lectern_tui_kit::{text};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{RequestId};
-use lectern_tui_kit::screen::{Tone, Unsaved, self};
+use lectern_tui_kit::screen::{Unsaved, self};
 use lectern_tui_kit::shared::{SharedScreens, account, self};
 use lectern_tui_kit::shared::discussion::{Role};
 use std::sync::{Arc};
@@ -49,15 +49,6 @@ impl Program for Instructor {
             Message::Shared(message) if cx.model.account.signed_in => shared::received(&message, cx),
             Message::Prompt(prompt) if cx.model.account.signed_in => cx.push(ConsentScreen::new(*prompt)),
             Message::Marking(message) => marking::effects::received(message, cx),
-            Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
-            Message::Rubric(hw, Ok(rubric)) => cx.model.grading.set_rubric(&hw, rubric),
-            // Report a failed change even if the screen that requested the change has been closed.
-            Message::Changed(Err(failure)) if cx.model.account.signed_in => {
-                cx.toast(
-                    Tone::Bad,
-                    format!("The last change was not saved: {}", placeholders::failure_message(&failure)),
-                );
-            }
             _ => {}
         }
     }

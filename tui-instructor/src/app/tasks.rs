@@ -24,8 +24,6 @@ use crate::grading::bulk;
 use crate::grading::marking::keys::{FETCH_WORK, GRADERS, HIDE, POST, SIMILAR};
 use crate::grading::regrades::screen::Regrades;
 use crate::home::keys::SIGN_OUT;
-use crate::legacy::import;
-use crate::legacy::listing::screen_of;
 use crate::people::roster::keys::CODES;
 use crate::people::student::keys::EXTRA_TIME;
 use crate::people::{join_codes, roster, teams};

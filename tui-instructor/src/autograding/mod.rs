@@ -2,6 +2,7 @@
 
 pub mod approval;
 pub mod args;
+pub mod bundles;
 pub mod command;
 mod form;
 pub mod keys;

@@ -14,7 +14,7 @@ use crate::app::effects::Effect;
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor};
 use crate::assignments::assignment;
-use crate::assignments::assignment::screen::due_at_ms;
+use crate::assignments::assignment::{due_at_ms};
 
 /// The maximum number of courses whose assignments are loaded.
 const MAX_COURSES: usize = 10;
@@ -145,13 +145,13 @@ impl Overview {
 
     /// Returns an assignment's charts, or `None` if they aren't loaded yet.
     pub fn charts(&self, assignment: &v1::Assignment) -> Option<&Result<ChartData, Failure>> {
-        self.charts.get(&assignment::screen::reference(assignment))
+        self.charts.get(&assignment::reference(assignment))
     }
 
     /// Requests the chart data for the assignment being shown, unless the data is up to date or another request for
     /// charts is in flight.
     pub fn load_charts(&mut self, of_task: bool, cx: &mut Cx<'_>) {
-        if let Some(hw) = self.charted(of_task).map(assignment::screen::reference)
+        if let Some(hw) = self.charted(of_task).map(assignment::reference)
             && self.loading_charts.is_none()
             && self.fresh_charts.insert(hw.clone())
         {
@@ -188,7 +188,7 @@ fn current(assignments: &[v1::Assignment], now_ms: i64) -> Option<String> {
         let counts = it.counts.unwrap_or_default();
         let distance = due_at_ms(it).map_or(u64::MAX, |due| due.abs_diff(now_ms));
         let is_being_tested = it.has_checker && due_at_ms(it).is_some_and(|due| due > now_ms);
-        (!assignment::screen::is_published(it), counts.submitted + counts.graded == 0, !is_being_tested, distance)
+        (!assignment::is_published(it), counts.submitted + counts.graded == 0, !is_being_tested, distance)
     };
     assignments.iter().min_by_key(rank).map(|it| it.slug.clone())
 }

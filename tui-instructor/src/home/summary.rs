@@ -46,7 +46,7 @@ pub fn view(
         let inner = canvas.pane(area, &title, false);
         return canvas.lines(inner, plain_lines(assignment, data, ctx).into_iter().map(Line::raw));
     }
-    if assignment::screen::is_on_paper(assignment) {
+    if assignment::is_on_paper(assignment) {
         let inner = padded(canvas.pane(area, &title, false));
         return view_scores(&data.statistics, inner, canvas);
     }
@@ -71,7 +71,7 @@ fn below(area: Rect) -> Rect {
 }
 
 fn describe_submissions(assignment: &v1::Assignment, activity: Option<&v1::GetActivityResponse>) -> String {
-    if assignment::screen::is_on_paper(assignment) {
+    if assignment::is_on_paper(assignment) {
         return "Nothing to submit".into();
     }
     let counts = assignment.counts.unwrap_or_default();

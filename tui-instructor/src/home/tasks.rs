@@ -3,7 +3,6 @@
 use crate::app::{Cx, open};
 use crate::grading::marking::queue::{QueueScreen};
 use crate::grading::regrades::screen::{Regrades};
-use crate::legacy::listing::{screen_of};
 use lectern_proto::{v1};
 use lectern_tui_kit::list_screen::{ListScreen};
 use lectern_tui_kit::render_context::{RenderContext};

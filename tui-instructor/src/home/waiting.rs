@@ -83,7 +83,7 @@ fn columns() -> Vec<Column<v1::Assignment>> {
         Column::new("name", Width::Fixed(12), |it: &v1::Assignment, _| Line::raw(it.slug.clone())).drop_order(1),
         Column::new("due", Width::Fixed(17), assignment::screen::due)
             .drop_order(2)
-            .sorted_by(|a, b| assignment::screen::due_at_ms(a).cmp(&assignment::screen::due_at_ms(b))),
+            .sorted_by(|a, b| assignment::due_at_ms(a).cmp(&assignment::due_at_ms(b))),
         Column::new("to grade", Width::Fixed(8), |it: &v1::Assignment, ctx| {
             labels::count(it.counts.unwrap_or_default().needs_grading, ctx)
         })

@@ -3,6 +3,7 @@
 //! Confirmation is only requested if the user is at a terminal. Notes go to standard error, so a subcommand's own
 //! output stays the same.
 
+use crate::ui::records;
 use std::io::IsTerminal as _;
 
 use lectern_client::Call;
@@ -14,7 +15,6 @@ use lectern_text as text;
 use lectern_tui_kit::program::Reply;
 use serde_json::json;
 
-use crate::results::final_grades;
 use crate::rule_change::args::{ConsentArgs, ImportArgs};
 use crate::rule_change::{self, Consent, Impact, Plan, RuleWrite, User};
 
@@ -224,7 +224,7 @@ pub async fn recalculate(
     let impact = plan.impact.ok_or_else(|| rule_change::old_server("recalculating"))?;
     request.lower = plan.lower;
     session.call(request).await?;
-    final_grades::command::wait(&lectern_session::args::CourseArg::new(&course), session).await?;
+    records::wait_for_recalculation(&lectern_session::args::CourseArg::new(&course), session).await?;
     session.show(json!({ "impact": impact.to_json() }), || match impact.frozen {
         0 => format!("Recalculated: {}.", impact.summary()),
         _ => format!("Recalculated: {}. To lower the frozen grades, add --lower.", impact.summary()),

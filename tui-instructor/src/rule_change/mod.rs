@@ -29,7 +29,7 @@ pub use old_servers::check_server;
 pub use question::{Answer, Prompt, Question, User};
 #[cfg(test)]
 pub use writes::is_unreviewed;
-pub use writes::{RuleWrite, course, in_change};
+pub use writes::{RuleWrite, course};
 
 /// The cluster feature level of version 0.3. It added previews of grade changes, late rules, formulas, and final grades
 /// that are labels such as `W`.

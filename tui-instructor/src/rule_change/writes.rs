@@ -6,7 +6,6 @@ use lectern_proto::v1::rule_change::Request;
 use lectern_session::Session;
 use lectern_session::args::AssignmentRef;
 
-use crate::app::effects::Change;
 
 /// A write that can change grades.
 pub trait RuleWrite: Send {
@@ -17,8 +16,8 @@ pub trait RuleWrite: Send {
     fn set_lower(&mut self, lower: bool);
 }
 
-/// Implements [`RuleWrite`] for each listed request type, and generates `in_change`, `with_lower` and `course`. Each
-/// entry gives a variant name, shared by `Request` and `Change`, and then the request type. Requests in the `lowering`
+/// Implements [`RuleWrite`] for each listed request type, and generates `with_lower` and `course`. Each
+/// entry gives the variant of `Request`, and then the request type. Requests in the `lowering`
 /// block have a `lower` field, and those in the `keeping` block don't.
 macro_rules! rule_writes {
     (lowering { $($name:ident, $request:ident;)* } keeping { $($keeping:ident, $keeping_request:ident;)* }) => {
@@ -39,21 +38,6 @@ macro_rules! rule_writes {
 
             fn set_lower(&mut self, _lower: bool) {}
         })*
-
-        /// Returns those writes in `change` that can affect grades. If there are several, each is for a different
-        /// course.
-        pub fn in_change(change: &mut Change) -> Vec<&mut dyn RuleWrite> {
-            match change {
-                $(Change::$name(request) => vec![request],)*
-                $(Change::$keeping(request) => vec![request],)*
-                Change::ReplaceAttachments { request, .. } => vec![request],
-                // Previews run before test files are uploaded. A new checker (version 0) has no tests on the server
-                // yet, so it can't be previewed.
-                Change::SetTests { request, .. } if request.base_version > 0 => vec![request],
-                Change::ImportRosters(rosters) => rosters.iter_mut().map(|it| it as &mut dyn RuleWrite).collect(),
-                _ => Vec::new(),
-            }
-        }
 
         /// Returns true if a screen sends a write that can change grades without a preview.
         #[cfg(test)]

@@ -1,6 +1,8 @@
 //! Tests which screens read again after a change on the server.
 
-use crate::app::effects::{Effect, Read};
+use crate::assignments::assignment::Assignments;
+use lectern_cli::messages::threads::ThreadList;
+use crate::app::effects::{Effect};
 use crate::app::program::{Instructor};
 use crate::home::{Agenda, Home};
 use lectern_proto::v1::{EventKind};
@@ -8,9 +10,6 @@ use lectern_tui_kit::testkit::{Harness};
 use super::fake::{event};
 use super::{start_and_press};
 
-fn reads(program: &Harness<Instructor>) -> Vec<&Read> {
-    program.effects().filter_map(|effect| if let Effect::Read(read) = effect { Some(read) } else { None }).collect()
-}
 
 #[test]
 fn home_names_product_and_quit_key() {
@@ -24,16 +23,15 @@ fn home_names_product_and_quit_key() {
 fn only_shown_screen_reloads_after_submission() {
     let (mut program, _) = start_and_press("enter enter");
     program.change(event(EventKind::Submission));
-    let asked = reads(&program);
     assert!(program.pending().any(|it| it.get::<crate::grading::submissions::Submissions>().is_some()));
-    assert!(!asked.iter().any(|read| matches!(read, Read::Assignments(_))), "{asked:?}");
+    assert!(!program.pending().any(|it| it.get::<Assignments>().is_some()));
     assert!(!program.pending().any(|it| it.get::<Home>().is_some() || it.get::<Agenda>().is_some()));
 }
 
 #[test]
 fn hidden_tab_catches_up_when_course_is_shown() {
     let (mut program, _) = start_and_press("enter 4 1 enter");
-    let reads_threads = |program: &Harness<Instructor>| program.effects().any(|it| matches!(it, Effect::Shared(_)));
+    let reads_threads = |program: &Harness<Instructor>| program.pending().any(|it| it.get::<ThreadList>().is_some());
     program.change(event(EventKind::Thread));
     assert!(!reads_threads(&program));
     program.keys("esc");

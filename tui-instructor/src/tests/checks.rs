@@ -2,8 +2,8 @@
 
 use lectern_proto::v1;
 
-use super::{keys, settle_altered, start_and_press};
-use crate::app::effects::{Change, Effect, Message, Read};
+use super::{keys, start_and_press};
+use crate::app::effects::{Effect, Message};
 
 #[test]
 fn changing_time_zone_keeps_local_times() {

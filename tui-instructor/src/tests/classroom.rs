@@ -1,20 +1,19 @@
 //! Tests for the section filter, attendance, the live view of a quiz, and submitting work on a student's behalf.
 
-use crate::app::effects::{Change, Message};
+use crate::app::effects::{Message};
 use super::fake::{Fake, Scenario};
-use super::{keys, settle_altered, start_and_press};
+use super::{keys, start_and_press};
 
 #[test]
 fn roster_can_be_filtered_by_section() {
     let (mut program, mut fake) = start_and_press("enter 2");
     program.assert_shows("Lovelace");
     program.keys("v");
-    settle_altered(&mut program, &mut fake, |message| {
-        let Message::People(Ok(members)) = message else { return };
-        for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
-            member.section = "Section B".into();
-        }
-    });
+    let mut members = super::fake::data::people(fake.students);
+    for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
+        member.section = "Section B".into();
+    }
+    program.serve_with(&mut fake, |call| call.query(|_: &crate::people::roster::Roster| members.clone()));
     program.assert_shows("only Section A");
     program.assert_hides("Lovelace");
     keys(&mut program, &mut fake, "v");
@@ -51,5 +50,3 @@ fn announcement_can_be_limited_to_one_section() {
     keys(&mut program, &mut fake, "alt-p");
     program.assert_shows("The whole course sees it.");
 }
-
-#[test]

@@ -1,7 +1,8 @@
 //! Tests for managing courses, assignments, materials and messages. Each test presses keys, then checks the screen and
 //! the requests that were sent.
 
-use crate::app::effects::{Change, Effect, Message, Read};
+use lectern_tui_kit::operation::Operation;
+use crate::app::effects::{Effect, Message};
 use crate::app::program::{Instructor};
 use crate::assignments::{assignment};
 use crate::rule_change::{Reviewed};
@@ -10,7 +11,7 @@ use lectern_tui_kit::screen::{Work};
 use lectern_tui_kit::shared::{discussion, self};
 use lectern_tui_kit::testkit::{Harness};
 use std::path::{PathBuf};
-use super::{at_home, keys, settle_altered, settled, start_and_press};
+use super::{at_home, keys, settled, start_and_press};
 use super::fake::{Fake, NOW, Scenario, event};
 
 /// Presses Tab until the field with this label has the focus.
@@ -450,7 +451,7 @@ fn asks_before_extension_shortens_deadline() {
         keys(&mut program, &mut fake, "ctrl-s");
         if is_earlier {
             program.assert_shows("Take away");
-            assert!(fake.changes.is_empty());
+            assert!(!program.operations().iter().any(Operation::is_change));
             keys(&mut program, &mut fake, "y");
         }
         program.assert_shows("Extension saved.");

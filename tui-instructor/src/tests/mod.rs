@@ -19,7 +19,7 @@ mod writing;
 use crate::app::effects::{Message};
 use crate::app::model::{Model};
 use crate::app::program::{Instructor};
-use crate::home::{HomeScreen};
+use crate::home::screen::{HomeScreen};
 use fake::{Fake, NOW, Scenario};
 use lectern_tui_kit::shared::{account};
 use lectern_tui_kit::testkit::{Harness};
@@ -41,22 +41,6 @@ pub fn settled(fake: &mut Fake) -> Harness<Instructor> {
     program
 }
 
-/// Answers all pending requests, passing each response through `alter` first.
-pub fn settle_altered(program: &mut Harness<Instructor>, fake: &mut Fake, alter: impl Fn(&mut Message)) {
-    struct Altered<'a, F>(&'a mut Fake, F);
-    impl<F: Fn(&mut Message)> lectern_tui_kit::testkit::FakeServer<Instructor> for Altered<'_, F> {
-        fn operation(&mut self, call: &mut fake::Call<'_>) {
-            self.0.operation(call);
-        }
-
-        fn effect(&mut self, effect: &crate::app::effects::Effect) -> Option<Vec<Message>> {
-            let mut messages = self.0.answer(effect)?;
-            messages.iter_mut().for_each(&self.1);
-            Some(messages)
-        }
-    }
-    program.serve(&mut Altered(fake, alter));
-}
 
 /// Starts the program against a fake cluster with sample data, and presses the given keys.
 pub fn start_and_press(pressed: &str) -> (Harness<Instructor>, Fake) {
@@ -88,4 +72,9 @@ pub fn fill(program: &mut Harness<Instructor>, texts: &[&str]) {
         program.type_text(text);
         program.keys("tab");
     }
+}
+
+#[test]
+fn features_do_not_depend_on_each_other_in_circles() {
+    lectern_tui_kit::testkit::check_features(&std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
 }

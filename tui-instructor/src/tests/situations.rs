@@ -4,8 +4,8 @@ use lectern_proto::{POINT, v1};
 use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, Scenario, rubric};
-use super::{keys, settle_altered, settled, start_and_press};
-use crate::app::effects::{Change, Message};
+use super::{keys, settled, start_and_press};
+use crate::app::effects::{Message};
 use crate::app::program::Instructor;
 use crate::grading::submissions::Submissions;
 use crate::ui::records::GradebookPage;

@@ -1,5 +1,6 @@
 //! Tests for starting tasks from the finder.
 
+use lectern_tui_kit::operation::Operation;
 use lectern_tui_kit::testkit::Harness;
 
 use super::fake::Fake;
@@ -61,7 +62,7 @@ fn every_task_starts_without_saving() {
         }
         program.assert_hides(": which ");
         program.assert_hides("close this screen first");
-        assert_eq!(fake.changes, [], "{}", task.title);
+        assert!(!program.operations().iter().any(Operation::is_change), "{}", task.title);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Tests for text that is typed in forms or in the external editor. Such text must never be lost, and must never
 //! silently overwrite another user's changes.
 
-use crate::app::effects::{Change, Effect, Message};
+use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef};
 use crate::app::program::{Instructor};
 use crate::grading::rubrics::screen::{RubricScreen};
@@ -16,7 +16,7 @@ use lectern_tui_kit::{shared};
 use lectern_tui_kit::shared::discussion::{Conversation, Role, ThreadScreen, self};
 use lectern_tui_kit::testkit::{Harness};
 use super::fake::{Fake, NOW, Scenario, event};
-use super::{keys, settle_altered, signed_in, start_and_press};
+use super::{keys, signed_in, start_and_press};
 
 /// Opens `screen` and answers all of its requests.
 fn open(screen: impl Screen<Instructor> + 'static, fake: &mut Fake) -> Harness<Instructor> {
@@ -58,37 +58,10 @@ fn conflicting_quiz_edit_needs_second_save() {
     assert_eq!(program.last::<Reviewed<v1::SetQuizRequest>>().0.base_revision, 4);
 }
 
-/// Saves the open form, and makes the fake cluster refuse the request as stale, as if another user had saved first.
-fn save_with_conflict(program: &mut Harness<Instructor>) {
-    let sent = save(program);
-    refuse_as_stale(program, &sent);
-}
 
-fn save(program: &mut Harness<Instructor>) -> Issued<Instructor> {
-    program.keys("ctrl-s");
-    program.take(|effect| matches!(effect, Effect::Change { .. })).expect("the change is sent")
-}
 
-fn refuse_as_stale(program: &mut Harness<Instructor>, sent: &Issued<Instructor>) {
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") };
-    program.finish(sent, vec![Message::Changed(Err(stale))]);
-}
 
-/// Opens a form with `open_keys`, types `typed` and saves, causing a conflict. Returns the change sent by a second
-/// save.
-///
-/// `theirs` applies the other user's edit to the reloaded data.
-fn resave_after_conflict(open_keys: &str, typed: &str, theirs: impl Fn(&mut Message)) -> Change {
-    let (mut program, mut fake) = start_and_press(open_keys);
-    program.type_text(typed);
-    save_with_conflict(&mut program);
-    settle_altered(&mut program, &mut fake, theirs);
-    keys(&mut program, &mut fake, "ctrl-s");
-    fake.changes.pop().expect("the change is saved")
-}
 
-#[test]
-}
 
 /// Saves the open form of an extension, which the fake cluster refuses as stale.
 fn save_extension_with_conflict(program: &mut Harness<Instructor>) {
@@ -149,7 +122,7 @@ fn stale_refusal(message: &str) -> Vec<Message> {
 #[test]
 fn conflicting_tutor_correction_needs_second_save() {
     let mut program: Harness<Instructor> =
-        Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
+        Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), Role::Staff), NOW);
     serve_tutor_thread(&mut program, 0);
     let correct = |program: &mut Harness<Instructor>, text: &str| {
         program.keys("w");
@@ -178,7 +151,7 @@ fn conflicting_tutor_correction_needs_second_save() {
 #[test]
 fn unsent_correction_of_tutor_answer_is_kept_until_discarded() {
     let mut program: Harness<Instructor> =
-        Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
+        Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), Role::Staff), NOW);
     serve_tutor_thread(&mut program, 0);
     let is_correction_recall = |effect: &Effect| {
         let Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { about, .. })) = effect else {
@@ -272,7 +245,7 @@ fn unanswered_question_opens_at_its_beginning() {
         let message = v1::ThreadMessage { body: "A line.\n".repeat(100), ..Default::default() };
         let conversation = Conversation { messages: vec![message; count], ..Conversation::default() };
         let mut program: Harness<Instructor> =
-            Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
+            Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), Role::Staff), NOW);
         program.answer_query::<ThreadMessages>(Ok(conversation));
         assert_eq!(program.screen().contains("This thread is"), is_at_beginning);
     }

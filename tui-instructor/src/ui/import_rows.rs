@@ -37,7 +37,7 @@ pub fn bad_file(refused: FileError) -> Error {
 /// Returns a `BAD_ROWS` error that lists `rows`.
 pub fn bad_rows(rows: Vec<BadRow>) -> Error {
     let message = format!("nothing was imported: {}", text::count(rows.len(), "problem", "problems"));
-    let (code, reason, metadata) = (Code::InvalidArgument, "BAD_ROWS".to_owned(), BTreeMap::new());
+    let (code, reason, metadata) = (Code::InvalidArgument, Reason::BadRows.as_str().to_owned(), BTreeMap::new());
     Error::Refused { code, reason, message, metadata, rows }
 }
 

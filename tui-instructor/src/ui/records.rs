@@ -1,4 +1,4 @@
-//! Reads the submissions and grades of a whole class, which many features build on.
+//! Reads the roster, an assignment, and the work and grades of a whole class, which many features build on.
 
 use std::time::Duration;
 
@@ -111,4 +111,64 @@ mod tests {
         assert!(has_same_columns(&page(&["hw1"]), &page(&["hw1"])));
         assert!(!has_same_columns(&page(&["hw2"]), &page(&["hw1", "hw2"])), "hw1 was published in between");
     }
+}
+
+/// A course's enrolments.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Roster {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Roster {
+    /// Creates the query for the course with this slug.
+    pub fn of(course: &str) -> Self {
+        Self { course: course.to_owned() }
+    }
+}
+
+impl Query for Roster {
+    type Output = Vec<v1::Enrollment>;
+    const EVENTS: &[EventKind] = &[EventKind::Enrollment, EventKind::Account];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListEnrollmentsRequest { course: self.course.clone(), ..Default::default() }).await
+    }
+}
+
+/// One assignment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Assignment {
+    /// The assignment.
+    pub hw: AssignmentRef,
+}
+
+impl Assignment {
+    /// Creates the query for an assignment.
+    pub fn of(hw: &AssignmentRef) -> Self {
+        Self { hw: hw.clone() }
+    }
+}
+
+impl Query for Assignment {
+    type Output = v1::Assignment;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.hw.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        lectern_cli::coursework::assignment::get(&self.hw, session).await
+    }
+}
+
+/// Returns true if students submit nothing through Lectern, as in an exam on paper.
+pub fn is_on_paper(assignment: &v1::Assignment) -> bool {
+    let mut kinds = assignment.settings.iter().flat_map(v1::AssignmentSettings::submission_types);
+    kinds.any(|kind| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None))
 }

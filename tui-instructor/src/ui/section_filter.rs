@@ -10,7 +10,7 @@ use lectern_tui_kit::widgets::table::{Restriction, Table};
 
 use super::keys::SECTION_FILTER;
 use crate::app::Cx;
-use crate::people::roster::Roster;
+use super::records::Roster;
 
 /// Tracks which course section a list is filtered to. Loads the roster on first use, to learn who is in each section.
 ///

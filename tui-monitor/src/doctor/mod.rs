@@ -65,12 +65,11 @@ pub struct Finding {
 pub async fn findings(session: &Session) -> Result<Vec<Finding>> {
     let cluster = Cluster::fetch(session.client()).await.map_err(|error| {
         let advice = "on a node, `systemctl status lectern` shows whether it runs, and `journalctl -u lectern` why not";
-        if error.reason() == lectern_client::UNREACHABLE { error.with_advice(advice) } else { error }
+        if error.has_reason(Reason::Unreachable) { error.with_advice(advice) } else { error }
     })?;
     let workers = match cluster.leader {
         None => Err("the cluster has no leader".into()),
-        Some(_) => session.client().call(ListWorkersRequest {}).await.map_err(|error| match error.reason() {
-            "NOT_AN_OPERATOR" => "only operators can see them".to_owned(),
+        Some(_) => session.client().call(ListWorkersRequest {}).await.map_err(|error| match Reason::named(error.reason()) { Some(Reason::NotAnOperator) => "only operators can see them".to_owned(),
             _ if cluster.feature_level < 10 => "the nodes run an older release".to_owned(),
             _ => error.to_string(),
         }),

@@ -57,7 +57,7 @@ impl DiagnosisScreen {
             yes: "send".into(),
         };
         let job = Job::change(to_request(&self.failed.assignment_ref, &question, asked_of), |created, cx| {
-            cx.replace(ThreadScreen::new(created.thread.unwrap_or_default(), None, Role::Student));
+            cx.replace(ThreadScreen::new(created.thread.unwrap_or_default(), Role::Student));
         });
         self.sending = cx.start(job.confirm(confirmation));
     }

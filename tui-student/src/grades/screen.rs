@@ -126,7 +126,7 @@ impl GradeScreen {
             })
         };
         match self.regrade_requests.value().and_then(|threads| threads.iter().find(is_active)) {
-            Some(thread) => cx.push(ThreadScreen::new(thread.clone(), None, Role::Student)),
+            Some(thread) => cx.push(ThreadScreen::new(thread.clone(), Role::Student)),
             None => cx.push(WriteScreen::regrade_criterion(course, assignment, criterion)),
         }
     }

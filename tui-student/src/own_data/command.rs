@@ -195,7 +195,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
     }
     let quiz_attempts = match session.call(v1::GetQuizRequest { course, assignment }).await {
         Ok(found) => found.attempts.len(),
-        Err(error) if matches!(error.reason(), "NOT_FOUND" | "WRONG_TYPE") => 0,
+        Err(error) if matches!(Reason::named(error.reason()), Some(Reason::NotFound | Reason::WrongType)) => 0,
         Err(error) => return Err(error),
     };
     for number in (1..).take(quiz_attempts) {

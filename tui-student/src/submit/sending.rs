@@ -255,7 +255,7 @@ pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Stude
             }
             // The work stays in the outbox and is sent once its owner signs in again.
             Err(failure) if item.is_some() && failure.has_reason(Reason::NotSignedIn) => {
-                return Err(Failure { reason: "QUEUED".into(), ..failure });
+                return Err(Failure { reason: Reason::Queued.as_str().into(), ..failure });
             }
             Err(failure) => return Err(failure),
         }

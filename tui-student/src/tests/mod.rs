@@ -79,3 +79,8 @@ fn key_guide_and_man_page_are_current() {
 fn released_keys_toml_keeps_its_meaning() {
     check_released_keys("lectern-student", SCOPES, concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/released").as_ref());
 }
+
+#[test]
+fn features_do_not_depend_on_each_other_in_circles() {
+    lectern_tui_kit::testkit::check_features(&std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
+}

@@ -24,7 +24,7 @@ use crate::teams::screen::TeamSignUp;
 
 #[test]
 fn thread_renders_in_each_state() {
-    snapshot_states("thread", || ThreadScreen::new(threads().remove(0), None, Role::Student), |_| {});
+    snapshot_states("thread", || ThreadScreen::new(threads().remove(0), Role::Student), |_| {});
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn compose_screen_shows_audience() {
 #[test]
 fn tutor_renders_in_waiting_answering_and_failed_states() {
     let asking = |ctx: RenderContext, messages: Vec<Message>| {
-        let screen = ThreadScreen::new(tutor::thread(v1::AskedOf::Tutor), None, Role::Student);
+        let screen = ThreadScreen::new(tutor::thread(v1::AskedOf::Tutor), Role::Student);
         let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
         tutor::load(&mut harness, v1::AskedOf::Tutor, vec![tutor::message(1, "I do not see it.", None)]);
         let asked = harness.take(tutor::is_ask_tutor).expect("the tutor is asked");

@@ -68,7 +68,7 @@ pub fn is_ask_tutor(effect: &Effect) -> bool {
 
 /// Opens a thread addressed to the tutor, and returns the harness with the pending `AskTutor` effect.
 fn ask_tutor() -> (Harness<Student>, Issued<Student>) {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
+    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
     load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", None)]);
     let asking = harness.take(is_ask_tutor).expect("the tutor is asked");
     (harness, asking)
@@ -124,7 +124,7 @@ fn streamed_answer_ends_up_in_thread() {
 
 #[test]
 fn citation_key_opens_cited_page() {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
+    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
     let citation = v1::Citation { material_id: "m1".into(), pages: vec![3, 4], ..v1::Citation::default() };
     let answer = v1::TutorAnswer { citations: vec![citation], ..v1::TutorAnswer::default() };
     load(&mut harness, v1::AskedOf::Tutor, vec![message(2, "When it is false [1].", Some(answer))]);
@@ -153,7 +153,7 @@ fn stream_page(harness: &mut Harness<Student>, asking: &Issued<Student>, last_li
 
 #[test]
 fn long_quotation_is_shown_from_its_start() {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
+    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
     load(&mut harness, v1::AskedOf::Tutor, long_quotation());
     harness.assert_shows("The best passage.");
 }
@@ -191,7 +191,7 @@ fn late_end_of_stream_does_not_scroll() {
 
 #[test]
 fn pressing_b_requests_shorter_answer() {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
+    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
     let mut answer =
         v1::TutorAnswer { style: "hints".into(), citations: vec![v1::Citation::default()], ..Default::default() };
     answer.set_confidence(v1::TutorConfidence::Unsure);
@@ -210,7 +210,7 @@ fn pressing_b_requests_shorter_answer() {
 
 #[test]
 fn question_can_be_forwarded_to_instructor() {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
+    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
     load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", Some(v1::TutorAnswer::default()))]);
     forward_to_instructor(&mut harness);
     harness.assert_shows("Your instructor gets the question now.");

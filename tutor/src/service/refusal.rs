@@ -1,6 +1,7 @@
 //! Converts errors to gRPC statuses. Each status has a code, a machine-readable reason and a message that tells the
 //! user what to do.
 
+use lectern_client::Reason;
 use std::collections::HashMap;
 
 use lectern_client::ClientError;
@@ -43,8 +44,7 @@ pub(super) fn from_cluster_error(error: &ClientError) -> Status {
 /// Converts an error from a cluster call made with the tutor's own account. Problems with that account become internal
 /// errors, because the user didn't cause them.
 pub(super) fn from_tutor_account_error(error: &ClientError) -> Status {
-    match error.reason() {
-        "NOT_SIGNED_IN" | "ACCOUNT_INACTIVE" | "WRONG_ROLE" => internal_error(error),
+    match Reason::named(error.reason()) { Some(Reason::NotSignedIn | Reason::AccountInactive | Reason::WrongRole) => internal_error(error),
         _ => from_cluster_error(error),
     }
 }

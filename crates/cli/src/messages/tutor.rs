@@ -2,7 +2,6 @@
 
 use lectern_client::Reason;
 use clap::{Args, Subcommand};
-use lectern_client::TUTOR_AWAY;
 use lectern_client::v1::ask_event::Event;
 use lectern_proto::v1;
 use lectern_session::args::{NumberedArg, ScopeArg};

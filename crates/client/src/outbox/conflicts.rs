@@ -9,8 +9,6 @@ use super::{Queued, item_id, read};
 use crate::submit::NewSubmission;
 use crate::{Client, ClientError};
 
-/// The refusal reason when the cluster has newer work than the queued item.
-pub(crate) const NEWER_WORK: &str = "NEWER_WORK";
 
 /// Fails if the cluster has work that is newer than `item`. Sending the item would then make the older work the latest
 /// attempt.

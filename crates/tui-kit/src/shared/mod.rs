@@ -19,7 +19,7 @@ pub use follow::ChangeWatcher;
 
 use lectern_client::{Call, ClientError};
 use lectern_proto::v1;
-use lectern_session::{Change, Session, pages};
+use lectern_session::{Change, Session};
 
 use crate::operation::Job;
 use crate::placeholders;
@@ -158,17 +158,6 @@ pub async fn call_with_key<P: SharedScreens, Q: Call>(
     check_auth(session.client().call_with_key(key, request).await, reply).await
 }
 
-/// Fetches all pages of a list for an effect. `request` builds the request for a given page token.
-pub async fn list_all<P: SharedScreens, Q: Call>(
-    session: &Session,
-    request: impl FnMut(String) -> Q,
-    reply: &Reply<P>,
-) -> Result<Vec<<Q::Response as pages::Page>::Item>, Failure>
-where
-    Q::Response: pages::Page,
-{
-    check_auth(pages::all(session, request).await, reply).await
-}
 
 /// Converts a client error to a `Failure`. If the session has ended, also notifies the model, which prompts the user to
 /// sign in again.

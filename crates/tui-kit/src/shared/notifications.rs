@@ -58,7 +58,7 @@ impl NotificationList {
             NotificationKind::Message => {
                 let (number, title) = (notification.thread_number, notification.title.clone());
                 let thread = v1::Thread { course_slug: course, number, title, ..Default::default() };
-                return cx.push(ThreadScreen::new(thread, None, P::ROLE));
+                return cx.push(ThreadScreen::new(thread, P::ROLE));
             }
             NotificationKind::Announcement => {
                 return discussion::open_announcement(&course, &notification.announcement_id, cx);

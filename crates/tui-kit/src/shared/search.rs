@@ -111,7 +111,7 @@ impl<P: SharedScreens> SearchScreen<P> {
                     title: hit.title.clone(),
                     ..Default::default()
                 };
-                cx.push(ThreadScreen::new(thread, None, P::ROLE));
+                cx.push(ThreadScreen::new(thread, P::ROLE));
             }
             SearchKind::Unspecified => {}
         }

@@ -11,7 +11,6 @@ pub mod file_picker;
 pub mod form;
 pub mod graph;
 pub mod line;
-pub mod list;
 pub mod live_table;
 pub mod markdown;
 pub mod picture;

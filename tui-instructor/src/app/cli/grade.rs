@@ -113,7 +113,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
         GradeCommand::Recalculate { scope, users, consent, reason } => {
             rule_change::command::recalculate(scope, users, consent, reason.reason, session).await
         }
-        GradeCommand::Mark(args) => rubrics::command::mark(args, session).await,
+        GradeCommand::Mark(args) => grades::mark::run(args, session).await,
         GradeCommand::Final { course, user, percent, label, reason } => {
             let grade = final_grades::command::parse_grade(&percent, label).map_err(Error::usage)?;
             final_grades::command::set(

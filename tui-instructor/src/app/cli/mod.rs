@@ -2,6 +2,7 @@
 //! `status` are single words.
 
 pub mod grade;
+pub mod quiz;
 mod help;
 
 use clap::{Args, Parser, Subcommand};
@@ -42,7 +43,7 @@ use crate::people::sections::args::SectionCommand;
 use crate::people::teams::args::TeamCommand;
 use crate::quizzes::bank::args::ItemCommand;
 use crate::quizzes::mastery::args::MasteryCommand;
-use crate::quizzes::quiz::args::QuizCommand;
+use quiz::QuizCommand;
 use crate::results::formulas::args::{AdmissionCommand, ColumnCommand, ResultCommand};
 use crate::results::gradebook::args::GradebookCommand;
 use crate::results::groups::args::GroupCommand;

@@ -10,8 +10,7 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::duplicate::{self, Copies};
-use super::{Excuse, FetchWork, Several, due_at_ms, update};
-use crate::app::effects::Made;
+use super::{Excuse, Several, due_at_ms, update};
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Job, Model};
 use crate::rule_change::Reviewed;
@@ -30,16 +29,6 @@ pub fn several<C: Change>(changes: impl IntoIterator<Item = C>, done: impl Into<
     })
 }
 
-/// Shows the outcome of a change in a toast. Uses the summary or error message in `made` if there is one, and `done`
-/// otherwise.
-// MOVED: only screens that still send the old `Change` use this.
-pub fn report(made: &Made, done: &str, cx: &mut Cx<'_>) {
-    match made {
-        Made::Several(Some(problem)) => cx.toast(Tone::Bad, problem),
-        Made::Summary(summary) => cx.toast(Tone::Good, summary),
-        _ => cx.toast(Tone::Good, done),
-    }
-}
 
 /// Returns the student's name if there is exactly one student, and otherwise a count such as `3 students`.
 pub fn describe_students(students: &[v1::PersonRef]) -> String {
@@ -182,13 +171,3 @@ pub fn extra_time(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
     .note("Applies to all quizzes of the course, including a running attempt.")
 }
 
-/// Builds the form for saving everybody's work to a folder.
-pub fn fetch_work(hw: &AssignmentRef) -> FormScreen {
-    let form = Form::new([Field::paths("dir", "Folder").required().value(&format!("{}-{}", hw.course, hw.assignment))]);
-    let hw = hw.clone();
-    FormScreen::new(format!("Download the work of {}", hw.assignment), "this", form, move |form| {
-        let fetch = FetchWork { hw: hw.clone(), dir: one_path(form, "dir")? };
-        Ok(Job::change(fetch, |summary, cx| cx.toast(Tone::Good, summary)))
-    })
-    .note("Saves a folder for each student, and grades.csv for `feedback upload`. Files that you edited are kept.")
-}

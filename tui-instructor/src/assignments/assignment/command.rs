@@ -9,7 +9,7 @@ use lectern_session::{Change as _, Query as _, Result, Session, output};
 use serde_json::json;
 
 use super::args::{AssignmentCommand, SettingsArgs};
-pub use super::create_with_settings; // MOVED
+use super::create_with_settings;
 use super::duplicate::{self, Copies};
 use super::{
     Assignments, Attachments, Create, Update, activity, course_zone, default_settings, delete, due_at_ms, update,
@@ -88,7 +88,7 @@ async fn warn_about_changes(hw: &AssignmentRef, before: &v1::Assignment, after: 
         note_earlier_starters(hw, session).await;
     }
     if due_at_ms(after) != due_at_ms(before) {
-        extensions::command::warn_overtaken_overrides(hw, due_at_ms(before), due_at_ms(after), session).await;
+        extensions::warn_overtaken_extensions(hw, due_at_ms(before), due_at_ms(after), session).await;
     }
 }
 

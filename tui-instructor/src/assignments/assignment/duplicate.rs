@@ -197,7 +197,7 @@ async fn create_copy(
         session.call(request).await?;
     }
     if copies.published {
-        crate::quizzes::quiz::command::publish(copy, session).await?;
+        crate::quizzes::quiz::publish(copy, session).await?;
     }
     assignment::get(copy, session).await
 }
@@ -258,7 +258,7 @@ impl Template {
             session.call(v1::SetRubricRequest { course, assignment, criteria, ..Default::default() }).await?;
         }
         if let Some(settings) = self.quiz.clone() {
-            crate::quizzes::quiz::command::set_initial_questions(copy, settings, false, session).await?;
+            crate::quizzes::quiz::set_initial_questions(copy, settings, false, session).await?;
         }
         if let Some(checker) = &self.checker {
             let upload_id = upload(copy, "tests", &self.test_files, session).await?;

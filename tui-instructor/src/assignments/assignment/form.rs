@@ -9,9 +9,9 @@ use super::{Assignment, Attachments, Create, Update, default_settings, reference
 use crate::app::model::AssignmentRef;
 use crate::app::{Job, Model, open};
 use crate::assignments::rehearsal::page;
-use crate::courses::materials::command::slug_of;
+use crate::courses::materials::{slug_of};
 use crate::ui::course_fields::{check_slug, zone_of};
-pub use crate::ui::course_fields::{group_field, is_weighted}; // MOVED
+use crate::ui::course_fields::{group_field, is_weighted};
 use crate::ui::fields::{earlier_date, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
@@ -39,7 +39,7 @@ pub fn create(course: &str, model: &Model) -> FormScreen {
 
 /// Creates a quiz. It stays unpublished, because it has no questions yet.
 pub fn create_quiz(course: &str, model: &Model) -> FormScreen {
-    let defaults = v1::AssignmentSettings { allowed_attempts: 1, ..crate::quizzes::quiz::command::default_settings() };
+    let defaults = v1::AssignmentSettings { allowed_attempts: 1, ..crate::quizzes::quiz::default_settings() };
     create_from(course, defaults, model).note("The questions come next. Students see the quiz once you publish it.")
 }
 

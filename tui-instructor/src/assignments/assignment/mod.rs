@@ -18,34 +18,11 @@ use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Query, Result, Session};
 
-pub use writes::{Attachments, Create, Excuse, FetchWork, Several, Update, create_with_settings, delete, update};
+pub use crate::ui::records::{Assignment, is_on_paper};
+pub use writes::{Attachments, Create, Excuse, Several, Update, create_with_settings, delete, update};
 
-/// One assignment.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Assignment {
-    /// The assignment.
-    pub hw: AssignmentRef,
-}
 
-impl Assignment {
-    /// Creates the query for an assignment.
-    pub fn of(hw: &AssignmentRef) -> Self {
-        Self { hw: hw.clone() }
-    }
-}
 
-impl Query for Assignment {
-    type Output = v1::Assignment;
-    const EVENTS: &[EventKind] = &[EventKind::Assignment];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.hw.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        lectern_cli::coursework::assignment::get(&self.hw, session).await
-    }
-}
 
 /// A course's assignments, in the order of their due dates.
 #[derive(Clone, Debug, PartialEq)]
@@ -94,11 +71,6 @@ pub fn is_published(assignment: &v1::Assignment) -> bool {
     assignment.settings.as_ref().is_some_and(|settings| settings.published)
 }
 
-/// Returns true if students submit nothing through Lectern, as in an exam on paper.
-pub fn is_on_paper(assignment: &v1::Assignment) -> bool {
-    let mut kinds = assignment.settings.iter().flat_map(v1::AssignmentSettings::submission_types);
-    kinds.any(|kind| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None))
-}
 
 /// Returns an assignment's due date in milliseconds, if it has one.
 pub fn due_at_ms(assignment: &v1::Assignment) -> Option<i64> {

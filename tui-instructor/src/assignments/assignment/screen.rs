@@ -1,10 +1,9 @@
 //! The course tab that lists assignments.
 
 use crate::app::{Cx, Instructor, Job, Rows, open};
-use crate::app::effects::{Effect, Read};
+use crate::app::effects::{Effect};
 use crate::app::model::{AssignmentRef, Model};
 use crate::grading::marking::queue::{QueueScreen};
-use crate::legacy::listing::{screen_of};
 use crate::quizzes::bank::screen::{BankScreen};
 use crate::quizzes::quiz::screen::{QuizScreen};
 use crate::results::formulas::admissions::{Admissions};
@@ -28,7 +27,7 @@ use ratatui::text::{Line, Span};
 use super::{batch, delete, form, update};
 use super::keys::{ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, BANK, DUPLICATE, LATE_RULES, MEETING, MOVE_DATES, OVERRIDES, QUIZ, TOPICS};
 
-pub use super::{due_at_ms, is_on_paper, is_published, reference}; // MOVED
+use super::{due_at_ms, is_on_paper, is_published, reference};
 
 /// Lists a course's assignments.
 pub struct Assignments {

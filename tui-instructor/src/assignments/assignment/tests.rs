@@ -5,7 +5,7 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::args::SettingsArgs;
 use super::duplicate::Copies;
-use super::{Assignment, Create, Excuse, FetchWork, Several, Update, default_settings};
+use super::{Assignment, Create, Excuse, Several, Update, default_settings};
 use crate::app::Instructor;
 use crate::courses::course::Course;
 use crate::rule_change::Reviewed;
@@ -23,7 +23,6 @@ pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
     call.accept::<Several<Reviewed<v1::PostponeDatesRequest>>>();
     call.accept::<Several<Excuse>>();
     call.accept::<Reviewed<v1::UpdateEnrollmentRequest>>();
-    call.change(|_: &FetchWork| "Done.".into());
 }
 
 fn with_flags(flags: &[&str]) -> v1::AssignmentSettings {

@@ -172,26 +172,8 @@ impl Change for Excuse {
 
     async fn apply(self, session: &Session) -> Result<()> {
         let users: Vec<&str> = self.users.iter().map(String::as_str).collect();
-        Box::pin(extensions::command::excuse(&self.hw, &users, &self.reason, session)).await
+        Box::pin(extensions::excuse(&self.hw, &users, &self.reason, session)).await
     }
 }
 
-/// Saves an assignment's submissions to a folder, and returns a summary with any warnings.
-#[derive(Clone, Debug, PartialEq)]
-pub struct FetchWork {
-    /// The assignment.
-    pub hw: AssignmentRef,
-    /// The folder.
-    pub dir: PathBuf,
-}
 
-impl Change for FetchWork {
-    type Output = String;
-
-    async fn apply(self, session: &Session) -> Result<String> {
-        let fetched = Box::pin(offline::fetch_into(&self.hw, &self.dir, session)).await?;
-        let submissions = text::count(fetched.students, "submission", "submissions");
-        let summary = format!("Saved {submissions} and grades.csv in {}.", self.dir.display());
-        Ok([vec![summary], fetched.warnings].concat().join(" "))
-    }
-}

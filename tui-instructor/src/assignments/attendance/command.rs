@@ -72,7 +72,7 @@ async fn room(meeting: MeetingArg, section: Option<String>, create: bool, sessio
             Err(error) => return Err(error),
             Ok(_) => {
                 session.note(&format!("Created {hw}, for {}.", text::with_points(settings.points_possible)));
-                groups::command::warn_if_uncounted(&hw, &settings.group, session).await;
+                groups::warn_if_uncounted(&hw, &settings.group, session).await;
             }
         }
     }

@@ -1,5 +1,7 @@
 //! Tests that give a program an input and compare its output. They are stored as GitHub Classroom's `autograding.json`.
 
+use crate::autograding;
+use crate::autograding::bundles;
 use std::path::Path;
 
 use lectern_bundle::Bundle;
@@ -13,7 +15,6 @@ use lectern_text::format;
 use serde_json::{Map, Value, json};
 
 use super::Blueprint;
-use crate::courses::folder::bundles;
 use crate::rule_change::Reviewed;
 
 const FILE: &str = "autograding.json";
@@ -149,18 +150,12 @@ impl WriteTests {
     /// Packs and uploads the tests, and completes the request.
     async fn upload(self, session: &Session) -> Result<v1::SetCheckerRequest> {
         let Self { tests, mut request } = self;
-        let Some(settings) = &mut request.settings else { return Ok(request) };
+        if request.settings.is_none() { return Ok(request); }
         let scratch = Scratch::new()?;
         let bundle = pack(tests.iter(), &scratch.path().join("all"))?;
         let public = tests.iter().filter(|test| test.is_public);
         let public = public.clone().next().map(|_| pack(public, &scratch.path().join("public"))).transpose()?;
-        let mut files = vec![bundle.file()?];
-        files.extend(public.as_ref().map(Bundle::public_file));
-        settings.upload_id = transfer::upload_named(&request.course, &files, session).await?;
-        settings.has_setup = bundle.has_setup;
-        settings.reads_metadata = bundle.reads_metadata;
-        request.setup_digest.clone_from(&bundle.setup_digest);
-        bundle.propose_total(&mut request, session).await?;
+        autograding::upload(&mut request, &bundle, public.as_ref(), None, session).await?;
         Ok(request)
     }
 }

@@ -120,7 +120,7 @@ fn read(form: &Form, before: &v1::Criterion) -> v1::Criterion {
 fn new_key(title: &str, is_taken: impl Fn(&str) -> bool) -> String {
     let start: String = title.chars().take(32).collect();
     let stem = if start.contains(|c: char| c.is_ascii_alphanumeric()) {
-        crate::courses::materials::command::slug_of(&start)
+        crate::courses::materials::slug_of(&start)
     } else {
         "part".into()
     };

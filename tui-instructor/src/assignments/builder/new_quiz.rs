@@ -1,5 +1,6 @@
 //! The form that creates a quiz from questions in the question bank.
 
+use crate::ui::course_fields;
 use lectern_items::parse_span;
 use lectern_proto::v1;
 use lectern_proto::v1::ResultsWhen;
@@ -11,7 +12,7 @@ use super::quiz::{RESULTS_WHEN, question_numbers};
 use crate::app::{Cx, Job, Model};
 use crate::assignments::assignment;
 use crate::assignments::assignment::form::dates;
-use crate::courses::course::form::{check_slug, zone_of};
+use crate::ui::course_fields::{check_slug, zone_of};
 use crate::quizzes::bank::SelectedQuestions;
 use crate::quizzes::quiz::{Create, default_settings};
 use crate::ui::fields::{check_number, choice, chosen, number};
@@ -35,7 +36,7 @@ fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen
             .required()
             .value(&items.join(" "))
             .hint("their numbers in the bank, in this order"),
-        assignment::form::group_field("", model, course),
+        course_fields::group_field("", model, course),
         Field::text("draw", "Pick at random").hint("questions per attempt; empty: all").check(check_number),
         Field::points("points", "Points each").hint("empty: as in the bank"),
         Field::text("time", "Time").hint("such as 45m; empty: no limit").check(|typed| parse_span(typed).map(drop)),
@@ -54,7 +55,7 @@ fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen
     ]);
     let (course, zone) = (course.to_owned(), zone_of(course, model));
     let selected = SelectedQuestions::clone(selected);
-    let is_weighted = assignment::form::is_weighted(model, &course);
+    let is_weighted = course_fields::is_weighted(model, &course);
     FormScreen::new("New quiz", "the new quiz", form, move |form| {
         let hw = AssignmentRef::new(&course, &form.text("slug"));
         let create = Create { hw, assignment: assignment_settings(form)?, quiz: quiz_settings(form)? };

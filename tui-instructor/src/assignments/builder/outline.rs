@@ -1,7 +1,7 @@
 //! The parts of an assignment: how each is listed, edited, moved and deleted.
 
 use crate::app::{Job};
-use crate::app::effects::{Message, Read};
+use crate::app::effects::{Message};
 use crate::assignments::{assignment};
 use crate::assignments::blueprint::{Blueprint, IoTest, Load};
 use crate::rule_change::{Reviewed};
@@ -49,7 +49,7 @@ pub fn parts(blueprint: &Blueprint) -> Vec<Part> {
     }
     parts.extend(blueprint.rubric.criteria.iter().map(|it| Part::Criterion(it.key.clone())));
     parts.push(Part::NewCriterion);
-    if !assignment::screen::is_on_paper(&blueprint.assignment) {
+    if !assignment::is_on_paper(&blueprint.assignment) {
         parts.extend(blueprint.io_tests().iter().map(|test| Part::Test(test.name())));
         parts.extend(blueprint.tests.is_some().then_some(Part::NewTest));
         parts.push(Part::TestFiles);

@@ -1,7 +1,6 @@
 //! The builder's screen: the outline of an assignment beside the student's view.
 
 use crate::app::{Cx, Instructor, Job, Model};
-use crate::app::effects::{Change};
 use crate::assignments::{assignment, rehearsal};
 use crate::assignments::blueprint::{Blueprint, Load};
 use crate::assignments::rehearsal::{page};
@@ -95,7 +94,7 @@ impl BuilderScreen {
 
     fn view_outline(&self, blueprint: &Blueprint, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let state = if assignment::screen::is_published(&blueprint.assignment) {
+        let state = if assignment::is_published(&blueprint.assignment) {
             Span::styled("Published: students see each change", ctx.theme.good)
         } else {
             Span::styled("Not published", ctx.theme.warn)
@@ -174,7 +173,7 @@ impl Screen<Instructor> for BuilderScreen {
         let reason = match (*action, self.selected()) {
             _ if self.change.is_running() => "The last change is still being saved.",
             (REHEARSE, _) if is_empty_quiz => "Add a question first.",
-            (PUBLISH, _) if is_empty_quiz && !assignment::screen::is_published(&blueprint.assignment) => {
+            (PUBLISH, _) if is_empty_quiz && !assignment::is_published(&blueprint.assignment) => {
                 "Add a question first."
             }
             (DELETE, part) if part.index(blueprint).is_none() => "Select a criterion, a test or a question.",
@@ -256,16 +255,3 @@ impl Screen<Instructor> for BuilderScreen {
     }
 }
 
-fn toggle_published(before: &v1::Assignment) -> Job {
-    let (question, _) = assignment::screen::toggle_published(before);
-    let mut settings = before.settings.clone().unwrap_or_default();
-    settings.published = !settings.published;
-    let request = v1::UpdateAssignmentRequest {
-        course: before.course_slug.clone(),
-        assignment: before.slug.clone(),
-        settings: Some(settings),
-        revision: before.revision,
-        ..Default::default()
-    };
-    Job::save(Reviewed(request)).confirm(question)
-}

@@ -1,5 +1,6 @@
 //! Runs the `course` subcommands.
 
+use crate::ui::records;
 use jiff::tz::TimeZone;
 use lectern_archive::settings::update_course_request;
 use lectern_cli::courses::course;
@@ -24,7 +25,7 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
         CourseCommand::Publish { course } => set_state(&course, v1::CourseState::Available, session).await,
         CourseCommand::Unpublish { course } => set_state(&course, v1::CourseState::Unpublished, session).await,
         CourseCommand::Complete { course } => {
-            final_grades::command::wait(&course, session).await?;
+            records::wait_for_recalculation(&course, session).await?;
             final_grades::command::warn(&course, session).await?;
             set_state(&course, v1::CourseState::Completed, session).await?;
             if !session.is_json() {

@@ -2,7 +2,6 @@
 
 use crate::admin::{terms};
 use crate::app::{Cx, Instructor, Rows, open};
-use crate::legacy::{import};
 use crate::ui::keys::{DELETE_COURSE, IMPORT};
 use lectern_proto::{v1};
 use lectern_tui_kit::action::{Action, OPEN, Scope};

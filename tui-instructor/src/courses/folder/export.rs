@@ -1,5 +1,6 @@
 //! The `course export` subcommand, which writes a whole course to one archive file.
 
+use crate::ui::records;
 use std::fs::File;
 use std::io::BufWriter;
 use std::path::{Path, PathBuf};
@@ -81,7 +82,7 @@ async fn write(args: &ExportCourseArgs, found: &Live, path: &Path, session: &Ses
         archive.record("people.json", &people.iter().map(json::enrollment).collect::<Value>()).map_err(invalid)?;
     }
     if args.work {
-        let book = gradebook::command::fetch_all(&args.course, session).await?;
+        let book = records::gradebook(&args.course, session).await?;
         let rows: Value = book.rows.iter().map(|row| json::gradebook_row(row, &book.columns)).collect();
         archive.record("grades.json", &rows).map_err(invalid)?;
         for assignment in &found.course.assignments {
@@ -96,7 +97,7 @@ async fn write(args: &ExportCourseArgs, found: &Live, path: &Path, session: &Ses
 /// that no file grows with the size of the course.
 async fn add_submissions(archive: &mut Archive, course: &CourseArg, slug: &str, session: &Session) -> Result<()> {
     let name = AssignmentRef { course: course.to_string(), assignment: slug.into() };
-    let rows = submissions::command::summaries(&name, false, session).await?;
+    let rows = records::summaries(&name, false, session).await?;
     // Work on paper has a grade but no attempt.
     for row in rows.iter().filter(|row| row.attempts > 0 || row.grade.is_some()) {
         let student = row.submitter.clone().unwrap_or_default();

@@ -1,5 +1,6 @@
 //! Fetches the contents of a course's files from a folder, an archive or the server.
 
+use crate::autograding::bundles;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::BufReader;
@@ -13,7 +14,7 @@ use lectern_files::scratch::Scratch;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 
-use super::{bundles, invalid};
+use super::{invalid};
 
 /// The location from which a file's content can be read.
 #[derive(Clone, Debug)]

@@ -1,6 +1,7 @@
 //! Reads a course from the cluster. Also reads and writes the course's merge base, which records each field as it was
 //! last applied from a folder.
 
+use crate::autograding::bundles;
 use lectern_client::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +18,7 @@ use lectern_session::args::CourseArg;
 use lectern_session::{Error, Result, Session};
 
 use super::files::{Place, Places};
-use super::{bundles, invalid};
+use super::{invalid};
 
 /// The first feature level at which the cluster stores a merge base for each course.
 const BASE_LEVEL: u32 = 10;

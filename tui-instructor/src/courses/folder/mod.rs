@@ -12,7 +12,6 @@
 
 mod apply;
 pub mod args;
-pub mod bundles;
 pub mod convert;
 mod copies;
 mod copy;

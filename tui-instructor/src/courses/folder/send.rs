@@ -1,5 +1,6 @@
 //! Sends the planned requests that update a whole course, and uploads the files that those requests need.
 
+use crate::autograding::bundles;
 use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::fs;
@@ -18,7 +19,7 @@ use super::files::Files;
 use super::live::Live;
 use super::order::{self, Waits};
 use super::steps::{Step, Write};
-use super::{Listener, bundles};
+use super::{Listener};
 
 /// Runs the steps, and returns the error of the first that fails. All steps before that one are completed.
 ///

@@ -15,7 +15,7 @@ use super::module_args::ModuleCommand;
 use super::{Add, Modules, NO_OPENINGS, Openings, Update, delete, delete_module, file_stem};
 use crate::ui::dates;
 
-pub use super::{slug_of, title_of}; // MOVED
+use super::{slug_of, title_of};
 
 pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
     match command {

@@ -10,6 +10,7 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_cli::courses::material::Materials;
 use std::path::{Path, PathBuf};
 
 use lectern_cli::courses::material::replacement;
@@ -42,28 +43,7 @@ impl Query for Modules {
     }
 }
 
-/// A course's modules and materials.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Materials {
-    /// The course's slug.
-    pub course: String,
-}
 
-impl Query for Materials {
-    type Output = Library;
-    const EVENTS: &[EventKind] = &[EventKind::Module, EventKind::Material];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let modules = Modules { course: self.course.clone() };
-        let materials = v1::ListMaterialsRequest { course: self.course.clone(), ..Default::default() };
-        let (modules, materials) = tokio::try_join!(modules.run(session), session.list(materials))?;
-        Ok(Library { modules, materials })
-    }
-}
 
 /// The students who opened a material.
 #[derive(Clone, Debug, PartialEq)]

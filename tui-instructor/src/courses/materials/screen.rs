@@ -12,9 +12,10 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{EDIT_MODULE, MATERIALS_SCOPE, NEW_MODULE, WHO_OPENED};
-use super::{Materials, delete, delete_module, form, openings};
+use lectern_cli::courses::material::{Materials};
+use super::{delete, delete_module, form, openings};
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::courses::course::form::zone_of;
+use crate::ui::course_fields::{zone_of};
 use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::labels;
 

@@ -22,8 +22,8 @@ use crate::rule_change;
 use crate::rule_change::ConsentArgs;
 use crate::ui::dates;
 
-pub use super::excuse; // MOVED
-pub use super::warn_overtaken_extensions as warn_overtaken_overrides; // MOVED
+use super::excuse;
+use super::warn_overtaken_extensions as warn_overtaken_overrides;
 
 pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
     match command {

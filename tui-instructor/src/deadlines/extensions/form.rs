@@ -15,7 +15,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{Extensions, Target};
 use crate::app::{Cx, Job, Model};
-use crate::courses::course::form::zone_of;
+use crate::ui::course_fields::{zone_of};
 use crate::rule_change::Reviewed;
 use crate::ui::fields::{check_number, earlier_date, number, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};

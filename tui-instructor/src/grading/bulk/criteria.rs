@@ -3,6 +3,7 @@
 //! An import sets the scores one student at a time, as a grader would. It isn't a bulk change, so `grade undo` can't
 //! revert it.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_cli::coursework::assignment;
@@ -15,9 +16,9 @@ use lectern_sis::{Criterion, CriterionScores, DEDUCTION_COLUMN, File, Note};
 use lectern_table::{Table, to_csv};
 use lectern_text::{self as text, format};
 
-use crate::grading::offline::escape_cell;
+use crate::ui::table_file::{escape_cell};
 use crate::grading::rubrics::Rubric;
-use crate::grading::submissions::command::summaries;
+use crate::ui::records::{summaries};
 
 /// The header suffix that marks a column as read-only. An import ignores such columns.
 const READ_ONLY: &str = " (read only)";
@@ -247,7 +248,7 @@ pub async fn apply(import: &CriteriaImport, reason: &str, session: &Session) -> 
     }
     let message =
         format!("{} of {} rows with scores by criterion were not imported", rows.len(), import.requests.len());
-    let (code, reason, metadata) = (Code::InvalidArgument, "BAD_ROWS".to_owned(), BTreeMap::new());
+    let (code, reason, metadata) = (Code::InvalidArgument, Reason::BadRows.as_str().to_owned(), BTreeMap::new());
     Err(Error::Refused { code, reason, message, metadata, rows })
 }
 

@@ -15,7 +15,7 @@ use lectern_sis::{
 };
 
 use crate::deadlines::extensions;
-use crate::grading::rubrics::criteria;
+use crate::grading::bulk::{criteria};
 use crate::grading::rubrics::criteria::CriteriaImport;
 use crate::people::roster::{Roster, registrar};
 use crate::ui::records;
@@ -147,7 +147,7 @@ pub async fn excuse(course: &str, excuses: &[Excuse], session: &Session) -> Resu
     }
     for (slug, students) in students {
         let assignment = AssignmentRef { course: course.to_owned(), assignment: slug.to_owned() };
-        extensions::command::excuse(&assignment, &students, "excused in an imported file", session).await?;
+        extensions::excuse(&assignment, &students, "excused in an imported file", session).await?;
     }
     Ok(())
 }

@@ -14,7 +14,7 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Error, Query, Result, Session};
 
-use crate::grading::rubrics::criteria;
+
 use grade_file::GradeImport;
 pub use preview::{PreviewChange, with_notes};
 

@@ -1,5 +1,6 @@
 //! Lists what a bulk change would do, for the preview screen.
 
+use crate::ui::import_rows::with_notes;
 use std::path::PathBuf;
 
 use lectern_proto::v1::{self, EventKind};
@@ -80,12 +81,3 @@ fn excuse_row(excuse: &Excuse) -> v1::ImportRow {
     v1::ImportRow { line: excuse.line, action: v1::ImportAction::Update.into(), subject, message: "is excused".into() }
 }
 
-/// Appends the notes from parsing an import file to a preview's rows.
-pub fn with_notes(mut rows: Vec<v1::ImportRow>, notes: &[Note]) -> Vec<v1::ImportRow> {
-    rows.extend(notes.iter().map(|note| {
-        let action = if note.left_out { v1::ImportAction::Refused } else { v1::ImportAction::Unchanged };
-        let subject = if note.subject.is_empty() { note.file.clone() } else { note.subject.clone() };
-        v1::ImportRow { line: note.line, action: action.into(), subject, message: note.message.clone() }
-    }));
-    rows
-}

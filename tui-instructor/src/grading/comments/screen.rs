@@ -2,7 +2,6 @@
 
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, DELETE};
-use crate::ui::labels::{first_line};
 use lectern_proto::{v1};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{Listing};

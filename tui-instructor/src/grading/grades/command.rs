@@ -14,8 +14,7 @@ use super::args::SetGradeArgs;
 use super::{CourseGrade, Scores, current_attempt_and_grade, set_score};
 use crate::people::teams::latecomers;
 
-// MOVED
-pub use super::{excused_warning, graded_attempt};
+use super::{excused_warning, graded_attempt};
 
 /// Runs `grade set`.
 pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {

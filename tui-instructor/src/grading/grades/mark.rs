@@ -9,7 +9,7 @@ use lectern_text as text;
 use serde_json::json;
 
 use super::args::{MarkArg, MarkArgs};
-use super::command::{excused_warning, graded_attempt};
+use crate::grading::grades::{excused_warning, graded_attempt};
 use crate::grading::rubrics;
 
 /// Runs `grade mark`, which scores the rubric criteria of an attempt. By default, it uses the attempt that counts. Each

@@ -1,5 +1,6 @@
 //! The grading queue, which lists each student's submission and grade for one assignment.
 
+use crate::ui::records;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -31,9 +32,8 @@ use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Cache, Model, WorkRef};
 use crate::app::program::{Cx, Instructor};
 use crate::app::{Job, open};
-use crate::assignments::assignment;
 use crate::autograding::screen::CheckerScreen;
-use crate::courses::course::form::zone_of;
+use crate::ui::course_fields::{zone_of};
 use crate::deadlines::extensions;
 use crate::grading::graders::screen::Graders;
 use crate::grading::rubrics::screen::RubricScreen;
@@ -56,7 +56,7 @@ type Extensions = Rc<RefCell<BTreeMap<String, v1::OverrideSettings>>>;
 /// Lists an assignment's submissions, and lets the user start grading and post or hide grades.
 pub struct QueueScreen {
     hw: AssignmentRef,
-    assignment: Live<assignment::Assignment>,
+    assignment: Live<records::Assignment>,
     list: LiveTable<Submissions, v1::SubmissionSummary>,
     ungraded_only: bool,
     mine_only: bool,
@@ -75,12 +75,12 @@ impl QueueScreen {
         let username = |row: &v1::SubmissionSummary| labels::username(row.submitter.as_ref());
         let extensions = Extensions::default();
         let table = Table::new(
-            columns(assignment::screen::is_on_paper(&assignment), Rc::clone(&extensions)),
+            columns(records::is_on_paper(&assignment), Rc::clone(&extensions)),
             username,
             NO_STUDENTS,
         )
         .extra_filter_text(username);
-        let mut live = Live::new(assignment::Assignment::of(&hw));
+        let mut live = Live::new(records::Assignment::of(&hw));
         live.put(assignment);
         Self {
             assignment: live,
@@ -270,7 +270,7 @@ impl QueueScreen {
     }
 
     fn is_on_paper(&self) -> bool {
-        self.assignment.value().is_some_and(assignment::screen::is_on_paper)
+        self.assignment.value().is_some_and(records::is_on_paper)
     }
 
     fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {

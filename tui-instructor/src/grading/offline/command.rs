@@ -4,6 +4,7 @@
 //! the server would refuse any student's feedback, unless `--skip-bad-rows` is given. Running the command again saves
 //! only the changes made since the last upload.
 
+use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_cli::coursework::transfer;
@@ -116,7 +117,7 @@ async fn preview(
     let count = text::count(problems.len(), "student", "students");
     Err(Error::Refused {
         code: Code::InvalidArgument,
-        reason: "BAD_ROWS".into(),
+        reason: Reason::BadRows.as_str().into(),
         message: format!("the feedback for {count} has mistakes; {NOTHING_SAVED}"),
         metadata: BTreeMap::new(),
         rows: problems,

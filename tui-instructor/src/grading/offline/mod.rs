@@ -20,8 +20,7 @@ pub mod tests;
 mod written;
 
 pub use fetch::{Download, Downloaded, fetch_submissions};
-// MOVED
-pub use crate::ui::table_file::escape_cell;
+use crate::ui::table_file::escape_cell;
 
 use std::path::Path;
 

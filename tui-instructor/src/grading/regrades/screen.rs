@@ -89,7 +89,7 @@ impl Listing<Instructor> for Regrades {
         match (*action, rows.selected()) {
             (OPEN, Some(thread)) => {
                 let id = cx.model.course_id(&self.course).map(ToOwned::to_owned);
-                cx.push(ThreadScreen::new(thread.clone(), id, Role::Staff));
+                cx.push(ThreadScreen::new(thread.clone(), Role::Staff));
             }
             (SEE_WORK, Some(thread)) => self.open_submission(thread, cx),
             (GRANT | DENY, Some(thread)) => {

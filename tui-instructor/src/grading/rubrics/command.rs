@@ -16,7 +16,7 @@ use crate::rule_change;
 use crate::rule_change::ConsentArgs;
 use crate::ui::editor;
 
-pub use super::marking; // MOVED
+use super::marking;
 
 pub async fn run(command: RubricCommand, session: &Session) -> Result<()> {
     match command {

@@ -19,8 +19,7 @@ use crate::app::model::WorkRef;
 use crate::grading::offline::{Download, Downloaded};
 use crate::ui::dates;
 
-// MOVED
-pub use crate::ui::records::summaries;
+use crate::ui::records::summaries;
 
 pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
     match command {

@@ -15,7 +15,7 @@ use crate::rule_change;
 use crate::rule_change::ImportArgs;
 use crate::ui::import_rows::show_import;
 
-pub use crate::ui::import_rows::{format_notes, notes_to_json}; // MOVED
+use crate::ui::import_rows::{format_notes, notes_to_json};
 
 pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
     match command {

@@ -16,32 +16,10 @@ use lectern_session::{Query, Result, Session};
 
 use crate::app::{Cx, Job};
 
-/// A course's enrolments.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Roster {
-    /// The course's slug.
-    pub course: String,
-}
 
-impl Roster {
-    /// Creates the query for the course with this slug.
-    pub fn of(course: &str) -> Self {
-        Self { course: course.to_owned() }
-    }
-}
 
-impl Query for Roster {
-    type Output = Vec<v1::Enrollment>;
-    const EVENTS: &[EventKind] = &[EventKind::Enrollment, EventKind::Account];
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(v1::ListEnrollmentsRequest { course: self.course.clone(), ..Default::default() }).await
-    }
-}
+pub use crate::ui::records::Roster;
 
 /// Loads a course's people into the model's cache.
 pub fn load(course: &str, cx: &mut Cx<'_>) {

@@ -1,5 +1,6 @@
 //! Runs `roster show` and `roster excuse`.
 
+use crate::ui::records;
 use lectern_client::Reason;
 use std::collections::BTreeMap;
 
@@ -16,7 +17,6 @@ use super::{LATE_JOINER_REASON, Student, StudentWork, thread_state};
 use crate::deadlines::extensions;
 use crate::people::roster::Roster;
 use crate::people::roster::latecomers::Deadlines;
-use crate::results::gradebook;
 
 /// The feature level from which the server says who was away, by their own dates.
 const AWAY_LEVEL: u32 = 11;
@@ -71,7 +71,7 @@ pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session
         for (slug, students) in &excused {
             let assignment = AssignmentRef { course: course.to_string(), assignment: slug.clone() };
             let ids: Vec<&str> = students.iter().map(|student| &*student.user_id).collect();
-            extensions::command::excuse(&assignment, &ids, LATE_JOINER_REASON, session).await?;
+            extensions::excuse(&assignment, &ids, LATE_JOINER_REASON, session).await?;
         }
     }
     let rows =
@@ -87,7 +87,7 @@ pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session
 
 async fn find_missed_work(course: &CourseArg, users: &[String], session: &Session) -> Result<Excused> {
     let deadlines = Deadlines::fetch(&course.to_string(), |_| true, session).await?;
-    let book = gradebook::command::fetch_all(course, session).await?;
+    let book = records::gradebook(course, session).await?;
     let members = Roster::of(course).run(session).await?;
     let members: BTreeMap<String, v1::Enrollment> =
         members.into_iter().filter_map(|member| Some((member.person.clone()?.user_id, member))).collect();

@@ -71,7 +71,7 @@ impl StudentScreen {
         if self.is_on_threads {
             let course_id = cx.model.course_id(&self.course).map(ToOwned::to_owned);
             if let Some(thread) = self.threads.selected() {
-                cx.push(ThreadScreen::new(thread.clone(), course_id, Role::Staff));
+                cx.push(ThreadScreen::new(thread.clone(), Role::Staff));
             }
         } else if let Some(StudentWork { column, .. }) = self.work.selected() {
             let hw = self.hw(column.slug.clone());

@@ -8,7 +8,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::Teams;
 use super::import::PreviewImport;
 use crate::app::Job;
-use crate::courses::course::form::check_slug;
+use crate::ui::course_fields::{check_slug};
 use crate::rule_change::Reviewed;
 use crate::ui::fields::{check_number, number, split_names, toggle};
 use crate::ui::form::FormScreen;

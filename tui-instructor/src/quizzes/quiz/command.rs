@@ -2,78 +2,58 @@
 
 use std::path::Path;
 
-use lectern_cli::courses::course;
 use lectern_cli::courses::section::SectionArg;
 use lectern_cli::json;
 use lectern_cli::quizzes::{quiz, quiz_json};
 use lectern_proto::v1::{self, QuizAttemptState, RegradeRule};
-use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_session::args::{AssignmentRef};
 use lectern_session::{Change as _, Error, Result, Session, input, output};
 use lectern_text::table::{cut, keep, spare};
 use lectern_text::{self as text, format};
 use serde_json::json;
 
-use super::args::{QuizCommand, RegradeArgs};
+use super::args::{RegradeArgs};
 use super::{Create, fetch_attempts, fetch_statistics, format_share, format_two_decimals};
-use crate::assignments::assignment;
-use crate::assignments::assignment::args::SettingsArgs;
 use crate::deadlines::extensions;
 use crate::results::groups;
 use crate::rule_change;
 use crate::rule_change::ConsentArgs;
 use crate::ui::labels::first_line;
-use crate::ui::{dates, editor};
+use crate::ui::{editor};
 
-pub use super::{default_settings, publish, set_initial_questions}; // MOVED
 
-pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
-    match command {
-        QuizCommand::Read(command) => quiz::read(&command, session).await,
-        QuizCommand::Create { quiz, file, settings } => create(&quiz, &file, &settings, session).await,
-        QuizCommand::File { quiz } => {
-            let found = quiz::get(&quiz, session).await?.quiz.unwrap_or_default();
-            if session.is_json() {
-                return session.show(json!({ "quiz": quiz_json::quiz(&found) }), String::new);
-            }
-            output::verbatim(&lectern_items::write_quiz(&found.settings.unwrap_or_default()));
-            Ok(())
-        }
-        QuizCommand::Edit { quiz, file, reason, consent } => {
-            edit(&quiz, file.as_deref(), reason.reason, consent, session).await
-        }
-        QuizCommand::Try(args) => Box::pin(crate::assignments::rehearsal::command::run(args, session)).await,
-        QuizCommand::Results { quiz, section } => results(&quiz, &section, session).await,
-        QuizCommand::Proctor(command) => crate::quizzes::proctoring::command::run(command, session).await,
-        QuizCommand::Attempt { quiz, student, attempt } => {
-            let (found, now_ms) = quiz::attempt(&quiz, attempt, &student, session).await?;
-            session.show(quiz_json::attempt(&found), || {
-                let who = found.student.clone().unwrap_or_default();
-                let attempt = quiz::describe_attempt(&found, now_ms);
-                format!("{} ({})\n{attempt}", text::clean(&who.name), who.username)
-            })
-        }
-        QuizCommand::Statistics { quiz } => statistics(&quiz, session).await,
-        QuizCommand::Regrade { quiz, item, rule, reason, consent } => {
-            regrade(&quiz, item, &rule, reason, consent, session).await
-        }
-    }
-}
 
 fn read_quiz(file: &Path, text: &str) -> Result<v1::QuizSettings> {
     lectern_items::read_quiz(text).map_err(|problem| Error::local_file(format!("{}, {problem}", file.display())))
 }
 
-async fn create(quiz: &AssignmentRef, file: &Path, args: &SettingsArgs, session: &Session) -> Result<()> {
-    let quiz_settings = read_quiz(file, &input::read_text(file)?)?;
-    assignment::command::require_audiences(args, session).await?;
-    let course = course::get(&CourseArg::new(&quiz.course), session).await?;
-    let defaults = v1::AssignmentSettings { title: quiz.assignment.clone(), published: true, ..default_settings() };
-    let settings = assignment::command::apply_args(args, defaults, &dates::zone(&course.time_zone)?)?;
-    let in_group = settings.group.clone();
-    let created = Create { hw: quiz.clone(), assignment: settings, quiz: quiz_settings }.apply(session).await?;
-    show(quiz, &created, session)?;
-    groups::command::warn_if_uncounted(quiz, &in_group, session).await;
+pub fn read_file(file: &Path) -> Result<v1::QuizSettings> {
+    read_quiz(file, &input::read_text(file)?)
+}
+
+pub async fn create(create: Create, session: &Session) -> Result<()> {
+    let (quiz, in_group) = (create.hw.clone(), create.assignment.group.clone());
+    show(&quiz, &create.apply(session).await?, session)?;
+    groups::warn_if_uncounted(&quiz, &in_group, session).await;
     Ok(())
+}
+
+pub async fn export(quiz: &AssignmentRef, session: &Session) -> Result<()> {
+    let found = quiz::get(quiz, session).await?.quiz.unwrap_or_default();
+    if session.is_json() {
+        return session.show(json!({ "quiz": quiz_json::quiz(&found) }), String::new);
+    }
+    output::verbatim(&lectern_items::write_quiz(&found.settings.unwrap_or_default()));
+    Ok(())
+}
+
+pub async fn attempt(quiz: &AssignmentRef, attempt: u32, student: &str, session: &Session) -> Result<()> {
+    let (found, now_ms) = quiz::attempt(quiz, attempt, student, session).await?;
+    session.show(quiz_json::attempt(&found), || {
+        let who = found.student.clone().unwrap_or_default();
+        let attempt = quiz::describe_attempt(&found, now_ms);
+        format!("{} ({})\n{attempt}", text::clean(&who.name), who.username)
+    })
 }
 
 fn show(quiz: &AssignmentRef, set: &v1::SetQuizResponse, session: &Session) -> Result<()> {
@@ -84,7 +64,7 @@ fn show(quiz: &AssignmentRef, set: &v1::SetQuizResponse, session: &Session) -> R
         .show(value, || format!("{quiz} has {} (revision {}).", text::with_points(set.points_possible), set.revision))
 }
 
-async fn edit(
+pub async fn edit(
     quiz: &AssignmentRef,
     file: Option<&Path>,
     reason: String,
@@ -111,7 +91,7 @@ async fn edit(
     Ok(())
 }
 
-async fn results(quiz: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
+pub async fn results(quiz: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
     let attempts = section.filter(&quiz.course, fetch_attempts(quiz, session).await?, session).await?;
     let value = json::list("attempts", attempts.iter().map(quiz_json::attempt).collect());
     session.show(value, || {
@@ -146,7 +126,7 @@ async fn results(quiz: &AssignmentRef, section: &SectionArg, session: &Session) 
     })
 }
 
-async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
+pub async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
     let found = fetch_statistics(quiz, session).await?;
     let value = json!({
         "attempts": found.attempts, "waits_for_marking": found.waits_for_marking, "mean": format::points(found.mean),
@@ -181,7 +161,7 @@ async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
     })
 }
 
-async fn regrade(
+pub async fn regrade(
     quiz: &AssignmentRef,
     item: u32,
     args: &RegradeArgs,

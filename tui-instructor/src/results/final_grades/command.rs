@@ -14,8 +14,7 @@ use serde_json::{Value, json};
 use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total};
 use crate::results::policy;
 
-// MOVED
-pub use crate::ui::records::wait_for_recalculation as wait;
+use crate::ui::records::wait_for_recalculation as wait;
 
 /// Shows each student's final grade, and warns about anything unfinished, such as unposted grades or open extensions.
 pub async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
@@ -85,7 +84,7 @@ pub fn parse_grade(typed: &str, is_label: bool) -> std::result::Result<v1::SetFi
         _ if is_label => v1::SetFinalGradeRequest { label: typed.into(), ..request },
         _ if ["computed", "calculated"].iter().any(|word| typed.eq_ignore_ascii_case(word)) => request,
         _ if typed.contains('=') => {
-            v1::SetFinalGradeRequest { levels: policy::command::parse_levels(typed)?, ..request }
+            v1::SetFinalGradeRequest { levels: policy::parse_levels(typed)?, ..request }
         }
         _ if typed.starts_with(char::is_alphabetic) => v1::SetFinalGradeRequest { label: typed.into(), ..request },
         _ => v1::SetFinalGradeRequest { percent: Some(format::parse_percent(typed)?), ..request },
@@ -107,7 +106,7 @@ pub async fn set(course: &CourseArg, request: v1::SetFinalGradeRequest, session:
         } else if total.override_levels.is_empty() {
             format!("{user}: {grade}, as calculated.")
         } else {
-            format!("{user}: {grade}, by the scheme {}.", policy::command::format_levels(&total.override_levels))
+            format!("{user}: {grade}, by the scheme {}.", policy::format_levels(&total.override_levels))
         }
     })
 }

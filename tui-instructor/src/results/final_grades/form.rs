@@ -9,7 +9,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{SetFinalGrade, Total};
 use crate::app::Job;
-use crate::results::policy::command::{format_levels, parse_levels};
+use crate::results::policy::{format_levels, parse_levels};
 use crate::ui::fields::reason;
 use crate::ui::form::{FieldError, FormScreen};
 

@@ -11,7 +11,7 @@ use lectern_text as text;
 
 use super::FinalGrades;
 use crate::people::roster::Roster;
-use crate::people::roster::registrar::{bad_file, read_file};
+use crate::ui::import_rows::{bad_file, read_file};
 use crate::ui::import::Preview;
 use crate::ui::private_files::SaveFile;
 use crate::ui::records;

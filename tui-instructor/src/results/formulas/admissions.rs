@@ -1,5 +1,6 @@
 //! The screen that shows which students may take an assignment that has a prerequisite.
 
+use crate::deadlines::extensions;
 use lectern_cli::grading::course_grade;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -13,8 +14,6 @@ use super::is_admitted;
 use super::keys::{ADMISSIONS_SCOPE, WAIVE_PREREQUISITE};
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor, Rows};
-use crate::deadlines::extensions::screen::Overrides;
-use crate::legacy::listing::screen_of;
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
 
@@ -75,7 +74,7 @@ impl Listing<Instructor> for Admissions {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected().and_then(|row| row.student.as_ref())) {
             (OPEN, Some(student)) => cx.push(CourseGradeScreen::new(&self.hw.course, student)),
-            (WAIVE_PREREQUISITE, _) => cx.push(screen_of(Overrides { hw: self.hw.clone() })),
+            (WAIVE_PREREQUISITE, _) => cx.push(extensions::screen::list(&self.hw)),
             _ => return self.section.act(action, rows.table_mut(), cx),
         }
         true

@@ -1,5 +1,7 @@
 //! The `column`, `result` and `admission` subcommands.
 
+use crate::results::policy::result_lines;
+use crate::results::policy::column_lines;
 use lectern_client::Reason;
 use lectern_cli::grading::course_grade;
 use lectern_cli::json;
@@ -18,8 +20,6 @@ use crate::results::formulas::args::{AdmissionCommand, ColumnCommand, FormulaCha
 use crate::results::policy::Policy;
 use crate::rule_change;
 
-// MOVED
-pub use super::{column_lines, result_lines};
 
 pub async fn column(command: ColumnCommand, session: &Session) -> Result<()> {
     let (change, name, formula) = match command {

@@ -85,12 +85,4 @@ pub fn parse_rows(text: &str) -> Vec<v1::ResultRow> {
     text.lines().filter(|line| !line.trim().is_empty()).map(results::parse_row).collect()
 }
 
-/// Formats each column as `name = formula`.
-pub fn column_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
-    policy.columns.iter().map(|column| format!("{} = {}", text::clean(&column.name), one_line(&column.formula)))
-}
 
-/// Formats each row of the result table in the syntax that the `result set` subcommand accepts.
-pub fn result_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
-    policy.results.iter().map(|row| text::clean(&results::format_row(row)))
-}

@@ -1,16 +1,20 @@
 //! Tests of the screens that use formulas: calculated gradebook columns, the rules that decide a course result, and
 //! admission lists (who meets an assignment's prerequisite).
 
+use crate::results::policy::result_lines;
+use crate::results::policy::column_lines;
+use crate::assignments::assignment::Assignments;
+use crate::tests::fake::data;
 use lectern_proto::v1;
 use lectern_tui_kit::testkit::Harness;
 
-use super::{Admissions, add_hurdle, column_lines, parse_rows, rename_column, result_lines, set_column};
+use super::{Admissions, add_hurdle, parse_rows, rename_column, set_column};
 use crate::app::Instructor;
 use crate::app::effects::Message;
 use crate::rule_change::Reviewed;
 use crate::tests::fake::formulas::admissions;
 use crate::tests::fake::{Call, Fake};
-use crate::tests::{keys, settle_altered, start_and_press};
+use crate::tests::{keys, start_and_press};
 
 type SavePolicy = Reviewed<v1::UpdateGradingPolicyRequest>;
 
@@ -78,13 +82,11 @@ fn admission_list_shows_unmet_prerequisite() {
     let (mut program, mut fake) = start_and_press("enter A");
     program.assert_shows("This assignment has no prerequisite.");
     program.keys("ctrl-r");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Assignments(Ok(assignments)) = message {
-            for assignment in assignments {
-                assignment.settings.get_or_insert_default().prerequisite = "exam".into();
-            }
-        }
-    });
+    let mut all = data::assignments();
+    for assignment in &mut all {
+        assignment.settings.get_or_insert_default().prerequisite = "exam".into();
+    }
+    program.serve_with(&mut fake, |call| call.query(|_: &Assignments| all.clone()));
     keys(&mut program, &mut fake, "A");
     program.assert_shows(": 1 of 2");
     program.assert_shows("not admitted: percent(exam) is 39");

@@ -17,7 +17,7 @@ use lectern_session::{Change, Error, Query, Result, Session};
 use crate::app::model::WorkRef;
 use crate::deadlines::extensions;
 use crate::grading::grades;
-use crate::grading::rubrics::criteria;
+use crate::grading::bulk::{criteria};
 use crate::ui::records;
 
 /// The reason in the audit trail when the user excuses a student by typing `ex` into a cell.
@@ -111,7 +111,7 @@ impl Change for SetCell {
         match self {
             Self::Score(typed) => set_score(typed, session).await.map(Some),
             Self::Excuse { hw, user_id } => {
-                extensions::command::excuse(&hw, &[&user_id], EXCUSE_REASON, session).await.map(|()| None)
+                extensions::excuse(&hw, &[&user_id], EXCUSE_REASON, session).await.map(|()| None)
             }
         }
     }

@@ -12,7 +12,7 @@ use lectern_text::table::{cut, keep};
 use serde_json::json;
 
 use super::args::GroupCommand;
-pub use super::warn_if_uncounted; // MOVED
+use super::warn_if_uncounted;
 use super::{create, delete, format_drop_rules, update};
 use crate::results::policy::{Policy, format_weight, weight_scaling_note};
 use crate::rule_change;

@@ -11,8 +11,7 @@ use serde_json::json;
 
 use super::args::PolicyCommand;
 use super::{Policy, format_scheme, format_weight, update, weight_scaling_note};
-pub use super::{format_levels, parse_levels}; // MOVED
-use crate::results::formulas;
+use super::{format_levels, parse_levels};
 use crate::rule_change;
 
 pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {
@@ -60,9 +59,9 @@ fn show(policy: &v1::GradingPolicy, groups: &[v1::AssignmentGroup], session: &Se
         if policy.show_points {
             lines.push("Totals  in points".into());
         }
-        lines.extend(formulas::command::column_lines(policy).map(|column| format!("Column  {column}")));
+        lines.extend(super::column_lines(policy).map(|column| format!("Column  {column}")));
         if scheme::in_points(policy).is_none() {
-            lines.extend(formulas::command::result_lines(policy).map(|row| format!("Result  {row}")));
+            lines.extend(super::result_lines(policy).map(|row| format!("Result  {row}")));
         }
         lines.extend(penalty_lines(policy));
         for group in groups {

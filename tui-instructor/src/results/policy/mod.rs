@@ -6,6 +6,9 @@ pub mod form;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_cli::grading::course_grade::one_line;
+use lectern_grading::results;
+use lectern_text as text;
 use lectern_archive::settings::scheme;
 pub use lectern_archive::settings::scheme::{format_levels, parse_levels};
 use lectern_proto::v1::{self, EventKind};
@@ -98,3 +101,14 @@ pub fn format_weight(settings: &v1::AssignmentGroupSettings) -> String {
         weight => format!("{sign}{}", format::percent(Some(weight.into()))),
     }
 }
+
+/// Formats each column as `name = formula`.
+pub fn column_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
+    policy.columns.iter().map(|column| format!("{} = {}", text::clean(&column.name), one_line(&column.formula)))
+}
+
+/// Formats each row of the result table in the syntax that the `result set` subcommand accepts.
+pub fn result_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
+    policy.results.iter().map(|row| text::clean(&results::format_row(row)))
+}
+

@@ -4,7 +4,6 @@ use lectern_proto::POINT;
 use lectern_proto::v1::{self, ExamineeState};
 
 use super::NOW;
-use crate::app::effects::{Change, Made};
 
 /// Returns each sample student with their sections. There are no students unless `busy` is true.
 fn students(busy: bool) -> impl Iterator<Item = (Option<v1::PersonRef>, Vec<String>)> {
@@ -35,16 +34,3 @@ pub fn examinees(busy: bool) -> v1::ListExamineesResponse {
     v1::ListExamineesResponse { examinees: examinees.collect(), now_ms: NOW, ..Default::default() }
 }
 
-pub fn change_result(change: &Change) -> Option<Made> {
-    Some(match change {
-        Change::MarkAttendance(_) => Made::MarkAttendance(v1::MarkAttendanceResponse::default()),
-        Change::OpenRoomCode(_) => Made::OpenRoomCode(v1::OpenRoomCodeResponse::default()),
-        Change::CloseRoomCode(_) => Made::CloseRoomCode(v1::CloseRoomCodeResponse::default()),
-        Change::AddQuizTime(_) => Made::AddQuizTime(v1::AddQuizTimeResponse::default()),
-        Change::ReopenQuizAttempts(_) => Made::ReopenQuizAttempts(v1::ReopenQuizAttemptsResponse::default()),
-        Change::SubmitForStudent(_) | Change::SubmitFiles { .. } => {
-            Made::SubmitForStudent(v1::SubmitForStudentResponse::default())
-        }
-        _ => return None,
-    })
-}

@@ -1,6 +1,5 @@
 //! Fixtures for the fake cluster: courses, people, submissions, grades and messages.
 
-use crate::app::effects::{Change, Preview};
 use crate::app::model::{AssignmentRef};
 use crate::grading::marking::work::{Work};
 use lectern_proto::{POINT, v1};
@@ -430,27 +429,6 @@ pub fn accounts() -> Vec<v1::User> {
     vec![user(0, v1::UserState::Active), user(1, v1::UserState::Invited), user(2, v1::UserState::Suspended)]
 }
 
-pub fn roster_preview() -> Preview {
-    let row = |line: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
-        line,
-        action: action.into(),
-        subject: person(usize::try_from(line).unwrap_or(0)).username,
-        message: message.into(),
-    };
-    let change = Change::ImportRoster(v1::ImportRosterRequest {
-        course: "cs101".into(),
-        enrollments_csv: b"course_id,user_id,role,section_id,status\n".to_vec(),
-        ..Default::default()
-    });
-    Preview {
-        change,
-        rows: vec![
-            row(2, v1::ImportAction::Create, "will be invited and enrolled as student"),
-            row(3, v1::ImportAction::Unchanged, "takes part already"),
-        ],
-        counts: vec![(1, "invited"), (1, "enrolled"), (1, "unchanged")],
-    }
-}
 
 pub fn thread() -> v1::Thread {
     v1::Thread {

@@ -13,11 +13,11 @@ pub mod shared;
 pub mod teams;
 
 use crate::admin::links::tests::{links};
-use crate::app::effects::{Change, Effect, ImportFiles, Made, Message, Read};
+use crate::app::effects::{Effect, Message};
 use crate::grading::marking::{effects};
 use crate::grading::marking::grade_drafts::{Drafts};
 use crate::results::final_grades::{Posted};
-use data::{accounts, assignments, audit, course, grade_changes, gradebook, home, join_codes, late_work_requests, library, openings, people, policy, regrades, roster_preview, statistics, terms};
+use data::{accounts, assignments, audit, course, grade_changes, gradebook, home, join_codes, late_work_requests, library, openings, people, policy, regrades, statistics, terms};
 use lectern_client::{WatchItem};
 use lectern_extract::{Notebook};
 use lectern_proto::{POINT, v1};
@@ -45,7 +45,7 @@ pub enum Scenario {
     Down,
 }
 
-/// A fake cluster that returns canned responses and records the changes it receives.
+/// A fake cluster that returns canned responses and records the grades it receives.
 pub struct Fake {
     /// How the cluster responds to requests.
     pub scenario: Scenario,
@@ -53,8 +53,6 @@ pub struct Fake {
     pub students: usize,
     /// The grade requests received, in order, each with its idempotency key.
     pub grades: Vec<(String, v1::SetGradeRequest)>,
-    /// The changes received, in order. Requests to set a single grade are not included.
-    pub changes: Vec<Change>,
     /// The assignment's rubric and the rubric scores given so far.
     pub rubric: Rubrics,
     /// The team that every submission belongs to, or `None` if students work alone.
@@ -156,12 +154,10 @@ impl Fake {
 
     /// Creates a fake cluster with twenty students.
     pub fn new(scenario: Scenario) -> Self {
-        let (grades, changes) = (Vec::new(), Vec::new());
         Self {
             scenario,
             students: 20,
-            grades,
-            changes,
+            grades: Vec::new(),
             rubric: Rubrics::default(),
             team: None,
             late: false,
@@ -195,9 +191,7 @@ impl Fake {
     }
 
     fn success_messages(&mut self, effect: &Effect) -> Vec<Message> {
-        let busy = self.scenario == Scenario::Busy;
         match effect {
-            Effect::Read(read) => self.read(read, busy),
             Effect::Grade { key, work_ref, request } => {
                 self.grades.push((key.clone(), request.clone()));
                 vec![Message::Marking(effects::Message::GradeSaved {
@@ -225,99 +219,12 @@ impl Fake {
             Effect::Hold(place) => {
                 vec![Message::Marking(effects::Message::Holds(place.hw.clone(), Ok(self.rubric.holds.clone())))]
             }
-            Effect::Change { change, .. } => {
-                self.changes.push(change.clone());
-                vec![Message::Changed(Ok(Box::new(change_result(change))))]
-            }
-            Effect::WriteFile { path, .. } => vec![Message::Written(Ok(path.clone()))],
             Effect::Pause | Effect::Cooldown | Effect::Poll => vec![Message::Paused],
             Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => Vec::new(),
             Effect::Shared(effect) => vec![Message::Shared(shared::message(effect))],
         }
     }
 
-    #[expect(clippy::too_many_lines, reason = "one arm for each kind of read")]
-    fn read(&self, read: &Read, busy: bool) -> Vec<Message> {
-        let message = match read {
-            Read::Me => Message::Me(Ok(v1::WhoAmIResponse { user: Some(me()), now_ms: NOW, ..Default::default() })),
-            Read::Home => Message::Home(Ok(home(busy))),
-            Read::AllCourses => Message::AllCourses(Ok(if busy { vec![course()] } else { Vec::new() })),
-            Read::Course(_) => Message::Course(Ok(course())),
-            Read::Waiting(_) => {
-                let mut found = if busy { assignments() } else { Vec::new() };
-                found.retain(|it| it.counts.is_some_and(|counts| counts.needs_grading > 0));
-                Message::Waiting(Ok(found))
-            }
-            Read::Assignments(_) => Message::Assignments(Ok(if busy { assignments() } else { Vec::new() })),
-            Read::Assignment(_) => Message::Assignment(Ok(assignments().remove(0))),
-            Read::People(_) => Message::People(Ok(if busy { people(self.students) } else { Vec::new() })),
-            Read::Submissions(hw) => {
-                let rows = if busy { self.submissions() } else { Vec::new() };
-                Message::Submissions(hw.clone(), Ok(rows))
-            }
-            Read::Rubric(hw) => {
-                Message::Rubric(hw.clone(), Ok(if busy { self.rubric.rubric.clone() } else { v1::Rubric::default() }))
-            }
-            Read::Checker(_) => Message::Checker(Ok(Box::new(if busy {
-                rubrics::checker()
-            } else {
-                v1::GetCheckerResponse::default()
-            }))),
-            Read::Check(..) => Message::Check(Ok(busy.then(|| Box::new(rubrics::check())))),
-            Read::Graders(_) => {
-                Message::Graders(Ok(if busy { rubrics::progress() } else { v1::GetGradingProgressResponse::default() }))
-            }
-            Read::Comments(_) => Message::Comments(Ok(if busy { rubrics::comments() } else { Vec::new() })),
-            Read::Gradebook(_, page_token) => Message::Gradebook(Ok(if busy {
-                gradebook(self.students, page_token)
-            } else {
-                v1::GetGradebookResponse::default()
-            })),
-            Read::ScoresCsv(hw) => Message::ScoresCsv(Ok((hw.assignment.clone(), b"student,score\n".to_vec()))),
-            Read::GradebookCsv(_) => Message::GradebookCsv(Ok(b"Student,ID\n".to_vec())),
-            Read::Policy(course) => Message::Policy(
-                course.clone(),
-                Ok(if busy { policy() } else { v1::GetGradingPolicyResponse::default() }),
-            ),
-            Read::CourseGrade(request) => Message::CourseGrade(Ok(formulas::course_grade(request.posted_only))),
-            Read::Admissions(_) => Message::Admissions(Ok(if busy { formulas::admissions() } else { Vec::new() })),
-            Read::Statistics(hw) => {
-                Message::Statistics(Ok(if busy { statistics(hw) } else { v1::GetStatisticsResponse::default() }))
-            }
-            Read::Overrides(_) => Message::Overrides(Ok(if busy { dates::overrides() } else { Vec::new() })),
-            Read::Requests(_) => Message::Requests(Ok(if busy { late_work_requests() } else { Vec::new() })),
-            Read::Library(_) => Message::Library(Ok(self.if_busy(library))),
-            Read::Audit(_) => Message::Audit(Ok(if busy { audit() } else { Vec::new() })),
-            Read::Accesses(_) => Message::Accesses(Ok(if busy { data::accesses() } else { Vec::new() })),
-            Read::Items(..) => Message::Items(Ok(if busy { quizzes::items() } else { Vec::new() })),
-            Read::Topics(_) => Message::Topics(Ok(if busy { quizzes::topics() } else { Vec::new() })),
-            Read::Openings(..) => Message::Openings(Ok(if busy { openings() } else { Vec::new() })),
-            Read::QuizAttempt(place, attempt) => {
-                Message::QuizAttempt(Ok(Box::new(quizzes::attempt(&place.user, *attempt))))
-            }
-            Read::Outages => Message::Outages(Ok(if busy { dates::outages() } else { Vec::new() })),
-            Read::OutagePlan(_) => Message::OutagePlan(Ok(Box::new(if busy {
-                dates::outage_plan()
-            } else {
-                v1::PlanOutageExtensionResponse::default()
-            }))),
-            Read::Accounts => Message::Accounts(Ok(if busy { accounts() } else { Vec::new() })),
-            Read::Links => Message::Links(Ok(if busy { links() } else { Vec::new() })),
-            Read::JoinCodes(_) => Message::JoinCodes(Ok(if busy { join_codes() } else { Vec::new() })),
-            Read::Terms => Message::Terms(Ok(if busy { terms() } else { Vec::new() })),
-            Read::TeamSets(_) => Message::TeamSets(Ok(if busy { team_sets() } else { Vec::new() })),
-            Read::Teams(..) => Message::Teams(Ok(if busy { teams() } else { Vec::new() })),
-            Read::Preview(ImportFiles::Teams { course, team_set, .. }) => {
-                Message::Preview(Ok(teams::preview(course, team_set)))
-            }
-            Read::Preview(_) => Message::Preview(Ok(roster_preview())),
-            Read::Allowances(_) => Message::Allowances(Ok((Vec::new(), vec![data::allowances()]))),
-            Read::TimeRequests(_) => Message::TimeRequests(Ok(vec![data::time_request()])),
-            Read::Regrades(_) => Message::Regrades(Ok(if busy { regrades() } else { Vec::new() })),
-            Read::GradeChanges(_) => Message::GradeChanges(Ok(if busy { grade_changes() } else { Vec::new() })),
-        };
-        vec![message]
-    }
 
     /// Returns the list of submissions, with the grades given so far.
     pub fn submissions(&self) -> Vec<v1::SubmissionSummary> {
@@ -360,161 +267,12 @@ impl Fake {
     }
 }
 
-#[allow(clippy::too_many_lines, reason = "one arm for each change")]
-fn change_result(change: &Change) -> Made {
-    match change {
-        Change::Several(_) => Made::Several(None),
-        Change::Excuse { .. } | Change::FetchWork(..) => Made::Summary("Done.".into()),
-        Change::SetScore(typed) => Made::SetGrade(v1::SetGradeResponse {
-            grade: Some(v1::Grade { score: typed.score, revision: typed.base_revision + 1, ..Default::default() }),
-            ..Default::default()
-        }),
-        Change::CreateCourse(_) => Made::CreateCourse(v1::CreateCourseResponse { course: Some(course()) }),
-        Change::UpdateCourse(request) => {
-            let state = request.state.unwrap_or(course().state);
-            Made::UpdateCourse(v1::UpdateCourseResponse {
-                course: Some(v1::Course { state, ..course() }),
-                moved_dates: 0,
-            })
-        }
-        Change::Enroll(_) => Made::Enroll(v1::EnrollResponse { enrollment: people(1).pop() }),
-        Change::UpdateEnrollment(_) => {
-            Made::UpdateEnrollment(v1::UpdateEnrollmentResponse { enrollment: people(1).pop() })
-        }
-        Change::ImportRoster(_) | Change::ImportRosters(_) => {
-            Made::ImportRoster(v1::ImportRosterResponse { invited: 1, enrolled: 1, unchanged: 1, rows: Vec::new() })
-        }
-        Change::IssueCodes(request) => {
-            let count = if request.users.is_empty() { 5 } else { 1 };
-            let code = |at: usize| v1::IssuedCode {
-                person: Some(person(at * 4 + 3)),
-                code: format!("ABCD-EFGH-{at:04}-WXYZ"),
-                expires_at_ms: NOW + 14 * DAY,
-                ..Default::default()
-            };
-            Made::IssueCodes(v1::IssueCodesResponse { codes: (0..count).map(code).collect(), ..Default::default() })
-        }
-        Change::CreateJoinCode(_) => Made::CreateJoinCode(v1::CreateJoinCodeResponse {
-            join_code: join_codes().pop(),
-            code: "7KQM-X2PA-94TV".into(),
-        }),
-        Change::RevokeJoinCode(_) => Made::RevokeJoinCode(v1::RevokeJoinCodeResponse { join_code: join_codes().pop() }),
-        Change::CreateTeamSet(_) => Made::CreateTeamSet(v1::CreateTeamSetResponse { team_set: team_sets().pop() }),
-        Change::UpdateTeamSet(_) => Made::UpdateTeamSet(v1::UpdateTeamSetResponse { team_set: team_sets().pop() }),
-        Change::DeleteTeamSet(_) => Made::DeleteTeamSet(v1::DeleteTeamSetResponse {}),
-        Change::SetTeam(_) => Made::SetTeam(v1::SetTeamResponse { team: teams().pop() }),
-        Change::DeleteTeam(_) => Made::DeleteTeam(v1::DeleteTeamResponse {}),
-        Change::ImportTeams(_) => {
-            Made::ImportTeams(v1::ImportTeamsResponse { teams: 1, moved: 1, unchanged: 1, rows: Vec::new() })
-        }
-        Change::DrawTeams(_) => Made::DrawTeams(v1::DrawTeamsResponse { teams: 5, students: 20 }),
-        Change::CreateTerm(_) => Made::CreateTerm(v1::CreateTermResponse { term: terms().pop() }),
-        Change::UpdateTerm(_) => Made::UpdateTerm(v1::UpdateTermResponse { term: terms().pop() }),
-        Change::DeleteTerm(_) => Made::DeleteTerm(v1::DeleteTermResponse {}),
-        Change::CreateModule(_) => Made::CreateModule(v1::CreateModuleResponse::default()),
-        Change::UpdateModule(_) => Made::UpdateModule(v1::UpdateModuleResponse::default()),
-        Change::DeleteModule(_) => Made::DeleteModule(v1::DeleteModuleResponse {}),
-        Change::UpdateMaterial(_) | Change::ReplaceMaterial { .. } => {
-            Made::UpdateMaterial(v1::UpdateMaterialResponse::default())
-        }
-        Change::AddMaterial { .. } => Made::CreateMaterial(v1::CreateMaterialResponse::default()),
-        Change::DeleteMaterial(_) => Made::DeleteMaterial(v1::DeleteMaterialResponse::default()),
-        Change::CreateAssignment(_) | Change::AddAssignment { .. } => {
-            Made::CreateAssignment(v1::CreateAssignmentResponse { assignment: assignments().pop() })
-        }
-        Change::UpdateAssignment(_) | Change::ReplaceAttachments { .. } => {
-            Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: assignments().pop() })
-        }
-        Change::DeleteAssignment(_) => Made::DeleteAssignment(v1::DeleteAssignmentResponse::default()),
-        Change::RecalculateGrades(_) => Made::RecalculateGrades(v1::RecalculateGradesResponse {}),
-        Change::PostAll(_) => Made::PostAll(Posted { changed: 3, skipped: Vec::new() }),
-        Change::PostGrades(_) => Made::PostGrades(v1::PostGradesResponse { changed: 1 }),
-        Change::ChangeGrades(_) | Change::ImportGrades { .. } => {
-            Made::ChangeGrades(v1::ChangeGradesResponse { changed: 18, change_id: "b9".into(), ..Default::default() })
-        }
-        Change::CreateAssignmentGroup(_) => {
-            Made::CreateAssignmentGroup(v1::CreateAssignmentGroupResponse { group: policy().groups.pop() })
-        }
-        Change::UpdateAssignmentGroup(_) => {
-            Made::UpdateAssignmentGroup(v1::UpdateAssignmentGroupResponse { group: policy().groups.pop() })
-        }
-        Change::DeleteAssignmentGroup(_) => Made::DeleteAssignmentGroup(v1::DeleteAssignmentGroupResponse::default()),
-        Change::UpdateGradingPolicy(_) => Made::UpdateGradingPolicy(v1::UpdateGradingPolicyResponse::default()),
-        Change::AssignGraders(_) => {
-            Made::AssignGraders(v1::AssignGradersResponse { changed: 20, progress: Some(rubrics::progress()) })
-        }
-        Change::SaveComment(_) => Made::SaveComment(v1::SaveCommentResponse { comment: rubrics::comments().pop() }),
-        Change::DeleteComment(_) => Made::DeleteComment(v1::DeleteCommentResponse {}),
-        Change::SetChecker(request) => Made::SetChecker(v1::SetCheckerResponse {
-            checker: rubrics::checker()
-                .checker
-                .filter(|_| request.settings.is_some() || request.stopped.is_some())
-                .map(|checker| v1::Checker { stopped: request.stopped == Some(true), ..checker }),
-        }),
-        Change::RerunChecks(_) => Made::RerunChecks(v1::RerunChecksResponse::default()),
-        Change::CreateAnnouncement(_) => Made::CreateAnnouncement(v1::CreateAnnouncementResponse::default()),
-        Change::CreateThread(_) => Made::CreateThread(v1::CreateThreadResponse::default()),
-        Change::SaveFile { path, .. } => Made::SaveFile(path.clone()),
-        Change::SetTests { .. } => Made::SetTests(Vec::new()),
-        Change::SetRubric(_) => {
-            Made::SetRubric(v1::SetRubricResponse { rubric: Some(rubrics::rubric()), changed: 2, more: false })
-        }
-        Change::SetOverride(it) => Made::SetOverride(v1::SetOverrideResponse {
-            r#override: Some(v1::Override { settings: it.settings, ..Default::default() }),
-        }),
-        Change::GiveUnits(_) => Made::GiveUnits(v1::GiveUnitsResponse::default()),
-        Change::PostponeDates(_) => Made::PostponeDates(v1::PostponeDatesResponse::default()),
-        Change::DecideTimeRequest(_) => Made::DecideTimeRequest(v1::DecideTimeRequestResponse::default()),
-        Change::SetFinalGrade(_) => Made::SetFinalGrade(v1::SetFinalGradeResponse::default()),
-        Change::DecideExtensionRequest(_) => {
-            Made::DecideExtensionRequest(v1::DecideExtensionRequestResponse::default())
-        }
-        Change::DecideRegrade(_) => Made::DecideRegrade(v1::DecideRegradeResponse { thread: regrades().pop() }),
-        Change::RouteRegrade(_) => Made::RouteRegrade(v1::RouteRegradeResponse { thread: regrades().pop() }),
-        Change::CreateItems(request) => Made::CreateItems(v1::CreateItemsResponse {
-            first_number: 4,
-            count: u32::try_from(request.items.len()).unwrap_or(0),
-        }),
-        Change::UpdateItem(request) => {
-            Made::UpdateItem(v1::UpdateItemResponse { version: request.version + 1, old_key_quizzes: Vec::new() })
-        }
-        Change::ArchiveItem(_) => Made::ArchiveItem(v1::ArchiveItemResponse {}),
-        Change::ReleaseItems(request) => Made::ReleaseItems(v1::ReleaseItemsResponse {
-            released: u32::try_from(request.items.len()).unwrap_or(0),
-            held_back: Vec::new(),
-        }),
-        Change::RegradeItem(_) => Made::RegradeItem(v1::RegradeItemResponse { changed: 2, more: false }),
-        Change::SetQuiz(request) => {
-            Made::SetQuiz(v1::SetQuizResponse { revision: request.base_revision + 1, points_possible: 6 * POINT })
-        }
-        Change::ExtendForOutage(_) => {
-            Made::ExtendForOutage(v1::ExtendForOutageResponse { moved: dates::outage_plan().moved })
-        }
-        Change::CreateUser(_) => Made::CreateUser(v1::CreateUserResponse { user: accounts().pop() }),
-        Change::UpdateUser(_) => Made::UpdateUser(v1::UpdateUserResponse { user: accounts().pop() }),
-        Change::LinkAccount(_) => Made::LinkAccount(v1::LinkAccountResponse { link: links().pop() }),
-        Change::UnlinkAccount(_) => Made::UnlinkAccount(v1::UnlinkAccountResponse::default()),
-        Change::EraseUser(_) => {
-            let pseudonym = v1::User { username: "erased-7kqm".into(), ..Default::default() };
-            Made::EraseUser(v1::EraseUserResponse { user: Some(pseudonym) })
-        }
-        Change::ImportUsers(_) => {
-            Made::ImportUsers(v1::ImportUsersResponse { created: 1, unchanged: 0, rows: Vec::new() })
-        }
-        other => {
-            classroom::change_result(other).unwrap_or_else(|| panic!("the fake server has no response for {other:?}"))
-        }
-    }
-}
 
 /// Returns the message that reports an effect's failure.
 fn failure_message(effect: &Effect, failure: &Failure) -> Message {
     let failure = failure.clone();
     match effect {
-        Effect::Read(read) => read.clone().refused(failure),
-        Effect::Change { .. } | Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => {
-            Message::Changed(Err(failure))
-        }
+        Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => unreachable!("{effect:?} never fails"),
         Effect::Grade { key, work_ref, .. } | Effect::Marks { key, work_ref, .. } => {
             Message::Marking(effects::Message::Retrying { work_ref: work_ref.clone(), key: key.clone(), failure })
         }
@@ -524,7 +282,6 @@ fn failure_message(effect: &Effect, failure: &Failure) -> Message {
             result: Err(failure),
         }),
         Effect::Hold(place) => Message::Marking(effects::Message::Holds(place.hw.clone(), Err(failure))),
-        Effect::WriteFile { .. } => Message::Written(Err(failure)),
         Effect::Pause | Effect::Cooldown | Effect::Poll => Message::Paused,
         Effect::Shared(effect) => Message::Shared(shared::failure_message(effect, failure)),
     }

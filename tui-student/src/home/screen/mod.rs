@@ -656,5 +656,5 @@ fn open_unread(item: &v1::UnreadItem, cx: &mut Cx<'_, Student>) {
         title: item.title.clone(),
         ..Default::default()
     };
-    cx.push(ThreadScreen::new(thread, None, Role::Student));
+    cx.push(ThreadScreen::new(thread, Role::Student));
 }

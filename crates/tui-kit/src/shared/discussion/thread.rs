@@ -108,7 +108,7 @@ pub struct ThreadScreen<P> {
 
 impl<P: SharedScreens> ThreadScreen<P> {
     /// Creates the screen for `thread`. The messages are loaded when the screen opens.
-    pub fn new(thread: v1::Thread, _course_id: Option<String>, role: Role) -> Self {
+    pub fn new(thread: v1::Thread, role: Role) -> Self {
         let mut scroll = Scroll::default();
         scroll.to_end();
         Self {

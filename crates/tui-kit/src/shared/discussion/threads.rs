@@ -96,7 +96,7 @@ impl<P: SharedScreens> Listing<P> for Threads {
         match (*action, rows.selected()) {
             (ASK, _) => cx.push(WriteScreen::question(&self.course, "", self.role)),
             (OPEN_ONLY, _) => self.toggle_open_only(rows),
-            (OPEN, Some(thread)) => cx.push(ThreadScreen::new(thread.clone(), None, self.role)),
+            (OPEN, Some(thread)) => cx.push(ThreadScreen::new(thread.clone(), self.role)),
             _ => return false,
         }
         true

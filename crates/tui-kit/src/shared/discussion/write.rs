@@ -60,8 +60,6 @@ pub const WRITE: Group = Group {
 
 /// The maximum size of the body, in bytes.
 const MAX_BODY_BYTES: usize = 64 * 1024;
-/// The reason code that the server returns if someone else changed the announcement after the user loaded it.
-const STALE_REVISION: &str = "STALE_REVISION";
 
 #[derive(Clone, Debug, PartialEq)]
 enum Kind {
@@ -525,7 +523,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
         if let Some(made) = self.draft.finish(request, result) {
             if let (Kind::Question { tutor: true, role, .. }, ChangeResult::Thread(thread)) = (&self.kind, made) {
                 // Open the new thread, where the tutor's answer will appear.
-                cx.replace(ThreadScreen::new(thread, None, *role));
+                cx.replace(ThreadScreen::new(thread, *role));
                 return;
             }
             let done = match self.kind {

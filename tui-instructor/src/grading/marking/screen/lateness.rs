@@ -11,7 +11,7 @@ use ratatui::text::Line;
 use super::GradingScreen;
 use crate::app::model::{Model, WorkRef};
 use crate::app::program::Cx;
-use crate::courses::course::form::zone_of;
+use crate::ui::course_fields::{zone_of};
 use crate::grading::grades::EXCUSED_NOTE;
 use crate::grading::marking::effects::persist_drafts;
 

@@ -128,7 +128,7 @@ impl GradingScreen {
     /// Returns true if students submit nothing through Lectern, as in an exam on paper.
     fn is_on_paper(&self, model: &Model) -> bool {
         let mut assignments = model.cache.assignments.get(&self.hw.course).into_iter().flatten();
-        assignments.any(|it| it.slug == self.hw.assignment && crate::assignments::assignment::screen::is_on_paper(it))
+        assignments.any(|it| it.slug == self.hw.assignment && crate::ui::records::is_on_paper(it))
     }
 
     /// Draws the students in place of the submission, since work on paper has nothing to show.

@@ -4,7 +4,6 @@ use lectern_proto::{POINT, v1};
 
 use super::saving::{open_grading, work_ref};
 use super::{serve_rows, serve_work, work};
-use crate::app::effects::Change;
 use crate::grading::marking::grading_session::GradingSession;
 use crate::grading::marking::sheet::Sheet;
 use crate::grading::marking::work::{Attempt, FileContent, FileText, Work};

@@ -3,6 +3,7 @@ mod rubric;
 mod saving;
 mod slow;
 
+use crate::assignments::assignment::Assignments;
 use lectern_proto::v1;
 use lectern_tui_kit::testkit::{FakeServer, Harness};
 
@@ -14,7 +15,7 @@ use crate::grading::submissions::Submissions;
 use crate::people::roster::Roster;
 use crate::tests::fake::dates::overrides;
 use crate::tests::fake::{Call, Fake, HOUR, data};
-use crate::tests::{keys, settle_altered, start_and_press};
+use crate::tests::{keys, start_and_press};
 
 const CODE: &str = "def minutes(hours, rest):\n    return 60 * hours + rest\n\nprint(minutes(21, 17))\n";
 
@@ -105,11 +106,9 @@ fn submissions_show_who_is_excused() {
 fn paper_exam_lists_students_despite_having_no_submissions() {
     let (mut program, mut fake) = start_and_press("");
     program.keys("enter");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Assignments(Ok(all)) = message {
-            all[0].settings.get_or_insert_default().submission_types = vec![v1::SubmissionType::OnPaper.into()];
-        }
-    });
+    let mut all = data::assignments();
+    all[0].settings.get_or_insert_default().submission_types = vec![v1::SubmissionType::OnPaper.into()];
+    program.serve_with(&mut fake, |call| call.query(|_: &Assignments| all.clone()));
     for _ in 0..2 {
         program.keys("enter");
         serve_work(&mut program, &mut fake, |work| work.submission.attempt = 0);

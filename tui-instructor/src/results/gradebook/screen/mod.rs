@@ -13,7 +13,6 @@ use crate::deadlines::{extensions};
 use crate::grading::{bulk};
 use crate::grading::grades::{Scores};
 use crate::grading::marking::screen::{GradingScreen};
-use crate::legacy::listing::{screen_of};
 use crate::people::student::screen::{StudentScreen};
 use crate::results::{final_grades};
 use crate::results::final_grades::screen::{FinalGradesScreen};
@@ -141,7 +140,7 @@ impl GradebookSection {
     fn column_ranks(&self, model: &Model) -> Vec<(u8, i64)> {
         let known = model.cache.assignments.get(&self.course).map(Vec::as_slice).unwrap_or_default();
         let due = |column: &v1::GradebookColumn| {
-            known.iter().find(|it| it.slug == column.slug).and_then(assignment::screen::due_at_ms).unwrap_or(i64::MAX)
+            known.iter().find(|it| it.slug == column.slug).and_then(assignment::due_at_ms).unwrap_or(i64::MAX)
         };
         let mut ranks = [vec![(0, 0); TOTAL_COLUMNS], vec![(2, 0); self.summary_count]].concat();
         ranks.extend(self.columns.iter().map(|column| (1, due(column))));

@@ -1,0 +1,142 @@
+//! The `quiz` subcommands, which belong to several features.
+
+use std::path::PathBuf;
+
+use clap::Subcommand;
+use lectern_cli::courses::course;
+use lectern_cli::courses::section::SectionArg;
+use lectern_cli::quizzes::quiz::{ReadCommand, read};
+use lectern_proto::v1;
+use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_session::{Result, Session};
+
+use super::ReasonArg;
+use crate::assignments::assignment::args::SettingsArgs;
+use crate::assignments::rehearsal::command::TryArgs;
+use crate::assignments::{assignment, rehearsal};
+use crate::quizzes::proctoring::args::ProctorCommand;
+use crate::quizzes::quiz::args::{EXAMPLE, RegradeArgs};
+use crate::quizzes::{proctoring, quiz};
+use crate::rule_change::ConsentArgs;
+use crate::ui::dates;
+
+/// The `quiz` subcommands.
+#[derive(Subcommand, Debug)]
+pub enum QuizCommand {
+    /// The subcommands that list and show quizzes.
+    #[command(flatten)]
+    Read(ReadCommand),
+    /// Create a quiz from a TOML file.
+    ///
+    /// `quiz export` prints this format, and `quiz create --help` has an example.
+    #[command(after_long_help = EXAMPLE)]
+    Create {
+        /// The quiz, such as `cs101/quiz1`.
+        quiz: AssignmentRef,
+        /// The file; `-` for standard input.
+        file: PathBuf,
+        /// The settings that every assignment has, such as title, dates and attempts.
+        #[command(flatten)]
+        settings: Box<SettingsArgs>,
+    },
+    /// Print the questions of a quiz as a file for `create` and `edit`.
+    #[command(name = "export", alias = "file")]
+    File {
+        /// The quiz, such as `cs101/quiz1`.
+        quiz: AssignmentRef,
+    },
+    /// Edit the questions of a quiz in your editor ($VISUAL, $EDITOR), or replace them from a file.
+    ///
+    /// Existing attempts keep their questions.
+    Edit {
+        /// The quiz, such as `cs101/quiz1`.
+        quiz: AssignmentRef,
+        /// The file; `-` for standard input.
+        #[arg(long)]
+        file: Option<PathBuf>,
+        /// The reason, for the audit trail.
+        #[command(flatten)]
+        reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
+    },
+    /// Take a quiz as a student, even before it is published. Nothing is saved.
+    Try(TryArgs),
+    /// The subcommands for a running quiz.
+    #[command(flatten)]
+    Proctor(ProctorCommand),
+    /// List all attempts.
+    Results {
+        /// The quiz, such as `cs101/quiz1`.
+        quiz: AssignmentRef,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
+    },
+    /// Show a student's attempt.
+    Attempt {
+        /// The quiz, such as `cs101/quiz1`.
+        quiz: AssignmentRef,
+        /// The student's username.
+        student: String,
+        /// The attempt; by default the latest.
+        #[arg(long, default_value_t = 0)]
+        attempt: u32,
+    },
+    /// Show statistics for each question: how often it was asked and answered correctly, its discrimination index, and
+    /// which options students chose.
+    Statistics {
+        /// The quiz, such as `cs101/quiz1`.
+        quiz: AssignmentRef,
+    },
+    /// Regrade a question in all attempts, past and future.
+    ///
+    /// The audit trail lists every change.
+    Regrade {
+        /// The quiz, such as `cs101/quiz1`.
+        quiz: AssignmentRef,
+        /// The question's number in the question bank.
+        item: u32,
+        /// How to regrade the question.
+        #[command(flatten)]
+        rule: RegradeArgs,
+        /// The reason, for the audit trail.
+        #[arg(long)]
+        reason: String,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
+    },
+}
+
+/// Runs a `quiz` subcommand.
+pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
+    match command {
+        QuizCommand::Read(command) => read(&command, session).await,
+        QuizCommand::Create { quiz: hw, file, settings } => {
+            let quiz = quiz::command::read_file(&file)?;
+            let assignment = assignment_settings(&hw, &settings, session).await?;
+            quiz::command::create(quiz::Create { hw, assignment, quiz }, session).await
+        }
+        QuizCommand::File { quiz } => quiz::command::export(&quiz, session).await,
+        QuizCommand::Edit { quiz, file, reason, consent } => {
+            quiz::command::edit(&quiz, file.as_deref(), reason.reason, consent, session).await
+        }
+        QuizCommand::Try(args) => Box::pin(rehearsal::command::run(args, session)).await,
+        QuizCommand::Results { quiz, section } => quiz::command::results(&quiz, &section, session).await,
+        QuizCommand::Proctor(command) => proctoring::command::run(command, session).await,
+        QuizCommand::Attempt { quiz, student, attempt } => quiz::command::attempt(&quiz, attempt, &student, session).await,
+        QuizCommand::Statistics { quiz } => quiz::command::statistics(&quiz, session).await,
+        QuizCommand::Regrade { quiz, item, rule, reason, consent } => {
+            quiz::command::regrade(&quiz, item, &rule, reason, consent, session).await
+        }
+    }
+}
+
+async fn assignment_settings(hw: &AssignmentRef, args: &SettingsArgs, session: &Session) -> Result<v1::AssignmentSettings> {
+    assignment::command::require_audiences(args, session).await?;
+    let course = course::get(&CourseArg::new(&hw.course), session).await?;
+    let defaults = v1::AssignmentSettings { title: hw.assignment.clone(), published: true, ..quiz::default_settings() };
+    assignment::command::apply_args(args, defaults, &dates::zone(&course.time_zone)?)
+}
