@@ -10,7 +10,7 @@ use crate::kinds::Group;
 type Setting = super::Setting<v1::AssignmentGroupSettings>;
 
 const ALL: &[Setting] = &[
-    Setting::new("name", "Name", Text(|it| &mut it.name), "the name that people see").required(),
+    Setting::new("name", "Name", Text(|it| &mut it.name), "the name that people see").required().default("its key"),
     Setting::new(
         "weight",
         "Weight (%)",

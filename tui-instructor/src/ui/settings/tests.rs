@@ -21,7 +21,7 @@ const FILES: [(&str, &str); 4] = [
     (
         "course.toml",
         "format = 2\nsections = ['Lab 1', 'Lab 2']\n<0>\n[policy]\n<1>\n[[group]]\nkey = 'homework'\n<2>\n\
-         [[teams]]\nkey = 'labs'\n[[allowance]]\nkey = 'retakes'\n",
+         [[teams]]\nkey = 'labs'\nmax_size = 3\n[[allowance]]\nkey = 'retakes'\nunits = 2\n",
     ),
     ("assignments/hw1/task.md", "+++\n<3>\n[checker]\n<4>\n+++\n"),
     ("assignments/hw1/tests/run_autograder", "#!/bin/sh\n"),
