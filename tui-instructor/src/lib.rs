@@ -35,7 +35,7 @@ use lectern_tui_kit::shared::account;
 use app::effects::Env;
 use app::model::Model;
 use app::{cli, dispatch};
-use home::HomeScreen;
+use home::screen::HomeScreen;
 
 /// Runs `lectern-instructor`.
 pub fn main() -> ExitCode {

@@ -1,12 +1,11 @@
 //! The `add` subcommand. It prints the command to run on a new machine to make it join the cluster.
 
-use lectern_client::Reason;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use lectern_cli::account::revoked_note;
 use lectern_cli::cluster::Cluster;
-use lectern_client::{Code, CreatedSecret};
+use lectern_client::{Code, CreatedSecret, Reason};
 use lectern_proto::v1::{Worker, WorkerKind};
 use lectern_session::{Error, Result, Session, output};
 use lectern_setup::JoinTokenText;

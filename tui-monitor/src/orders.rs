@@ -1,11 +1,10 @@
 //! The `drain`, `restore`, `remove` and `transfer-leader` subcommands. Each subcommand gets a preview from the leader,
 //! asks the user to confirm, makes the change, and optionally waits for the change to complete.
 
-use lectern_client::Reason;
 use std::time::{Duration, Instant};
 
 use lectern_cli::cluster::Cluster;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1::MemberStanding;
 use lectern_session::{Error, Result, Session, input, output};
 use lectern_text as text;

@@ -1,10 +1,10 @@
 //! The `purge` subcommand, which makes all nodes remove deleted data from their files and waits until they finish.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use lectern_cli::cluster::Cluster;
+use lectern_client::Reason;
 use lectern_proto::v1::PurgeDisksRequest;
 use lectern_session::{Error, Result, Session, output};
 use lectern_text as text;

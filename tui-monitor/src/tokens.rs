@@ -1,11 +1,10 @@
 //! The `members token` subcommands, which manage the tokens that new nodes use to join the cluster.
 
-use lectern_client::Reason;
 use std::time::Duration;
 
 use lectern_cli::account::revoked_note;
 use lectern_cli::json as shared;
-use lectern_client::{Code, CreatedSecret, ListedSecret};
+use lectern_client::{Code, CreatedSecret, ListedSecret, Reason};
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session, output};
 use lectern_text as text;

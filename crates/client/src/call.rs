@@ -3,15 +3,13 @@
 //! Each failed attempt is classified as a `FailureKind`. A write that may have been applied is retried with the same
 //! idempotency key. A write that creates a secret has no key, so it is only retried if it definitely wasn't applied.
 
-use crate::Reason;
 use std::error::Error;
 use std::io;
 use std::time::Duration;
 
 use bytes::Bytes;
 use http::uri::PathAndQuery;
-use lectern_proto::MAX_REQUEST_BYTES;
-use lectern_proto::contract;
+use lectern_proto::{MAX_REQUEST_BYTES, contract};
 use lectern_rpc::{BytesCodec, Call, Kind};
 use lectern_tls::Problem;
 use prost::{DecodeError, Message as _};
@@ -24,7 +22,7 @@ use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, UNKNOWN_CALL, classify_failure, final_error, server_reason};
 use crate::issuer::{TokenDecision, other_cluster_status};
 use crate::nodes::Node;
-use crate::{Client, ClientError, Secret};
+use crate::{Client, ClientError, Reason, Secret};
 
 /// The response header that holds the leader's client address.
 const LEADER_HEADER: &str = "lectern-leader";
@@ -53,7 +51,12 @@ struct AttemptError {
 impl AttemptError {
     fn connect_failed(address: &str, error: &(dyn Error + 'static)) -> Self {
         let message = format!("{address}: {}", root_cause(error));
-        Self { kind: FailureKind::NotApplied, status: None, reason: connect_failure_reason(error).as_str().into(), message }
+        Self {
+            kind: FailureKind::NotApplied,
+            status: None,
+            reason: connect_failure_reason(error).as_str().into(),
+            message,
+        }
     }
 
     fn connect_timed_out(address: &str) -> Self {
@@ -84,7 +87,12 @@ impl AttemptError {
         } else {
             format!("{address}: {}", status_message(&status))
         };
-        Self { kind, reason: node_reason.unwrap_or_else(|| Reason::Unreachable.as_str().into()), message, status: Some(status) }
+        Self {
+            kind,
+            reason: node_reason.unwrap_or_else(|| Reason::Unreachable.as_str().into()),
+            message,
+            status: Some(status),
+        }
     }
 
     /// Returns true if the error's `reason` came from a node, which shows that the connection works.

@@ -1,6 +1,5 @@
 //! The `Client` type. A program creates one client and clones it as needed. Cloning is cheap.
 
-use crate::Reason;
 use std::fmt;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
@@ -11,10 +10,9 @@ use lectern_rpc::{Call, Kind};
 use lectern_tls::Trust;
 use tokio::sync::watch;
 
-use crate::call;
 use crate::nodes::{Node, Nodes};
 use crate::watch::{EventStream, Placement, StatusStream};
-use crate::{ClientError, ClientOptions, Issuer, Link, Secret};
+use crate::{ClientError, ClientOptions, Issuer, Link, Reason, Secret, call};
 
 /// A connection to a cluster, through any of its nodes.
 ///

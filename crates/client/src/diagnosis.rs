@@ -1,13 +1,12 @@
 //! Works out why a call got no response. The last attempt's error may be a mere timeout, which doesn't reveal the
 //! cause. This module therefore asks every node for its status.
 
-use crate::Reason;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lectern_proto::v1::GetStatusResponse;
 
-use crate::{Client, ClientError};
+use crate::{Client, ClientError, Reason};
 
 /// How long to wait for each node's status.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
@@ -63,7 +62,11 @@ mod tests {
     fn distinguishes_no_quorum_from_no_leader() {
         let (reason, message) = diagnose_cluster(&[view(1, 1)]).unwrap();
         assert_eq!((reason, &*message), (Reason::NoQuorum, "no majority: 1 of 3 nodes answers"));
-        assert_eq!(diagnose_cluster(&[view(1, 0), view(1, 0)]).unwrap().0, Reason::NoQuorum, "one node under two addresses");
+        assert_eq!(
+            diagnose_cluster(&[view(1, 0), view(1, 0)]).unwrap().0,
+            Reason::NoQuorum,
+            "one node under two addresses"
+        );
         assert_eq!(diagnose_cluster(&[view(1, 0), view(2, 0)]).unwrap().0, Reason::NoLeader);
         assert_eq!(diagnose_cluster(&[view(1, 2), view(2, 2)]), None);
         assert_eq!(diagnose_cluster(&[]), None);

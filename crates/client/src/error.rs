@@ -1,6 +1,5 @@
 //! The client's error type, with advice for the user and an exit code for each error.
 
-use crate::Reason;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -8,6 +7,7 @@ use std::path::{Path, PathBuf};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
+use crate::Reason;
 
 /// The message for a call that the other side doesn't implement.
 pub(crate) const UNKNOWN_CALL: &str = "it does not know this call; check that this is a node's address for clients";
@@ -221,7 +221,9 @@ impl ClientError {
     /// Returns true if this error is a permanent refusal. `DISKS_FULL` and `OTHER_CLUSTER` are not permanent, because
     /// the same request may succeed later.
     pub fn is_permanent_refusal(&self) -> bool {
-        matches!(self, Self::Refused { .. }) && !self.has_reason(Reason::DisksFull) && !self.has_reason(Reason::OtherCluster)
+        matches!(self, Self::Refused { .. })
+            && !self.has_reason(Reason::DisksFull)
+            && !self.has_reason(Reason::OtherCluster)
     }
 
     /// Returns true if retrying the same request later may succeed.
@@ -358,7 +360,9 @@ pub(crate) fn final_error(status: &Status) -> ClientError {
     let advice = metadata.get(ADVICE_KEY).map_or("", String::as_str);
     let message = status.message().strip_suffix(advice).and_then(|message| message.strip_suffix("; "));
     let message = message.unwrap_or(status.message()).to_owned();
-    if status.code() == Code::Unauthenticated && matches!(Reason::named(&reason), Some(Reason::NotSignedIn | Reason::Unauthenticated)) {
+    if status.code() == Code::Unauthenticated
+        && matches!(Reason::named(&reason), Some(Reason::NotSignedIn | Reason::Unauthenticated))
+    {
         return ClientError::NotSignedIn { message };
     }
     let rows = status.get_details_bad_request().map(|bad| bad.field_violations).unwrap_or_default();

@@ -1,6 +1,5 @@
 //! Exports a gradebook as a single CSV file.
 
-use crate::Reason;
 use lectern_proto::v1;
 use lectern_rpc::v1::grade_service_client::GradeServiceClient;
 use tokio::time::{Instant, timeout};
@@ -12,7 +11,7 @@ use crate::call::{root_cause, timeout_message};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::nodes::Node;
-use crate::{Client, ClientError};
+use crate::{Client, ClientError, Reason};
 
 impl Client {
     /// Exports a course's whole gradebook as CSV, using Canvas's columns.
@@ -73,7 +72,8 @@ async fn export_once(
 /// Returns true if retrying the export would fail too. `STALE_REVISION` isn't permanent, because it only means that the
 /// columns changed.
 fn is_permanent_failure(status: &Status) -> bool {
-    classify_failure(status) == FailureKind::Final && server_reason(status).as_deref() != Some(Reason::StaleRevision.as_str())
+    classify_failure(status) == FailureKind::Final
+        && server_reason(status).as_deref() != Some(Reason::StaleRevision.as_str())
 }
 
 #[cfg(test)]

@@ -4,7 +4,6 @@
 //! for its cluster id, once per connection. If the node belongs to a different cluster, calls are sent to it without
 //! the token. Calls that need a token then fail with `OTHER_CLUSTER`.
 
-use crate::Reason;
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
@@ -12,7 +11,7 @@ use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::call::attach_token;
 use crate::nodes::Node;
-use crate::{Client, Secret};
+use crate::{Client, Reason, Secret};
 
 /// The cluster that issued a token.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

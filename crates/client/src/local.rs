@@ -1,6 +1,5 @@
 //! Prepares local files for upload: lists them, normalises their names and computes their digests.
 
-use crate::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::fmt;
@@ -15,7 +14,7 @@ use lectern_proto::{MAX_FILE_BYTES, MAX_FILES, MAX_UPLOAD_BYTES};
 use tonic::Code;
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::ClientError;
+use crate::{ClientError, Reason};
 
 /// The buffer size for reading a file.
 const READ_BUFFER_BYTES: usize = 256 * 1024;

@@ -13,7 +13,6 @@
 //!
 //! Submissions use a separate journal (see `submit.rs`).
 
-use crate::Reason;
 use std::any::Any;
 use std::fs::{self, File};
 use std::io::{Read as _, Seek as _, Write as _};
@@ -25,7 +24,7 @@ use lectern_rpc::Call;
 use prost::Message as _;
 
 use crate::client::new_key;
-use crate::{Client, ClientError, Dirs, now_ms, private_file};
+use crate::{Client, ClientError, Dirs, Reason, now_ms, private_file};
 
 /// How long an attempt can be resumed by repeating its command. After this time, an identical command is probably meant
 /// as a new write, such as a reminder that is posted every day.
@@ -177,7 +176,8 @@ impl RetryJournal {
             }
             Err(error) => {
                 // A node can fail with an internal error after it has created the secret.
-                let may_exist = matches!(error, ClientError::OutcomeUnknown { .. }) || error.is_refused_for(Reason::Internal);
+                let may_exist =
+                    matches!(error, ClientError::OutcomeUnknown { .. }) || error.is_refused_for(Reason::Internal);
                 if may_exist {
                     entry.sync();
                 } else {

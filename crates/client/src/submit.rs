@@ -9,7 +9,6 @@
 //! The journal is deleted once the cluster has responded. If the disk is full, the work is submitted without a journal
 //! and the caller is notified.
 
-use crate::Reason;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -24,7 +23,7 @@ use crate::client::new_key;
 use crate::local::{LocalFile, declare};
 use crate::outbox::{Queued, conflicts};
 use crate::upload::{Progress, malformed, upload};
-use crate::{Client, ClientError, Dirs, private_file};
+use crate::{Client, ClientError, Dirs, Reason, private_file};
 
 /// How long to keep a journal. Servers forget idempotency keys after seven days, so an older journal is useless.
 pub(crate) const MAX_JOURNAL_AGE: Duration = Duration::from_hours(7 * 24);
@@ -263,7 +262,8 @@ async fn withdraw_if_behind(client: &Client, error: &ClientError, keys: &Keys) {
 
 /// Returns true if `error` means that the pledge has expired or that the journal's keys are no longer usable.
 fn must_start_over(error: &ClientError, resumed: bool) -> bool {
-    let is_stale_journal = || [Reason::NotFound, Reason::KeyReused, Reason::WrongState].into_iter().any(|it| error.is_refused_for(it));
+    let is_stale_journal =
+        || [Reason::NotFound, Reason::KeyReused, Reason::WrongState].into_iter().any(|it| error.is_refused_for(it));
     error.is_refused_for(Reason::UploadExpired) || (resumed && is_stale_journal())
 }
 

@@ -1,6 +1,5 @@
 //! Sends questions to the cluster's first available tutor, and formats the citations in the tutor's answers.
 
-use crate::Reason;
 use std::time::Duration;
 
 use lectern_proto::v1;
@@ -12,7 +11,7 @@ use tonic::{Code, Request, Response, Status, Streaming};
 use crate::address::is_loopback;
 use crate::call::{attach_token, root_cause};
 use crate::error::{final_error, server_reason};
-use crate::{Client, ClientError, ClusterAddress, Secret};
+use crate::{Client, ClientError, ClusterAddress, Reason, Secret};
 
 /// The HTTP/2 keepalive interval, which is also the keepalive timeout. The value is generous, because running a model
 /// keeps the tutor's machine busy.

@@ -1,7 +1,6 @@
 //! Uploads files in chunks. Missing chunks are sent concurrently. After an error, the upload is retried as long as it
 //! keeps making progress.
 
-use crate::Reason;
 use std::collections::VecDeque;
 use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
@@ -14,7 +13,7 @@ use tokio::time::Instant;
 
 use crate::backoff::Backoff;
 use crate::local::{LocalFile, declare, open_regular};
-use crate::{Client, ClientError};
+use crate::{Client, ClientError, Reason};
 
 /// The number of chunks to send concurrently. This is enough to fill a batch of writes that the leader commits
 /// together.

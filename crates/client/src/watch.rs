@@ -1,6 +1,5 @@
 //! Streams course events and cluster status. Both streams reconnect automatically.
 
-use crate::Reason;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -18,7 +17,7 @@ use crate::backoff::Backoff;
 use crate::call::root_cause;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::nodes::Node;
-use crate::{Client, ClientError, Link};
+use crate::{Client, ClientError, Link, Reason};
 
 /// How long to wait for a message before treating the node as dead. Nodes send a heartbeat every 15 seconds.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(35);

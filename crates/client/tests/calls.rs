@@ -1,10 +1,10 @@
 //! Tests unary calls against nodes that lose replies, have no leader, hang or crash.
 
-use lectern_client::Reason;
 use std::time::Duration;
 
+use lectern_client::{Client, ClientError, ClientOptions, Code, Issuer, Link, Reason, v1};
+
 use crate::support::{Cluster, Fault};
-use lectern_client::{Client, ClientError, ClientOptions, Code, Issuer, Link, v1};
 
 fn revoke() -> v1::RevokeTokenRequest {
     v1::RevokeTokenRequest { token_id: "T1".into() }

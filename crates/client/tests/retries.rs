@@ -1,8 +1,8 @@
 //! Tests the retry journal by rerunning commands whose responses were lost.
 
-use lectern_client::Reason;
+use lectern_client::{Client, ClientError, CreatedSecret, Dirs, ListedSecret, Reason, RetryJournal, WriteOutcome, v1};
+
 use crate::support::{Cluster, Fault};
-use lectern_client::{Client, ClientError, CreatedSecret, Dirs, ListedSecret, RetryJournal, WriteOutcome, v1};
 
 /// A retry journal in a temporary directory.
 struct Fixture {

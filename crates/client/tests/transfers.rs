@@ -1,17 +1,17 @@
 //! Tests uploads, submissions, downloads and watches against nodes that drop streams or crash.
 
-use lectern_client::Reason;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::support::{Cluster, Fault};
 use lectern_client::outbox::Outbox;
 use lectern_client::{
-    Client, ClientError, ClientOptions, Code, Destination, Dirs, Link, LocalFile, NewSubmission, Saved, Stage,
+    Client, ClientError, ClientOptions, Code, Destination, Dirs, Link, LocalFile, NewSubmission, Reason, Saved, Stage,
     WatchItem, declare, download, save, submit_work, upload, v1,
 };
 use lectern_proto::CHUNK_BYTES;
+
+use crate::support::{Cluster, Fault};
 
 struct Fixture {
     dir: tempfile::TempDir,

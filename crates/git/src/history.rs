@@ -1,8 +1,8 @@
 //! Reads a student's attempts and the versions of the starter files from the cluster.
 
-use lectern_client::Reason;
 use lectern_cli::coursework::assignment::accepts;
 use lectern_cli::coursework::{assignment, transfer};
+use lectern_client::Reason;
 use lectern_proto::v1::{self, SubmissionType};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
@@ -109,13 +109,14 @@ async fn read_from_old_cluster(
     session: &Session,
 ) -> Result<v1::GetHistoryResponse> {
     let found = assignment::get(assignment, session).await?;
-    let submissions = session.list(v1::ListAttemptsRequest {
-        course: request.course.clone(),
-        assignment: request.assignment.clone(),
-        user: request.user.clone(),
-        ..v1::ListAttemptsRequest::default()
-    })
-    .await?;
+    let submissions = session
+        .list(v1::ListAttemptsRequest {
+            course: request.course.clone(),
+            assignment: request.assignment.clone(),
+            user: request.user.clone(),
+            ..v1::ListAttemptsRequest::default()
+        })
+        .await?;
     let wanted = submissions.into_iter().rev().filter(|it| request.attempt == 0 || it.attempt <= request.attempt);
     let attempts = wanted.map(|it| v1::HistoryAttempt {
         submission_id: it.submission_id,

@@ -181,8 +181,7 @@ fn bad_rows(error: &Error) -> &[BadRow] {
 
 #[cfg(test)]
 mod tests {
-    use lectern_client::Reason;
-    use lectern_client::Code;
+    use lectern_client::{Code, Reason};
 
     use super::*;
 

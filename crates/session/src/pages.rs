@@ -123,5 +123,3 @@ impl Page for v1::ListOwnRecordsResponse {
         (self.records, self.next_page_token)
     }
 }
-
-

@@ -1,12 +1,11 @@
 //! The context that subcommands run in: the server connection, the signed-in account and the output format.
 
-use lectern_client::Reason;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use lectern_client::{
     Client, ClientOptions, ClusterAddress, ClusterTrust, CreatedSecret, Dirs, Identity, Kind, ListedSecret, Overrides,
-    Profiles, RetryJournal, SavedToken, Trust, WriteOutcome, receipt,
+    Profiles, Reason, RetryJournal, SavedToken, Trust, WriteOutcome, receipt,
 };
 use lectern_proto::v1;
 use lectern_rpc::Call;

@@ -1,9 +1,8 @@
 //! Public key authentication: looks up keys for sshd, and signs in with the key that sshd verified.
 
-use lectern_client::Reason;
 use std::time::Duration;
 
-use lectern_client::{Client, v1};
+use lectern_client::{Client, Reason, v1};
 use lectern_session::{Error, Result, output};
 use lectern_ssh_key::PublicKey;
 

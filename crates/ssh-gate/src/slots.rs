@@ -3,12 +3,12 @@
 //! A connection takes a slot by binding an abstract Unix socket name. Only one process can bind each name, and the
 //! kernel frees the name when the process exits, even after a crash.
 
-use lectern_client::Reason;
 use std::io::ErrorKind;
 use std::net::{IpAddr, Ipv6Addr};
 use std::os::linux::net::SocketAddrExt as _;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 
+use lectern_client::Reason;
 use lectern_session::{Error, Result};
 
 /// The slots held by one connection. Dropping this value frees them.

@@ -1,10 +1,9 @@
 //! Tracks the loading state of a value fetched from the server: idle, loading, ready or failed. The old value stays
 //! available during a reload.
 
-use lectern_client::Reason;
 use std::fmt::Write as _;
 
-use lectern_client::ClientError;
+use lectern_client::{ClientError, Reason};
 
 /// Identifies a request, so that a screen can drop responses to its older requests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -139,10 +138,6 @@ impl<T> Remote<T> {
     pub fn put(&mut self, value: T) {
         self.value = Some(value);
         self.failure = None;
-    }
-
-    pub(crate) fn pending(&self) -> Option<RequestId> {
-        self.pending
     }
 
     /// Returns true if a request is pending.

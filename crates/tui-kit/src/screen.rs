@@ -353,7 +353,6 @@ impl<P: Program> Cx<'_, P> {
         self.issue(self.screen, Work::Program(effect))
     }
 
-
     /// Starts an effect whose messages go to the model.
     pub fn run(&mut self, effect: P::Effect) -> RequestId {
         self.issue(None, Work::Program(effect))

@@ -21,12 +21,11 @@ mod processes;
 mod report;
 mod worker;
 
-use lectern_client::Reason;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lectern_client::{Client, new_key, v1};
+use lectern_client::{Client, Reason, new_key, v1};
 use lectern_metrics::supervisor::{self, Phase};
 use lectern_runner::Runner;
 use lectern_session::{Error, Result};

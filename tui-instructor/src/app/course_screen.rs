@@ -1,37 +1,37 @@
 //! The course screen. Each tab holds a section. A section is a separate screen, created when its tab is first shown.
 
-use crate::admin::{audit};
-use crate::admin::audit::screen::{Audit};
-use crate::app::effects::{Message};
-use crate::app::model::{Cache, Model};
-use crate::app::program::{Cx, Instructor};
-use crate::assignments::assignment::keys::{ASSIGNMENTS_SCOPE};
-use crate::assignments::assignment::screen::{Assignments};
-use crate::courses::{course, materials};
-use crate::courses::materials::screen::{Materials};
-use crate::deadlines::late_work::screen::{Requests};
-use crate::people::{roster};
-use crate::people::roster::screen::{People};
-use crate::results::gradebook::screen::{GradebookSection};
-use crate::ui::filtered::{Filtered};
-use crate::ui::keys::{ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE};
+use std::cell::Cell;
+
 use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 use lectern_cli::courses::course::{describe_storage, is_nearly_full};
-use lectern_client::{WatchItem};
-use lectern_proto::{v1};
+use lectern_client::WatchItem;
+use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::list_screen::{ListScreen};
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData};
-use lectern_tui_kit::program::{KitAnswer};
-use lectern_tui_kit::remote::{RequestId};
-use lectern_tui_kit::render_context::{Canvas};
+use lectern_tui_kit::program::KitAnswer;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Screen, Unsaved};
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
-use lectern_tui_kit::{text};
+use lectern_tui_kit::text;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
-use std::cell::{Cell};
+
+use crate::admin::audit;
+use crate::app::effects::Message;
+use crate::app::model::{Cache, Model};
+use crate::app::program::{Cx, Instructor};
+use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
+use crate::assignments::assignment::screen::Assignments;
+use crate::courses::{course, materials};
+use crate::people::roster;
+use crate::results::gradebook::screen::GradebookSection;
+use crate::ui::filtered::Filtered;
+use crate::ui::keys::{
+    ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE,
+};
 
 /// The sections of the course screen, in tab order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

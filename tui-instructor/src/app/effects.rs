@@ -1,18 +1,19 @@
 //! The instructor program's effects: work that guards unsent grades, timers and streams. An effect runs outside the
 //! event loop, and reports its result in messages. Other reads and writes are operations of their features.
 
-use crate::rule_change::Prompt;
-use crate::app::model::{AssignmentRef, WorkRef};
-use crate::app::program::{Instructor};
-use crate::grading::{marking};
-use crate::grading::marking::grade_drafts::{Drafts};
-use crate::grading::marking::line_comments::{LineRef};
-use lectern_proto::{v1};
-use lectern_session::{Session};
-use lectern_tui_kit::program::{Reply};
-use lectern_tui_kit::shared::{ChangeWatcher, self};
-use std::time::{Duration};
+use std::time::Duration;
 
+use lectern_proto::v1;
+use lectern_session::Session;
+use lectern_tui_kit::program::Reply;
+use lectern_tui_kit::shared::{self, ChangeWatcher};
+
+use crate::app::model::{AssignmentRef, WorkRef};
+use crate::app::program::Instructor;
+use crate::grading::marking;
+use crate::grading::marking::grade_drafts::Drafts;
+use crate::grading::marking::line_comments::LineRef;
+use crate::rule_change::Prompt;
 
 /// How long `Effect::Pause` waits. This is longer than the repeat interval of a key that is held down.
 const PAUSE_DURATION: Duration = Duration::from_millis(200);
@@ -85,10 +86,6 @@ pub enum Effect {
     Shared(shared::Effect),
 }
 
-
-
-
-
 /// What an effect or an operation reports to the event loop.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
@@ -106,16 +103,8 @@ impl Effect {
     /// Returns true if the effect changes something. The program waits for such effects before it exits.
     pub fn is_change(&self) -> bool {
         match self {
-            Self::Grade { .. }
-            | Self::Marks { .. }
-            | Self::LineComment { .. }
-            | Self::SaveDrafts { .. } => true,
-            Self::Pause
-            | Self::Poll
-            | Self::Cooldown
-            | Self::Follow
-            | Self::Hold(_)
-            | Self::LoadDrafts { .. } => false,
+            Self::Grade { .. } | Self::Marks { .. } | Self::LineComment { .. } | Self::SaveDrafts { .. } => true,
+            Self::Pause | Self::Poll | Self::Cooldown | Self::Follow | Self::Hold(_) | Self::LoadDrafts { .. } => false,
             Self::Shared(effect) => shared::is_change(effect),
         }
     }
@@ -133,8 +122,6 @@ impl Env {
     pub fn new(session: Session) -> Self {
         Self { session, follower: ChangeWatcher::default() }
     }
-
-
 }
 
 /// Runs an effect and sends its result to the event loop.

@@ -1,22 +1,23 @@
 //! Opens screens for the features that those screens depend on.
 
-use crate::grading::regrades::screen::Regrades;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::list_screen::ListScreen;
-use crate::app::{Cx};
-use crate::assignments::assignment::{batch, self};
-use crate::assignments::{attendance, builder};
-use crate::assignments::builder::{BuilderScreen, Part};
-use crate::grading::{offline, similar};
-use crate::people::student::screen::{StudentScreen};
-use crate::quizzes::bank::{SelectedQuestions};
-use crate::results::formulas::admissions::{Admissions};
-use lectern_proto::{v1};
-use lectern_session::args::{AssignmentRef};
+
 use super::course_screen::{CourseScreen, Section};
+use crate::app::Cx;
+use crate::assignments::assignment::{self, batch};
+use crate::assignments::builder::{BuilderScreen, Part};
+use crate::assignments::{attendance, builder};
+use crate::grading::regrades::screen::Regrades;
+use crate::grading::{offline, similar};
+use crate::people::student::screen::StudentScreen;
+use crate::quizzes::bank::SelectedQuestions;
+use crate::results::formulas::admissions::Admissions;
 
 /// Opens the list of who is admitted to an assignment.
 pub fn admissions(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(ListScreen::new(Admissions::new(hw)));
+    cx.push(ListScreen::new(Admissions::new(hw.clone())));
 }
 
 /// Opens the form for editing an assignment.

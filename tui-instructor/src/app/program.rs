@@ -1,23 +1,25 @@
 //! Plugs the instructor program into `lectern_tui_kit`, and handles the messages that update the shared model.
 
-use crate::app::{effects, places};
-use crate::app::effects::{Effect, Env, Message};
-use crate::app::model::{Model};
-use crate::grading::{marking};
-use crate::grading::marking::queue::{QueueScreen};
-use crate::home::screen::{HomeScreen};
-use crate::rule_change::screen::{ConsentScreen};
-use lectern_proto::{v1};
-use lectern_tui_kit::action::{Scope};
+use std::sync::Arc;
+
+use lectern_proto::v1;
+use lectern_tui_kit::action::Scope;
 use lectern_tui_kit::place::{Place, Task};
-use lectern_tui_kit::{text};
 use lectern_tui_kit::program::{Program, Reply};
-use lectern_tui_kit::remote::{RequestId};
-use lectern_tui_kit::screen::{Unsaved, self};
-use lectern_tui_kit::shared::{SharedScreens, account, self};
-use lectern_tui_kit::shared::discussion::{Role};
-use std::sync::{Arc};
-use super::keys::{SCOPES};
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::screen::{self, Unsaved};
+use lectern_tui_kit::shared::discussion::Role;
+use lectern_tui_kit::shared::{self, SharedScreens, account};
+use lectern_tui_kit::text;
+
+use super::keys::SCOPES;
+use crate::app::effects::{Effect, Env, Message};
+use crate::app::model::Model;
+use crate::app::{effects, places};
+use crate::grading::marking;
+use crate::grading::marking::queue::QueueScreen;
+use crate::home::screen::HomeScreen;
+use crate::rule_change::screen::ConsentScreen;
 
 /// The full-screen program for instructors, teaching assistants and administrators.
 #[derive(Debug)]

@@ -21,8 +21,7 @@ use serde_json::{Value, json};
 
 use super::reruns::{POLL_INTERVAL, StartRerun, preview_rerun, rerun_request};
 use super::summary::{describe, format_rerun};
-use super::{Check, Checks, approval, check_image_support, set_stopped, trial, upload};
-use super::{get, request};
+use super::{Check, Checks, approval, check_image_support, get, request, set_stopped, trial, upload};
 use crate::autograding::args::{CheckerCommand, TestsArgs};
 use crate::rule_change::args::PreviewArgs;
 use crate::rule_change::{self, Impact};

@@ -16,7 +16,7 @@ use crate::ui::settings::fields;
 const FIRST_FIELDS: [&str; 5] = ["scores", "total", "criteria", "results_per_day", "runs_per_day"];
 
 /// Builds the form. `criteria` are the keys of the rubric's criteria.
-pub fn edit(hw: &AssignmentRef, current: Option<v1::Checker>, criteria: Vec<String>, model: &Model) -> FormScreen {
+pub fn edit(hw: &AssignmentRef, current: Option<v1::Checker>, criteria: &[String], model: &Model) -> FormScreen {
     let mut before = current.clone().unwrap_or_default();
     let settings = before.settings.get_or_insert_default();
     if !criteria.is_empty() && settings.scores() != CheckScores::Shown {

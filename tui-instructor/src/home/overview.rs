@@ -14,7 +14,7 @@ use crate::app::effects::Effect;
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor};
 use crate::assignments::assignment;
-use crate::assignments::assignment::{due_at_ms};
+use crate::assignments::assignment::due_at_ms;
 
 /// The maximum number of courses whose assignments are loaded.
 const MAX_COURSES: usize = 10;

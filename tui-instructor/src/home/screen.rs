@@ -1,43 +1,47 @@
 //! The home screen: the user's courses, pending tasks, and charts of the current assignment.
 
+use std::cell::Cell;
+use std::rc::Rc;
+
+use crossterm::event::{MouseEvent, MouseEventKind};
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
+use lectern_tui_kit::list_screen::ListScreen;
+use lectern_tui_kit::operation::{Live, LiveData};
+use lectern_tui_kit::program::concerns;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::shared::calendar::CalendarScreen;
+use lectern_tui_kit::shared::courses::{self, CourseRow};
+use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
+use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
+use lectern_tui_kit::shared::{self, account};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use ratatui::layout::{Constraint, Layout, Position, Rect};
+use ratatui::text::Line;
+
+use super::overview::Overview;
 use super::{Home, Me, waiting};
 use crate::admin::{accounts, audit};
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{Cache, Model};
-use crate::app::{open};
+use crate::app::open;
 use crate::app::program::{Cx, Instructor};
-use crate::courses::{course};
-use crate::courses::course::screen::{Courses};
-use crate::grading::marking::queue::{QueueScreen};
-use crate::grading::regrades::screen::{Regrades};
-use crate::home::keys::{ACCOUNTS, ALL_AUDIT, ALL_COURSES, CALENDAR, COPY_COURSE, HOME_SCOPE, NEW_COURSE, REQUESTS, SIGN_OUT, THREADS, WAITING};
+use crate::courses::course;
+use crate::courses::course::screen::Courses;
+use crate::grading::marking::queue::QueueScreen;
+use crate::grading::regrades::screen::Regrades;
+use crate::home::keys::{
+    ACCOUNTS, ALL_AUDIT, ALL_COURSES, CALENDAR, COPY_COURSE, HOME_SCOPE, NEW_COURSE, REQUESTS, SIGN_OUT, THREADS,
+    WAITING,
+};
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
-use crate::ui::{labels};
-use crossterm::event::{MouseEvent, MouseEventKind};
-use lectern_client::{WatchItem};
-use lectern_proto::{v1};
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
-use lectern_tui_kit::list_screen::{ListScreen};
-use lectern_tui_kit::operation::{Live, LiveData};
-use lectern_tui_kit::program::{concerns};
-use lectern_tui_kit::remote::{RequestId};
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
-use lectern_tui_kit::shared::{account, self};
-use lectern_tui_kit::shared::calendar::{CalendarScreen};
-use lectern_tui_kit::shared::courses::{CourseRow, self};
-use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
-use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
-use lectern_tui_kit::{text};
-use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::widgets::live_table::{LiveTable};
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use super::overview::{Overview};
-use ratatui::layout::{Constraint, Layout, Position, Rect};
-use ratatui::text::{Line};
-use std::cell::{Cell};
-use std::rc::{Rc};
-
+use crate::ui::labels;
 
 /// Below this size, only the focused panel is shown.
 const MIN_SIZE: (u16, u16) = (60, 16);

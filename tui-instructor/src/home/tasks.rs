@@ -1,14 +1,15 @@
 //! The home screen's list of the user's pending tasks, across all courses.
 
-use crate::app::{Cx, open};
-use crate::grading::marking::queue::{QueueScreen};
-use crate::grading::regrades::screen::{Regrades};
-use lectern_proto::{v1};
-use lectern_tui_kit::list_screen::{ListScreen};
-use lectern_tui_kit::render_context::{RenderContext};
-use lectern_tui_kit::{text};
+use lectern_proto::v1;
+use lectern_tui_kit::list_screen::ListScreen;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
+
+use crate::app::{Cx, open};
+use crate::grading::marking::queue::QueueScreen;
+use crate::grading::regrades::screen::Regrades;
 
 /// The user is reminded to publish an assignment if it is due within this time.
 const PUBLISH_WITHIN_MS: i64 = 7 * 24 * 3_600_000;

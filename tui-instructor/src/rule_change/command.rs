@@ -3,7 +3,6 @@
 //! Confirmation is only requested if the user is at a terminal. Notes go to standard error, so a subcommand's own
 //! output stays the same.
 
-use crate::ui::records;
 use std::io::IsTerminal as _;
 
 use lectern_client::Call;
@@ -17,6 +16,7 @@ use serde_json::json;
 
 use crate::rule_change::args::{ConsentArgs, ImportArgs};
 use crate::rule_change::{self, Consent, Impact, Plan, RuleWrite, User};
+use crate::ui::records;
 
 /// A write that can change grades, as a screen sends it. The user first sees how grades would change, and may cancel.
 #[derive(Clone, Debug, PartialEq)]

@@ -13,13 +13,13 @@ mod question;
 pub mod screen;
 mod writes;
 
-use lectern_cli::coursework::{assignment};
-use lectern_proto::{v1};
-use lectern_proto::v1::change_grades_request::{What};
-use lectern_proto::v1::grade_rule::{How};
-use lectern_proto::v1::rule_change::{Request};
+use lectern_cli::coursework::assignment;
+use lectern_proto::v1;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
+use lectern_proto::v1::rule_change::Request;
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
-use lectern_session::args::{AssignmentRef};
 use lectern_text as text;
 
 pub use args::{ConsentArgs, ImportArgs};

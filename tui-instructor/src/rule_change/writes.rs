@@ -6,7 +6,6 @@ use lectern_proto::v1::rule_change::Request;
 use lectern_session::Session;
 use lectern_session::args::AssignmentRef;
 
-
 /// A write that can change grades.
 pub trait RuleWrite: Send {
     /// Wraps a copy of the write in a `Request`, so that the server can preview its effect on grades.

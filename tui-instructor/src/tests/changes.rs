@@ -1,15 +1,14 @@
 //! Tests which screens read again after a change on the server.
 
-use crate::assignments::assignment::Assignments;
 use lectern_cli::messages::threads::ThreadList;
-use crate::app::effects::{Effect};
-use crate::app::program::{Instructor};
-use crate::home::{Agenda, Home};
-use lectern_proto::v1::{EventKind};
-use lectern_tui_kit::testkit::{Harness};
-use super::fake::{event};
-use super::{start_and_press};
+use lectern_proto::v1::EventKind;
+use lectern_tui_kit::testkit::Harness;
 
+use super::fake::event;
+use super::start_and_press;
+use crate::app::program::Instructor;
+use crate::assignments::assignment::Assignments;
+use crate::home::{Agenda, Home};
 
 #[test]
 fn home_names_product_and_quit_key() {

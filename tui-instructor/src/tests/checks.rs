@@ -3,7 +3,6 @@
 use lectern_proto::v1;
 
 use super::{keys, start_and_press};
-use crate::app::effects::{Effect, Message};
 
 #[test]
 fn changing_time_zone_keeps_local_times() {

@@ -1,6 +1,5 @@
 //! Tests for the section filter, attendance, the live view of a quiz, and submitting work on a student's behalf.
 
-use crate::app::effects::{Message};
 use super::fake::{Fake, Scenario};
 use super::{keys, start_and_press};
 

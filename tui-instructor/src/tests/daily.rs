@@ -1,22 +1,22 @@
 //! Tests of the instructor's daily work: the home screen, a student's page, typing scores and selecting rows.
 
-use crate::app::effects::{Effect, Message};
-use crate::app::keys::{SCOPES};
-use crate::app::program::{Instructor};
-use crate::assignments::assignment::{Several, self};
-use crate::home::screen::{HomeScreen};
-use crate::rule_change::{Reviewed};
-use lectern_proto::{v1};
-use lectern_tui_kit::keymap::{Keymap};
-use lectern_tui_kit::render_context::{RenderContext};
-use lectern_tui_kit::testkit::{Harness};
-use lectern_tui_kit::theme::{ThemeName};
-use std::collections::{BTreeSet};
+use std::collections::BTreeSet;
+
+use lectern_proto::v1;
+use lectern_tui_kit::keymap::Keymap;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::testkit::Harness;
+use lectern_tui_kit::theme::ThemeName;
+
+use super::fake::{Fake, NOW, Scenario};
 use super::{at_home, keys, signed_in, start_and_press};
-use super::fake::{Fake, NOW, Scenario, event};
+use crate::app::keys::SCOPES;
+use crate::app::program::Instructor;
+use crate::assignments::assignment::{self, Several};
+use crate::home::screen::HomeScreen;
+use crate::rule_change::Reviewed;
 
 const DAY: i64 = 24 * 3_600_000;
-}
 
 #[test]
 fn home_shows_tasks_and_charts() {

@@ -1,18 +1,19 @@
 //! Tests for managing courses, assignments, materials and messages. Each test presses keys, then checks the screen and
 //! the requests that were sent.
 
-use lectern_tui_kit::operation::Operation;
-use crate::app::effects::{Effect, Message};
-use crate::app::program::{Instructor};
-use crate::assignments::{assignment};
-use crate::rule_change::{Reviewed};
+use std::path::PathBuf;
+
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::screen::{Work};
-use lectern_tui_kit::shared::{discussion, self};
-use lectern_tui_kit::testkit::{Harness};
-use std::path::{PathBuf};
-use super::{at_home, keys, settled, start_and_press};
+use lectern_tui_kit::operation::Operation;
+use lectern_tui_kit::shared::{self, discussion};
+use lectern_tui_kit::testkit::Harness;
+
 use super::fake::{Fake, NOW, Scenario, event};
+use super::{at_home, keys, settled, start_and_press};
+use crate::app::effects::{Effect, Message};
+use crate::app::program::Instructor;
+use crate::assignments::assignment;
+use crate::rule_change::Reviewed;
 
 /// Presses Tab until the field with this label has the focus.
 fn focus(program: &mut Harness<Instructor>, label: &str) {

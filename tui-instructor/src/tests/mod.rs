@@ -16,13 +16,13 @@ mod tasks;
 mod teams;
 mod writing;
 
-use crate::app::effects::{Message};
-use crate::app::model::{Model};
-use crate::app::program::{Instructor};
-use crate::home::screen::{HomeScreen};
+use lectern_tui_kit::shared::account;
+use lectern_tui_kit::testkit::Harness;
+
+use crate::app::model::Model;
+use crate::app::program::Instructor;
+use crate::home::screen::HomeScreen;
 use fake::{Fake, NOW, Scenario};
-use lectern_tui_kit::shared::{account};
-use lectern_tui_kit::testkit::{Harness};
 
 /// Returns the model of a signed-in user.
 pub fn signed_in() -> Model {
@@ -40,7 +40,6 @@ pub fn settled(fake: &mut Fake) -> Harness<Instructor> {
     program.serve(fake);
     program
 }
-
 
 /// Starts the program against a fake cluster with sample data, and presses the given keys.
 pub fn start_and_press(pressed: &str) -> (Harness<Instructor>, Fake) {

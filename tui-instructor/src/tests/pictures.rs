@@ -14,7 +14,7 @@ use super::fake::{Fake, NOW, Scenario, check, person, rubric};
 use super::{keys, settled, signed_in};
 use crate::app::model::AssignmentRef;
 use crate::app::program::Instructor;
-use crate::home::screen::{HomeScreen};
+use crate::home::screen::HomeScreen;
 use crate::quizzes::quiz::screen::QuizScreen;
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 40), (40, 12)];

@@ -8,7 +8,7 @@ use super::fake::{Fake, NOW, Scenario, event};
 use super::signed_in;
 use crate::app::keys::SCOPES;
 use crate::app::program::Instructor;
-use crate::home::screen::{HomeScreen};
+use crate::home::screen::HomeScreen;
 
 /// Returns the keys that are bound on any screen, plus some text and editing keys.
 fn all_keys() -> Vec<String> {

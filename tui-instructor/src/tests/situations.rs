@@ -5,7 +5,6 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, Scenario, rubric};
 use super::{keys, settled, start_and_press};
-use crate::app::effects::{Message};
 use crate::app::program::Instructor;
 use crate::grading::submissions::Submissions;
 use crate::ui::records::GradebookPage;

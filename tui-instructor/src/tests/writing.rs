@@ -1,22 +1,23 @@
 //! Tests for text that is typed in forms or in the external editor. Such text must never be lost, and must never
 //! silently overwrite another user's changes.
 
-use crate::app::effects::{Effect, Message};
-use crate::app::model::{AssignmentRef};
-use crate::app::program::{Instructor};
-use crate::grading::rubrics::screen::{RubricScreen};
-use crate::quizzes::quiz::screen::{QuizScreen};
-use crate::rule_change::{Reviewed};
-use lectern_cli::messages::threads::{ThreadMessages};
-use lectern_proto::{POINT, v1};
-use lectern_tui_kit::program::{KitAnswer};
-use lectern_tui_kit::remote::{Failure};
+use lectern_cli::messages::threads::ThreadMessages;
+use lectern_proto::v1;
+use lectern_tui_kit::program::KitAnswer;
+use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::{Issued, KitWork, Screen, Work};
-use lectern_tui_kit::{shared};
-use lectern_tui_kit::shared::discussion::{Conversation, Role, ThreadScreen, self};
-use lectern_tui_kit::testkit::{Harness};
+use lectern_tui_kit::shared;
+use lectern_tui_kit::shared::discussion::{self, Conversation, Role, ThreadScreen};
+use lectern_tui_kit::testkit::Harness;
+
 use super::fake::{Fake, NOW, Scenario, event};
 use super::{keys, signed_in, start_and_press};
+use crate::app::effects::{Effect, Message};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Instructor;
+use crate::grading::rubrics::screen::RubricScreen;
+use crate::quizzes::quiz::screen::QuizScreen;
+use crate::rule_change::Reviewed;
 
 /// Opens `screen` and answers all of its requests.
 fn open(screen: impl Screen<Instructor> + 'static, fake: &mut Fake) -> Harness<Instructor> {
@@ -57,11 +58,6 @@ fn conflicting_quiz_edit_needs_second_save() {
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
     assert_eq!(program.last::<Reviewed<v1::SetQuizRequest>>().0.base_revision, 4);
 }
-
-
-
-
-
 
 /// Saves the open form of an extension, which the fake cluster refuses as stale.
 fn save_extension_with_conflict(program: &mut Harness<Instructor>) {

@@ -1,11 +1,11 @@
 //! A generic screen for a form that makes one change, such as editing a role, module, account or assignment. The user's
 //! input is kept until the server has accepted the change.
 
-use lectern_client::Reason;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use jiff::tz::TimeZone;
+use lectern_client::Reason;
 use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::operation::{Query, Ticket};
 use lectern_tui_kit::remote::{Failure, RequestId};

@@ -1,9 +1,9 @@
 //! The screen that previews an import or another bulk change. It lists every change and every rejected row. Applying
 //! the import saves exactly the listed changes.
 
-use lectern_client::Reason;
 use std::path::PathBuf;
 
+use lectern_client::Reason;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Change, Query, Ticket};

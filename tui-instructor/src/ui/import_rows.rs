@@ -1,11 +1,10 @@
 //! Reads the files of an import, and reports what becomes of their rows.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use lectern_cli::json;
-use lectern_client::{BadRow, Code};
+use lectern_client::{BadRow, Code, Reason};
 use lectern_proto::v1::{self, ImportAction};
 use lectern_session::{Error, Result, Session, input};
 use lectern_sis::{File, FileError, Note};

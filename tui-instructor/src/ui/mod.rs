@@ -19,7 +19,7 @@ pub mod pick;
 pub mod private_files;
 pub mod records;
 pub mod section_filter;
-pub mod slots;
 pub mod settings;
+pub mod slots;
 pub mod table_file;
 pub mod writing;

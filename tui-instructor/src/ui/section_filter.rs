@@ -9,8 +9,8 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Restriction, Table};
 
 use super::keys::SECTION_FILTER;
-use crate::app::Cx;
 use super::records::Roster;
+use crate::app::Cx;
 
 /// Tracks which course section a list is filtered to. Loads the roster on first use, to learn who is in each section.
 ///

@@ -5,12 +5,11 @@
 
 mod checks;
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lectern_cli::cluster::Cluster;
-use lectern_client::{ClusterAddress, Code, Trust};
+use lectern_client::{ClusterAddress, Code, Reason, Trust};
 use lectern_proto::v1::{ListWorkersRequest, ListWorkersResponse, WorkerKind, WorkerStatus};
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
@@ -69,10 +68,13 @@ pub async fn findings(session: &Session) -> Result<Vec<Finding>> {
     })?;
     let workers = match cluster.leader {
         None => Err("the cluster has no leader".into()),
-        Some(_) => session.client().call(ListWorkersRequest {}).await.map_err(|error| match Reason::named(error.reason()) { Some(Reason::NotAnOperator) => "only operators can see them".to_owned(),
-            _ if cluster.feature_level < 10 => "the nodes run an older release".to_owned(),
-            _ => error.to_string(),
-        }),
+        Some(_) => {
+            session.client().call(ListWorkersRequest {}).await.map_err(|error| match Reason::named(error.reason()) {
+                Some(Reason::NotAnOperator) => "only operators can see them".to_owned(),
+                _ if cluster.feature_level < 10 => "the nodes run an older release".to_owned(),
+                _ => error.to_string(),
+            })
+        }
     };
     let mut unreachable_tutors = BTreeMap::new();
     for tutor in workers.iter().flat_map(|list| &list.workers).filter(|it| it.kind() == WorkerKind::Tutor && it.running)

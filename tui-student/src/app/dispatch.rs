@@ -1,12 +1,5 @@
 //! Implements the subcommands. `run` dispatches each one to its module.
 
-use crate::grades::regrade_command;
-use crate::submissions::receipt_command;
-use crate::submit::outbox;
-use crate::{
-    assignments, attendance, checks, courses, drafts, extensions, grades, mirror, own_data, practice, quizzes,
-    submissions, submit, teams, workbench,
-};
 use lectern_cli::account;
 use lectern_cli::account::ssh;
 use lectern_cli::courses::section::SectionArg;
@@ -18,7 +11,14 @@ use lectern_tui_kit::guide;
 use crate::app::cli::{Cli, Command, ThreadCommand};
 use crate::app::keys::SCOPES;
 use crate::extensions::args::ExtensionCommand;
+use crate::grades::regrade_command;
 use crate::practice::args::MasteryCommand;
+use crate::submissions::receipt_command;
+use crate::submit::outbox;
+use crate::{
+    assignments, attendance, checks, courses, drafts, extensions, grades, mirror, own_data, practice, quizzes,
+    submissions, submit, teams, workbench,
+};
 
 /// Runs one subcommand. If the subcommand reached the cluster, this then sends any work that is queued in the outbox.
 /// The work is sent even if the subcommand failed.

@@ -1,9 +1,10 @@
 //! The arguments of this feature's subcommands.
 
+use std::path::PathBuf;
+
 use clap::{Args, Subcommand};
 use lectern_cli::coursework::folder::FolderArgs;
 use lectern_session::args::AssignmentRef;
-use std::path::PathBuf;
 
 /// Subcommands for automatic tests.
 #[derive(Subcommand, Debug)]

@@ -1,6 +1,5 @@
 //! The `test run` subcommand. It runs the public tests on this machine, or on the server if they can't run here.
 
-use lectern_client::Reason;
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
@@ -9,7 +8,7 @@ use lectern_cli::checks::remote_tests::RemoteRun;
 use lectern_cli::checks::{check, public_tests, remote_tests};
 use lectern_cli::coursework::folder::FolderArgs;
 use lectern_cli::coursework::{assignment, folder, starter};
-use lectern_client::{Code, LocalFile};
+use lectern_client::{Code, LocalFile, Reason};
 use lectern_diagnosis::{SourceFile, diagnose};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;

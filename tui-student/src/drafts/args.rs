@@ -1,8 +1,9 @@
 //! The arguments of this feature's subcommands.
 
+use std::path::PathBuf;
+
 use clap::Subcommand;
 use lectern_session::args::AssignmentRef;
-use std::path::PathBuf;
 
 /// Subcommands for drafts.
 #[derive(Subcommand, Debug)]

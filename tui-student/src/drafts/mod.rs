@@ -12,9 +12,9 @@ pub mod version;
 
 pub use local::{Drafts, LOST_REVISION, LocalDraft, contains_text};
 
-use lectern_client::Reason;
 use std::fmt;
 
+use lectern_client::Reason;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::{Query, Result, Session};

@@ -1,12 +1,11 @@
 //! The `grade list`, `explain`, `what-if`, `show` and `fetch` subcommands.
 
-use lectern_client::Reason;
 use lectern_cli::coursework::{source, transfer};
 use lectern_cli::deadlines::late_rule;
 use lectern_cli::grading::course_grade::{current_grade, final_grade};
 use lectern_cli::grading::{course_grade, explanation, rubric, what_if};
 use lectern_cli::json;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};

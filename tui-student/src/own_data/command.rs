@@ -1,6 +1,5 @@
 //! `own-data DIR`: exports everything that the cluster stores about the signed-in user as files.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_cli::account::ssh;
@@ -9,6 +8,7 @@ use lectern_cli::courses::mirror_dir;
 use lectern_cli::courses::mirror_dir::{Content, MirrorDir, MirrorFile};
 use lectern_cli::json;
 use lectern_cli::quizzes::{practice, quiz, quiz_json};
+use lectern_client::Reason;
 use lectern_files::safe_filename;
 use lectern_proto::v1;
 use lectern_proto::v1::own_field;

@@ -1,11 +1,10 @@
 //! Saves quiz answers on this machine until the cluster confirms them. There is one file per attempt.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use lectern_cli::coursework::local_drafts;
-use lectern_client::new_key;
+use lectern_client::{Reason, new_key};
 use lectern_proto::v1::Answer;
 use lectern_session::Session;
 use lectern_tui_kit::remote::Failure;
@@ -82,7 +81,8 @@ pub async fn save(file: PathBuf, pending: PendingAnswer) {
 ///
 /// Removes the pending answer, unless a retry could still succeed or a newer answer remains to be sent.
 pub async fn record_response(file: PathBuf, key: String, response: Result<(), Failure>) {
-    let is_final = |failure: &Failure| failure.has_reason(Reason::StaleRevision) || failure.has_reason(Reason::AttemptOver);
+    let is_final =
+        |failure: &Failure| failure.has_reason(Reason::StaleRevision) || failure.has_reason(Reason::AttemptOver);
     let change = move |saved: &mut LocalAnswers| match response {
         Ok(()) => saved.retain(|_, it| it.sent.key != key || it.last != it.sent.answer),
         Err(failure) if is_final(&failure) => saved.retain(|_, it| it.sent.key != key),

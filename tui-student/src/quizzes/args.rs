@@ -1,9 +1,10 @@
 //! The arguments of this feature's subcommands.
 
+use std::path::PathBuf;
+
 use clap::Subcommand;
 use lectern_cli::quizzes::quiz;
 use lectern_session::args::AssignmentRef;
-use std::path::PathBuf;
 
 /// Subcommands for quizzes.
 #[derive(Subcommand, Debug)]

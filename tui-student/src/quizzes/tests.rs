@@ -441,7 +441,7 @@ fn start_of_quiz_is_reported_after_leaving_screen() {
 fn starting_attempt_needs_confirmation() {
     let mut harness = open(QuizScreen::new(place()));
     harness.serve_with(&mut ServerMode::Ready, |call| {
-        call.query(|_: &QuizOverview| v1::GetQuizResponse { attempts: Vec::new(), ..quiz() })
+        call.query(|_: &QuizOverview| v1::GetQuizResponse { attempts: Vec::new(), ..quiz() });
     });
     let begins = |effect: &Effect| matches!(effect, Effect::StartQuiz { .. });
     harness.keys("enter");
@@ -494,7 +494,7 @@ fn open_essay_question(number: u32) -> Harness<Student> {
                 (attempt.score, attempt.waits_for_marking) = (None, 1);
             }
             (attempt, NOW_MS)
-        })
+        });
     });
     harness.keys("g n n");
     harness

@@ -121,7 +121,7 @@ impl Screen<Student> for AddKey {
         }
         match add_key_request(self.line.text(), String::new()) {
             Ok(request) => {
-                self.adding = cx.start(Job::save(request).saying("Key added. You can now connect as `me`.").closing())
+                self.adding = cx.start(Job::save(request).saying("Key added. You can now connect as `me`.").closing());
             }
             Err(error) => {
                 // Clear the input, because the user may have pasted a private key.

@@ -1,9 +1,10 @@
 //! The arguments of this feature's subcommands.
 
+use std::path::PathBuf;
+
 use clap::Subcommand;
 use lectern_cli::coursework::receipt;
 use lectern_session::args::{AssignmentRef, ForceArg, PagesArg, SaveDirArg};
-use std::path::PathBuf;
 
 /// Subcommands for submissions.
 #[derive(Subcommand, Debug)]

@@ -8,8 +8,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, BorderType, Padding};
 
-use crate::ui::header;
-use crate::ui::labels;
+use crate::ui::{header, labels};
 
 /// The width of the receipt in columns, including its frame.
 const WIDTH: u16 = 62;

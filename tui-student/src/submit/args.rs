@@ -1,9 +1,10 @@
 //! The arguments of this feature's subcommands.
 
+use std::path::PathBuf;
+
 use clap::Args;
 use lectern_cli::coursework::folder::FolderArgs;
 use lectern_session::args::AssignmentRef;
-use std::path::PathBuf;
 
 /// The arguments of `submit`.
 #[derive(Args, Debug)]

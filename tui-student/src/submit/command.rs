@@ -1,7 +1,6 @@
 //! The `submit` subcommand, which submits text, files or a directory. It first sends the files' digests to the cluster,
 //! in a step called the pledge. It then uploads the files' contents.
 
-use lectern_client::Reason;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -11,7 +10,7 @@ use lectern_cli::deadlines::{late_rule, lateness};
 use lectern_cli::json;
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_client::receipt::SignedReceipt;
-use lectern_client::{Code, Destination, LocalFile, NewSubmission, SubmitOutcome, declare, submit_work_once};
+use lectern_client::{Code, Destination, LocalFile, NewSubmission, Reason, SubmitOutcome, declare, submit_work_once};
 use lectern_files::scratch::Scratch;
 use lectern_files::zip_file;
 use lectern_proto::v1;
@@ -78,7 +77,9 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         Err(error) if is_cluster_unavailable(&error) && guest::is_on() => return Err(not_queued(error)),
         Err(error) if is_cluster_unavailable(&error) => return Err(outbox::command::queue(&work, error, session).await),
         Err(error) => {
-            if let Some(hint) = folder::largest_folder_hint(&work.files).filter(|_| error.is_refused_for(Reason::TooMany)) {
+            if let Some(hint) =
+                folder::largest_folder_hint(&work.files).filter(|_| error.is_refused_for(Reason::TooMany))
+            {
                 output::note(&hint);
             }
             return Err(error);

@@ -1,10 +1,10 @@
 //! The submit screen. The student reviews and confirms the submission, watches its progress, and gets a receipt.
 
-use lectern_client::Reason;
 use std::path::PathBuf;
 
 use crossterm::event::KeyEvent;
 use lectern_cli::coursework::folder::{Junk, describe_junk, is_junk};
+use lectern_client::Reason;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};

@@ -1,6 +1,5 @@
 //! Effects for submitting work. They scan the files, then retry the submission until the cluster accepts or refuses it.
 
-use lectern_client::Reason;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -8,7 +7,7 @@ use lectern_cli::coursework::folder::Junk;
 use lectern_cli::coursework::{folder, receipt, starter};
 use lectern_client::outbox::{Outbox, is_cluster_unavailable};
 use lectern_client::{
-    Client, Link, LocalFile, NewSubmission, STARTER_FILE, Skipped, Stage, Walk, submit_work, walk_directory,
+    Client, Link, LocalFile, NewSubmission, Reason, STARTER_FILE, Skipped, Stage, Walk, submit_work, walk_directory,
 };
 use lectern_proto::v1;
 use lectern_session::{Error, Session, guest};

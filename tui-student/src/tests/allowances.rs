@@ -28,7 +28,7 @@ fn settle(harness: &mut Harness<Student>, mine: v1::MySubmissionState) {
                 .expect("the assignment is in the fixture");
             let found = v1::Assignment { mine: Some(mine), ..found };
             (found, NOW_MS)
-        })
+        });
     });
 }
 

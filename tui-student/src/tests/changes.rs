@@ -43,7 +43,7 @@ fn reads(harness: &mut Harness<Student>) -> Vec<String> {
         respond(ServerMode::Ready, effect)
     });
     harness.serve_with(&mut server, |call| {
-        queries.extend((!call.operation.is_change()).then(|| format!("{:?}", call.operation)))
+        queries.extend((!call.operation.is_change()).then(|| format!("{:?}", call.operation)));
     });
     [queries, drafts].concat()
 }

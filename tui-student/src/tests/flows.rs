@@ -97,7 +97,7 @@ fn grade_screen_shows_line_comments() {
             let comment = v1::LineComment { line: 3, text: "Why *60*?".into(), ..Default::default() };
             let graded = v1::Submission { attempt: 1, line_comments: vec![comment], ..Default::default() };
             Attempts { attempts: vec![graded], ..Default::default() }
-        })
+        });
     });
     harness.assert_shows("Test the empty list, too.");
     harness.assert_shows("line 3: Why *60*?");

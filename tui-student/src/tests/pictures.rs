@@ -183,7 +183,7 @@ fn open_untimed_quiz(ctx: RenderContext, lock_at_ms: Option<i64>) -> Harness<Stu
             let timed = quizzes::tests::quiz().quiz.unwrap_or_default();
             let quiz = Some(v1::Quiz { time_limit_seconds: 0, lock_at_ms, ..timed });
             v1::GetQuizResponse { quiz, now_ms: NOW_MS, ..Default::default() }
-        })
+        });
     });
     harness
 }
@@ -228,7 +228,7 @@ fn rubric_and_rubric_scores_render() {
             call.query(|_: &AssignmentDetails| {
                 let with_rubric = v1::Assignment { rubric: Some(rubric()), ..assignments().remove(2) };
                 (with_rubric, NOW_MS)
-            })
+            });
         });
         harness.keys("G");
         harness
@@ -241,7 +241,7 @@ fn rubric_and_rubric_scores_render() {
                 let mut grades = grades();
                 grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
                 grades
-            })
+            });
         });
         harness
     });

@@ -1,8 +1,9 @@
 //! The arguments of this feature's subcommands.
 
+use std::path::PathBuf;
+
 use clap::Args;
 use lectern_session::args::{AssignmentRef, ForceArg};
-use std::path::PathBuf;
 
 /// The arguments of `start`.
 #[derive(Args, Debug)]

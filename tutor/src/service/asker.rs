@@ -1,10 +1,9 @@
 //! Reads a question and its context from the cluster, using the asker's delegation token.
 
-use lectern_client::Reason;
 use std::collections::{HashMap, HashSet};
 use std::time::Instant;
 
-use lectern_client::{Client, ClientError, v1};
+use lectern_client::{Client, ClientError, Reason, v1};
 use lectern_search::stemmed;
 use tonic::{Code, Status};
 

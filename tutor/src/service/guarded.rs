@@ -1,10 +1,9 @@
 //! Fetches digests of the correct answers that the tutor must not reveal. The digests are requested with the tutor's
 //! own account.
 
-use lectern_client::Reason;
 use std::time::Duration;
 
-use lectern_client::{Client, v1};
+use lectern_client::{Client, Reason, v1};
 use lectern_fingerprint::Fingerprint;
 use tonic::{Code, Status};
 

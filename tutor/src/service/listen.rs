@@ -1,13 +1,12 @@
 //! Runs the tutor's gRPC server, with health checks and reflection, from startup to graceful shutdown.
 
-use lectern_client::Reason;
 use std::net::SocketAddr;
 use std::option;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lectern_client::{ClientError, Secret, new_key, v1};
+use lectern_client::{ClientError, Reason, Secret, new_key, v1};
 use lectern_metrics::BuildError;
 use lectern_metrics::supervisor::{self, Phase};
 use lectern_proto::{MAX_REQUEST_BYTES, V1_DESCRIPTORS};
@@ -22,15 +21,12 @@ use tonic::transport::Server;
 use tonic::{Code, Request, Response, Status};
 
 use super::config::{Config, ConfigError};
-use super::drafter;
 use super::material_index::{IndexingError, MaterialIndex};
-use super::metrics;
-use super::model_status;
-use super::passage_finder;
 use super::question::{self, Shared};
 use super::refusal::status;
 use super::semantic_ranker::SemanticRanker;
 use super::tls_listener::{self, Certificate};
+use super::{drafter, metrics, model_status, passage_finder};
 use crate::answer::Tutor;
 use crate::client::{Client as Ollama, ClientError as OllamaError};
 use crate::queue::Queue;

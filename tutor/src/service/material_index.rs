@@ -8,14 +8,13 @@
 //! material is removed from the index as soon as a listing lacks it. Other texts may be for one section only, and stay
 //! until no listing has had them for a day.
 
-use lectern_client::Reason;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use lectern_client::{Client, ClientError, v1};
+use lectern_client::{Client, ClientError, Reason, v1};
 use lectern_search::{Asker, Audience, Candidates, Change, Index, Material, Page, Passage, SearchError, Section};
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;

@@ -1,10 +1,9 @@
 //! Converts errors to gRPC statuses. Each status has a code, a machine-readable reason and a message that tells the
 //! user what to do.
 
-use lectern_client::Reason;
 use std::collections::HashMap;
 
-use lectern_client::ClientError;
+use lectern_client::{ClientError, Reason};
 use tokio::sync::mpsc::UnboundedSender;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
@@ -44,7 +43,8 @@ pub(super) fn from_cluster_error(error: &ClientError) -> Status {
 /// Converts an error from a cluster call made with the tutor's own account. Problems with that account become internal
 /// errors, because the user didn't cause them.
 pub(super) fn from_tutor_account_error(error: &ClientError) -> Status {
-    match Reason::named(error.reason()) { Some(Reason::NotSignedIn | Reason::AccountInactive | Reason::WrongRole) => internal_error(error),
+    match Reason::named(error.reason()) {
+        Some(Reason::NotSignedIn | Reason::AccountInactive | Reason::WrongRole) => internal_error(error),
         _ => from_cluster_error(error),
     }
 }

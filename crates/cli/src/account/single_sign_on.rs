@@ -6,11 +6,11 @@
 //! - With a browser on another machine, the user pastes the URL that the browser was redirected to.
 //! - With a device code, the program polls until the user has confirmed the code (RFC 8628).
 
-use lectern_client::Reason;
 use std::io::{self, BufRead as _, IsTerminal as _};
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
+use lectern_client::Reason;
 use lectern_platform::System;
 use lectern_platform::desktop::Opener;
 use lectern_proto::v1;
@@ -228,7 +228,8 @@ async fn finish_with_pasted_url(session: &Session, pending: &[u8], device_label:
     while let Some(line) = lines.recv().await {
         match finish(session, pending, &line, device_label).await {
             Err(error)
-                if io::stdin().is_terminal() && (error.is_refused_for(Reason::InvalidArgument) || is_retryable(&error)) =>
+                if io::stdin().is_terminal()
+                    && (error.is_refused_for(Reason::InvalidArgument) || is_retryable(&error)) =>
             {
                 output::note(&format!("error: {error}\nPaste the address again, or press Ctrl-C:"));
             }

@@ -1,9 +1,8 @@
 //! Runs an assignment's public tests on one of the cluster's runners, without submitting.
 
-use lectern_client::Reason;
 use std::time::Duration;
 
-use lectern_client::{Code, LocalFile, declare, upload};
+use lectern_client::{Code, LocalFile, Reason, declare, upload};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};

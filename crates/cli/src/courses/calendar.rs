@@ -1,10 +1,9 @@
 //! The `calendar` subcommands, which list assignment dates or export them as an iCalendar file.
 
-use lectern_client::Reason;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use lectern_client::{Destination, read_regular};
+use lectern_client::{Destination, Reason, read_regular};
 use lectern_proto::v1::EventKind;
 use lectern_proto::{MAX_REQUEST_BYTES, v1};
 use lectern_session::args::{CourseArg, ForceArg};

@@ -1,11 +1,10 @@
 //! Subcommands that list, read and download course materials.
 
-use lectern_client::Reason;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use lectern_client::{Code, LocalFile};
+use lectern_client::{Code, LocalFile, Reason};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::args::{AssignmentRef, CourseArg, ForceArg, PagesArg};

@@ -2,11 +2,10 @@
 //!
 //! The filtering is done by the client, so it works for every list and with older servers.
 
-use lectern_client::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};

@@ -1,9 +1,9 @@
 //! Fetches submission receipts from the server, saves them locally and verifies them offline.
 
-use lectern_client::Reason;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
+use lectern_client::Reason;
 use lectern_client::receipt::{self, PublicKey, SignedReceipt};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;

@@ -1,9 +1,8 @@
 //! Published answers. The staff reword a question and publish it with an answer, and the tutor shows that answer to
 //! students who ask the same question.
 
-use lectern_client::Reason;
 use clap::Args;
-use lectern_client::{ClientError, Code};
+use lectern_client::{ClientError, Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::{NumberedArg, ScopeArg};
 use lectern_session::{Error, Result, Session, input};

@@ -2,11 +2,10 @@
 
 pub use super::queries::{AnnouncementList, Conversation, ThreadList, ThreadMessages};
 
-use lectern_client::Reason;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::{CourseArg, NumberedArg, ScopeArg};
 use lectern_session::{Error, Query as _, Result, Session, input};

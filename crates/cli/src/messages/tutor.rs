@@ -1,7 +1,7 @@
 //! Subcommands for asking the staff or the tutor a question, and for showing and reviewing the tutor's answers.
 
-use lectern_client::Reason;
 use clap::{Args, Subcommand};
+use lectern_client::Reason;
 use lectern_client::v1::ask_event::Event;
 use lectern_proto::v1;
 use lectern_session::args::{NumberedArg, ScopeArg};

@@ -1,14 +1,12 @@
 //! Detects conflicts between a queued item and newer work. The newer work may come from the student's other machines or
 //! from their team.
 
-use crate::Reason;
 use lectern_proto::v1;
 use tonic::Code;
 
 use super::{Queued, item_id, read};
 use crate::submit::NewSubmission;
-use crate::{Client, ClientError};
-
+use crate::{Client, ClientError, Reason};
 
 /// Fails if the cluster has work that is newer than `item`. Sending the item would then make the older work the latest
 /// attempt.

@@ -14,7 +14,6 @@
 
 pub(crate) mod conflicts;
 
-use crate::Reason;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -27,7 +26,7 @@ use crate::local::{LocalFile, declare, open_regular};
 use crate::submit::{
     MAX_JOURNAL_AGE, NewSubmission, OnStage, SubmitOutcome, content_hash, delete_journal, submit_with_journal,
 };
-use crate::{Client, ClientError, Dirs, now_ms, private_file, v1};
+use crate::{Client, ClientError, Dirs, Reason, now_ms, private_file, v1};
 
 const ITEM_FILE: &str = "item.json";
 const LOCK_FILE: &str = "lock";

@@ -158,7 +158,6 @@ pub async fn call_with_key<P: SharedScreens, Q: Call>(
     check_auth(session.client().call_with_key(key, request).await, reply).await
 }
 
-
 /// Converts a client error to a `Failure`. If the session has ended, also notifies the model, which prompts the user to
 /// sign in again.
 pub async fn check_auth<P: SharedScreens, T>(outcome: Result<T, ClientError>, reply: &Reply<P>) -> Result<T, Failure> {

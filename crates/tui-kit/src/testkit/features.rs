@@ -116,7 +116,7 @@ mod tests {
 
     #[test]
     fn finds_cycles_and_imports_between_commands_and_screens() {
-        let src = tempfile::tempdir().unwrap();
+        let src = lectern_files::scratch::Scratch::new().unwrap();
         for (file, text) in [
             ("app/mod.rs", "use crate::home::screen;"),
             ("home/mod.rs", "use crate::app::Cx;"),

@@ -4,8 +4,8 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::Accounts;
 use super::import::PreviewImport;
-use crate::home::screen::{HomeScreen};
-use crate::home::{Me};
+use crate::home::Me;
+use crate::home::screen::HomeScreen;
 use crate::tests::fake::data::accounts;
 use crate::tests::fake::{Call, Fake, NOW, Scenario, unreachable_failure};
 use crate::tests::{keys, signed_in, start_and_press};

@@ -11,8 +11,7 @@ use serde_json::json;
 
 use super::args::{AuditCommand, AuditFilterArgs};
 use super::{Accesses, AuditTrail, NO_ACCESSES};
-use crate::ui::table_file::{escape_cell};
-use crate::ui::table_file::Export;
+use crate::ui::table_file::{Export, escape_cell};
 use crate::ui::{dates, table_file};
 
 pub async fn run(command: AuditCommand, session: &Session) -> Result<()> {

@@ -10,7 +10,7 @@ use lectern_proto::v1;
 use lectern_text as text;
 use lectern_text::format::rfc3339;
 
-use crate::ui::table_file::{escape_cell};
+use crate::ui::table_file::escape_cell;
 
 /// Creates a code for each of these accounts, in place of any earlier one.
 pub fn for_accounts(users: Vec<String>) -> v1::IssueCodesRequest {

@@ -9,7 +9,7 @@ use lectern_session::{Error, Result, Session};
 use super::ReasonArg;
 use crate::grading::bulk::args::BulkCommand;
 use crate::grading::grades::args::{MarkArgs, SetGradeArgs};
-use crate::grading::{bulk, grades, rubrics, submissions};
+use crate::grading::{bulk, grades, submissions};
 use crate::results::{final_grades, gradebook};
 use crate::rule_change::{self, ConsentArgs};
 

@@ -2,8 +2,8 @@
 //! `status` are single words.
 
 pub mod grade;
-pub mod quiz;
 mod help;
+pub mod quiz;
 
 use clap::{Args, Parser, Subcommand};
 use lectern_cli::account::SharedCommand;
@@ -43,11 +43,11 @@ use crate::people::sections::args::SectionCommand;
 use crate::people::teams::args::TeamCommand;
 use crate::quizzes::bank::args::ItemCommand;
 use crate::quizzes::mastery::args::MasteryCommand;
-use quiz::QuizCommand;
 use crate::results::formulas::args::{AdmissionCommand, ColumnCommand, ResultCommand};
 use crate::results::gradebook::args::GradebookCommand;
 use crate::results::groups::args::GroupCommand;
 use crate::results::policy::args::PolicyCommand;
+use quiz::QuizCommand;
 
 /// Lectern for instructors, teaching assistants and administrators. Without a subcommand it opens full screen.
 #[derive(Parser, Debug)]

@@ -126,7 +126,9 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
         QuizCommand::Try(args) => Box::pin(rehearsal::command::run(args, session)).await,
         QuizCommand::Results { quiz, section } => quiz::command::results(&quiz, &section, session).await,
         QuizCommand::Proctor(command) => proctoring::command::run(command, session).await,
-        QuizCommand::Attempt { quiz, student, attempt } => quiz::command::attempt(&quiz, attempt, &student, session).await,
+        QuizCommand::Attempt { quiz, student, attempt } => {
+            quiz::command::attempt(&quiz, attempt, &student, session).await
+        }
         QuizCommand::Statistics { quiz } => quiz::command::statistics(&quiz, session).await,
         QuizCommand::Regrade { quiz, item, rule, reason, consent } => {
             quiz::command::regrade(&quiz, item, &rule, reason, consent, session).await
@@ -134,7 +136,11 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
     }
 }
 
-async fn assignment_settings(hw: &AssignmentRef, args: &SettingsArgs, session: &Session) -> Result<v1::AssignmentSettings> {
+async fn assignment_settings(
+    hw: &AssignmentRef,
+    args: &SettingsArgs,
+    session: &Session,
+) -> Result<v1::AssignmentSettings> {
     assignment::command::require_audiences(args, session).await?;
     let course = course::get(&CourseArg::new(&hw.course), session).await?;
     let defaults = v1::AssignmentSettings { title: hw.assignment.clone(), published: true, ..quiz::default_settings() };

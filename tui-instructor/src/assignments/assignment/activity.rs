@@ -1,9 +1,8 @@
 //! Runs `assignment activity`, which shows the number of submissions per day and the tests that fail most often.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};

@@ -12,12 +12,11 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::duplicate::{self, Copies};
 use super::{Excuse, Several, due_at_ms, update};
 use crate::app::model::AssignmentRef;
-use crate::app::{Cx, Job, Model};
+use crate::app::{Job, Model};
 use crate::rule_change::Reviewed;
 use crate::ui::course_fields::{check_slug, zone_of};
 use crate::ui::fields::{check_number, number, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
-use crate::ui::import::one_path;
 use crate::ui::labels;
 
 /// Returns the job that makes `changes`, and then says `done` or how far it got.
@@ -28,7 +27,6 @@ pub fn several<C: Change>(changes: impl IntoIterator<Item = C>, done: impl Into<
         None => cx.toast(Tone::Good, done),
     })
 }
-
 
 /// Returns the student's name if there is exactly one student, and otherwise a count such as `3 students`.
 pub fn describe_students(students: &[v1::PersonRef]) -> String {
@@ -170,4 +168,3 @@ pub fn extra_time(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
     })
     .note("Applies to all quizzes of the course, including a running attempt.")
 }
-

@@ -9,7 +9,6 @@ use lectern_session::{Change as _, Query as _, Result, Session, output};
 use serde_json::json;
 
 use super::args::{AssignmentCommand, SettingsArgs};
-use super::create_with_settings;
 use super::duplicate::{self, Copies};
 use super::{
     Assignments, Attachments, Create, Update, activity, course_zone, default_settings, delete, due_at_ms, update,

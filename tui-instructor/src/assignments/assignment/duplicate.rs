@@ -161,7 +161,9 @@ async fn create(copies: &Copies, session: &Session) -> Result<Vec<v1::Assignment
     let mut created = Vec::new();
     for (index, slug) in (0..).zip(slugs) {
         let copy = AssignmentRef { course: course.clone(), assignment: slug };
-        match session.once(&copy.assignment, create_copy(&template, &copy, copies, (index, &zone), session)).await {
+        match Box::pin(session.once(&copy.assignment, create_copy(&template, &copy, copies, (index, &zone), session)))
+            .await
+        {
             Ok(assignment) => created.push(assignment),
             Err(error) => return Err(with_progress(error, &copy.assignment, created.len())),
         }

@@ -9,9 +9,8 @@ use super::{Assignment, Attachments, Create, Update, default_settings, reference
 use crate::app::model::AssignmentRef;
 use crate::app::{Job, Model, open};
 use crate::assignments::rehearsal::page;
-use crate::courses::materials::{slug_of};
-use crate::ui::course_fields::{check_slug, zone_of};
-use crate::ui::course_fields::{group_field, is_weighted};
+use crate::courses::materials::slug_of;
+use crate::ui::course_fields::{check_slug, group_field, zone_of};
 use crate::ui::fields::{earlier_date, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;

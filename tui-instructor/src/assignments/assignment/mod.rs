@@ -21,9 +21,6 @@ use lectern_session::{Query, Result, Session};
 pub use crate::ui::records::{Assignment, is_on_paper};
 pub use writes::{Attachments, Create, Excuse, Several, Update, create_with_settings, delete, update};
 
-
-
-
 /// A course's assignments, in the order of their due dates.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Assignments {
@@ -70,7 +67,6 @@ pub fn reference(assignment: &v1::Assignment) -> AssignmentRef {
 pub fn is_published(assignment: &v1::Assignment) -> bool {
     assignment.settings.as_ref().is_some_and(|settings| settings.published)
 }
-
 
 /// Returns an assignment's due date in milliseconds, if it has one.
 pub fn due_at_ms(assignment: &v1::Assignment) -> Option<i64> {

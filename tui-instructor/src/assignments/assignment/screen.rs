@@ -1,33 +1,33 @@
 //! The course tab that lists assignments.
 
-use crate::app::{Cx, Instructor, Job, Rows, open};
-use crate::app::effects::{Effect};
-use crate::app::model::{AssignmentRef, Model};
-use crate::grading::marking::queue::{QueueScreen};
-use crate::quizzes::bank::screen::{BankScreen};
-use crate::quizzes::quiz::screen::{QuizScreen};
-use crate::results::formulas::admissions::{Admissions};
-use crate::results::{policy};
-use crate::rule_change::{Reviewed};
-use crate::ui::{charts, labels};
-use crate::ui::fields::{name_confirmation, reason};
-use crate::ui::form::{FormScreen};
-use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
-use crate::ui::section_filter::{SectionFilter};
-use lectern_proto::{v1};
+use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::render_context::{RenderContext};
-use lectern_tui_kit::screen::{Confirm};
-use lectern_tui_kit::{text};
-use lectern_tui_kit::widgets::form::{Form};
-use lectern_tui_kit::widgets::live_table::{LiveTable};
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::screen::Confirm;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::Form;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
-use super::{batch, delete, form, update};
-use super::keys::{ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, BANK, DUPLICATE, LATE_RULES, MEETING, MOVE_DATES, OVERRIDES, QUIZ, TOPICS};
 
-use super::{due_at_ms, is_on_paper, is_published, reference};
+use super::keys::{
+    ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, BANK, DUPLICATE, LATE_RULES, MEETING, MOVE_DATES, OVERRIDES,
+    QUIZ, TOPICS,
+};
+use super::{batch, delete, due_at_ms, form, is_on_paper, is_published, reference, update};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::{Cx, Instructor, Job, Rows, open};
+use crate::grading::marking::queue::QueueScreen;
+use crate::quizzes::bank::screen::BankScreen;
+use crate::quizzes::quiz::screen::QuizScreen;
+use crate::results::policy;
+use crate::rule_change::Reviewed;
+use crate::ui::fields::{name_confirmation, reason};
+use crate::ui::form::FormScreen;
+use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
+use crate::ui::section_filter::SectionFilter;
+use crate::ui::{charts, labels};
 
 /// Lists a course's assignments.
 pub struct Assignments {
@@ -165,7 +165,7 @@ impl Listing<Instructor> for Assignments {
             (ADMISSIONS, Some(assignment)) => open::admissions(&hw(assignment), cx),
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
             (LIVE_QUIZ, Some(assignment)) => {
-                cx.push(crate::quizzes::proctoring::screen::LiveQuizScreen::new(hw(assignment)))
+                cx.push(crate::quizzes::proctoring::screen::LiveQuizScreen::new(hw(assignment)));
             }
             (ATTENDANCE, Some(assignment)) => open::attendance(&hw(assignment), cx),
             _ => return self.sections.act(action, rows.table_mut(), cx),

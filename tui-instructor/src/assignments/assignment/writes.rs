@@ -7,11 +7,9 @@ use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Result, Session};
-use lectern_text as text;
 use lectern_tui_kit::remote::Failure;
 
 use crate::deadlines::extensions;
-use crate::grading::offline;
 use crate::rule_change::{self, ConsentArgs};
 
 /// The local files that become an assignment's attachments.
@@ -175,5 +173,3 @@ impl Change for Excuse {
         Box::pin(extensions::excuse(&self.hw, &users, &self.reason, session)).await
     }
 }
-
-

@@ -8,8 +8,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::screen::AttendanceScreen;
 use super::{MEETING_PREFIX, todays_meeting};
 use crate::app::{Cx, Job};
-use crate::ui::course_fields::{group_field};
-use crate::ui::course_fields::{zone_of};
+use crate::ui::course_fields::{group_field, zone_of};
 use crate::ui::fields::toggle;
 use crate::ui::form::FormScreen;
 

@@ -1,7 +1,5 @@
 //! Tests that give a program an input and compare its output. They are stored as GitHub Classroom's `autograding.json`.
 
-use crate::autograding;
-use crate::autograding::bundles;
 use std::path::Path;
 
 use lectern_bundle::Bundle;
@@ -15,6 +13,8 @@ use lectern_text::format;
 use serde_json::{Map, Value, json};
 
 use super::Blueprint;
+use crate::autograding;
+use crate::autograding::bundles;
 use crate::rule_change::Reviewed;
 
 const FILE: &str = "autograding.json";
@@ -150,7 +150,9 @@ impl WriteTests {
     /// Packs and uploads the tests, and completes the request.
     async fn upload(self, session: &Session) -> Result<v1::SetCheckerRequest> {
         let Self { tests, mut request } = self;
-        if request.settings.is_none() { return Ok(request); }
+        if request.settings.is_none() {
+            return Ok(request);
+        }
         let scratch = Scratch::new()?;
         let bundle = pack(tests.iter(), &scratch.path().join("all"))?;
         let public = tests.iter().filter(|test| test.is_public);

@@ -1,6 +1,5 @@
 //! The form that creates a quiz from questions in the question bank.
 
-use crate::ui::course_fields;
 use lectern_items::parse_span;
 use lectern_proto::v1;
 use lectern_proto::v1::ResultsWhen;
@@ -12,9 +11,10 @@ use super::quiz::{RESULTS_WHEN, question_numbers};
 use crate::app::{Cx, Job, Model};
 use crate::assignments::assignment;
 use crate::assignments::assignment::form::dates;
-use crate::ui::course_fields::{check_slug, zone_of};
 use crate::quizzes::bank::SelectedQuestions;
 use crate::quizzes::quiz::{Create, default_settings};
+use crate::ui::course_fields;
+use crate::ui::course_fields::{check_slug, zone_of};
 use crate::ui::fields::{check_number, choice, chosen, number};
 use crate::ui::form::{FieldError, FormScreen};
 

@@ -1,17 +1,17 @@
 //! The parts of an assignment: how each is listed, edited, moved and deleted.
 
-use crate::app::{Job};
-use crate::app::effects::{Message};
-use crate::assignments::{assignment};
-use crate::assignments::blueprint::{Blueprint, IoTest, Load};
-use crate::rule_change::{Reviewed};
-use crate::ui::form::{FormScreen};
-use crate::ui::labels::{first_line};
-use lectern_proto::v1::{CheckScores, self};
-use lectern_text::{with_points};
-use lectern_tui_kit::render_context::{RenderContext};
-use lectern_tui_kit::{text};
+use lectern_proto::v1::{self, CheckScores};
+use lectern_text::with_points;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::text;
+
 use super::{criterion, quiz, test_form};
+use crate::app::Job;
+use crate::assignments::assignment;
+use crate::assignments::blueprint::{Blueprint, IoTest, Load};
+use crate::rule_change::Reviewed;
+use crate::ui::form::FormScreen;
+use crate::ui::labels::first_line;
 
 /// A row of the builder. It names its subject by key, because colleagues may reorder the lists meanwhile.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,31 +1,30 @@
 //! The builder's screen: the outline of an assignment beside the student's view.
 
-use crate::app::{Cx, Instructor, Job, Model};
-use crate::assignments::{assignment, rehearsal};
-use crate::assignments::blueprint::{Blueprint, Load};
-use crate::assignments::rehearsal::{page};
-use crate::autograding::screen::{CheckerScreen};
-use crate::quizzes::{bank};
-use crate::results::{policy};
-use crate::rule_change::{Reviewed};
-use crate::ui::keys::{ADD, DELETE, EDIT, PUBLISH};
-use crossterm::event::{MouseEvent};
-use lectern_proto::{v1};
-use lectern_session::args::{AssignmentRef};
+use crossterm::event::MouseEvent;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
-use lectern_tui_kit::{placeholders, text};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen};
-use lectern_tui_kit::widgets::cursor::{Cursor};
-use lectern_tui_kit::widgets::{markdown};
+use lectern_tui_kit::widgets::cursor::Cursor;
+use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::preview::{Preview, beside, content_width};
+use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
+
 use super::keys::{BUILDER_SCOPE, MOVE_DOWN, MOVE_UP, REHEARSE};
-use super::outline::{Part, self};
-use super::{picker};
-use super::picker::{QuestionPicker};
+use super::outline::{self, Part};
+use super::picker;
+use crate::app::{Cx, Instructor, Job, Model};
+use crate::assignments::blueprint::{Blueprint, Load};
+use crate::assignments::rehearsal::page;
+use crate::assignments::{assignment, rehearsal};
+use crate::autograding::screen::CheckerScreen;
+use crate::quizzes::bank;
+use crate::results::policy;
+use crate::ui::keys::{ADD, DELETE, EDIT, PUBLISH};
 
 /// The width of the pointer and the section's name.
 const SECTION_WIDTH: usize = 12;
@@ -216,7 +215,9 @@ impl Screen<Instructor> for BuilderScreen {
                 let destination = self.destination(action, blueprint);
                 self.save(destination.and_then(|to| self.selected().relocate(Some(to), blueprint)), cx);
             }
-            (PUBLISH, Some(blueprint)) => self.save(Some(assignment::screen::toggle_published(&blueprint.assignment)), cx),
+            (PUBLISH, Some(blueprint)) => {
+                self.save(Some(assignment::screen::toggle_published(&blueprint.assignment)), cx)
+            }
             (REHEARSE, Some(blueprint)) => rehearsal::open(blueprint, cx),
             _ => return self.cursor.act(action, self.parts.len()),
         }
@@ -254,4 +255,3 @@ impl Screen<Instructor> for BuilderScreen {
         }
     }
 }
-

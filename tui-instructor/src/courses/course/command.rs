@@ -1,6 +1,5 @@
 //! Runs the `course` subcommands.
 
-use crate::ui::records;
 use jiff::tz::TimeZone;
 use lectern_archive::settings::update_course_request;
 use lectern_cli::courses::course;
@@ -17,6 +16,7 @@ use crate::courses::folder;
 use crate::courses::folder::convert;
 use crate::results::final_grades;
 use crate::rule_change;
+use crate::ui::{deleted_work, records};
 
 pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
     match command {
@@ -124,8 +124,8 @@ async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -
         let preview = session.call(v1::PreviewDeletionRequest { course: slug.clone(), ..Default::default() }).await?;
         let work = retention::describe_course_work(&preview);
         if options.preview {
-            let value = retention::preview_json(&preview);
-            return session.show(value, || format!("{slug} has {work}, and grades.\n{}", retention::BACKUPS_NOTICE));
+            let value = deleted_work::preview_json(&preview);
+            return session.show(value, || format!("{slug} has {work}, and grades.\n{}", deleted_work::BACKUPS_NOTICE));
         }
         question = format!("Delete {slug} ({title}) for good, with {work}, and all grades?");
     }

@@ -13,7 +13,7 @@ use crate::app::{Cx, Job, open};
 use crate::courses::folder::{CopyOptions, PreviewCopy};
 use crate::results::final_grades::screen::FinalGradesScreen;
 use crate::rule_change::Reviewed;
-use crate::ui::course_fields::{check_slug, zone_of};
+use crate::ui::course_fields::check_slug;
 use crate::ui::fields::{Choice, choice, chosen, name_confirmation};
 use crate::ui::form::FormScreen;
 use crate::ui::import::{self, Import};

@@ -8,9 +8,7 @@ use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 
 use crate::courses::course::args::RetentionArgs;
-use crate::ui::deleted_work::retention_json;
-
-use crate::ui::deleted_work::{BACKUPS_NOTICE, describe_work, preview_json};
+use crate::ui::deleted_work::{BACKUPS_NOTICE, describe_work, preview_json, retention_json};
 
 pub async fn run(args: RetentionArgs, session: &Session) -> Result<()> {
     let course = args.course.as_ref().map(ToString::to_string).unwrap_or_default();

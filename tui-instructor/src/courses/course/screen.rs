@@ -1,16 +1,18 @@
 //! The administrator's list of all courses on the server.
 
-use crate::admin::{terms};
-use crate::app::{Cx, Instructor, Rows, open};
-use crate::ui::keys::{DELETE_COURSE, IMPORT};
-use lectern_proto::{v1};
+use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::list_screen::{Listing};
-use lectern_tui_kit::widgets::live_table::{LiveTable};
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::text::{Line};
-use super::{AllCourses, form};
+use ratatui::text::Line;
+
 use super::keys::{COURSES_SCOPE, TERMS};
+use super::{AllCourses, form};
+use crate::admin::terms;
+use crate::app::{Cx, Instructor, Rows, open};
+use crate::people::roster;
+use crate::ui::keys::{DELETE_COURSE, IMPORT};
 
 /// Lists all courses on the server.
 pub struct Courses;
@@ -43,7 +45,7 @@ impl Listing<Instructor> for Courses {
         match (*action, rows.selected()) {
             (OPEN, Some(course)) => open::course(&course.slug, cx),
             (TERMS, _) => cx.push(terms::screen::list()),
-            (IMPORT, _) => cx.push(import::roster("")),
+            (IMPORT, _) => cx.push(roster::form::import("")),
             (DELETE_COURSE, Some(course)) => cx.push(form::deletion(&course.slug, &course.title)),
             _ => return false,
         }

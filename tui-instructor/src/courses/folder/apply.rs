@@ -1,12 +1,11 @@
 //! The subcommands `course check`, `course plan` and `course apply`.
 
-use lectern_client::Reason;
 use std::collections::BTreeSet;
 use std::path::Path;
 
 use lectern_archive::merge::{Detail, Difference, Side};
 use lectern_archive::{Base, Kind, Parts, Rename};
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1::rule_change::Request;
 use lectern_session::{Error, Result, Session, input, output};
 use lectern_text as text;

@@ -1,9 +1,9 @@
 //! Creates a course for `course load`, `course import` and `course copy`, or adds missing parts (assignments, modules
 //! and so on) to an existing course. Existing parts are not changed.
 
-use lectern_client::Reason;
 use lectern_archive::merge::{Detail, Difference, Side, is_set_after_creation};
 use lectern_archive::{Assignment, Course, Item, Kind, Parts};
+use lectern_client::Reason;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 use serde_json::Value;
@@ -77,7 +77,9 @@ pub async fn check_rights(wanted: &Course, instructor: &str, exists: bool, sessi
         rule_change::require_new_server(feature, session).await?;
     }
     match session.call(v1::CheckCourseRequest { course: Some(request(wanted, instructor)), add: exists }).await {
-        Err(error) if error.is_refused_for(Reason::DuplicateName) => Err(journal::hidden_course_error(&wanted.about.slug)),
+        Err(error) if error.is_refused_for(Reason::DuplicateName) => {
+            Err(journal::hidden_course_error(&wanted.about.slug))
+        }
         other => other.map(drop),
     }
 }

@@ -1,6 +1,5 @@
 //! The `course export` subcommand, which writes a whole course to one archive file.
 
-use crate::ui::records;
 use std::fs::File;
 use std::io::BufWriter;
 use std::path::{Path, PathBuf};
@@ -20,8 +19,7 @@ use super::files::Files;
 use super::invalid;
 use super::live::Live;
 use super::pull::warn_about_secrets;
-use crate::grading::submissions;
-use crate::results::gradebook;
+use crate::ui::records;
 
 type Archive = Writer<BufWriter<File>>;
 

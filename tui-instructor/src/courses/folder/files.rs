@@ -1,6 +1,5 @@
 //! Fetches the contents of a course's files from a folder, an archive or the server.
 
-use crate::autograding::bundles;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::BufReader;
@@ -14,7 +13,8 @@ use lectern_files::scratch::Scratch;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 
-use super::{invalid};
+use super::invalid;
+use crate::autograding::bundles;
 
 /// The location from which a file's content can be read.
 #[derive(Clone, Debug)]

@@ -1,10 +1,9 @@
 //! Keeps a local record of the courses that this account started to create, and of the input for each. With this
 //! record, an interrupted run can resume without writing into an unrelated course that has the same name.
 
-use lectern_client::Reason;
 use std::path::PathBuf;
 
-use lectern_client::private_file;
+use lectern_client::{Reason, private_file};
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 use serde_json::{Value, json};

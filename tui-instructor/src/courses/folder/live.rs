@@ -1,8 +1,6 @@
 //! Reads a course from the cluster. Also reads and writes the course's merge base, which records each field as it was
 //! last applied from a folder.
 
-use crate::autograding::bundles;
-use lectern_client::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::try_join_all;
@@ -12,13 +10,15 @@ use lectern_archive::{
 };
 use lectern_cli::courses::course;
 use lectern_cli::quizzes::quiz;
+use lectern_client::Reason;
 use lectern_files::zip_file::is_zip;
 use lectern_proto::{PUBLIC_TESTS, v1};
 use lectern_session::args::CourseArg;
 use lectern_session::{Error, Result, Session};
 
 use super::files::{Place, Places};
-use super::{invalid};
+use super::invalid;
+use crate::autograding::bundles;
 
 /// The first feature level at which the cluster stores a merge base for each course.
 const BASE_LEVEL: u32 = 10;

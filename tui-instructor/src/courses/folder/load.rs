@@ -14,6 +14,7 @@ use super::engine;
 use super::journal::{ExistingCourse, Journal};
 use super::live::{self, Live};
 use crate::people::roster::registrar;
+use crate::ui::import_rows;
 
 /// Creates the course that the folder describes. Existing parts are left unchanged. So is an existing course's state,
 /// such as whether it is published.
@@ -37,7 +38,7 @@ pub async fn run(dir: &Path, session: &Session) -> Result<()> {
         if !Path::new(name).components().all(|part| matches!(part, Component::Normal(_))) {
             return Err(Error::local_file(format!("{name} is outside the course's folder")));
         }
-        registrar::read_file(&dir.join(name))
+        import_rows::read_file(&dir.join(name))
     };
     let users = people.users.as_ref().map(table).transpose()?;
     let users = users.map(registrar::people_csv).transpose()?;

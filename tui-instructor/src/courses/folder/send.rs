@@ -1,7 +1,5 @@
 //! Sends the planned requests that update a whole course, and uploads the files that those requests need.
 
-use crate::autograding::bundles;
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
@@ -9,17 +7,18 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use futures_util::future::join_all;
 use lectern_archive::{Kind, StoredFile};
-use lectern_client::{Code, LocalFile, upload_declared};
+use lectern_client::{Code, LocalFile, Reason, upload_declared};
 use lectern_files::scratch::Scratch;
 use lectern_proto::{PUBLIC_TESTS, v1};
 use lectern_session::{Error, Result, Session};
 use tokio::sync::{Mutex, SetOnce};
 
+use super::Listener;
 use super::files::Files;
 use super::live::Live;
 use super::order::{self, Waits};
 use super::steps::{Step, Write};
-use super::{Listener};
+use crate::autograding::bundles;
 
 /// Runs the steps, and returns the error of the first that fails. All steps before that one are completed.
 ///

@@ -15,8 +15,6 @@ use super::module_args::ModuleCommand;
 use super::{Add, Modules, NO_OPENINGS, Openings, Update, delete, delete_module, file_stem};
 use crate::ui::dates;
 
-use super::{slug_of, title_of};
-
 pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
     match command {
         ModuleCommand::Create { course, name, release } => {

@@ -10,7 +10,6 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_cli::courses::material::Materials;
 use std::path::{Path, PathBuf};
 
 use lectern_cli::courses::material::replacement;
@@ -18,7 +17,6 @@ use lectern_cli::coursework::transfer;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query, Result, Session};
-use lectern_tui_kit::shared::material::Library;
 
 /// Shown in place of an empty list of [`Openings`].
 const NO_OPENINGS: &str = "No student has opened it yet.";
@@ -42,8 +40,6 @@ impl Query for Modules {
         session.list(v1::ListModulesRequest { course: self.course.clone(), ..Default::default() }).await
     }
 }
-
-
 
 /// The students who opened a material.
 #[derive(Clone, Debug, PartialEq)]

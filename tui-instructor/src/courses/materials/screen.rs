@@ -1,5 +1,6 @@
 //! The list of a course's modules and materials.
 
+use lectern_cli::courses::material::Materials;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
@@ -12,10 +13,9 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{EDIT_MODULE, MATERIALS_SCOPE, NEW_MODULE, WHO_OPENED};
-use lectern_cli::courses::material::{Materials};
 use super::{delete, delete_module, form, openings};
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::ui::course_fields::{zone_of};
+use crate::ui::course_fields::zone_of;
 use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::labels;
 

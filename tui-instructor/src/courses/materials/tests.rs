@@ -1,8 +1,8 @@
+use lectern_cli::courses::material::Materials;
 use lectern_proto::v1;
 use lectern_tui_kit::operation::Operation;
 
 use super::{Add, Openings, Update, title_of};
-use lectern_cli::courses::material::{Materials};
 use crate::tests::fake::data::{library, openings};
 use crate::tests::fake::{Call, Fake};
 use crate::tests::{keys, start_and_press};

@@ -1,6 +1,5 @@
 //! The `extend` subcommands (alias `override`), which manage extensions for a student or section.
 
-use lectern_client::Reason;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
@@ -8,7 +7,7 @@ use lectern_cli::courses::course;
 use lectern_cli::courses::section::SectionArg;
 use lectern_cli::deadlines::extension_request;
 use lectern_cli::json;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
@@ -21,9 +20,6 @@ use super::{Extensions, Target, target_name, warnings};
 use crate::rule_change;
 use crate::rule_change::ConsentArgs;
 use crate::ui::dates;
-
-use super::excuse;
-use super::warn_overtaken_extensions as warn_overtaken_overrides;
 
 pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
     match command {
@@ -67,7 +63,11 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
             let target = target(whom);
             let Some(revision) = target.find(&Extensions::of(&assignment).run(session).await?).map(|it| it.revision)
             else {
-                return Err(Error::refused(Code::NotFound, Reason::NotFound, format!("{assignment} has no such extension")));
+                return Err(Error::refused(
+                    Code::NotFound,
+                    Reason::NotFound,
+                    format!("{assignment} has no such extension"),
+                ));
             };
             set(target.set(&assignment, v1::OverrideSettings::default(), revision, reason.reason), consent, session)
                 .await

@@ -15,8 +15,8 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{Extensions, Target};
 use crate::app::{Cx, Job, Model};
-use crate::ui::course_fields::{zone_of};
 use crate::rule_change::Reviewed;
+use crate::ui::course_fields::zone_of;
 use crate::ui::fields::{check_number, earlier_date, number, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::{labels, names};

@@ -10,9 +10,8 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_client::Reason;
 use lectern_cli::deadlines::late_rule::{describe, units};
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_grading::late_rule;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;

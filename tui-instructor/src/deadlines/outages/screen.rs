@@ -190,7 +190,11 @@ impl Screen<Instructor> for ExtendScreen {
     }
 
     fn answered(&mut self, _cx: &mut Cx<'_>) {
-        if self.change.take().is_some_and(|result| result.is_err_and(|failure| failure.has_reason(Reason::StaleRevision))) {
+        if self
+            .change
+            .take()
+            .is_some_and(|result| result.is_err_and(|failure| failure.has_reason(Reason::StaleRevision)))
+        {
             self.list.live().reload();
         }
     }

@@ -13,17 +13,16 @@ use serde_json::json;
 use super::grade_file::{self, GradeImport};
 use super::{BulkChange, PastChanges};
 use crate::grading::bulk::args::{BulkChangeArgs, BulkCommand, RuleArgs};
+use crate::grading::bulk::criteria;
 use crate::grading::grades::EXCUSED_NOTE;
-use crate::grading::bulk::{criteria};
 use crate::ui::import_rows::{format_notes, notes_to_json};
-use crate::people::roster::registrar;
-use crate::ui::table_file;
 use crate::ui::table_file::Export;
+use crate::ui::{import_rows, table_file};
 
 pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
     match command {
         BulkCommand::Import { scope, file, all_or_nothing, how } => {
-            let file = registrar::read_file(&file)?;
+            let file = import_rows::read_file(&file)?;
             let import = grade_file::read(&file, (&scope.course, &scope.assignment), all_or_nothing, session).await?;
             change_grades(scope.course, scope.assignment, import, how, session).await
         }

@@ -3,12 +3,11 @@
 //! An import sets the scores one student at a time, as a grader would. It isn't a bulk change, so `grade undo` can't
 //! revert it.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_cli::coursework::assignment;
 use lectern_cli::quizzes::quiz::is_quiz;
-use lectern_client::{BadRow, Code};
+use lectern_client::{BadRow, Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Query as _, Result, Session};
@@ -16,9 +15,9 @@ use lectern_sis::{Criterion, CriterionScores, DEDUCTION_COLUMN, File, Note};
 use lectern_table::{Table, to_csv};
 use lectern_text::{self as text, format};
 
-use crate::ui::table_file::{escape_cell};
 use crate::grading::rubrics::Rubric;
-use crate::ui::records::{summaries};
+use crate::ui::records::summaries;
+use crate::ui::table_file::escape_cell;
 
 /// The header suffix that marks a column as read-only. An import ignores such columns.
 const READ_ONLY: &str = " (read only)";

@@ -14,11 +14,11 @@ use lectern_sis::{
     Assignment, Course, DEDUCTION_COLUMN, Eligibility, Excuse, File, Grades, Note, Student, read_grades,
 };
 
+use super::criteria;
+use super::criteria::CriteriaImport;
 use crate::deadlines::extensions;
-use crate::grading::bulk::{criteria};
-use crate::grading::rubrics::criteria::CriteriaImport;
-use crate::people::roster::{Roster, registrar};
-use crate::ui::records;
+use crate::people::roster::Roster;
+use crate::ui::{import_rows, records};
 
 /// The feature level from which the server can import scores before late deductions.
 const BEFORE_DEDUCTIONS_LEVEL: u32 = 11;
@@ -58,7 +58,7 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         named.criteria = criteria::importable(&name, info.is_quiz, file, session).await?;
     }
     let Grades { mut csv, before_deductions, by_criterion, excuses, mut notes } =
-        read_grades(file, &info.course, info.named.as_ref()).map_err(registrar::bad_file)?;
+        read_grades(file, &info.course, info.named.as_ref()).map_err(import_rows::bad_file)?;
     if before_deductions && !session.has_feature_level(BEFORE_DEDUCTIONS_LEVEL).await? {
         return Err(Error::usage(format!(
             "the file's scores are before late deductions, which needs a server of version 0.4; to import them as \
@@ -81,11 +81,11 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
             left_out: true,
         }));
     }
-    let bad: Vec<BadRow> = notes.iter().filter(|note| note.left_out).map(registrar::bad_row).collect();
+    let bad: Vec<BadRow> = notes.iter().filter(|note| note.left_out).map(import_rows::bad_row).collect();
     let is_empty =
         csv.is_empty() && excuses.is_empty() && in_effect.is_empty() && criteria == CriteriaImport::default();
     if !bad.is_empty() && (all_or_nothing || is_empty) {
-        return Err(registrar::bad_rows(bad));
+        return Err(import_rows::bad_rows(bad));
     }
     let already = u32::try_from(in_effect.len()).unwrap_or(u32::MAX);
     Ok(GradeImport {

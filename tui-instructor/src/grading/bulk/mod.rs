@@ -14,9 +14,8 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Error, Query, Result, Session};
 
-
 use grade_file::GradeImport;
-pub use preview::{PreviewChange, with_notes};
+pub use preview::PreviewChange;
 
 /// A course's latest imports and curves, newest first.
 #[derive(Clone, Debug, PartialEq)]

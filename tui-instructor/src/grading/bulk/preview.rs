@@ -1,19 +1,19 @@
 //! Lists what a bulk change would do, for the preview screen.
 
-use crate::ui::import_rows::with_notes;
 use std::path::PathBuf;
 
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Query, Result, Session};
-use lectern_sis::{Excuse, Note};
+use lectern_sis::Excuse;
 use lectern_text::format::points;
 use lectern_tui_kit::operation::Ticket;
 
 use super::{BulkChange, grade_file};
 use crate::app::Cx;
 use crate::grading::grades::EXCUSED_NOTE;
-use crate::people::roster::registrar;
 use crate::ui::import::{self, Counts, Import, Preview};
+use crate::ui::import_rows;
+use crate::ui::import_rows::with_notes;
 
 /// What a bulk change would do.
 #[derive(Clone, Debug, PartialEq)]
@@ -31,7 +31,7 @@ impl Query for PreviewChange {
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let mut change = self.change.clone();
         if let Some(path) = &self.file {
-            let file = registrar::read_file(path)?;
+            let file = import_rows::read_file(path)?;
             change.import = grade_file::read(&file, (&change.course, &change.assignment), false, session).await?;
         }
         let (planned, response) = change.plan(session).await?;
@@ -80,4 +80,3 @@ fn excuse_row(excuse: &Excuse) -> v1::ImportRow {
     let subject = format!("{} {}", excuse.username, excuse.slug);
     v1::ImportRow { line: excuse.line, action: v1::ImportAction::Update.into(), subject, message: "is excused".into() }
 }
-

@@ -1,20 +1,22 @@
 //! The library of reusable grading comments: the user's own, and those shared within the course.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::operation::Ticket;
+use lectern_tui_kit::screen::Confirm;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::text::Line;
+
+use super::keys::{COMMENTS_SCOPE, SHARE};
+use super::{SavedComments, delete, first_line, save};
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, DELETE};
-use lectern_proto::{v1};
-use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::list_screen::{Listing};
-use lectern_tui_kit::operation::{Ticket};
-use lectern_tui_kit::screen::{Confirm};
-use lectern_tui_kit::{text};
-use lectern_tui_kit::widgets::live_table::{LiveTable};
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::text::{Line};
-use std::cell::{RefCell};
-use std::rc::{Rc};
-use super::{SavedComments, delete, first_line, save};
-use super::keys::{COMMENTS_SCOPE, SHARE};
 
 /// Passes the selected comment back to the screen that opened the library.
 pub type ChosenComment = Rc<RefCell<Option<String>>>;

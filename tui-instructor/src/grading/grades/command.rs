@@ -11,10 +11,8 @@ use lectern_text as text;
 use serde_json::json;
 
 use super::args::SetGradeArgs;
-use super::{CourseGrade, Scores, current_attempt_and_grade, set_score};
+use super::{CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, set_score};
 use crate::people::teams::latecomers;
-
-use super::{excused_warning, graded_attempt};
 
 /// Runs `grade set`.
 pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {

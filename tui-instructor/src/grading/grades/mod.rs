@@ -2,18 +2,19 @@
 
 pub mod args;
 pub mod command;
-mod mark;
+pub mod mark;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_cli::coursework::submission;
+use lectern_cli::grading::explanation;
 use lectern_client::Reason;
-use crate::app::model::{WorkRef};
-use crate::rule_change::{require_new_server};
-use lectern_cli::coursework::{submission};
-use lectern_cli::grading::{explanation};
-use lectern_proto::v1::{EventKind, self};
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Query, Result, Session};
-use lectern_session::args::{AssignmentRef};
+
+use crate::app::model::WorkRef;
+use crate::rule_change::require_new_server;
 
 /// The note beside a new score of an excused student.
 pub const EXCUSED_NOTE: &str = "excused, so it doesn't count";

@@ -45,7 +45,7 @@ fn load_files(mut files: VecDeque<v1::FileRef>, cx: &mut Cx<'_>) {
 /// Loads a student's rubric scores.
 pub fn load_marks(work_ref: WorkRef, cx: &mut Cx<'_>) {
     let job = Job::query(Marks { work_ref: work_ref.clone() }, move |marks, cx| {
-        cx.model.grading.update_marks(&work_ref, &marks)
+        cx.model.grading.update_marks(&work_ref, &marks);
     });
     cx.start_for_model(job.quiet());
 }

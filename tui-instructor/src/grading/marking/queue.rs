@@ -1,6 +1,5 @@
 //! The grading queue, which lists each student's submission and grade for one assignment.
 
-use crate::ui::records;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -33,16 +32,16 @@ use crate::app::model::{AssignmentRef, Cache, Model, WorkRef};
 use crate::app::program::{Cx, Instructor};
 use crate::app::{Job, open};
 use crate::autograding::screen::CheckerScreen;
-use crate::ui::course_fields::{zone_of};
 use crate::deadlines::extensions;
 use crate::grading::graders::screen::Graders;
 use crate::grading::rubrics::screen::RubricScreen;
 use crate::grading::submissions::Submissions;
 use crate::grading::{grades, submissions};
 use crate::results::policy;
+use crate::ui::course_fields::zone_of;
 use crate::ui::keys::{BUILD, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::section_filter::SectionFilter;
-use crate::ui::{labels, names};
+use crate::ui::{labels, names, records};
 
 /// The message shown when the course has no students.
 const NO_STUDENTS: &str = "This course has no students yet.";
@@ -74,12 +73,9 @@ impl QueueScreen {
         let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
         let username = |row: &v1::SubmissionSummary| labels::username(row.submitter.as_ref());
         let extensions = Extensions::default();
-        let table = Table::new(
-            columns(records::is_on_paper(&assignment), Rc::clone(&extensions)),
-            username,
-            NO_STUDENTS,
-        )
-        .extra_filter_text(username);
+        let table =
+            Table::new(columns(records::is_on_paper(&assignment), Rc::clone(&extensions)), username, NO_STUDENTS)
+                .extra_filter_text(username);
         let mut live = Live::new(records::Assignment::of(&hw));
         live.put(assignment);
         Self {

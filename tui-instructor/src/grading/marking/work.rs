@@ -1,10 +1,10 @@
 //! Loads a student's submission and the contents of its files for grading.
 
-use lectern_client::Reason;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use lectern_cli::coursework::transfer;
+use lectern_client::Reason;
 use lectern_extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_docx, is_notebook};
 use lectern_files::archive;
 use lectern_platform::fs::create_private_dir;

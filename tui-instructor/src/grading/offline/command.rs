@@ -4,12 +4,11 @@
 //! the server would refuse any student's feedback, unless `--skip-bad-rows` is given. Running the command again saves
 //! only the changes made since the last upload.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_cli::coursework::transfer;
 use lectern_cli::json;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session, output};
 use lectern_text as text;

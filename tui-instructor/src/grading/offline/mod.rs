@@ -20,7 +20,6 @@ pub mod tests;
 mod written;
 
 pub use fetch::{Download, Downloaded, fetch_submissions};
-use crate::ui::table_file::escape_cell;
 
 use std::path::Path;
 

@@ -1,13 +1,12 @@
 //! Finds the grader's edits in a grading folder, by comparing the folder's contents with the values that
 //! `submission download` wrote.
 
-use lectern_client::Reason;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lectern_cli::courses::mirror_dir::MirrorDir;
 use lectern_cli::coursework::{assignment, submission};
-use lectern_client::{LocalFile, declare, walk_directory};
+use lectern_client::{LocalFile, Reason, declare, walk_directory};
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session, output};
 

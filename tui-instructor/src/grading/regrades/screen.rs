@@ -87,10 +87,7 @@ impl Listing<Instructor> for Regrades {
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
-            (OPEN, Some(thread)) => {
-                let id = cx.model.course_id(&self.course).map(ToOwned::to_owned);
-                cx.push(ThreadScreen::new(thread.clone(), Role::Staff));
-            }
+            (OPEN, Some(thread)) => cx.push(ThreadScreen::new(thread.clone(), Role::Staff)),
             (SEE_WORK, Some(thread)) => self.open_submission(thread, cx),
             (GRANT | DENY, Some(thread)) => {
                 if let Some(regrade) = open_regrade(thread) {

@@ -16,8 +16,6 @@ use crate::rule_change;
 use crate::rule_change::ConsentArgs;
 use crate::ui::editor;
 
-use super::marking;
-
 pub async fn run(command: RubricCommand, session: &Session) -> Result<()> {
     match command {
         RubricCommand::Show { assignment } => rubric::show(&assignment, session).await,

@@ -14,7 +14,6 @@ use lectern_session::args::AssignmentRef;
 use lectern_session::{Query, Result, Session};
 use lectern_text as text;
 
-
 /// An assignment's rubric.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Rubric {

@@ -1,6 +1,5 @@
 //! Reads the pairs of a JPlag result, and opens a case about a pair.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::File;
@@ -8,6 +7,7 @@ use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
 use lectern_cli::coursework::submission;
+use lectern_client::Reason;
 use lectern_proto::CASE_TITLE_PREFIX;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;

@@ -18,7 +18,6 @@ use super::{describe_submitted, is_counted, submit_files};
 use crate::app::model::WorkRef;
 use crate::grading::offline::{Download, Downloaded};
 use crate::ui::dates;
-
 use crate::ui::records::summaries;
 
 pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {

@@ -2,12 +2,11 @@
 //!
 //! The submitted files are compared, so this also works without git and while grading is anonymous.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lectern_cli::coursework::{submission, transfer};
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_extract::decode;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;

@@ -7,7 +7,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::{SubmitForStudent, describe_submitted};
 use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
-use crate::ui::course_fields::{zone_of};
+use crate::ui::course_fields::zone_of;
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
 

@@ -15,8 +15,6 @@ use crate::rule_change;
 use crate::rule_change::ImportArgs;
 use crate::ui::import_rows::show_import;
 
-use crate::ui::import_rows::{format_notes, notes_to_json};
-
 pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
     match command {
         RosterCommand::Import {

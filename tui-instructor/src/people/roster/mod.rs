@@ -11,13 +11,9 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Query, Result, Session};
+use lectern_proto::v1;
 
 use crate::app::{Cx, Job};
-
-
-
 
 pub use crate::ui::records::Roster;
 

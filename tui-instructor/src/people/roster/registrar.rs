@@ -17,9 +17,9 @@ use lectern_text as text;
 
 use super::{Roster as Members, latecomers};
 use crate::rule_change::{self, ImportArgs};
-use crate::ui::import_rows::{display_name, is_refused, refused_row, require_all};
-
-use crate::ui::import_rows::{bad_file, bad_row, bad_rows, read_file};
+use crate::ui::import_rows::{
+    bad_file, bad_row, bad_rows, display_name, is_refused, read_file, refused_row, require_all,
+};
 
 /// The advice added to the error when an import fails partway.
 const RESUME_ADVICE: &str = "import again to continue: what was imported is kept";

@@ -1,12 +1,10 @@
 //! Runs `roster show` and `roster excuse`.
 
-use crate::ui::records;
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_cli::deadlines::late_rule::balances_json;
 use lectern_cli::json;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
@@ -17,6 +15,7 @@ use super::{LATE_JOINER_REASON, Student, StudentWork, thread_state};
 use crate::deadlines::extensions;
 use crate::people::roster::Roster;
 use crate::people::roster::latecomers::Deadlines;
+use crate::ui::records;
 
 /// The feature level from which the server says who was away, by their own dates.
 const AWAY_LEVEL: u32 = 11;

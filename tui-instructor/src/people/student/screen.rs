@@ -1,30 +1,27 @@
 //! One student's page: grades, extensions, late days and questions.
 
-use crate::app::{Cx, Instructor, Job};
-use crate::app::effects::{Message};
-use crate::app::model::{AssignmentRef, Model};
-use crate::assignments::assignment::{batch};
-use crate::deadlines::extensions::{Extensions, self};
-use crate::grading::marking::screen::{GradingScreen};
-use crate::results::formulas::course_grade::{CourseGradeScreen};
-use crate::ui::{charts, labels};
-use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, NEXT_PANEL, OVERRIDE, SELECT_ROW};
-use lectern_client::{WatchItem};
-use lectern_proto::{v1};
+use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope, panel_index};
-use lectern_tui_kit::operation::{LiveData};
-use lectern_tui_kit::remote::{RequestId};
+use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Screen};
+use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
-use lectern_tui_kit::{text};
-use lectern_tui_kit::widgets::{Part};
-use lectern_tui_kit::widgets::live_table::{LiveTable};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
-use super::{LATE_JOINER_REASON, Student, StudentReport, StudentWork, thread_state};
+
 use super::keys::{EXCUSE_LATE_JOINER, EXTRA_TIME, STUDENT_SCOPE};
+use super::{LATE_JOINER_REASON, Student, StudentReport, StudentWork, thread_state};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::{Cx, Instructor};
+use crate::assignments::assignment::batch;
+use crate::grading::marking::screen::GradingScreen;
+use crate::results::formulas::course_grade::CourseGradeScreen;
+use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, NEXT_PANEL, OVERRIDE, SELECT_ROW};
+use crate::ui::{charts, labels};
 
 /// The minimum width for showing the student's questions beside their work instead of below it.
 const MIN_SIDE_BY_SIDE_WIDTH: u16 = 160;
@@ -69,7 +66,6 @@ impl StudentScreen {
 
     fn open(&self, cx: &mut Cx<'_>) {
         if self.is_on_threads {
-            let course_id = cx.model.course_id(&self.course).map(ToOwned::to_owned);
             if let Some(thread) = self.threads.selected() {
                 cx.push(ThreadScreen::new(thread.clone(), Role::Staff));
             }

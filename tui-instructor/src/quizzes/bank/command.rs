@@ -1,11 +1,10 @@
 //! The `question` subcommands (alias `item`), which manage a course's question bank.
 
-use lectern_client::Reason;
 use std::path::Path;
 
 use lectern_cli::json;
 use lectern_cli::quizzes::quiz_json;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_items::{Format, Imported};
 use lectern_proto::v1;
 use lectern_session::args::{CourseArg, NumberedArg};

@@ -1,10 +1,9 @@
 //! Reads questions that another system exported.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use lectern_client::open_regular;
+use lectern_client::{Reason, open_regular};
 use lectern_items::{Format, Imported, Note, Question, read_question_bytes, read_questions};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
@@ -66,7 +65,9 @@ fn skip_rejected(imported: &mut Imported, error: Error) -> Result<()> {
         Error::Refused { reason, rows, .. } if reason == Reason::BadRows.as_str() => {
             rows.iter().filter_map(|row| Some((parse_index(&row.location)?, row.message.clone()))).collect()
         }
-        Error::Refused { reason, message, .. } if reason == Reason::InvalidArgument.as_str() && imported.questions.len() == 1 => {
+        Error::Refused { reason, message, .. }
+            if reason == Reason::InvalidArgument.as_str() && imported.questions.len() == 1 =>
+        {
             BTreeMap::from([(0, message.clone())])
         }
         _ => BTreeMap::new(),

@@ -1,8 +1,6 @@
 //! Arguments of the `quiz` subcommands, which manage quizzes and exams.
 
-
-use clap::{Args};
-
+use clap::Args;
 
 /// The end of the help of `quiz create`.
 pub const EXAMPLE: &str = concat!("An example of the file:\n\n", include_str!("example.toml"));
@@ -31,7 +29,6 @@ pub struct RegradeArgs {
     #[arg(long)]
     pub as_it_says: bool,
 }
-
 
 #[cfg(test)]
 mod tests {

@@ -6,22 +6,20 @@ use lectern_cli::courses::section::SectionArg;
 use lectern_cli::json;
 use lectern_cli::quizzes::{quiz, quiz_json};
 use lectern_proto::v1::{self, QuizAttemptState, RegradeRule};
-use lectern_session::args::{AssignmentRef};
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Change as _, Error, Result, Session, input, output};
 use lectern_text::table::{cut, keep, spare};
 use lectern_text::{self as text, format};
 use serde_json::json;
 
-use super::args::{RegradeArgs};
+use super::args::RegradeArgs;
 use super::{Create, fetch_attempts, fetch_statistics, format_share, format_two_decimals};
 use crate::deadlines::extensions;
 use crate::results::groups;
 use crate::rule_change;
 use crate::rule_change::ConsentArgs;
+use crate::ui::editor;
 use crate::ui::labels::first_line;
-use crate::ui::{editor};
-
-
 
 fn read_quiz(file: &Path, text: &str) -> Result<v1::QuizSettings> {
     lectern_items::read_quiz(text).map_err(|problem| Error::local_file(format!("{}, {problem}", file.display())))

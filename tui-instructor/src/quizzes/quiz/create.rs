@@ -1,7 +1,7 @@
 //! Creates a quiz in several steps, which can be resumed.
 
-use lectern_client::Reason;
 use lectern_cli::quizzes::quiz;
+use lectern_client::Reason;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Result, Session};

@@ -14,8 +14,6 @@ use serde_json::{Value, json};
 use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total};
 use crate::results::policy;
 
-use crate::ui::records::wait_for_recalculation as wait;
-
 /// Shows each student's final grade, and warns about anything unfinished, such as unposted grades or open extensions.
 pub async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
     let mut report = FinalGrades { course: course.to_string() }.run(session).await?;
@@ -83,9 +81,7 @@ pub fn parse_grade(typed: &str, is_label: bool) -> std::result::Result<v1::SetFi
         "" => return Err("the grade is empty; write a percentage, a label such as I, or `calculated`".into()),
         _ if is_label => v1::SetFinalGradeRequest { label: typed.into(), ..request },
         _ if ["computed", "calculated"].iter().any(|word| typed.eq_ignore_ascii_case(word)) => request,
-        _ if typed.contains('=') => {
-            v1::SetFinalGradeRequest { levels: policy::parse_levels(typed)?, ..request }
-        }
+        _ if typed.contains('=') => v1::SetFinalGradeRequest { levels: policy::parse_levels(typed)?, ..request },
         _ if typed.starts_with(char::is_alphabetic) => v1::SetFinalGradeRequest { label: typed.into(), ..request },
         _ => v1::SetFinalGradeRequest { percent: Some(format::parse_percent(typed)?), ..request },
     })

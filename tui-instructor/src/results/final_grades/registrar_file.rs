@@ -11,8 +11,8 @@ use lectern_text as text;
 
 use super::FinalGrades;
 use crate::people::roster::Roster;
-use crate::ui::import_rows::{bad_file, read_file};
 use crate::ui::import::Preview;
+use crate::ui::import_rows::{bad_file, read_file};
 use crate::ui::private_files::SaveFile;
 use crate::ui::records;
 use crate::ui::table_file::{Export, escape_cell};

@@ -1,6 +1,5 @@
 //! The screen that shows which students may take an assignment that has a prerequisite.
 
-use crate::deadlines::extensions;
 use lectern_cli::grading::course_grade;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -14,6 +13,7 @@ use super::is_admitted;
 use super::keys::{ADMISSIONS_SCOPE, WAIVE_PREREQUISITE};
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor, Rows};
+use crate::deadlines::extensions;
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
 

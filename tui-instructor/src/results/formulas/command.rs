@@ -1,11 +1,8 @@
 //! The `column`, `result` and `admission` subcommands.
 
-use crate::results::policy::result_lines;
-use crate::results::policy::column_lines;
-use lectern_client::Reason;
 use lectern_cli::grading::course_grade;
 use lectern_cli::json;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_grading::formula::templates;
 use lectern_grading::results;
 use lectern_proto::v1;
@@ -17,9 +14,8 @@ use serde_json::json;
 
 use super::{Admissions, add_hurdle, is_admitted, parse_rows, rename_column, save, set_column};
 use crate::results::formulas::args::{AdmissionCommand, ColumnCommand, FormulaChangeArgs, ResultCommand};
-use crate::results::policy::Policy;
+use crate::results::policy::{Policy, column_lines, result_lines};
 use crate::rule_change;
-
 
 pub async fn column(command: ColumnCommand, session: &Session) -> Result<()> {
     let (change, name, formula) = match command {

@@ -9,13 +9,11 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_cli::grading::course_grade::one_line;
 use lectern_grading::formula::{self, templates};
 use lectern_grading::results;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Query, Result, Session};
-use lectern_text as text;
 
 /// Who may take an assignment that has a prerequisite, sorted by username.
 #[derive(Clone, Debug, PartialEq)]
@@ -84,5 +82,3 @@ pub fn add_hurdle(policy: &mut v1::GradingPolicy, part: &str, percent: &str, oth
 pub fn parse_rows(text: &str) -> Vec<v1::ResultRow> {
     text.lines().filter(|line| !line.trim().is_empty()).map(results::parse_row).collect()
 }
-
-

@@ -1,19 +1,16 @@
 //! Tests of the screens that use formulas: calculated gradebook columns, the rules that decide a course result, and
 //! admission lists (who meets an assignment's prerequisite).
 
-use crate::results::policy::result_lines;
-use crate::results::policy::column_lines;
-use crate::assignments::assignment::Assignments;
-use crate::tests::fake::data;
 use lectern_proto::v1;
 use lectern_tui_kit::testkit::Harness;
 
 use super::{Admissions, add_hurdle, parse_rows, rename_column, set_column};
 use crate::app::Instructor;
-use crate::app::effects::Message;
+use crate::assignments::assignment::Assignments;
+use crate::results::policy::{column_lines, result_lines};
 use crate::rule_change::Reviewed;
 use crate::tests::fake::formulas::admissions;
-use crate::tests::fake::{Call, Fake};
+use crate::tests::fake::{Call, Fake, data};
 use crate::tests::{keys, start_and_press};
 
 type SavePolicy = Reviewed<v1::UpdateGradingPolicyRequest>;

@@ -16,14 +16,12 @@ use serde_json::json;
 
 use super::fill::{Fill, FilledExport};
 use super::{GradebookCsv, Statistics};
-use crate::ui::import_rows::{format_notes, notes_to_json};
 use crate::results::final_grades;
 use crate::results::final_grades::registrar_file;
 use crate::results::gradebook::args::GradebookCommand;
+use crate::ui::import_rows::{format_notes, notes_to_json};
 use crate::ui::table_file::Export;
 use crate::ui::{records, table_file};
-
-use crate::ui::records::gradebook as fetch_all;
 
 pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
     match command {

@@ -10,12 +10,10 @@ use lectern_table::to_csv;
 use lectern_text as text;
 
 use crate::grading::bulk::grade_file::CourseInfo;
-use crate::grading::bulk::with_notes;
-use crate::people::roster::registrar;
 use crate::ui::import::Preview;
 use crate::ui::private_files::SaveFile;
 use crate::ui::table_file::escape_cell;
-use crate::ui::{records, table_file};
+use crate::ui::{import_rows, records, table_file};
 
 const UTF8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 
@@ -52,7 +50,11 @@ impl Query for Fill {
         let (subject, message) = (self.path.display().to_string(), "is the file to import there".into());
         let row = v1::ImportRow { action: v1::ImportAction::Create.into(), subject, message, line: 0 };
         let counts = vec![(u32::try_from(scores).unwrap_or(u32::MAX), "scores")];
-        Ok(Preview { change: SaveFile { path: self.path.clone(), bytes }, rows: with_notes(vec![row], &notes), counts })
+        Ok(Preview {
+            change: SaveFile { path: self.path.clone(), bytes },
+            rows: import_rows::with_notes(vec![row], &notes),
+            counts,
+        })
     }
 }
 
@@ -60,7 +62,7 @@ impl Fill {
     /// Builds the new file.
     pub async fn file(&self, session: &Session) -> Result<FilledExport> {
         let Self { course, assignment, like, path } = self;
-        let file = registrar::read_file(like)?;
+        let file = import_rows::read_file(like)?;
         records::wait_for_recalculation(course, session).await?;
         let info = CourseInfo::fetch(course, assignment, session).await?;
         let (scores, unposted) = scores(&info.book);

@@ -16,8 +16,8 @@ use lectern_session::{Change, Error, Query, Result, Session};
 
 use crate::app::model::WorkRef;
 use crate::deadlines::extensions;
+use crate::grading::bulk::criteria;
 use crate::grading::grades;
-use crate::grading::bulk::{criteria};
 use crate::ui::records;
 
 /// The reason in the audit trail when the user excuses a student by typing `ex` into a cell.

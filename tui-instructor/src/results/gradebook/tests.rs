@@ -33,7 +33,7 @@ fn serve_pages(program: &mut Harness<Instructor>, fake: &mut Fake, alter: impl F
             let mut page = gradebook(students, &query.token);
             alter(&mut page);
             page
-        })
+        });
     });
 }
 

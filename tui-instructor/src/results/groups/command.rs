@@ -1,9 +1,8 @@
 //! Runs the `group` subcommands, which manage assignment groups.
 
-use lectern_client::Reason;
 use jiff::tz::TimeZone;
 use lectern_cli::json;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
@@ -12,7 +11,6 @@ use lectern_text::table::{cut, keep};
 use serde_json::json;
 
 use super::args::GroupCommand;
-use super::warn_if_uncounted;
 use super::{create, delete, format_drop_rules, update};
 use crate::results::policy::{Policy, format_weight, weight_scaling_note};
 use crate::rule_change;

@@ -11,7 +11,6 @@ use serde_json::json;
 
 use super::args::PolicyCommand;
 use super::{Policy, format_scheme, format_weight, update, weight_scaling_note};
-use super::{format_levels, parse_levels};
 use crate::rule_change;
 
 pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {

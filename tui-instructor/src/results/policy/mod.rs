@@ -6,13 +6,13 @@ pub mod form;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_cli::grading::course_grade::one_line;
-use lectern_grading::results;
-use lectern_text as text;
 use lectern_archive::settings::scheme;
 pub use lectern_archive::settings::scheme::{format_levels, parse_levels};
+use lectern_cli::grading::course_grade::one_line;
+use lectern_grading::results;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Query, Result, Session};
+use lectern_text as text;
 use lectern_text::format;
 
 use crate::app::{Cx, Job};
@@ -111,4 +111,3 @@ pub fn column_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> 
 pub fn result_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
     policy.results.iter().map(|row| text::clean(&results::format_row(row)))
 }
-

@@ -1,9 +1,10 @@
 //! Sample data for test results, a rerun of the tests, and a similarity comparison of submissions.
 
-use crate::autograding::reruns::{RerunStatus};
-use crate::rule_change::{Impact};
 use lectern_proto::{POINT, v1};
-use super::{person};
+
+use super::person;
+use crate::autograding::reruns::RerunStatus;
+use crate::rule_change::Impact;
 
 /// Returns test results for two attempts by one student, and for another student whose tests couldn't be run.
 pub fn results() -> Vec<v1::Check> {

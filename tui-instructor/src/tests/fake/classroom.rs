@@ -33,4 +33,3 @@ pub fn examinees(busy: bool) -> v1::ListExamineesResponse {
     });
     v1::ListExamineesResponse { examinees: examinees.collect(), now_ms: NOW, ..Default::default() }
 }
-

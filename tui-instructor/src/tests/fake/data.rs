@@ -1,10 +1,11 @@
 //! Fixtures for the fake cluster: courses, people, submissions, grades and messages.
 
-use crate::app::model::{AssignmentRef};
-use crate::grading::marking::work::{Work};
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::shared::{material};
+use lectern_tui_kit::shared::material;
+
 use super::{DAY, HOUR, NOW};
+use crate::app::model::AssignmentRef;
+use crate::grading::marking::work::Work;
 
 const NAMES: [&str; 8] = [
     "Ada Lovelace",
@@ -428,7 +429,6 @@ pub fn accounts() -> Vec<v1::User> {
     };
     vec![user(0, v1::UserState::Active), user(1, v1::UserState::Invited), user(2, v1::UserState::Suspended)]
 }
-
 
 pub fn thread() -> v1::Thread {
     v1::Thread {

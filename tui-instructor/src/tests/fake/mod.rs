@@ -12,17 +12,15 @@ pub mod rubrics;
 pub mod shared;
 pub mod teams;
 
-use crate::admin::links::tests::{links};
-use crate::app::effects::{Effect, Message};
-use crate::grading::marking::{effects};
-use crate::grading::marking::grade_drafts::{Drafts};
-use crate::results::final_grades::{Posted};
-use data::{accounts, assignments, audit, course, grade_changes, gradebook, home, join_codes, late_work_requests, library, openings, people, policy, regrades, statistics, terms};
-use lectern_client::{WatchItem};
-use lectern_extract::{Notebook};
+use lectern_client::WatchItem;
+use lectern_extract::Notebook;
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::remote::{Failure};
-use teams::{team_sets, teams};
+use lectern_tui_kit::remote::Failure;
+
+use crate::app::effects::{Effect, Message};
+use crate::grading::marking::effects;
+use crate::grading::marking::grade_drafts::Drafts;
+use data::{assignments, course, people, policy};
 
 pub use data::{PAGE_SIZE, grade_from_request, me, person};
 pub use rubrics::{Rubrics, check, rubric};
@@ -225,7 +223,6 @@ impl Fake {
         }
     }
 
-
     /// Returns the list of submissions, with the grades given so far.
     pub fn submissions(&self) -> Vec<v1::SubmissionSummary> {
         (0..self.students).map(|at| self.summary(at)).collect()
@@ -267,12 +264,13 @@ impl Fake {
     }
 }
 
-
 /// Returns the message that reports an effect's failure.
 fn failure_message(effect: &Effect, failure: &Failure) -> Message {
     let failure = failure.clone();
     match effect {
-        Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => unreachable!("{effect:?} never fails"),
+        Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => {
+            unreachable!("{effect:?} never fails")
+        }
         Effect::Grade { key, work_ref, .. } | Effect::Marks { key, work_ref, .. } => {
             Message::Marking(effects::Message::Retrying { work_ref: work_ref.clone(), key: key.clone(), failure })
         }

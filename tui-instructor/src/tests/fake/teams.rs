@@ -27,4 +27,3 @@ pub fn teams() -> Vec<v1::Team> {
     };
     (0..5).map(team).collect()
 }
-

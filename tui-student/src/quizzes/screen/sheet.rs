@@ -1,8 +1,8 @@
 //! Tracks each answer that the student enters in a quiz attempt until the cluster has saved that answer.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 
+use lectern_client::Reason;
 use lectern_proto::v1::{self, Answer, QuizAttemptState};
 use lectern_tui_kit::mutation::Mutation;
 pub use lectern_tui_kit::quiz::{is_answered, is_complete, is_typed, pick_option};

@@ -4,10 +4,9 @@
 //! automatically. Typed text is saved periodically and when the student leaves the field. The cluster's clock decides
 //! when the attempt ends, regardless of the timer on this screen.
 
-use lectern_client::Reason;
 use crossterm::event::{KeyCode, KeyEvent};
 use lectern_cli::quizzes::quiz::non_numeric_warning;
-use lectern_client::{WatchItem, new_key};
+use lectern_client::{Reason, WatchItem, new_key};
 use lectern_proto::v1;
 use lectern_proto::v1::{Answer, ItemKind};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, REDO, Scope, TOP, UNDO, UP};

@@ -13,10 +13,9 @@ mod screens;
 mod tokens;
 mod zone;
 
-use lectern_client::Reason;
 use lectern_cli::account::single_sign_on::PendingSignIn;
 use lectern_cli::account::{set_time_zone, single_sign_on};
-use lectern_client::{ClientError, ClusterAddress, Secret};
+use lectern_client::{ClientError, ClusterAddress, Reason, Secret};
 use lectern_proto::v1;
 use lectern_session::{Connected, Session};
 

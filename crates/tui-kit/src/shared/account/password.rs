@@ -1,7 +1,6 @@
 //! The screen for changing the signed-in user's password.
 
-use lectern_client::Reason;
-use lectern_client::Secret;
+use lectern_client::{Reason, Secret};
 
 use super::form::{AccountForm, AccountFormScreen};
 use super::{Effect, Message, PASSWORD_SCOPE};

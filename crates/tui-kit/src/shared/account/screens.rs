@@ -1,7 +1,6 @@
 //! The connect, sign-in and account activation screens.
 
-use lectern_client::Reason;
-use lectern_client::{ClusterAddress, Secret};
+use lectern_client::{ClusterAddress, Reason, Secret};
 use ratatui::layout::Rect;
 
 use super::browser::BrowserSignIn;

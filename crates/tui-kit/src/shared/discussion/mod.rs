@@ -12,12 +12,11 @@ mod threads;
 mod tutor;
 mod write;
 
-use lectern_client::Reason;
 use std::path::Path;
 
 use lectern_cli::messages::published;
 use lectern_cli::messages::threads::AnnouncementList;
-use lectern_client::{ClientError, Code, new_key};
+use lectern_client::{ClientError, Code, Reason, new_key};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::{Query, Session};

@@ -1,11 +1,11 @@
 //! The screen for writing a question, a regrade request, a published answer or an announcement. It also edits existing
 //! announcements.
 
-use lectern_client::Reason;
 use std::marker::PhantomData;
 
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_cli::messages::published;
+use lectern_client::Reason;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;

@@ -11,9 +11,9 @@ use ratatui::text::Line;
 use super::GradingScreen;
 use crate::app::model::{Model, WorkRef};
 use crate::app::program::Cx;
-use crate::ui::course_fields::{zone_of};
 use crate::grading::grades::EXCUSED_NOTE;
 use crate::grading::marking::effects::persist_drafts;
+use crate::ui::course_fields::zone_of;
 
 impl GradingScreen {
     /// Returns the reason why the late deduction can't be waived, if any.

@@ -504,7 +504,8 @@ pub(super) fn state_lines(model: &Model, work_ref: &WorkRef, ctx: &RenderContext
             label = format!("waiting for the server, retrying: {}", text::clean(&failure.message));
         }
         Some(SaveState::Failed(failure)) if status == GradeState::Failed => {
-            let next = if failure.has_reason(Reason::InvalidArgument) { "correct it" } else { "press ctrl-s to try again" };
+            let next =
+                if failure.has_reason(Reason::InvalidArgument) { "correct it" } else { "press ctrl-s to try again" };
             label = format!("NOT saved: {}; {next}", text::clean(&failure.sentence()));
         }
         _ => {}

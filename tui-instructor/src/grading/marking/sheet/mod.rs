@@ -4,9 +4,9 @@
 //! score meanwhile, that change is reported and never silently overwritten. Typed input is kept until the cluster has
 //! saved it.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 
+use lectern_client::Reason;
 use lectern_grading::rubric;
 use lectern_proto::v1::{self, Criterion, MarkChange, Scoring};
 use lectern_text::format::{parse_points, parse_signed_points, points};

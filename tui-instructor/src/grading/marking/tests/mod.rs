@@ -3,13 +3,13 @@ mod rubric;
 mod saving;
 mod slow;
 
-use crate::assignments::assignment::Assignments;
 use lectern_proto::v1;
 use lectern_tui_kit::testkit::{FakeServer, Harness};
 
 use super::work::{Attempt, FileContent, FileText, Work};
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
+use crate::assignments::assignment::Assignments;
 use crate::deadlines::extensions::Extensions;
 use crate::grading::submissions::Submissions;
 use crate::people::roster::Roster;
@@ -82,7 +82,7 @@ fn serve_work(program: &mut Harness<Instructor>, fake: &mut Fake, alter: impl Fn
             let mut work = work(query, fake);
             alter(&mut work);
             work
-        })
+        });
     };
     program.serve(&mut Special { fake, operation, effect: |effect: &Effect, fake: &mut Fake| fake.answer(effect) });
 }
