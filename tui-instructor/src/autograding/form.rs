@@ -16,14 +16,14 @@ use crate::ui::settings::fields;
 const FIRST_FIELDS: [&str; 5] = ["scores", "total", "criteria", "results_per_day", "runs_per_day"];
 
 /// Builds the form. `criteria` are the keys of the rubric's criteria.
-pub fn edit(hw: &AssignmentRef, current: Option<v1::Checker>, criteria: &[String], model: &Model) -> FormScreen {
-    let mut before = current.clone().unwrap_or_default();
+pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<String>, model: &Model) -> FormScreen {
+    let mut before = current.cloned().unwrap_or_default();
     let settings = before.settings.get_or_insert_default();
     if !criteria.is_empty() && settings.scores() != CheckScores::Shown {
         settings.set_scores(CheckScores::Criteria);
     }
     let (is_shown, is_approved) = (settings.scores() == CheckScores::Shown, settings.setup_approved);
-    let mut fields = vec![tests_field(current.as_ref())];
+    let mut fields = vec![tests_field(current)];
     fields.extend(fields::build(&before, &TimeZone::UTC, &FIRST_FIELDS, |name, field| {
         match (name, criteria.first()) {
             ("total", _) if current.is_none() => field.hint("the score that earns all points; empty: the assignment's"),
@@ -61,7 +61,7 @@ pub fn edit(hw: &AssignmentRef, current: Option<v1::Checker>, criteria: &[String
     })
     .file_fields(&["tests"])
     .on_conflict(Checker { hw: hw.clone() }, move |latest, _, model| {
-        Some(edit(&hw, latest.checker, criteria.clone(), model))
+        Some(edit(&hw, latest.checker.as_ref(), criteria.clone(), model))
     })
     .note("Each submission is checked by the tests from now on. Scores that a person gave stay.")
 }

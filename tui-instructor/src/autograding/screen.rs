@@ -107,7 +107,7 @@ impl Screen<Instructor> for CheckerScreen {
             (EDIT, current) => {
                 let criteria =
                     self.rubric.value().iter().flat_map(|it| &it.criteria).map(|it| it.key.clone()).collect();
-                cx.push(form::edit(&self.hw, current.cloned(), &criteria, cx.model));
+                cx.push(form::edit(&self.hw, current, criteria, cx.model));
             }
             (ADD, _) => open::builder_at_new_test(&self.hw, cx),
             (RESULTS, _) => cx.push(ListScreen::new(TestResults::new(self.hw.clone()))),
