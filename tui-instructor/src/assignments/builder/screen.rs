@@ -216,7 +216,7 @@ impl Screen<Instructor> for BuilderScreen {
                 self.save(destination.and_then(|to| self.selected().relocate(Some(to), blueprint)), cx);
             }
             (PUBLISH, Some(blueprint)) => {
-                self.save(Some(assignment::screen::toggle_published(&blueprint.assignment)), cx)
+                self.save(Some(assignment::screen::toggle_published(&blueprint.assignment)), cx);
             }
             (REHEARSE, Some(blueprint)) => rehearsal::open(blueprint, cx),
             _ => return self.cursor.act(action, self.parts.len()),
