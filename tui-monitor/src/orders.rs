@@ -1,11 +1,10 @@
 //! The `drain`, `restore`, `remove` and `transfer-leader` subcommands. Each subcommand gets a preview from the leader,
 //! asks the user to confirm, makes the change, and optionally waits for the change to complete.
 
-use lectern_client::Reason;
 use std::time::{Duration, Instant};
 
 use lectern_cli::cluster::Cluster;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1::MemberStanding;
 use lectern_session::{Error, Result, Session, input, output};
 use lectern_text as text;
@@ -70,7 +69,7 @@ fn successor(cluster: &Cluster) -> Result<u64> {
 /// unchanged.
 pub async fn explain_no_leader<T>(outcome: Result<T>, session: &Session) -> Result<T> {
     match outcome {
-        Err(error) if matches!(error.reason(), "NO_QUORUM" | "NO_LEADER") => {
+        Err(error) if matches!(Reason::named(error.reason()), Some(Reason::NoQuorum | Reason::NoLeader)) => {
             Err(match Cluster::fetch(session.client()).await {
                 Ok(cluster) if cluster.leader.is_none() => no_leader_error(&cluster),
                 _ => error,

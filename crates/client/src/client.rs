@@ -10,10 +10,9 @@ use lectern_rpc::{Call, Kind};
 use lectern_tls::Trust;
 use tokio::sync::watch;
 
-use crate::call;
 use crate::nodes::{Node, Nodes};
 use crate::watch::{EventStream, Placement, StatusStream};
-use crate::{ClientError, ClientOptions, Issuer, Link, Secret};
+use crate::{ClientError, ClientOptions, Issuer, Link, Reason, Secret, call};
 
 /// A connection to a cluster, through any of its nodes.
 ///
@@ -256,11 +255,11 @@ impl Client {
             let (_, channel) = node.channel().await.map_err(|error| explain(&error))?;
             let answer = ClusterServiceClient::new(channel).get_status(v1::GetStatusRequest {}).await;
             answer.map(tonic::Response::into_inner).map_err(|status| match call::connect_failure_reason(&status) {
-                crate::error::UNREACHABLE => (crate::error::UNREACHABLE, call::status_message(&status)),
+                Reason::Unreachable => (Reason::Unreachable, call::status_message(&status)),
                 _ => explain(&status),
             })
         };
-        let timed_out = |_| Err((crate::error::UNREACHABLE, "no answer in time".into()));
+        let timed_out = |_| Err((Reason::Unreachable, "no answer in time".into()));
         let answer = tokio::time::timeout(timeout, fetch).await.unwrap_or_else(timed_out);
         let status = answer
             .map_err(|(reason, message)| ClientError::unavailable(reason, format!("{}: {message}", node.address)))?;

@@ -17,7 +17,7 @@ use crate::backoff::Backoff;
 use crate::call::root_cause;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::nodes::Node;
-use crate::{Client, ClientError, Link};
+use crate::{Client, ClientError, Link, Reason};
 
 /// How long to wait for a message before treating the node as dead. Nodes send a heartbeat every 15 seconds.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(35);
@@ -168,7 +168,7 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
             return;
         }
         subscription.on_disconnect();
-        if server_reason(&status).as_deref() == Some("BUSY") {
+        if server_reason(&status).as_deref() == Some(Reason::Busy.as_str()) {
             // The node has reached its limit of watches but still serves calls, so report the link as up.
             let leader = client.leader();
             client.update_link(|link| !matches!(link, Link::Up { .. }) && link.up(&node.address, leader.as_deref()));

@@ -14,9 +14,9 @@ use lectern_text as text;
 use lectern_tui_kit::program::Reply;
 use serde_json::json;
 
-use crate::results::final_grades;
 use crate::rule_change::args::{ConsentArgs, ImportArgs};
 use crate::rule_change::{self, Consent, Impact, Plan, RuleWrite, User};
+use crate::ui::records;
 
 /// A write that can change grades, as a screen sends it. The user first sees how grades would change, and may cancel.
 #[derive(Clone, Debug, PartialEq)]
@@ -224,7 +224,7 @@ pub async fn recalculate(
     let impact = plan.impact.ok_or_else(|| rule_change::old_server("recalculating"))?;
     request.lower = plan.lower;
     session.call(request).await?;
-    final_grades::command::wait(&lectern_session::args::CourseArg::new(&course), session).await?;
+    records::wait_for_recalculation(&lectern_session::args::CourseArg::new(&course), session).await?;
     session.show(json!({ "impact": impact.to_json() }), || match impact.frozen {
         0 => format!("Recalculated: {}.", impact.summary()),
         _ => format!("Recalculated: {}. To lower the frozen grades, add --lower.", impact.summary()),

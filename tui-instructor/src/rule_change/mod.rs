@@ -13,13 +13,13 @@ mod question;
 pub mod screen;
 mod writes;
 
-use lectern_cli::coursework::{assignment};
-use lectern_proto::{v1};
-use lectern_proto::v1::change_grades_request::{What};
-use lectern_proto::v1::grade_rule::{How};
-use lectern_proto::v1::rule_change::{Request};
+use lectern_cli::coursework::assignment;
+use lectern_proto::v1;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
+use lectern_proto::v1::rule_change::Request;
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
-use lectern_session::args::{AssignmentRef};
 use lectern_text as text;
 
 pub use args::{ConsentArgs, ImportArgs};
@@ -29,7 +29,7 @@ pub use old_servers::check_server;
 pub use question::{Answer, Prompt, Question, User};
 #[cfg(test)]
 pub use writes::is_unreviewed;
-pub use writes::{RuleWrite, course, in_change};
+pub use writes::{RuleWrite, course};
 
 /// The cluster feature level of version 0.3. It added previews of grade changes, late rules, formulas, and final grades
 /// that are labels such as `W`.

@@ -1,11 +1,10 @@
 //! Reads the files of an import, and reports what becomes of their rows.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use lectern_cli::json;
-use lectern_client::{BadRow, Code};
+use lectern_client::{BadRow, Code, Reason};
 use lectern_proto::v1::{self, ImportAction};
 use lectern_session::{Error, Result, Session, input};
 use lectern_sis::{File, FileError, Note};
@@ -37,7 +36,7 @@ pub fn bad_file(refused: FileError) -> Error {
 /// Returns a `BAD_ROWS` error that lists `rows`.
 pub fn bad_rows(rows: Vec<BadRow>) -> Error {
     let message = format!("nothing was imported: {}", text::count(rows.len(), "problem", "problems"));
-    let (code, reason, metadata) = (Code::InvalidArgument, "BAD_ROWS".to_owned(), BTreeMap::new());
+    let (code, reason, metadata) = (Code::InvalidArgument, Reason::BadRows.as_str().to_owned(), BTreeMap::new());
     Error::Refused { code, reason, message, metadata, rows }
 }
 

@@ -3,6 +3,7 @@
 
 pub mod grade;
 mod help;
+pub mod quiz;
 
 use clap::{Args, Parser, Subcommand};
 use lectern_cli::account::SharedCommand;
@@ -42,11 +43,11 @@ use crate::people::sections::args::SectionCommand;
 use crate::people::teams::args::TeamCommand;
 use crate::quizzes::bank::args::ItemCommand;
 use crate::quizzes::mastery::args::MasteryCommand;
-use crate::quizzes::quiz::args::QuizCommand;
 use crate::results::formulas::args::{AdmissionCommand, ColumnCommand, ResultCommand};
 use crate::results::gradebook::args::GradebookCommand;
 use crate::results::groups::args::GroupCommand;
 use crate::results::policy::args::PolicyCommand;
+use quiz::QuizCommand;
 
 /// Lectern for instructors, teaching assistants and administrators. Without a subcommand it opens full screen.
 #[derive(Parser, Debug)]

@@ -10,15 +10,13 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::duplicate::{self, Copies};
-use super::{Excuse, FetchWork, Several, due_at_ms, update};
-use crate::app::effects::Made;
+use super::{Excuse, Several, due_at_ms, update};
 use crate::app::model::AssignmentRef;
-use crate::app::{Cx, Job, Model};
+use crate::app::{Job, Model};
 use crate::rule_change::Reviewed;
 use crate::ui::course_fields::{check_slug, zone_of};
 use crate::ui::fields::{check_number, number, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
-use crate::ui::import::one_path;
 use crate::ui::labels;
 
 /// Returns the job that makes `changes`, and then says `done` or how far it got.
@@ -28,17 +26,6 @@ pub fn several<C: Change>(changes: impl IntoIterator<Item = C>, done: impl Into<
         Some(problem) => cx.toast(Tone::Bad, problem),
         None => cx.toast(Tone::Good, done),
     })
-}
-
-/// Shows the outcome of a change in a toast. Uses the summary or error message in `made` if there is one, and `done`
-/// otherwise.
-// MOVED: only screens that still send the old `Change` use this.
-pub fn report(made: &Made, done: &str, cx: &mut Cx<'_>) {
-    match made {
-        Made::Several(Some(problem)) => cx.toast(Tone::Bad, problem),
-        Made::Summary(summary) => cx.toast(Tone::Good, summary),
-        _ => cx.toast(Tone::Good, done),
-    }
 }
 
 /// Returns the student's name if there is exactly one student, and otherwise a count such as `3 students`.
@@ -180,15 +167,4 @@ pub fn extra_time(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
         Ok(Job::save(Reviewed(request)).saying("Extra time saved."))
     })
     .note("Applies to all quizzes of the course, including a running attempt.")
-}
-
-/// Builds the form for saving everybody's work to a folder.
-pub fn fetch_work(hw: &AssignmentRef) -> FormScreen {
-    let form = Form::new([Field::paths("dir", "Folder").required().value(&format!("{}-{}", hw.course, hw.assignment))]);
-    let hw = hw.clone();
-    FormScreen::new(format!("Download the work of {}", hw.assignment), "this", form, move |form| {
-        let fetch = FetchWork { hw: hw.clone(), dir: one_path(form, "dir")? };
-        Ok(Job::change(fetch, |summary, cx| cx.toast(Tone::Good, summary)))
-    })
-    .note("Saves a folder for each student, and grades.csv for `feedback upload`. Files that you edited are kept.")
 }

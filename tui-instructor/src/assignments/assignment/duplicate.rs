@@ -161,7 +161,9 @@ async fn create(copies: &Copies, session: &Session) -> Result<Vec<v1::Assignment
     let mut created = Vec::new();
     for (index, slug) in (0..).zip(slugs) {
         let copy = AssignmentRef { course: course.clone(), assignment: slug };
-        match session.once(&copy.assignment, create_copy(&template, &copy, copies, (index, &zone), session)).await {
+        match Box::pin(session.once(&copy.assignment, create_copy(&template, &copy, copies, (index, &zone), session)))
+            .await
+        {
             Ok(assignment) => created.push(assignment),
             Err(error) => return Err(with_progress(error, &copy.assignment, created.len())),
         }
@@ -197,7 +199,7 @@ async fn create_copy(
         session.call(request).await?;
     }
     if copies.published {
-        crate::quizzes::quiz::command::publish(copy, session).await?;
+        crate::quizzes::quiz::publish(copy, session).await?;
     }
     assignment::get(copy, session).await
 }
@@ -258,7 +260,7 @@ impl Template {
             session.call(v1::SetRubricRequest { course, assignment, criteria, ..Default::default() }).await?;
         }
         if let Some(settings) = self.quiz.clone() {
-            crate::quizzes::quiz::command::set_initial_questions(copy, settings, false, session).await?;
+            crate::quizzes::quiz::set_initial_questions(copy, settings, false, session).await?;
         }
         if let Some(checker) = &self.checker {
             let upload_id = upload(copy, "tests", &self.test_files, session).await?;

@@ -1,17 +1,17 @@
 //! The parts of an assignment: how each is listed, edited, moved and deleted.
 
-use crate::app::{Job};
-use crate::app::effects::{Message, Read};
-use crate::assignments::{assignment};
-use crate::assignments::blueprint::{Blueprint, IoTest, Load};
-use crate::rule_change::{Reviewed};
-use crate::ui::form::{FormScreen};
-use crate::ui::labels::{first_line};
-use lectern_proto::v1::{CheckScores, self};
-use lectern_text::{with_points};
-use lectern_tui_kit::render_context::{RenderContext};
-use lectern_tui_kit::{text};
+use lectern_proto::v1::{self, CheckScores};
+use lectern_text::with_points;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::text;
+
 use super::{criterion, quiz, test_form};
+use crate::app::Job;
+use crate::assignments::assignment;
+use crate::assignments::blueprint::{Blueprint, IoTest, Load};
+use crate::rule_change::Reviewed;
+use crate::ui::form::FormScreen;
+use crate::ui::labels::first_line;
 
 /// A row of the builder. It names its subject by key, because colleagues may reorder the lists meanwhile.
 #[derive(Clone, Debug, PartialEq)]
@@ -49,7 +49,7 @@ pub fn parts(blueprint: &Blueprint) -> Vec<Part> {
     }
     parts.extend(blueprint.rubric.criteria.iter().map(|it| Part::Criterion(it.key.clone())));
     parts.push(Part::NewCriterion);
-    if !assignment::screen::is_on_paper(&blueprint.assignment) {
+    if !assignment::is_on_paper(&blueprint.assignment) {
         parts.extend(blueprint.io_tests().iter().map(|test| Part::Test(test.name())));
         parts.extend(blueprint.tests.is_some().then_some(Part::NewTest));
         parts.push(Part::TestFiles);

@@ -1,32 +1,30 @@
 //! The builder's screen: the outline of an assignment beside the student's view.
 
-use crate::app::{Cx, Instructor, Job, Model};
-use crate::app::effects::{Change};
-use crate::assignments::{assignment, rehearsal};
-use crate::assignments::blueprint::{Blueprint, Load};
-use crate::assignments::rehearsal::{page};
-use crate::autograding::screen::{CheckerScreen};
-use crate::quizzes::{bank};
-use crate::results::{policy};
-use crate::rule_change::{Reviewed};
-use crate::ui::keys::{ADD, DELETE, EDIT, PUBLISH};
-use crossterm::event::{MouseEvent};
-use lectern_proto::{v1};
-use lectern_session::args::{AssignmentRef};
+use crossterm::event::MouseEvent;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
-use lectern_tui_kit::{placeholders, text};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen};
-use lectern_tui_kit::widgets::cursor::{Cursor};
-use lectern_tui_kit::widgets::{markdown};
+use lectern_tui_kit::widgets::cursor::Cursor;
+use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::preview::{Preview, beside, content_width};
+use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
+
 use super::keys::{BUILDER_SCOPE, MOVE_DOWN, MOVE_UP, REHEARSE};
-use super::outline::{Part, self};
-use super::{picker};
-use super::picker::{QuestionPicker};
+use super::outline::{self, Part};
+use super::picker;
+use crate::app::{Cx, Instructor, Job, Model};
+use crate::assignments::blueprint::{Blueprint, Load};
+use crate::assignments::rehearsal::page;
+use crate::assignments::{assignment, rehearsal};
+use crate::autograding::screen::CheckerScreen;
+use crate::quizzes::bank;
+use crate::results::policy;
+use crate::ui::keys::{ADD, DELETE, EDIT, PUBLISH};
 
 /// The width of the pointer and the section's name.
 const SECTION_WIDTH: usize = 12;
@@ -95,7 +93,7 @@ impl BuilderScreen {
 
     fn view_outline(&self, blueprint: &Blueprint, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let state = if assignment::screen::is_published(&blueprint.assignment) {
+        let state = if assignment::is_published(&blueprint.assignment) {
             Span::styled("Published: students see each change", ctx.theme.good)
         } else {
             Span::styled("Not published", ctx.theme.warn)
@@ -174,7 +172,7 @@ impl Screen<Instructor> for BuilderScreen {
         let reason = match (*action, self.selected()) {
             _ if self.change.is_running() => "The last change is still being saved.",
             (REHEARSE, _) if is_empty_quiz => "Add a question first.",
-            (PUBLISH, _) if is_empty_quiz && !assignment::screen::is_published(&blueprint.assignment) => {
+            (PUBLISH, _) if is_empty_quiz && !assignment::is_published(&blueprint.assignment) => {
                 "Add a question first."
             }
             (DELETE, part) if part.index(blueprint).is_none() => "Select a criterion, a test or a question.",
@@ -217,7 +215,9 @@ impl Screen<Instructor> for BuilderScreen {
                 let destination = self.destination(action, blueprint);
                 self.save(destination.and_then(|to| self.selected().relocate(Some(to), blueprint)), cx);
             }
-            (PUBLISH, Some(blueprint)) => self.save(Some(assignment::screen::toggle_published(&blueprint.assignment)), cx),
+            (PUBLISH, Some(blueprint)) => {
+                self.save(Some(assignment::screen::toggle_published(&blueprint.assignment)), cx);
+            }
             (REHEARSE, Some(blueprint)) => rehearsal::open(blueprint, cx),
             _ => return self.cursor.act(action, self.parts.len()),
         }
@@ -254,18 +254,4 @@ impl Screen<Instructor> for BuilderScreen {
             self.preview(blueprint, content_width(preview), canvas.ctx).view(preview, canvas);
         }
     }
-}
-
-fn toggle_published(before: &v1::Assignment) -> Job {
-    let (question, _) = assignment::screen::toggle_published(before);
-    let mut settings = before.settings.clone().unwrap_or_default();
-    settings.published = !settings.published;
-    let request = v1::UpdateAssignmentRequest {
-        course: before.course_slug.clone(),
-        assignment: before.slug.clone(),
-        settings: Some(settings),
-        revision: before.revision,
-        ..Default::default()
-    };
-    Job::save(Reviewed(request)).confirm(question)
 }

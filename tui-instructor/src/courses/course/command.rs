@@ -16,6 +16,7 @@ use crate::courses::folder;
 use crate::courses::folder::convert;
 use crate::results::final_grades;
 use crate::rule_change;
+use crate::ui::{deleted_work, records};
 
 pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
     match command {
@@ -24,7 +25,7 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
         CourseCommand::Publish { course } => set_state(&course, v1::CourseState::Available, session).await,
         CourseCommand::Unpublish { course } => set_state(&course, v1::CourseState::Unpublished, session).await,
         CourseCommand::Complete { course } => {
-            final_grades::command::wait(&course, session).await?;
+            records::wait_for_recalculation(&course, session).await?;
             final_grades::command::warn(&course, session).await?;
             set_state(&course, v1::CourseState::Completed, session).await?;
             if !session.is_json() {
@@ -123,8 +124,8 @@ async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -
         let preview = session.call(v1::PreviewDeletionRequest { course: slug.clone(), ..Default::default() }).await?;
         let work = retention::describe_course_work(&preview);
         if options.preview {
-            let value = retention::preview_json(&preview);
-            return session.show(value, || format!("{slug} has {work}, and grades.\n{}", retention::BACKUPS_NOTICE));
+            let value = deleted_work::preview_json(&preview);
+            return session.show(value, || format!("{slug} has {work}, and grades.\n{}", deleted_work::BACKUPS_NOTICE));
         }
         question = format!("Delete {slug} ({title}) for good, with {work}, and all grades?");
     }

@@ -19,8 +19,7 @@ use super::files::Files;
 use super::invalid;
 use super::live::Live;
 use super::pull::warn_about_secrets;
-use crate::grading::submissions;
-use crate::results::gradebook;
+use crate::ui::records;
 
 type Archive = Writer<BufWriter<File>>;
 
@@ -81,7 +80,7 @@ async fn write(args: &ExportCourseArgs, found: &Live, path: &Path, session: &Ses
         archive.record("people.json", &people.iter().map(json::enrollment).collect::<Value>()).map_err(invalid)?;
     }
     if args.work {
-        let book = gradebook::command::fetch_all(&args.course, session).await?;
+        let book = records::gradebook(&args.course, session).await?;
         let rows: Value = book.rows.iter().map(|row| json::gradebook_row(row, &book.columns)).collect();
         archive.record("grades.json", &rows).map_err(invalid)?;
         for assignment in &found.course.assignments {
@@ -96,7 +95,7 @@ async fn write(args: &ExportCourseArgs, found: &Live, path: &Path, session: &Ses
 /// that no file grows with the size of the course.
 async fn add_submissions(archive: &mut Archive, course: &CourseArg, slug: &str, session: &Session) -> Result<()> {
     let name = AssignmentRef { course: course.to_string(), assignment: slug.into() };
-    let rows = submissions::command::summaries(&name, false, session).await?;
+    let rows = records::summaries(&name, false, session).await?;
     // Work on paper has a grade but no attempt.
     for row in rows.iter().filter(|row| row.attempts > 0 || row.grade.is_some()) {
         let student = row.submitter.clone().unwrap_or_default();

@@ -13,7 +13,8 @@ use lectern_files::scratch::Scratch;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 
-use super::{bundles, invalid};
+use super::invalid;
+use crate::autograding::bundles;
 
 /// The location from which a file's content can be read.
 #[derive(Clone, Debug)]

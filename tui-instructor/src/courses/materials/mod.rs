@@ -17,7 +17,6 @@ use lectern_cli::coursework::transfer;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query, Result, Session};
-use lectern_tui_kit::shared::material::Library;
 
 /// Shown in place of an empty list of [`Openings`].
 const NO_OPENINGS: &str = "No student has opened it yet.";
@@ -39,29 +38,6 @@ impl Query for Modules {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         session.list(v1::ListModulesRequest { course: self.course.clone(), ..Default::default() }).await
-    }
-}
-
-/// A course's modules and materials.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Materials {
-    /// The course's slug.
-    pub course: String,
-}
-
-impl Query for Materials {
-    type Output = Library;
-    const EVENTS: &[EventKind] = &[EventKind::Module, EventKind::Material];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let modules = Modules { course: self.course.clone() };
-        let materials = v1::ListMaterialsRequest { course: self.course.clone(), ..Default::default() };
-        let (modules, materials) = tokio::try_join!(modules.run(session), session.list(materials))?;
-        Ok(Library { modules, materials })
     }
 }
 

@@ -31,18 +31,17 @@ use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Cache, Model, WorkRef};
 use crate::app::program::{Cx, Instructor};
 use crate::app::{Job, open};
-use crate::assignments::assignment;
 use crate::autograding::screen::CheckerScreen;
-use crate::courses::course::form::zone_of;
 use crate::deadlines::extensions;
 use crate::grading::graders::screen::Graders;
 use crate::grading::rubrics::screen::RubricScreen;
 use crate::grading::submissions::Submissions;
 use crate::grading::{grades, submissions};
 use crate::results::policy;
+use crate::ui::course_fields::zone_of;
 use crate::ui::keys::{BUILD, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::section_filter::SectionFilter;
-use crate::ui::{labels, names};
+use crate::ui::{labels, names, records};
 
 /// The message shown when the course has no students.
 const NO_STUDENTS: &str = "This course has no students yet.";
@@ -56,7 +55,7 @@ type Extensions = Rc<RefCell<BTreeMap<String, v1::OverrideSettings>>>;
 /// Lists an assignment's submissions, and lets the user start grading and post or hide grades.
 pub struct QueueScreen {
     hw: AssignmentRef,
-    assignment: Live<assignment::Assignment>,
+    assignment: Live<records::Assignment>,
     list: LiveTable<Submissions, v1::SubmissionSummary>,
     ungraded_only: bool,
     mine_only: bool,
@@ -74,13 +73,10 @@ impl QueueScreen {
         let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
         let username = |row: &v1::SubmissionSummary| labels::username(row.submitter.as_ref());
         let extensions = Extensions::default();
-        let table = Table::new(
-            columns(assignment::screen::is_on_paper(&assignment), Rc::clone(&extensions)),
-            username,
-            NO_STUDENTS,
-        )
-        .extra_filter_text(username);
-        let mut live = Live::new(assignment::Assignment::of(&hw));
+        let table =
+            Table::new(columns(records::is_on_paper(&assignment), Rc::clone(&extensions)), username, NO_STUDENTS)
+                .extra_filter_text(username);
+        let mut live = Live::new(records::Assignment::of(&hw));
         live.put(assignment);
         Self {
             assignment: live,
@@ -270,7 +266,7 @@ impl QueueScreen {
     }
 
     fn is_on_paper(&self) -> bool {
-        self.assignment.value().is_some_and(assignment::screen::is_on_paper)
+        self.assignment.value().is_some_and(records::is_on_paper)
     }
 
     fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use lectern_cli::coursework::transfer;
 use lectern_cli::json;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session, output};
 use lectern_text as text;
@@ -116,7 +116,7 @@ async fn preview(
     let count = text::count(problems.len(), "student", "students");
     Err(Error::Refused {
         code: Code::InvalidArgument,
-        reason: "BAD_ROWS".into(),
+        reason: Reason::BadRows.as_str().into(),
         message: format!("the feedback for {count} has mistakes; {NOTHING_SAVED}"),
         metadata: BTreeMap::new(),
         rows: problems,

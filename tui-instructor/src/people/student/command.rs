@@ -1,11 +1,10 @@
 //! Runs `roster show` and `roster excuse`.
 
-use lectern_client::Reason;
 use std::collections::BTreeMap;
 
 use lectern_cli::deadlines::late_rule::balances_json;
 use lectern_cli::json;
-use lectern_client::Code;
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
@@ -16,7 +15,7 @@ use super::{LATE_JOINER_REASON, Student, StudentWork, thread_state};
 use crate::deadlines::extensions;
 use crate::people::roster::Roster;
 use crate::people::roster::latecomers::Deadlines;
-use crate::results::gradebook;
+use crate::ui::records;
 
 /// The feature level from which the server says who was away, by their own dates.
 const AWAY_LEVEL: u32 = 11;
@@ -71,7 +70,7 @@ pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session
         for (slug, students) in &excused {
             let assignment = AssignmentRef { course: course.to_string(), assignment: slug.clone() };
             let ids: Vec<&str> = students.iter().map(|student| &*student.user_id).collect();
-            extensions::command::excuse(&assignment, &ids, LATE_JOINER_REASON, session).await?;
+            extensions::excuse(&assignment, &ids, LATE_JOINER_REASON, session).await?;
         }
     }
     let rows =
@@ -87,7 +86,7 @@ pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session
 
 async fn find_missed_work(course: &CourseArg, users: &[String], session: &Session) -> Result<Excused> {
     let deadlines = Deadlines::fetch(&course.to_string(), |_| true, session).await?;
-    let book = gradebook::command::fetch_all(course, session).await?;
+    let book = records::gradebook(course, session).await?;
     let members = Roster::of(course).run(session).await?;
     let members: BTreeMap<String, v1::Enrollment> =
         members.into_iter().filter_map(|member| Some((member.person.clone()?.user_id, member))).collect();

@@ -9,13 +9,11 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_cli::grading::course_grade::one_line;
 use lectern_grading::formula::{self, templates};
 use lectern_grading::results;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Query, Result, Session};
-use lectern_text as text;
 
 /// Who may take an assignment that has a prerequisite, sorted by username.
 #[derive(Clone, Debug, PartialEq)]
@@ -83,14 +81,4 @@ pub fn add_hurdle(policy: &mut v1::GradingPolicy, part: &str, percent: &str, oth
 /// Parses a result table, which decides the course grade. Each line is one row, such as `pass: total >= 50`.
 pub fn parse_rows(text: &str) -> Vec<v1::ResultRow> {
     text.lines().filter(|line| !line.trim().is_empty()).map(results::parse_row).collect()
-}
-
-/// Formats each column as `name = formula`.
-pub fn column_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
-    policy.columns.iter().map(|column| format!("{} = {}", text::clean(&column.name), one_line(&column.formula)))
-}
-
-/// Formats each row of the result table in the syntax that the `result set` subcommand accepts.
-pub fn result_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
-    policy.results.iter().map(|row| text::clean(&results::format_row(row)))
 }

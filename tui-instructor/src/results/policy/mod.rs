@@ -8,8 +8,11 @@ pub mod tests;
 
 use lectern_archive::settings::scheme;
 pub use lectern_archive::settings::scheme::{format_levels, parse_levels};
+use lectern_cli::grading::course_grade::one_line;
+use lectern_grading::results;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Query, Result, Session};
+use lectern_text as text;
 use lectern_text::format;
 
 use crate::app::{Cx, Job};
@@ -97,4 +100,14 @@ pub fn format_weight(settings: &v1::AssignmentGroupSettings) -> String {
         0 => "–".into(),
         weight => format!("{sign}{}", format::percent(Some(weight.into()))),
     }
+}
+
+/// Formats each column as `name = formula`.
+pub fn column_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
+    policy.columns.iter().map(|column| format!("{} = {}", text::clean(&column.name), one_line(&column.formula)))
+}
+
+/// Formats each row of the result table in the syntax that the `result set` subcommand accepts.
+pub fn result_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
+    policy.results.iter().map(|row| text::clean(&results::format_row(row)))
 }
