@@ -1,13 +1,13 @@
 //! Test helpers that upload files and submit work the way a client does.
 
 use crate::fixture::{Class, RunResult, cs101, on};
+use crate::store::prelude::*;
+use crate::store::tables::Table;
 use crate::store::{StoreExt, tables};
-use crate::store::prelude::{*};
-use crate::store::tables::{Table};
-use lectern_proto::{CHUNK_BYTES};
+use lectern_proto::CHUNK_BYTES;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, CourseRecord};
-use lectern_proto::internal::v1::command::{Body};
-use lectern_proto::v1::{FileDeclaration, self};
+use lectern_proto::v1::{self, FileDeclaration};
 
 /// Returns `length` pseudorandom bytes, determined by `seed`.
 pub(crate) fn bytes(seed: u8, length: usize) -> Vec<u8> {

@@ -1,11 +1,11 @@
 //! Test helpers for late rules and allowances.
 
 use crate::fixture::{Class, RunResult};
-use crate::records::{policy};
-use crate::store::prelude::{*};
-use lectern_grading::late_rule::{LATE_DAYS};
-use lectern_grading::{late_text};
-use lectern_proto::{v1};
+use crate::records::policy;
+use crate::store::prelude::*;
+use lectern_grading::late_rule::LATE_DAYS;
+use lectern_grading::late_text;
+use lectern_proto::v1;
 
 /// Returns a late rule that spends late days, with `options` applied to it.
 pub(crate) fn rule(options: &[(&str, &str)]) -> v1::LateRule {

@@ -1,10 +1,10 @@
 //! Test helpers that build a course's groups and assignments with real commands.
 
 use crate::fixture::{Class, RunResult, cs101, on};
-use crate::store::{lookup};
-use crate::store::prelude::{*};
-use lectern_proto::{POINT};
-use lectern_proto::v1::{AssignmentSettings, SubmissionType, self};
+use crate::store::lookup;
+use crate::store::prelude::*;
+use lectern_proto::POINT;
+use lectern_proto::v1::{self, AssignmentSettings, SubmissionType};
 
 impl Class {
     pub(crate) fn create_group(&mut self, slug: &str, weight: u32) {

@@ -14,8 +14,7 @@ type ModulePath = Vec<String>;
 /// For each feature, the features that it imports, each with a file that does so.
 type Imports = BTreeMap<String, BTreeMap<String, String>>;
 
-/// Asserts that no import cycle crosses features, that commands and screens don't import each other, and that no
-/// feature imports another's command.
+/// Asserts that no import cycle crosses features, and that commands and screens don't import each other.
 #[track_caller]
 pub fn check_features(src: &Path) {
     let problems = problems(src);
@@ -30,11 +29,16 @@ fn problems(src: &Path) -> BTreeSet<String> {
         let module: ModulePath =
             name.iter().map(|part| part.to_string_lossy().into_owned()).filter(|part| part != "mod").collect();
         let Some(feature) = feature_of(src, &module).filter(|_| !has_any(&module, &["tests"])) else { continue };
-        for path in named_paths(&fs::read_to_string(&file).expect("a source can be read"), &module) {
+        let source = fs::read_to_string(&file).expect("a source can be read");
+        // An imported feature's name may start the path.
+        if has_any(&module, &SCREEN_SIDE) && source.contains("::command::") {
+            problems.insert(format!("{} uses a command", name.display()));
+        }
+        for path in named_paths(&source, &module) {
             let Some(other) = feature_of(src, &path) else { continue };
             let crosses_sides = has_any(&module, &SCREEN_SIDE) && has_any(&path, &COMMAND_SIDE)
                 || has_any(&module, &COMMAND_SIDE) && has_any(&path, &SCREEN_SIDE);
-            if crosses_sides || other != feature && has_any(&path, &["command"]) {
+            if crosses_sides {
                 problems.insert(format!("{} imports {}", name.display(), path.join("::")));
             }
             if other != feature {
@@ -134,6 +138,7 @@ mod tests {
             "home/screen imports people/teams, which leads back to home",
             "people/teams/mod imports home, which leads back to people/teams",
             "people/teams/screen imports people::teams::command::table",
+            "people/teams/screen uses a command",
         ];
         assert_eq!(problems(src.path()), expected.map(String::from).into());
     }

@@ -3,13 +3,13 @@
 //! Retakes and automatic extensions are charged first, because they are refused if their allowance is empty. The
 //! remaining units pay for late work, in the order of submission.
 
-use crate::access::actor::{CourseAccess};
-use crate::records::{anonymous, assignment, audience, dates, group};
+use crate::access::actor::CourseAccess;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, quiz};
+use crate::records::{anonymous, assignment, audience, dates, group};
+use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
-use crate::store::prelude::{*};
-use lectern_grading::late_rule::{LATE_DAYS, self};
+use lectern_grading::late_rule::{self, LATE_DAYS};
 use lectern_proto::internal::v1::{AssignmentRecord, StudentAllowancesRecord};
 use lectern_proto::v1::{AllowanceBalance, GradingPolicy};
 use std::collections::{BTreeMap, BTreeSet};

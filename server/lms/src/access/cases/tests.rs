@@ -1,8 +1,8 @@
-use crate::access::{watch};
+use super::*;
+use crate::access::watch;
 use crate::fixture::{Class, on};
-use crate::records::{anonymous};
-use lectern_proto::v1::{AccountRights, self};
-use super::{*};
+use crate::records::anonymous;
+use lectern_proto::v1::{self, AccountRights};
 
 /// Returns a class with Ada in section A and Bob in section B. The TA, Tom, can only see section A.
 fn class() -> Class {

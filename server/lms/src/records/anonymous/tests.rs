@@ -1,8 +1,8 @@
+use super::*;
 use crate::fixture::{Class, RunResult, on};
-use crate::store::tables::{Table};
+use crate::store::tables::Table;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{POINT, v1};
-use lectern_proto::internal::v1::command::{Body};
-use super::{*};
 
 const SLUG: &str = "blind";
 

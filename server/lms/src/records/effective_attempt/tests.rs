@@ -1,9 +1,9 @@
+use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::records::{gradebook_rows};
-use lectern_proto::{POINT};
-use lectern_proto::v1::{GradingPolicy, LateInterval, LatePolicy, self};
-use proptest::prelude::{*};
-use super::{*};
+use crate::records::gradebook_rows;
+use lectern_proto::POINT;
+use lectern_proto::v1::{self, GradingPolicy, LateInterval, LatePolicy};
+use proptest::prelude::*;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 

@@ -1,11 +1,14 @@
 //! A test fixture for automatic checks, with a class and two runners.
 
 use crate::fixture::{Class, RunResult, on};
+use crate::store::prelude::*;
 use crate::store::{StoreExt, tables};
-use crate::store::prelude::{*};
-use lectern_proto::{POINT};
-use lectern_proto::internal::v1::{GradeRecord};
-use lectern_proto::v1::{AccountRights, CheckLease, CheckReport, CheckScores, CheckerSettings, RerunAction, SubmissionType, TestResult, TestVisibility, self};
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::GradeRecord;
+use lectern_proto::v1::{
+    self, AccountRights, CheckLease, CheckReport, CheckScores, CheckerSettings, RerunAction, SubmissionType,
+    TestResult, TestVisibility,
+};
 
 /// A class with a checker for `hw1`. The assignment is worth 10 points, and its grades are posted immediately.
 pub(crate) struct CheckFixture {

@@ -1,18 +1,18 @@
+use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::{jobs};
-use crate::records::{assignment_counts};
-use crate::records::gradebook_rows::{Row};
-use crate::requests::grading::{audit};
-use crate::rules::deadline_sweep::{BATCH};
-use crate::store::{Order};
-use crate::store::tables::{Table};
-use lectern_proto::{POINT};
+use crate::jobs;
+use crate::records::assignment_counts;
+use crate::records::gradebook_rows::Row;
+use crate::requests::grading::audit;
+use crate::rules::deadline_sweep::BATCH;
+use crate::store::Order;
+use crate::store::tables::Table;
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, GradeRecord};
-use lectern_proto::internal::v1::command::{Body};
-use lectern_proto::v1::{EnrollmentType, GradingPolicy, self};
-use lectern_proto::v1::change_grades_request::{What};
-use lectern_proto::v1::grade_rule::{How};
-use super::{*};
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
+use lectern_proto::v1::{self, EnrollmentType, GradingPolicy};
 
 fn set_missing_policy(class: &mut Class, missing_percent: Option<u32>) {
     class.set_policy(GradingPolicy { missing_percent, ..GradingPolicy::default() }).unwrap();

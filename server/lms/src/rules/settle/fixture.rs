@@ -3,14 +3,14 @@
 use crate::fixture::{Class, cs101, on};
 use crate::records::{grade, marking, policy, rubric};
 use crate::requests::checks::fixture::{CheckFixture, report};
+use crate::store::prelude::*;
+use crate::store::tables::{self, Table};
 use crate::store::{Order, Rows, StoreExt, lookup};
-use crate::store::prelude::{*};
-use crate::store::tables::{Table, self};
-use lectern_proto::{POINT};
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, outcome};
-use lectern_proto::internal::v1::command::{Body};
-use lectern_proto::v1::{AssignmentSettings, GradingPolicy, LateInterval, OverrideSettings, self};
-use lectern_proto::v1::rule_change::{Request};
+use lectern_proto::v1::rule_change::Request;
+use lectern_proto::v1::{self, AssignmentSettings, GradingPolicy, LateInterval, OverrideSettings};
 
 /// Returns a policy that gives each student `late_days` free late days, and deducts `percent` for each further day.
 pub(super) fn daily(percent: u32, late_days: u32) -> GradingPolicy {

@@ -1,14 +1,14 @@
+use super::*;
 use crate::fixture::{Class, cs101, on};
-use crate::records::quizzes::{bank};
+use crate::records::quizzes::bank;
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::requests::grading::rubrics::fixture::{criterion};
+use crate::requests::grading::rubrics::fixture::criterion;
 use crate::requests::quizzes::fixture::{Exam, add_items, item};
-use crate::store::{lookup};
+use crate::store::lookup;
+use lectern_proto::v1::{self, Criterion, ItemContent, ItemKind, ItemOption, RatingLevel, Scoring};
 use lectern_proto::{POINT, contract};
-use lectern_proto::v1::{Criterion, ItemContent, ItemKind, ItemOption, RatingLevel, Scoring, self};
-use prost_reflect::{MessageDescriptor};
-use std::collections::{BTreeSet};
-use super::{*};
+use prost_reflect::MessageDescriptor;
+use std::collections::BTreeSet;
 
 /// The request fields on which handlers call [`keep`]. The call also protects all nested fields, at any depth.
 /// `handlers_keep_all_fields` tests each listed field.

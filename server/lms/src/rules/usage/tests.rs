@@ -1,7 +1,7 @@
+use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::store::keys::{NO_ID};
-use lectern_proto::{v1};
-use super::{*};
+use crate::store::keys::NO_ID;
+use lectern_proto::v1;
 
 fn used(class: &Class, who: &str) -> u64 {
     read(&class.world.store, class.course_id(), UserId::new(who)).unwrap().bytes

@@ -2,25 +2,24 @@
 //!
 //! [`POLICY`] must list every table. The tests check the policy against a course that has data in most tables.
 
-use Export::{Derived, Listed, Separately, Unneeded, Withheld};
-use Fate::{Deleted, Kept};
 use crate::fixture::{Class, HOUR_MS, cs101, on};
 use crate::fixture_files::{declare, submit_body};
-use crate::requests::admin::{own_records};
-use crate::requests::coursework::{files};
-use crate::rules::{disk_purge};
+use crate::requests::admin::own_records;
+use crate::requests::coursework::files;
+use crate::rules::disk_purge;
+use crate::store::tables::ALL_TABLES;
 use crate::store::{Order, StoreExt, levels};
-use crate::store::tables::{ALL_TABLES};
+use crate::tests::leaks::scene::Scene;
 use crate::tests::leaks::{BOB_SECRETS, GRADER_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, contains};
-use crate::tests::leaks::scene::{Scene};
+use Export::{Derived, Listed, Separately, Unneeded, Withheld};
+use Fate::{Deleted, Kept};
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, IdempotencyRecord, PurgeDisks, outcome};
-use lectern_proto::internal::v1::command::{Body};
-use lectern_proto::v1::{CourseState, EnrollmentState, own_field, self};
-use std::collections::{BTreeSet};
+use lectern_proto::v1::{self, CourseState, EnrollmentState, own_field};
+use std::collections::BTreeSet;
 
 #[allow(clippy::enum_glob_use, reason = "the policy names every table")]
 use crate::store::tables::Table::{self, *};
-
 
 /// What happens to a table's rows when a person is erased or a course is deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

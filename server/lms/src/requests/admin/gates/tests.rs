@@ -1,11 +1,11 @@
-use crate::fixture::{RunResult};
+use super::*;
+use crate::fixture::RunResult;
+use crate::store::tables::Table;
 use crate::store::{Order, levels};
-use crate::store::tables::{Table};
 use crate::testing::{World, token};
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, IssueToken, SetPassword, SignInWithClaims, SignInWithSshKey};
-use lectern_proto::internal::v1::command::{Body};
 use lectern_proto::v1::{AccountRights, EnrollmentType, SignInResponse};
-use super::{*};
 
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPmS5+fRlSpabjp17G0poCFQobnOAsfFfZSW9hrCAR0+ ada@laptop";
 const OTHER_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAGi/1obFxX6tuR5q8NnqbtYn6QOdZgAziulYyAx6iz2";

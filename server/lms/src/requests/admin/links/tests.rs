@@ -1,12 +1,12 @@
+use super::*;
 use crate::fixture::{RunResult, cs101};
-use crate::requests::admin::{ssh_keys};
+use crate::requests::admin::ssh_keys;
+use crate::store::tables::Table;
 use crate::store::{Store, encode, levels};
-use crate::store::tables::{Table};
 use crate::testing::{World, token};
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{ActivateAccount, Advance, IssueToken, SetCodes, SignInWithClaims, UserCode};
-use lectern_proto::internal::v1::command::{Body};
 use lectern_proto::v1::{AccountRights, EnrollmentType, LinkState, User};
-use super::{*};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// Everybody has this name unless a test changes it, so that wrong links can happen.

@@ -1,8 +1,8 @@
+use super::*;
 use crate::fixture::{Class, HOUR_MS, on};
-use crate::store::{levels};
+use crate::store::levels;
 use lectern_proto::internal::v1::{Advance, GradeRecord, OutageRecord};
 use lectern_proto::v1::{GetSubmissionRequest, GradingPolicy, ListAuditRequest, Submission};
-use super::{*};
 
 /// Returns Ada's attempt at `hw1` with the given number. If the number is 0, returns the attempt that counts.
 fn attempt(class: &Class, attempt: u32) -> Submission {

@@ -2,13 +2,16 @@
 
 use crate::fixture::{RunResult, on};
 use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
-use crate::requests::grading::rubrics::fixture::{criterion};
+use crate::requests::grading::rubrics::fixture::criterion;
+use crate::store::levels::{self, CHECKER_TOTALS};
+use crate::store::prelude::*;
 use crate::store::{StoreExt, tables};
-use crate::store::levels::{CHECKER_TOTALS, self};
-use crate::store::prelude::{*};
-use lectern_proto::{POINT};
-use lectern_proto::internal::v1::command::{Body};
-use lectern_proto::v1::{CheckScores, CheckerSettings, CriterionTests, NotificationKind, RerunAction, Scoring, TestResult, TestVisibility, TotalSource, self};
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{
+    self, CheckScores, CheckerSettings, CriterionTests, NotificationKind, RerunAction, Scoring, TestResult,
+    TestVisibility, TotalSource,
+};
 
 /// Returns a visible test with the tag `unit`.
 fn scored(name: &str, score: i64, max_score: i64) -> TestResult {

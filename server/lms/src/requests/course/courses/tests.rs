@@ -1,9 +1,9 @@
+use super::*;
 use crate::fixture::{Class, RunResult, cs101};
-use crate::store::keys::{ID_BYTES};
-use crate::testing::{World};
-use lectern_proto::internal::v1::command::{Body};
+use crate::store::keys::ID_BYTES;
+use crate::testing::World;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{AccountRights, EnrollmentState, UpdateEnrollmentRequest, UpdateEnrollmentResponse};
-use super::{*};
 
 /// Creates three accounts: an admin (root), a course creator (ines) and a user without rights (ada).
 fn world() -> World {

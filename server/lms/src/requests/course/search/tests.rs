@@ -1,6 +1,6 @@
+use super::*;
 use crate::fixture::{Class, HOUR_MS, cs101, on};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
-use super::{*};
 
 /// Returns the hits that the user would get if every document in the course matched. Each hit is (kind, title, whether
 /// the text matched).

@@ -1,8 +1,8 @@
+use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::store::tables::{Table};
-use lectern_proto::internal::v1::{Advance};
+use crate::store::tables::Table;
+use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::{ExtendForOutageRequest, OverrideSettings, PlanOutageExtensionRequest};
-use super::{*};
 
 const HOUR: u32 = 3_600;
 

@@ -1,14 +1,14 @@
-use crate::access::context::{Audience};
+use super::*;
+use crate::access::context::Audience;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::records::{assignment_counts};
-use crate::records::grade::{visible_grade};
+use crate::records::assignment_counts;
+use crate::records::grade::visible_grade;
+use crate::store::tables::Table;
 use crate::store::{Order, StoreExt, limits, lookup, tables};
-use crate::store::tables::{Table};
-use lectern_proto::{POINT};
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{AuditRecord, EnrollmentRecord, OutageRecord};
-use lectern_proto::internal::v1::command::{Body};
 use lectern_proto::v1::{CourseState, EnrollmentState, EventKind, Grade};
-use super::{*};
 
 fn set(class: &mut Class, who: &str, request: v1::SetGradeRequest) -> RunResult<Grade> {
     Ok(class.send(who, request)?.grade.unwrap())

@@ -1,8 +1,8 @@
+use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use lectern_proto::{POINT};
-use lectern_proto::internal::v1::{DoneMailMark};
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::DoneMailMark;
 use lectern_proto::v1::{OverrideSettings, ThreadVisibility};
-use super::{*};
 
 /// Creates a class on a cluster that has started sending mail.
 fn class() -> Class {

@@ -1,7 +1,7 @@
+use super::*;
 use crate::fixture::{Class, RunResult, cs101, on};
-use crate::store::tables::{Table};
-use lectern_proto::v1::{CourseState};
-use super::{*};
+use crate::store::tables::Table;
+use lectern_proto::v1::CourseState;
 
 fn question(visibility: ThreadVisibility, anonymous: bool) -> v1::CreateThreadRequest {
     v1::CreateThreadRequest {

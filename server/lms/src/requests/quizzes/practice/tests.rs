@@ -1,11 +1,11 @@
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
+use crate::store::prelude::*;
+use crate::store::tables::Table;
 use crate::store::{StoreExt, levels, tables};
-use crate::store::prelude::{*};
-use crate::store::tables::{Table};
 use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord};
-use lectern_proto::v1::{Answer, ItemContent, ItemKind, ItemPool, QuizEntry, ResultsWhen, TopicMastery, self};
+use lectern_proto::v1::{self, Answer, ItemContent, ItemKind, ItemPool, QuizEntry, ResultsWhen, TopicMastery};
 
 /// Returns `count` choice questions on one topic. Option 2 is correct in each.
 fn items(count: usize, topic: &str) -> Vec<ItemContent> {

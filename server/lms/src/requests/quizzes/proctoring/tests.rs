@@ -1,9 +1,9 @@
 use crate::fixture::{HOUR_MS, RunResult, on};
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, settings, single};
+use crate::store::prelude::*;
 use crate::store::{StoreExt, tables};
-use crate::store::prelude::{*};
-use lectern_proto::{POINT};
-use lectern_proto::v1::{Answer, ExamineeSelection, ExamineeState, KeepScore, QuizSettings, self};
+use lectern_proto::POINT;
+use lectern_proto::v1::{self, Answer, ExamineeSelection, ExamineeState, KeepScore, QuizSettings};
 
 const MINUTE_MS: i64 = 60_000;
 

@@ -2,10 +2,12 @@
 
 use crate::fixture::{RunResult, on};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
+use crate::store::prelude::*;
 use crate::store::{StoreExt, tables};
-use crate::store::prelude::{*};
-use lectern_proto::{POINT};
-use lectern_proto::v1::{CriterionMark, ItemKind, ItemRegrade, KeepScore, MarkChange, OverallChange, QuizSettings, RegradeRule, self};
+use lectern_proto::POINT;
+use lectern_proto::v1::{
+    self, CriterionMark, ItemKind, ItemRegrade, KeepScore, MarkChange, OverallChange, QuizSettings, RegradeRule,
+};
 
 /// Returns an exam whose quiz has a choice question and an essay, worth two points each.
 fn exam(keep: KeepScore) -> Exam {

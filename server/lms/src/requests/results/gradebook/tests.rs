@@ -1,8 +1,8 @@
+use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::store::tables::{Table};
-use lectern_proto::{POINT};
-use lectern_proto::internal::v1::{UserRecord};
-use super::{*};
+use crate::store::tables::Table;
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::UserRecord;
 
 /// Grades the latest attempt of a student.
 fn grade(class: &mut Class, assignment: &str, user: &str, score: &str) {

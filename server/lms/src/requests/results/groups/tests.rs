@@ -1,7 +1,7 @@
+use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
-use crate::records::group::{list};
-use lectern_proto::{POINT};
-use super::{*};
+use crate::records::group::list;
+use lectern_proto::POINT;
 
 fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentGroupSettings) -> RunResult<AssignmentGroup> {
     let request = v1::CreateAssignmentGroupRequest { slug: slug.into(), settings: Some(settings), ..cs101() };

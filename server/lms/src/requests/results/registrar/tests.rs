@@ -1,9 +1,9 @@
+use super::*;
 use crate::fixture::{Class, RunResult, cs101, on};
+use crate::store::tables::Table;
 use crate::store::{StoreExt, tables};
-use crate::store::tables::{Table};
-use lectern_proto::{POINT};
-use lectern_proto::internal::v1::{UserRecord};
-use super::{*};
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::UserRecord;
 
 fn export(class: &Class, username: &str, without_others: bool) -> RunResult<(String, u32)> {
     let request = v1::GetFinalGradesRequest { without_others, ..cs101() };

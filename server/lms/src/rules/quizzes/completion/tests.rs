@@ -1,10 +1,10 @@
+use super::*;
 use crate::fixture::{cs101, on};
-use crate::records::gradebook_rows::{Row};
+use crate::records::gradebook_rows::Row;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen, settings, single, typed};
-use crate::store::tables::{Table};
-use lectern_proto::{POINT};
-use lectern_proto::v1::{CountsBecause, QuizSettings, ResultsWhen, self};
-use super::{*};
+use crate::store::tables::Table;
+use lectern_proto::POINT;
+use lectern_proto::v1::{self, CountsBecause, QuizSettings, ResultsWhen};
 
 /// Sets up a four-point quiz that Ada takes twice. She answers only the first question: correctly in her first attempt,
 /// and incorrectly in her second.

@@ -1,17 +1,20 @@
 //! A posted score falls only with consent, by a lower score for that student, or by their own new attempt.
 
+use super::{both, large_class, late_class, rule};
 use crate::fixture::{Class, HOUR_MS, cs101, on};
-use crate::records::{grade};
+use crate::records::grade;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
-use crate::rules::{preview};
+use crate::rules::preview;
+use crate::rules::settle::fixture::{
+    apply, assignment, comment, daily, mark, new_policy, new_rubric, post, recalculate, rerun, score, send, set_grade,
+    stored, update,
+};
 use crate::rules::settle::{Cause, put_grade, remove_grade};
-use crate::rules::settle::fixture::{apply, assignment, comment, daily, mark, new_policy, new_rubric, post, recalculate, rerun, score, send, set_grade, stored, update};
-use crate::store::prelude::{*};
+use crate::store::prelude::*;
+use lectern_proto::internal::v1::GradeRecord;
+use lectern_proto::v1::grade_rule::How;
 use lectern_proto::{POINT, v1};
-use lectern_proto::internal::v1::{GradeRecord};
-use lectern_proto::v1::grade_rule::{How};
-use super::{both, large_class, late_class, rule};
 
 /// Returns a class in which Ada's 90 minus 20 is frozen, because the rules would deduct 50.
 fn frozen_class(level: u32) -> Class {

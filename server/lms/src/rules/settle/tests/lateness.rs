@@ -1,10 +1,10 @@
 use crate::fixture::{Class, HOUR_MS, RunResult, on};
-use crate::records::gradebook_rows::{Row};
-use crate::store::prelude::{*};
-use lectern_proto::{POINT};
-use lectern_proto::v1::{LateInterval, LatePolicy, self};
-use lectern_proto::v1::change_grades_request::{What};
-use proptest::prelude::{*};
+use crate::records::gradebook_rows::Row;
+use crate::store::prelude::*;
+use lectern_proto::POINT;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::{self, LateInterval, LatePolicy};
+use proptest::prelude::*;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 

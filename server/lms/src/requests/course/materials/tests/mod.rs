@@ -1,10 +1,10 @@
 mod hidden;
 
+use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
-use crate::store::tables::{Table};
-use lectern_proto::internal::v1::{Advance};
-use lectern_proto::v1::{CourseState};
-use super::{*};
+use crate::store::tables::Table;
+use lectern_proto::internal::v1::Advance;
+use lectern_proto::v1::CourseState;
 
 fn create_module(class: &mut Class, name: &str, release_at_ms: Option<i64>) -> v1::Module {
     class.send("tom", v1::CreateModuleRequest { name: name.into(), release_at_ms, ..cs101() }).unwrap().module.unwrap()
