@@ -5,7 +5,7 @@ use std::ops::Range;
 use jiff::tz::TimeZone;
 use lectern_client::ClusterAddress;
 use lectern_extract::{LINES_PER_PAGE, decode, paginate_text, sanitise};
-use lectern_fingerprint::{Fingerprint, numbers, tokenizer};
+use lectern_fingerprint::{Fingerprint, numbers, words};
 use lectern_grading::contract::{self, AssignmentInfo};
 use lectern_grading::decimal::Decimal;
 use lectern_grading::late_rule::Rule;

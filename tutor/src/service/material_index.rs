@@ -575,9 +575,9 @@ mod tests {
     #[test]
     fn failed_read_is_retried_unless_file_is_unreadable() {
         let refused = |code, reason| classify_read(Err(ClientError::refused(code, reason, "no")));
-        assert!(matches!(refused(Code::FailedPrecondition, "UNREADABLE_FILE"), Ok(Some(_))));
-        for (code, reason) in [(Code::Internal, "INTERNAL"), (Code::NotFound, "NOT_FOUND")] {
-            assert!(matches!(refused(code, reason), Ok(None)), "{reason}");
+        assert!(matches!(refused(Code::FailedPrecondition, Reason::UnreadableFile), Ok(Some(_))));
+        for (code, reason) in [(Code::Internal, Reason::Internal), (Code::NotFound, Reason::NotFound)] {
+            assert!(matches!(refused(code, reason), Ok(None)), "{reason:?}");
         }
         assert!(
             classify_read(Err(ClientError::unavailable(Reason::NoLeader, "away"))).is_err(),

@@ -91,7 +91,9 @@ mod tests {
     fn quota_refusal_says_when_to_retry() {
         let refused = denied(Denied::Quota(Exceeded::Student(Duration::from_secs(90))));
         let reason = refused.get_details_error_info().expect("a reason").reason;
-        let error = ClientError::refused(refused.code(), &reason, refused.message());
+        let message = refused.message().into();
+        let error =
+            ClientError::Refused { code: refused.code(), reason, message, metadata: [].into(), rows: Vec::new() };
         assert_eq!(error.to_string(), "you have asked the tutor too many questions; ask again in 90 s");
         assert_eq!(error.advice(), "");
     }
