@@ -28,11 +28,13 @@ fn only_shown_screen_reloads_after_submission() {
 }
 
 #[test]
-fn hidden_tab_catches_up_when_course_is_shown() {
+fn hidden_tab_catches_up_when_it_is_shown() {
     let (mut program, _) = start_and_press("enter 4 1 enter");
     let reads_threads = |program: &Harness<Instructor>| program.pending().any(|it| it.get::<ThreadList>().is_some());
     program.change(event(EventKind::Thread));
     assert!(!reads_threads(&program));
     program.keys("esc");
+    assert!(!reads_threads(&program));
+    program.keys("4");
     assert!(reads_threads(&program));
 }
