@@ -3,8 +3,11 @@
 
 use lectern_lms::Table;
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{GradeRecord, command::Body};
-use lectern_proto::v1::{RerunAction, change_grades_request::What, grade_rule::How};
+use lectern_proto::internal::v1::GradeRecord;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::RerunAction;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
 
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Difference, Grade, Origin};
@@ -39,6 +42,10 @@ fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             || is_new_attempt(event, change)
             || is_meant(event, change) == Some(true)
             || judge.except(
+                ends_missing(event, change),
+                "a score for missing work ends when the student checks in, even if the code gives less",
+            )
+            || judge.except(
                 keeps_points,
                 "a score keeps its points when the assignment's points change, until it is scaled",
             );
@@ -65,6 +72,15 @@ fn has_consent(event: &Event<'_>, judge: &mut Judge<'_>, change: Difference) -> 
         // Consent to a change of other work doesn't cover a fall that was declined earlier.
         _ => step.consents() && (is_named || !event.unsettled.grade(change.cell).is_some_and(|it| it.frozen)),
     }
+}
+
+fn ends_missing(event: &Event<'_>, change: Difference) -> bool {
+    matches!(event.step.body, Body::CheckIn(_))
+        && event.step.who == change.cell.user
+        && change
+            .old
+            .zip(change.new)
+            .is_some_and(|(old, new)| old.origin == Origin::Missing && new.origin == Origin::Attendance)
 }
 
 fn is_new_attempt(event: &Event<'_>, change: Difference) -> bool {

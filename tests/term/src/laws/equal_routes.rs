@@ -2,8 +2,10 @@
 //! or teammate brought them.
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::{CountedRecord, MarkingRecord, command::Body};
-use lectern_proto::v1::{self, Presence, SubmissionType, change_grades_request::What};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{CountedRecord, MarkingRecord};
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::{self, Presence, SubmissionType};
 
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Origin};
@@ -290,7 +292,9 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     });
     if judge.except(
         (names == ["set_marks", "set_rubric"] && replaces_typed)
-            || [first, second].into_iter().any(|step| was_complete_halfway(step, &halfway, [&one, &other])),
+            || scored_cells([first, second], &one, &other)
+                .into_iter()
+                .any(|cell| was_complete_halfway(cell, &halfway, [&one, &other])),
         "rubric scores become the grade only if they complete the rubric of their time",
     ) {
         return None;
@@ -299,12 +303,30 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
-/// Returns true if the rubric that `step` scores was complete between two steps, and is incomplete after both. For
+/// Returns the work whose rubric the steps may score. A result of the tests names no student, so it stands for the
+/// rubric totals that only one of the two terms has.
+fn scored_cells(steps: [&Step; 2], one: &Term, other: &Term) -> Vec<Cell> {
+    let mut cells = Vec::new();
+    for step in steps {
+        match &step.body {
+            Body::SetMarks(request) => cells.extend(client::cell(&request.assignment, &request.user)),
+            Body::ReportCheck(_) if steps.iter().any(|it| matches!(it.body, Body::SetRubric(_))) => {
+                for change in one.differences(other) {
+                    let [old, new] = [change.old, change.new]
+                        .map(|it| it.filter(|it| it.origin == Origin::Rubric).map(|it| it.attempt));
+                    cells.extend((old != new).then_some(change.cell));
+                }
+            }
+            _ => {}
+        }
+    }
+    cells
+}
+
+/// Returns true if the rubric of `cell` was complete between two steps, and is incomplete after both. For
 /// example, the second step adds a criterion, or clears a score that the tests gave.
-fn was_complete_halfway(step: &Step, halfway: &[Term; 2], ends: [&Term; 2]) -> bool {
-    let Body::SetMarks(request) = &step.body else { return false };
+fn was_complete_halfway(cell: Cell, halfway: &[Term; 2], ends: [&Term; 2]) -> bool {
     let is_complete = |term: &Term| {
-        let cell = client::cell(&request.assignment, &request.user)?;
         let user = client::alias(term, cell);
         Some(read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user })?.marking?.complete)
     };
@@ -315,9 +337,9 @@ fn was_complete_halfway(step: &Step, halfway: &[Term; 2], ends: [&Term; 2]) -> b
 /// Returns true if the order of two steps decided what was submitted or graded. `switches` says whether one of them
 /// makes another attempt count.
 fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, submits: bool, switches: bool) -> bool {
-    let is_held = |term: &Term| {
+    let held = |term: &Term| {
         let choice = term.records_of::<CountedRecord>(lectern_lms::Table::Counted, cell).pop();
-        choice.is_some_and(|it| it.chosen_by() == v1::ChosenBy::Posting)
+        choice.filter(|it| it.chosen_by() == v1::ChosenBy::Posting).map(|it| it.attempt)
     };
     let receipts = |term: &Term| {
         term.attempts(cell)
@@ -345,8 +367,11 @@ fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, 
         receipts(one) != receipts(other),
         "a receipt keeps the team, the due date and the acceptance of its time",
     ) || judge.except(
-        is_held(one) != is_held(other),
+        held(one).is_some() != held(other).is_some(),
         "once a grade is posted, a new attempt counts only if the staff enter or choose it",
+    ) || judge.except(
+        submits && switches && held(one) != held(other),
+        "a new attempt after a posted grade fixes the attempt that counted at the time",
     ) || judge.except(switches && seen(one) != seen(other), "a grader scores the attempt that counted at the time")
         || judge.except(
             submits

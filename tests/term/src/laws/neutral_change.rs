@@ -25,6 +25,9 @@ pub(super) const CHECKS: &[Check] = &[
 /// The recipes' columns that only add up points. Ungraded work adds nothing to them, published or not.
 const SUMS: [&str; 7] = ["weighted", "passed", "improved", "top", "earned", "finished", "punctual"];
 
+/// The sums over pairs of homework and retakes.
+const PAIRED_SUMS: [&str; 2] = ["passed", "improved"];
+
 /// Makes a change that no formula is about. New things take names that the formulas already use for something else.
 fn change(term: &Term, judge: &mut Judge<'_>) -> Option<(&'static str, Term)> {
     let slug = judge.dice.pick(&[
@@ -137,11 +140,35 @@ fn publishing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ) {
         return None;
     }
+    let published = if toggled.settings(assignment)?.published { &toggled } else { term };
+    let adds_item = judge.except(
+        old != new && is_combined_with_lone(published, assignment),
+        "a group's only assignment is combined with each published assignment of the other group",
+    );
+    let [old, new] = [&old, &new].map(|sums| {
+        sums.iter().filter(|(name, _)| !(adds_item && PAIRED_SUMS.contains(&name.as_str()))).collect::<Vec<_>>()
+    });
     judge.equal(&format!("{kind}{}", if is_lost { ", no value" } else { "" }), (assignment, user), &old, &new);
     let has_problem = |term: &Term| term.total(user).is_some_and(|it: Total| it.has_problem);
     let is_broken = toggled.settings(assignment)?.published && has_problem(&toggled) && !has_problem(term);
     judge.expect(!is_broken, "no longer calculated", (assignment, user));
     Some(())
+}
+
+/// Returns true if the staff are told that the only homework goes with every retake, or the reverse, and `assignment`
+/// is one of the many.
+fn is_combined_with_lone(term: &Term, assignment: Name) -> bool {
+    let group = |slug: &str| {
+        let id = &term.settings(slug)?.group;
+        term.groups().into_iter().find(|it| it.group_id == *id || it.slug == *id).map(|it| it.slug)
+    };
+    let meanings = read!(term, INSTRUCTOR, get_grading_policy {}).unwrap_or_default().meanings;
+    meanings.iter().filter_map(|it| it.split_once(" is combined with every assignment")).any(|(lone, _)| {
+        matches!(
+            (group(lone).as_deref(), group(assignment).as_deref()),
+            (Some("homework"), Some("retakes")) | (Some("retakes"), Some("homework"))
+        )
+    })
 }
 
 /// Returns the slugs of the groups that have one assignment, which the whole class has, and of those assignments.

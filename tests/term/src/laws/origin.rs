@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 
 use lectern_lms::Table;
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{GradeRecord, command::Body};
-use lectern_proto::v1::{self, SubmissionType, change_grades_request::What};
+use lectern_proto::internal::v1::GradeRecord;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::{self, SubmissionType};
 
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Difference, Grade, Origin};
@@ -228,12 +230,12 @@ pub(super) fn keeps_share(old: Grade, new: Grade) -> bool {
     new.entered == 2 * new.possible || entered(new).compare_share(entered(old)).is_eq()
 }
 
-/// Returns true if the posted points for submitting, or another attempt's score, became
-/// a rubric's total in only one of two terms.
+/// Returns true if the posted points for submitting, the score for missing work or another attempt's score became a
+/// rubric's total in only one of two terms.
 pub(super) fn awaits_rubric(judge: &mut Judge<'_>, one: &Term, other: &Term) -> bool {
     let awaits = one.differences(other).iter().filter_map(|it| it.old.zip(it.new)).any(|(old, new)| {
         [(old, new), (new, old)].iter().any(|(kept, total)| {
-            (kept.origin == Origin::Automatic || kept.attempt != total.attempt)
+            (matches!(kept.origin, Origin::Automatic | Origin::Missing) || kept.attempt != total.attempt)
                 && kept.posted
                 && total.origin == Origin::Rubric
                 && total.score < kept.score
