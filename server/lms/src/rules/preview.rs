@@ -7,23 +7,25 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Context, Tx, View};
 use crate::records::{anonymous, grade};
 use crate::rules::settle::batches;
-use crate::store::ids::IdSource;
+use crate::store::ids::{self, IdSource};
 use crate::store::overlay::Overlay;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup};
 
-/// The seed for ids generated in a preview. These ids are never stored.
+/// The seed for ids generated in a preview below [`levels::SCORE_CAUSES`]. A preview's ids are never stored.
 const SEED: &str = "00000000000000000000000000";
 /// The log index of a previewed command, which is newer than every real entry.
 const INDEX: u64 = u64::MAX / 2;
 
 /// Returns the result that `command` would have for the caller.
 pub(crate) fn run<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> Result<T>) -> Result<T> {
-    let Some(ids) = IdSource::new(SEED) else { unreachable!("the seed is a ULID") };
     let mut tables = Overlay::new(view.store);
     let feature_level = view.store.feature_level()?;
+    // New records must sort last, as real ones do. The order of assignments breaks ties between dropped scores.
+    let seed = if feature_level >= levels::SCORE_CAUSES { ids::first_after(view.now_ms) } else { SEED.into() };
+    let Some(ids) = IdSource::new(&seed) else { unreachable!("the seed is a ULID") };
     let context = Context { index: INDEX, term: 0, now_ms: view.now_ms, unconfirmed_at_ms: None, feature_level };
     command(&mut Tx {
         context,

@@ -1,7 +1,7 @@
 //! Updates a student's grade when a rerun is applied or undone.
 //!
-//! The earlier result normally gives the earlier grade again. A grade doesn't follow from that result if it is frozen
-//! or for another attempt, so it is then saved.
+//! The earlier result normally gives the earlier grade again. A grade doesn't follow from that result if it is frozen,
+//! for another attempt, or the total of a rubric that was removed, so it is then saved.
 
 use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, GradeRecord};
 
@@ -25,7 +25,8 @@ pub(super) fn apply(
     let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
     let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
-    let before = before.filter(|it| has_causes && (it.frozen.is_some() || it.attempt != counted));
+    let lost_rubric = |grade: &GradeRecord| grade.by_rubric && !assignment.rubric;
+    let before = before.filter(|it| has_causes && (it.frozen.is_some() || it.attempt != counted || lost_rubric(it)));
     let saved = saved_grades::save(tx, before.as_ref())?;
     scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
     let after = grade::grade(&*tx.store, assignment.id(), user_id)?;
@@ -44,7 +45,8 @@ pub(super) fn undo(
     let current = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let saved = saved.filter(|saved| saved_grades::is_untouched(saved, current.as_ref()));
     let Some(BulkGradeRecord { before: Some(before), late_days, .. }) = saved else {
-        return scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun);
+        scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
+        return scores::update_superseded_total(tx, course, assignment, user_id);
     };
     let before = GradeRecord {
         revision: grade::next_revision(&*tx.store, assignment.id(), user_id, current.as_ref())?,

@@ -131,6 +131,25 @@ pub(crate) fn update_grade(
     set_grade(tx, &work, score.map(|score| score.min(grade::max_score(assignment))), is_partial)
 }
 
+/// Updates a rubric's total for an attempt that no longer counts, after a rerun was undone. If the best result counts,
+/// the undo can select an attempt whose rubric is incomplete, and the rerun's total would then stay.
+pub(super) fn update_superseded_total(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+) -> Result<()> {
+    let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+    let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
+    let total = grade::grade(&*tx.store, assignment.id(), user_id)?
+        .filter(|it| has_causes && it.by_rubric && it.frozen.is_none() && it.attempt != counted);
+    let Some(GradeRecord { attempt, .. }) = total else { return Ok(()) };
+    let by_criterion = points_by_criterion(&*tx.store, assignment, user_id, attempt)?.unwrap_or_default();
+    let student = lookup::person(&*tx.store, user_id)?;
+    let work = Work { course, assignment, student, attempt, reason: trail::rerun_undone(), cause: Cause::Consent };
+    marks::fill(tx, &work, &by_criterion)
+}
+
 /// Returns the attempt that counts. If the checker counts the best result, or did so until now, this function first
 /// reselects the attempt and stores the selection.
 fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<u32> {

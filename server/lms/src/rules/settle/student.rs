@@ -69,7 +69,9 @@ impl<'a> Student<'a> {
         }
         let involves_bank = all.iter().any(|(facts, work, _)| {
             let is_retake = facts.assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
-            is_retake || facts.cell.late_days > 0 || work.wants_units()
+            // Work that wanted units may have reserved them for a superseded attempt, without spending any.
+            let had_claim = rules.has_causes && facts.cell.wants_late_days;
+            is_retake || had_claim || facts.cell.late_days > 0 || work.wants_units()
         });
         let mut bank = Bank::new();
         if involves_bank {
@@ -169,6 +171,12 @@ impl<'a> Student<'a> {
         let limited = limit.map(|deducted| Score { deducted, units: stored.units, ..new });
         self.keeps_stored =
             !self.causes[at].may_lower() && self.falls(at, &Outcome { score: limited.or(Some(new)), ..outcomes[at] });
+        if let Some(given) =
+            self.works[at].given.as_mut().filter(|it| self.keeps_stored && it.attempt != stored.attempt)
+        {
+            // The waiver of a score that was turned down frees no late days.
+            given.waived = false;
+        }
         self.works[at].frozen = if self.keeps_stored { self.frozen_score(at) } else { limited };
         self.works[at].frozen.is_some()
     }
@@ -242,14 +250,20 @@ impl<'a> Student<'a> {
         let work = &self.works[at];
         let stored = self.cells[at].stored_score().filter(|_| work.frozen.is_none());
         let Some(stored) = stored else { return false };
-        // Scaling and deductions are both rounded, so tolerate a difference of 1 in the last digit.
+        // Scaling and deductions are both rounded, so tolerate a difference in the last digit. An automatic score is
+        // derived anew, while scaling multiplies the rounding of the stored one.
+        let rounding =
+            if stored.source == Source::Person { 1 } else { 2 + work.possible / self.former_points[at].max(1) };
         let loses_share = self.keeps_share(at)
-            && self.frozen_score(at).zip(outcome.score).is_some_and(|(kept, new)| new.points() < kept.points() - 1);
+            && self
+                .frozen_score(at)
+                .zip(outcome.score)
+                .is_some_and(|(kept, new)| new.points() < kept.points() - rounding);
         loses_share || derive::falls((stored, self.former_points[at]), (outcome.score, work.possible))
     }
 
-    /// Returns true if a rubric has changed the points of a person's score. Nobody scales such a score later, so it is
-    /// its share of the points that must not fall.
+    /// Returns true if a rubric has changed the points of a score. Nobody scales such a score later, so it is its
+    /// share of the points that must not fall.
     fn keeps_share(&self, at: usize) -> bool {
         let facts = &self.cells[at];
         let (former, possible) = (self.former_points[at], self.works[at].possible);
@@ -257,7 +271,7 @@ impl<'a> Student<'a> {
             && facts.assignment.rubric
             && former != possible
             && former.min(possible) > 0
-            && facts.stored_score().is_some_and(|stored| stored.source == Source::Person)
+            && facts.stored_score().is_some_and(|stored| stored.source != Source::Quiz)
     }
 
     /// Returns the score that a grade keeps when it is frozen. If the points possible have changed, the score is scaled

@@ -122,7 +122,9 @@ fn rescore(
     }
     let (points, complete) = score::total(rubric, &marking);
     let is_rubric_grade = score::is_from_marking(grade.as_ref(), &marking);
-    let becomes_grade = complete && should_become_grade(tx, &marking, grade.as_ref())?;
+    // If the tests completed the marking, they left a person's grade alone, and so does this edit.
+    let keeps_person = was_complete(before, job) && grade.as_ref().is_some_and(|it| !grade::is_machine_graded(it));
+    let becomes_grade = complete && !keeps_person && should_become_grade(tx, &marking, grade.as_ref())?;
     if !is_rubric_grade && !becomes_grade {
         if marking != *before {
             score::put(tx, Some(before), &marking)?;
@@ -185,6 +187,12 @@ fn rescore(
     }
     score::update_grading_queue(tx, assignment, &marking, complete)?;
     Ok(grade_changes)
+}
+
+/// Returns true if the marking scored every criterion of the former rubric. Only jobs from [`levels::SCORE_CAUSES`] on
+/// know that rubric.
+fn was_complete(marking: &MarkingRecord, job: &ScheduledRescore) -> bool {
+    !job.former_criteria.is_empty() && job.former_criteria.iter().all(|it| score::mark_of(marking, &it.key).is_some())
 }
 
 /// Returns the marking with its scores for the current criteria. Typed points keep their share of their criterion, and

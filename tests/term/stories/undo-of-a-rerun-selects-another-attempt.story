@@ -1,0 +1,28 @@
+# repetition: undo restores (rerun_checks, Rubric)
+# Difference { cell: hw-loops/eli, old: None, new: Some(60 of 90, Rubric 60, attempt 1, posted) }
+3343 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_days":1,"late_rule":{"steps":[{"deduct":2000,"every_seconds":86400,"basis":1}],"allowance":"tokens","all_members_pay":true,"latest_counts":true},"allowances":[{"name":"tokens","units":2}]}}
+2715 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":4000}}
+6343 +0h ines create_assignment_group {"slug":"exams","settings":{"name":"exams","weight":2000}}
+6969 +0h ines create_team_set {"name":"pairs","self_sign_up":true}
+3565 +0h ines set_team {"team_set":"pairs","team":"red","members":["ada","bob"]}
+8321 +0h ines set_team {"team_set":"pairs","team":"blue","members":["cy","dee"]}
+9278 +0h ines create_assignment {"slug":"hw-loops","settings":{"title":"hw-loops","points_possible":1000000,"due_at_ms":1788438600000,"lock_at_ms":1788697800000,"submission_types":[1,2],"published":true,"group":"homework","team_set":"pairs"}}
+6424 +0h ines set_rubric {"assignment":"hw-loops","criteria":[{"key":"works","title":"works","points":400000,"scoring":1,"levels":[{"key":"full","title":"full","points":400000},{"key":"part","title":"part","points":300000}]}]}
+352 +0h ines begin_upload {"files":[{"name":"tests.zip","size":3,"digest":"\u000b©\u0013Äv¹\u001ehÖú5`¡Î\u0005RñM\u0010\u0004AÛ\u0013©ò.p"},{"name":"public/tests.zip","size":3,"digest":"\u000b©\u0013Äv¹\u001ehÖú5`¡Î\u0005RñM\u0010\u0004AÛ\u0013©ò.p"}],"directory":true}
+7846 +0h ines put_chunk {"data":"665","digest":"\u000b©\u0013Äv¹\u001ehÖú5`¡Î\u0005RñM\u0010\u0004AÛ\u0013©ò.p"}
+8963 +0h ines put_chunk {"file_index":1,"data":"665","digest":"\u000b©\u0013Äv¹\u001ehÖú5`¡Î\u0005RñM\u0010\u0004AÛ\u0013©ò.p"}
+2576 +0h ines set_checker {"assignment":"hw-loops","settings":{"upload_id":"latest","scores":3,"criteria":[{"criterion":"works","tests":["open"]}]},"total":200000}
+5879 +0h ines submit_for_student {"assignment":"hw-loops","user":"eli","text":"16","submitted_at_ms":1788094800630,"reason":"in hospital"}
+9179 ~0h ines set_rubric {"assignment":"hw-loops","criteria":[{"key":"works","title":"works","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":300000}]},{"key":"style","title":"style","points":400000,"scoring":3,"levels":[{"key":"full","title":"full","points":400000},{"key":"part","title":"part","points":100000}]}],"reason":"fairer","lower":true}
+3541 +0h eli submit {"assignment":"hw-loops","text":"5"}
+7080 +0h ines begin_upload {"files":[{"name":"tests.zip","size":3,"digest":"#\u0006\n¥¬Ny\u0016ÅRüÕ\u000b\fS¿LO%fÕ¿Ú ¥°\u0010Ëå"},{"name":"public/tests.zip","size":3,"digest":"#\u0006\n¥¬Ny\u0016ÅRüÕ\u000b\fS¿LO%fÕ¿Ú ¥°\u0010Ëå"}],"directory":true}
+996 +0h ines put_chunk {"data":"649","digest":"#\u0006\n¥¬Ny\u0016ÅRüÕ\u000b\fS¿LO%fÕ¿Ú ¥°\u0010Ëå"}
+974 ~0h ines put_chunk {"file_index":1,"data":"649","digest":"#\u0006\n¥¬Ny\u0016ÅRüÕ\u000b\fS¿LO%fÕ¿Ú ¥°\u0010Ëå"}
+3147 +0h ines set_checker {"assignment":"hw-loops","settings":{"upload_id":"latest","scores":3,"criteria":[{"criterion":"works","tests":["open"]},{"criterion":"style","tests":["secret"]}],"best_counts":true},"total":200000}
+9495 +0h ines rerun_checks {"assignment":"hw-loops","action":1,"reason":"fixed"}
+7900 +0h robin lease_checks {"process":"runner","most":8}
+5975 +0h robin report_check {"report":{"score":140000,"max_score":200000,"tests":[{"name":"open","score":40000,"max_score":100000,"visibility":1},{"name":"secret","score":100000,"max_score":100000,"visibility":4}]}}
+7344 ~0h robin report_check {"report":{"score":100000,"max_score":200000,"tests":[{"name":"open","score":100000,"max_score":100000,"visibility":1},{"name":"secret","max_score":100000,"visibility":4}]}}
+5267 +0h robin report_check {"report":{"score":40000,"max_score":200000,"tests":[{"name":"open","score":40000,"max_score":100000,"visibility":1},{"name":"secret","max_score":100000,"visibility":4}]}}
+9872 +0h robin report_check {"report":{"score":170000,"max_score":200000,"tests":[{"name":"open","score":70000,"max_score":100000,"visibility":1},{"name":"secret","score":100000,"max_score":100000,"visibility":4}]}}
+1907 ~0h ines rerun_checks {"assignment":"hw-loops","action":2,"reason":"fixed"}
