@@ -52,7 +52,9 @@ impl From<&ClientError> for Failure {
                 let _ = write!(message, "\n{}: {}", row.location, row.message);
             }
         }
-        Self { message, advice: error.advice(), reason: error.reason().to_owned(), transient: error.is_transient() }
+        // The advice on usage is about the command line.
+        let advice = if matches!(error, ClientError::Usage { .. }) { String::new() } else { error.advice() };
+        Self { message, advice, reason: error.reason().to_owned(), transient: error.is_transient() }
     }
 }
 

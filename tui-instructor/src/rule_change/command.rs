@@ -5,7 +5,7 @@
 
 use std::io::IsTerminal as _;
 
-use lectern_client::Call;
+use lectern_client::{Call, Code, Reason};
 use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
 use lectern_session::args::ScopeArg;
@@ -31,7 +31,7 @@ impl<Q: Call + RuleWrite + std::fmt::Debug + PartialEq> Change for Reviewed<Q> {
 }
 
 fn cancelled() -> Error {
-    Error::usage("you cancelled the change")
+    Error::refused(Code::Cancelled, Reason::Cancelled, "you cancelled the change")
 }
 
 /// Previews how a rule change affects grades, asks for confirmation if needed, and sends the request. Returns `None`

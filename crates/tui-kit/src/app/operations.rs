@@ -15,13 +15,21 @@ pub(crate) struct Operations<P: Program> {
     running: BTreeMap<RequestId, Started<P>>,
     /// The operations that wait for a confirmation dialog, by the dialog's id.
     held: BTreeMap<RequestId, Started<P>>,
-    /// The changes that got no answer, and so may or may not have been made.
-    undecided: Vec<(Option<ScreenId>, Operation<P>)>,
+    /// Each screen's latest change, until it is accepted or refused. An earlier one must not be resumed: a later
+    /// change may have undone it.
+    undecided: BTreeMap<Option<ScreenId>, Undecided<P>>,
+}
+
+struct Undecided<P: Program> {
+    request: RequestId,
+    operation: Operation<P>,
+    /// Whether the change got no answer, and so may or may not have been made.
+    is_lost: bool,
 }
 
 impl<P: Program> Default for Operations<P> {
     fn default() -> Self {
-        Self { running: BTreeMap::new(), held: BTreeMap::new(), undecided: Vec::new() }
+        Self { running: BTreeMap::new(), held: BTreeMap::new(), undecided: BTreeMap::new() }
     }
 }
 
@@ -34,21 +42,23 @@ impl<P: Program> Operations<P> {
     pub(super) fn close(&mut self, screen: ScreenId) {
         self.running.retain(|_, started| started.screen != Some(screen) || started.operation.is_change());
         self.held.retain(|_, started| started.screen != Some(screen));
-        self.undecided.retain(|(owner, _)| *owner != Some(screen));
+        self.undecided.remove(&Some(screen));
     }
 }
 
 impl<P: Program> UpdateOutput<P> {
     pub(crate) fn start(&mut self, mut started: Started<P>) {
         let Operations { running, undecided, .. } = &mut self.operations;
-        let is_earlier_try = |(screen, earlier): &(Option<ScreenId>, Operation<P>)| {
-            *screen == started.screen && earlier.is_same_change(&started.operation)
-        };
-        if let Some(at) = undecided.iter().position(is_earlier_try) {
-            started.operation = undecided.swap_remove(at).1;
-        }
         let request = RequestId(self.next_request);
         self.next_request += 1;
+        if started.operation.is_change() {
+            let is_earlier_try = |it: &Undecided<P>| it.is_lost && it.operation.is_same_change(&started.operation);
+            if let Some(earlier) = undecided.remove(&started.screen).filter(is_earlier_try) {
+                started.operation = earlier.operation;
+            }
+            undecided
+                .insert(started.screen, Undecided { request, operation: started.operation.clone(), is_lost: false });
+        }
         started.status.is_running.set(true);
         self.issued.push(Issued { to: started.screen, request, work: Work::Operation(started.operation.clone()) });
         running.insert(request, started);
@@ -76,8 +86,12 @@ impl<P: Program> App<P> {
         };
         status.is_running.set(false);
         let is_saved = operation.is_change() && answer.is_ok();
-        if operation.is_change() && answer.as_ref().is_err_and(|failure| failure.transient) {
-            self.out.operations.undecided.push((screen, operation));
+        let undecided = &mut self.out.operations.undecided;
+        if let Some(latest) = undecided.get_mut(&screen).filter(|latest| latest.request == request) {
+            latest.is_lost = answer.as_ref().is_err_and(|failure| failure.transient);
+            if !latest.is_lost {
+                undecided.remove(&screen);
+            }
         }
         let now_ms = self.now_ms();
         finish(answer, &mut Cx { model: &mut self.model, now_ms, screen, out: &mut self.out });

@@ -8,7 +8,7 @@
 //!
 //! The event loop does the rest. It reloads live queries after the events that they name, and asks for the password
 //! if the session has ended. It cancels a closed screen's queries, but finishes its changes and reports their failure.
-//! If a screen sends a change again whose outcome is unknown, the change is resumed and not repeated.
+//! If a screen sends its last change again while the outcome is unknown, the change is resumed and not repeated.
 
 mod erased;
 mod job;

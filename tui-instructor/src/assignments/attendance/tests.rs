@@ -35,6 +35,19 @@ fn can_mark_attendance_while_save_is_pending() {
     assert_eq!(marks.collect::<Vec<_>>(), [("ada", Presence::Present), ("bob", Presence::Absent)]);
 }
 
+/// With its first key, the last mark would get the stored answer, and the student would stay absent.
+#[test]
+fn lost_mark_is_not_resumed_after_another_mark() {
+    let (mut program, mut fake) = open();
+    program.keys("y");
+    program.answer_change::<v1::MarkAttendanceRequest>(Err(crate::tests::fake::unreachable_failure()));
+    keys(&mut program, &mut fake, "up n up y");
+    let marks: Vec<_> = program.operations().iter().filter(|it| it.is_change()).collect();
+    assert_eq!(marks.len(), 3);
+    assert_eq!(marks[0].get::<v1::MarkAttendanceRequest>(), marks[2].get());
+    assert_ne!(marks[0].key(), marks[2].key());
+}
+
 #[test]
 fn rest_present_spares_those_marked_absent() {
     let (mut program, mut fake) = open();

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use lectern_cli::account::revoked_note;
 use lectern_proto::v1;
 use lectern_text::zone;
 use lectern_tui_kit::action::{Action, Scope};
@@ -131,7 +132,10 @@ fn form(course: &str, new_code: Rc<RefCell<Option<NewCode>>>) -> FormScreen {
             max_uses: number(form, "uses"),
         };
         let new_code = Rc::clone(&new_code);
-        Ok(Job::change(Create(request), move |created, _| {
+        Ok(Job::change(Create(request), move |created, cx| {
+            if !created.revoked.is_empty() {
+                cx.toast(Tone::Plain, revoked_note(&created.revoked).trim());
+            }
             new_code.replace(Some(NewCode { text: created.response.code, is_copied: false }));
         }))
     })

@@ -15,7 +15,7 @@ use std::rc::Rc;
 use lectern_items::kind_name;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Change, Error, Query, Result, Session};
+use lectern_session::{Change, Query, Result, Session};
 
 use crate::rule_change;
 use crate::rule_change::{Answer, ConsentArgs, Question};
@@ -113,7 +113,7 @@ impl Update {
         if self.regrade || rule_change::user(consent, session).ask(Question::regrade(quizzes)).await? == Answer::Yes {
             return match rule_change::apply_all(regrades(&self.request, response), consent, false, session).await {
                 // On a screen, cancelling is an error. Here it only declines the regrade, since the question is saved.
-                Err(Error::Usage { .. }) if session.screen().is_some() => Ok(false),
+                Err(error) if error.has_reason(lectern_client::Reason::Cancelled) => Ok(false),
                 regraded => Ok(regraded?.is_some()),
             };
         }
