@@ -25,7 +25,8 @@ pub fn bind(policy: &GradingPolicy, outline: &Outline<'_>, occasion: Occasion) -
     // Pair the published work first, so that a draft can't take its partner away.
     let published = Outline { assignments: outline.published().collect(), ..outline.clone() };
     let published = compile(policy, &published, false);
-    outline.bindings.pairs.extend(pairs(&published));
+    let new_pairs = free_pairs(&published, &outline);
+    outline.bindings.pairs.extend(new_pairs);
     let program = compile(policy, &outline, false);
     let catalog = &program.catalog;
     let names = program.names.iter().filter_map(|(name, named)| {
@@ -85,6 +86,22 @@ fn pairs(program: &Program) -> Vec<BoundPair> {
         .iter()
         .map(|&(first, second)| BoundPair { first_id: id(first), second_id: id(second) })
         .collect()
+}
+
+/// Returns the pairs of `published` work, except where one of the two is already bound to a member of the other's group.
+/// That member may be a draft, and unpublishing it must not give its partner away.
+fn free_pairs(published: &Program, outline: &Outline<'_>) -> Vec<BoundPair> {
+    let catalog = Catalog::new(outline, false);
+    let group = |id: &str| catalog.assignments.iter().find(|it| it.id == id).map(|it| it.group);
+    let is_taken = |id: &str, other: &str| {
+        outline.bindings.pairs.iter().any(|bound| {
+            (bound.first_id == id && group(&bound.second_id) == group(other))
+                || (bound.second_id == id && group(&bound.first_id) == group(other))
+        })
+    };
+    let mut found = pairs(published);
+    found.retain(|it| !is_taken(&it.first_id, &it.second_id) && !is_taken(&it.second_id, &it.first_id));
+    found
 }
 
 /// Returns the possible orders of a group. The first is the bound one, with new members in the places of deleted ones.
