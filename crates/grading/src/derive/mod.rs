@@ -188,6 +188,14 @@ struct Spending {
     held: Vec<u32>,
 }
 
+/// What an assignment does when it is its turn to draw allowance units.
+#[derive(Clone, Copy, PartialEq)]
+enum Turn {
+    Reserve(u32),
+    ReserveForBest,
+    Decide,
+}
+
 /// Distributes the allowance units in `bank` among the assignments, in the order of submission. If `end` is given,
 /// stops before that submission, which is identified by its time and its index in `works`.
 fn spend_until(works: &[Work], bank: &Bank, end: Option<(i64, usize)>) -> Spending {
@@ -195,29 +203,39 @@ fn spend_until(works: &[Work], bank: &Bank, end: Option<(i64, usize)>) -> Spendi
     let mut held: Vec<u32> = works.iter().map(Work::reserved_units).collect();
     // Assignments take turns to draw allowance units, in the order of submission. Each assignment gets one turn that
     // decides its outcome. If the student resubmitted, each superseded late attempt adds an earlier turn, which only
-    // reserves units for the assignment.
+    // reserves units for the assignment. If the best attempt counts, that is what the best attempt so far would spend.
     let mut turns = Vec::new();
     for (at, work) in works.iter().enumerate() {
         work.spend(&mut bank, held[at]);
-        turns.extend(work.earlier_claims().into_iter().map(|(at_ms, units)| (Some(at_ms), at, Some(units))));
-        turns.push((work.spends_at_ms(), at, None));
+        turns.extend(work.earlier_claims().into_iter().map(|(at_ms, units)| (Some(at_ms), at, Turn::Reserve(units))));
+        let mut times = work.spending_times();
+        let last_ms = times.pop();
+        turns.extend(times.into_iter().map(|at_ms| (Some(at_ms), at, Turn::ReserveForBest)));
+        turns.push((last_ms, at, Turn::Decide));
     }
     turns.retain(|&(at_ms, at, _)| end.is_none_or(|(end_ms, position)| (at_ms, at) < (Some(end_ms), position)));
     turns.sort_by_key(|(at_ms, ..)| *at_ms);
     let mut outcomes = vec![Outcome::default(); works.len()];
-    for (_, at, claim) in turns {
+    for (position, &(at_ms, at, turn)) in turns.iter().enumerate() {
         let work = &works[at];
         let left = work.rule.allowance().and_then(|name| bank.get(name)).copied().unwrap_or(0);
         let available = left.saturating_add(held[at]);
-        let units = if let Some(claim) = claim {
-            claim.min(available)
-        } else {
-            outcomes[at] = work.outcome(available);
-            outcomes[at].units
+        let units = match turn {
+            Turn::Reserve(units) => units.min(available),
+            // No other work can take the units before the next turn, so skip the costly comparison.
+            Turn::ReserveForBest if turns.get(position + 1).is_some_and(|next| next.1 == at) => continue,
+            Turn::ReserveForBest => {
+                let attempts = work.attempts.iter().filter(|it| Some(it.submitted_ms) <= at_ms).copied().collect();
+                Work { attempts, ..work.clone() }.outcome(available).units
+            }
+            Turn::Decide => {
+                outcomes[at] = work.outcome(available);
+                outcomes[at].units
+            }
         };
         work.spend(&mut bank, units.saturating_sub(held[at]));
         held[at] = held[at].max(units);
-        if claim.is_none()
+        if turn == Turn::Decide
             && work.frees_unused_units
             && let Some(left) = work.rule.allowance().and_then(|name| bank.get_mut(name))
         {
@@ -334,9 +352,12 @@ impl Work {
         averaged.map(|it| self.own_units(it, available)).max().unwrap_or(0)
     }
 
+    fn is_waived(&self, attempt: &Attempt) -> bool {
+        self.given.filter(|given| given.attempt == attempt.number).map_or(attempt.waived, |given| given.waived)
+    }
+
     fn own_units(&self, attempt: &Attempt, available: u32) -> u32 {
-        let given = self.given.filter(|given| given.attempt == attempt.number);
-        if given.map_or(attempt.waived, |given| given.waived) {
+        if self.is_waived(attempt) {
             return 0;
         }
         let available = available.min(attempt.max_units.unwrap_or(u32::MAX));
@@ -353,10 +374,16 @@ impl Work {
         }
     }
 
-    /// Returns the submission time of the first late attempt that could count for the grade. Assignments receive
-    /// allowance units, such as late days, in the order of this time.
-    fn spends_at_ms(&self) -> Option<i64> {
-        self.candidates().iter().filter(|attempt| self.is_late(attempt)).map(|attempt| attempt.submitted_ms).min()
+    /// Returns the submission times of the late attempts that could count for the grade, in order. Assignments receive
+    /// allowance units, such as late days, at these times. Below feature level 11, the first attempt draws for all.
+    fn spending_times(&self) -> Vec<i64> {
+        let late = self.candidates().into_iter().filter(|attempt| self.is_late(attempt));
+        let mut times: Vec<i64> = late.map(|attempt| attempt.submitted_ms).collect();
+        times.sort_unstable();
+        if !self.frees_unused_units {
+            times.truncate(1);
+        }
+        times
     }
 
     /// Returns the submission time and the allowance units of each late attempt that was superseded by a resubmission.
@@ -416,7 +443,8 @@ impl Work {
         self.candidates().into_iter().max_by_key(|attempt| {
             let result = attempt.result.unwrap_or(Raw::Points(0));
             let (entered, units) = (result.points(self.possible), self.units(attempt, available));
-            let late_ms = if attempt.waived { 0 } else { self.late_ms(attempt) };
+            let is_waived = if self.frees_unused_units { self.is_waived(attempt) } else { attempt.waived };
+            let late_ms = if is_waived { 0 } else { self.late_ms(attempt) };
             let points = entered - self.rule.price(entered, self.possible, late_ms, units).deducted;
             // If the assignment is worth 0 points, all attempts tie on points. Compare their test percentages instead.
             let share = if self.possible == 0 { result.points(i64::from(u32::MAX)) } else { 0 };

@@ -48,6 +48,15 @@ fn resubmission_keeps_its_late_days() {
 }
 
 #[test]
+fn better_attempt_takes_no_late_days_from_earlier_work() {
+    let mut best = Work { selection: Selection::Best, results: Some(Source::Tests), given: None, ..work(&[1, 3]) };
+    best.frees_unused_units = true;
+    best.attempts[0].result = Some(Raw::Points(50 * POINT));
+    best.attempts[1].result = Some(Raw::Points(90 * POINT));
+    assert_eq!(results(&[best, work(&[2])], 3), [(70, 1), (90, 2)]);
+}
+
+#[test]
 fn spends_late_days_only_to_save_points() {
     let (survey, excused) = (Work { possible: 0, ..work(&[1]) }, Work { excused: true, ..work(&[1]) });
     let mut waived = work(&[1]);

@@ -11,7 +11,7 @@ use crate::records::allowances::Book;
 use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::{Cell, Row};
-use crate::records::{anonymous, dates, effective_attempt, late_rules, late_terms, lateness};
+use crate::records::{anonymous, dates, effective_attempt, late_rules, late_terms, lateness, team_dates};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
@@ -59,7 +59,9 @@ pub(crate) fn open_work(
         // A frozen grade gives up its units once another attempt is graded.
         let thaws = cell.frozen && !is_graded;
         if submission.is_none() || thaws || (cell.late_waived && !cell.posted) {
-            let user_ids = late_terms::submitters(view.store, assignment, user_id)?;
+            let members = late_terms::submitters(view.store, assignment, user_id)?;
+            let user_ids =
+                team_dates::without_finished(view.store, course, assignment, user_id, members, submitted_ms)?;
             let mut payers = late_terms::payers(view.store, &book, assignment, &rule.settings, &user_ids)?;
             let key = |user_id: &UserId| (rule.settings.allowance.clone(), user_id.to_string());
             for (payer, user_id) in payers.iter_mut().zip(&user_ids) {

@@ -297,7 +297,8 @@ pub(crate) fn co_authors(
 /// - They have no individual grade.
 /// - Below feature level 11, they are visible to the grader.
 /// - If they have left the course, they took part in the attempt, already have its grade, or left after the due date.
-/// - Their current grade is for this attempt, or the same submission counts for both students.
+/// - Their current grade is for this attempt, or the same submission counts for both students. From feature level 11,
+///   it is enough that this attempt counts for them.
 pub(crate) fn graded_with(
     store: &dyn Store,
     access: &CourseAccess,
@@ -313,9 +314,12 @@ pub(crate) fn graded_with(
         let graded = ((attempt > 0 || is_for_attempt) && levels::has_score_causes(store)?)
             || absence::left_after_due(store, assignment, &other)?
             || enrollment_matches(store, assignment.course_id(), &other, enrollment::is_graded_student)?;
+        let counts_for_them = attempt > 0
+            && levels::has_score_causes(store)?
+            && effective_attempt::attempt(store, assignment_id, &other)? == attempt;
         if !has_own
             && graded
-            && (is_for_attempt || same_submission_counts(store, assignment_id, user_id, &other)?)
+            && (is_for_attempt || counts_for_them || same_submission_counts(store, assignment_id, user_id, &other)?)
             && (store.feature_level()? >= levels::REACH || access.sees_user(store, &other)?)
         {
             members.push(other);

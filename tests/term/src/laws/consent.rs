@@ -3,8 +3,8 @@
 
 use lectern_lms::Table;
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{GradeRecord, RecalculationRecord};
 use lectern_proto::v1::RerunAction;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
@@ -42,6 +42,10 @@ fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             || is_new_attempt(event, change)
             || is_meant(event, change) == Some(true)
             || judge.except(
+                joins_consent(event, change),
+                "consent to a recalculation covers the late work that arrives while it runs",
+            )
+            || judge.except(
                 ends_missing(event, change),
                 "a score for missing work ends when the student checks in, even if the code gives less",
             )
@@ -72,6 +76,14 @@ fn has_consent(event: &Event<'_>, judge: &mut Judge<'_>, change: Difference) -> 
         // Consent to a change of other work doesn't cover a fall that was declined earlier.
         _ => step.consents() && (is_named || !event.unsettled.grade(change.cell).is_some_and(|it| it.frozen)),
     }
+}
+
+fn joins_consent(event: &Event<'_>, change: Difference) -> bool {
+    let running = event.unsettled.records::<RecalculationRecord>(Table::Recalculations, &[]);
+    matches!(event.step.body, Body::Submit(_))
+        && running.iter().any(|it| it.lower)
+        && !falls(event.unsettled.grade(change.cell), event.applied.grade(change.cell))
+        && event.applied.grade(change.cell).is_some_and(|it| it.frozen)
 }
 
 fn ends_missing(event: &Event<'_>, change: Difference) -> bool {

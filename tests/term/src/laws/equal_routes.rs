@@ -3,7 +3,6 @@
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{CountedRecord, MarkingRecord};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, Presence, SubmissionType};
 
@@ -11,7 +10,6 @@ use super::{Check, Event, Judge};
 use crate::book::{Cell, Origin};
 use crate::class::{DAY_MS, INSTRUCTOR, SECTIONS, TEAM_SET};
 use crate::client;
-use crate::story::Step;
 use crate::term::Term;
 
 pub(super) const CHECKS: &[Check] = &[
@@ -20,7 +18,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check::effect(40, "a submission by the staff or a teammate", submitting),
     Check::effect(100, "dates, sections and teams by another command", arranging),
     Check::effect(60, "consent now or later", consenting),
-    Check::effect(100, "two steps in the other order", reordering),
+    Check::effect(100, "two steps in the other order", super::reordering::compare),
     Check::always(6, "a typed 0 equals a 0 for missing work", typed_zero),
     Check::effect(100, "each attempt of a quiz pays for its own lateness", averaged_quiz),
     Check::always(5, "a student's extension and their section's", two_extensions),
@@ -40,8 +38,14 @@ fn recalculating(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         judge.expect(true, "", ());
         return None;
     };
+    let is_undo = match &event.step.body {
+        Body::RerunChecks(it) => it.action() == v1::RerunAction::Undo,
+        Body::ChangeGrades(it) => matches!(it.what, Some(What::Undo(_))),
+        _ => false,
+    };
     let is_hidden = event.after.differences(&fresh).iter().any(|it| {
-        it.old.is_some_and(|old| old.frozen && !old.posted) && event.before.grade(it.cell).is_some_and(|old| old.frozen)
+        it.old.is_some_and(|old| old.frozen && !old.posted)
+            && (is_undo || event.before.grade(it.cell).is_some_and(|old| old.frozen))
     });
     if judge.except(is_hidden, "recalculating thaws a frozen grade that is no longer posted") {
         return None;
@@ -207,180 +211,6 @@ fn consenting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
-/// Returns what a step states, if it states a fact outright. Two steps commute if they state different facts.
-///
-/// Other steps are relative to what they find: a curve to the scores, a postponement to the dates, a grade to the
-/// attempt that the grader saw.
-fn fact(step: &Step) -> Option<(&'static str, Option<&'static str>)> {
-    let kind = match &step.body {
-        Body::SetGrade(_)
-        | Body::GiveFeedback(_)
-        | Body::SetMarks(_)
-        | Body::Submit(_)
-        | Body::SubmitForStudent(_)
-        | Body::FinishQuizAttempt(_) => "work",
-        Body::UpdateAssignment(_) | Body::SetRubric(_) | Body::SetQuiz(_) | Body::SetOverride(_) => "settings",
-        Body::UpdateGradingPolicy(_)
-        | Body::UpdateAssignmentGroup(_)
-        | Body::GiveUnits(_)
-        | Body::RegradeItem(_)
-        | Body::ReportCheck(_) => step.name(),
-        _ => return None,
-    };
-    Some((kind, step.assignment()))
-}
-
-/// Returns true if a step scores a rubric with a number, or builds on a typed total. The meaning of both depends on
-/// the criteria's points.
-fn types_points(term: &Term, step: &Step) -> bool {
-    let Body::SetMarks(request) = &step.body else { return false };
-    let grade = client::cell(&request.assignment, &request.user).and_then(|cell| term.grade(cell));
-    grade.is_some_and(|it| it.origin == Origin::TypedTotal)
-        || request.marks.iter().any(|it| it.points.is_some())
-        || request.overall.as_ref().is_some_and(|it| it.adjustment != 0)
-}
-
-fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
-    let (start, first) = &**event.recent.last()?;
-    let second = event.step;
-    (fact(first)? != fact(second)?).then_some(())?;
-    start.differences(&event.after).first()?;
-    let mut names = [first.name(), second.name()];
-    names.sort_unstable();
-    let is_same_work = first.assignment() == second.assignment();
-    if judge.except(
-        names[0] == "report_check" && names[1].starts_with("submit"),
-        "an earlier attempt's result is shown only until the tests of the new one have run",
-    ) || judge.except(
-        is_same_work
-            && names.contains(&"set_rubric")
-            && [fact(first)?.0, fact(second)?.0].contains(&"work")
-            && !names.contains(&"set_marks"),
-        "an edited rubric rescores the totals and attempts that it finds",
-    ) {
-        return None;
-    }
-    if is_same_work
-        && names == ["set_marks", "set_rubric"]
-        && [first, second].into_iter().any(|it| types_points(start, it))
-    {
-        // 15 of 40 points and 15 of 60 are different facts. The law of bounds checks that they keep their share.
-        let assignment = first.assignment()?;
-        let scale = |term: &Term| {
-            let criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
-            Some(criteria.into_iter().map(|it| (it.key, it.points)).collect::<Vec<_>>())
-        };
-        (scale(start) == scale(&event.after)).then_some(())?;
-    }
-    // Both orders are played at one instant, so that the submission times are equal.
-    let halfway = [start.after_step(first)?, start.after_step(second)?];
-    let one = halfway[0].after_step(second)?.thawed()?;
-    let other = halfway[1].after_step(first)?.thawed()?;
-    let submits = names.iter().any(|it| it.starts_with("submit"));
-    for step in [first, second] {
-        if let Some((assignment, user)) = step.assignment().zip(step.students().pop()) {
-            let mut team = one.teammates(user).into_iter().map(|user| Cell { assignment, user });
-            let has_other = |cell| {
-                let switches = halfway.iter().any(|term| client::counted(term, cell) != client::counted(start, cell));
-                has_other_facts(judge, [&one, &other], cell, submits, switches)
-            };
-            (!team.any(has_other)).then_some(())?;
-        }
-    }
-    let replaces_typed = one.differences(&other).iter().filter_map(|it| it.old.zip(it.new)).any(|(old, new)| {
-        old.origin != new.origin && [old, new].iter().any(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal))
-    });
-    if judge.except(
-        (names == ["set_marks", "set_rubric"] && replaces_typed)
-            || scored_cells([first, second], &one, &other)
-                .into_iter()
-                .any(|cell| was_complete_halfway(cell, &halfway, [&one, &other])),
-        "rubric scores become the grade only if they complete the rubric of their time",
-    ) {
-        return None;
-    }
-    judge.same_scores(&names.join(" and "), &one, &other);
-    Some(())
-}
-
-/// Returns the work whose rubric the steps may score. A result of the tests names no student, so it stands for the
-/// rubric totals that only one of the two terms has.
-fn scored_cells(steps: [&Step; 2], one: &Term, other: &Term) -> Vec<Cell> {
-    let mut cells = Vec::new();
-    for step in steps {
-        match &step.body {
-            Body::SetMarks(request) => cells.extend(client::cell(&request.assignment, &request.user)),
-            Body::ReportCheck(_) if steps.iter().any(|it| matches!(it.body, Body::SetRubric(_))) => {
-                for change in one.differences(other) {
-                    let [old, new] = [change.old, change.new]
-                        .map(|it| it.filter(|it| it.origin == Origin::Rubric).map(|it| it.attempt));
-                    cells.extend((old != new).then_some(change.cell));
-                }
-            }
-            _ => {}
-        }
-    }
-    cells
-}
-
-/// Returns true if the rubric of `cell` was complete between two steps, and is incomplete after both. For
-/// example, the second step adds a criterion, or clears a score that the tests gave.
-fn was_complete_halfway(cell: Cell, halfway: &[Term; 2], ends: [&Term; 2]) -> bool {
-    let is_complete = |term: &Term| {
-        let user = client::alias(term, cell);
-        Some(read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user })?.marking?.complete)
-    };
-    halfway.iter().filter(|term| is_complete(term) == Some(true)).count() == 1
-        && ends.into_iter().all(|term| is_complete(term) == Some(false))
-}
-
-/// Returns true if the order of two steps decided what was submitted or graded. `switches` says whether one of them
-/// makes another attempt count.
-fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, submits: bool, switches: bool) -> bool {
-    let held = |term: &Term| {
-        let choice = term.records_of::<CountedRecord>(lectern_lms::Table::Counted, cell).pop();
-        choice.filter(|it| it.chosen_by() == v1::ChosenBy::Posting).map(|it| it.attempt)
-    };
-    let receipts = |term: &Term| {
-        term.attempts(cell)
-            .into_iter()
-            .map(|it| {
-                (
-                    it.member_user_ids,
-                    it.late,
-                    it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms).filter(|_| it.late),
-                )
-            })
-            .collect::<Vec<_>>()
-    };
-    let seen = |term: &Term| {
-        let edits = |it: &MarkingRecord| {
-            let by_people = it.marks.iter().filter(|mark| !mark.grader_user_id.is_empty());
-            (it.attempt, it.overall_revision, by_people.map(|mark| mark.marked_at_ms).max())
-        };
-        let markings: Vec<_> = term.records_of(lectern_lms::Table::Markings, cell).iter().map(edits).collect();
-        let grade =
-            term.grade(cell).filter(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal | Origin::Rubric));
-        (grade.map(|it| it.attempt), markings)
-    };
-    judge.except(
-        receipts(one) != receipts(other),
-        "a receipt keeps the team, the due date and the acceptance of its time",
-    ) || judge.except(
-        held(one).is_some() != held(other).is_some(),
-        "once a grade is posted, a new attempt counts only if the staff enter or choose it",
-    ) || judge.except(
-        submits && switches && held(one) != held(other),
-        "a new attempt after a posted grade fixes the attempt that counted at the time",
-    ) || judge.except(switches && seen(one) != seen(other), "a grader scores the attempt that counted at the time")
-        || judge.except(
-            submits
-                && one.attempts(cell).iter().all(|it| it.late)
-                && client::counted(one, cell) != client::counted(other, cell),
-            "a later extension doesn't bring back a late attempt that the student has replaced",
-        )
-}
-
 fn typed_zero(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let user = event.student(judge).filter(|_| !term.policy().columns.is_empty())?;
@@ -463,7 +293,8 @@ fn make_up(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         && ours.sections != theirs.sections
         && !term.shows(user, other)
         && [own, other].into_iter().all(|assignment| term.grade(Cell { assignment, user }).is_none());
-    (is_pair && term.work_of(user).contains(&Cell { assignment: own, user })).then_some(())?;
+    let is_excused = client::extension(&term, other, user, "").and_then(|it| it.settings).is_some_and(|it| it.excused);
+    (is_pair && !is_excused && term.work_of(user).contains(&Cell { assignment: own, user })).then_some(())?;
     let settings = message!(OverrideSettings { excused: true });
     let excused = term.with(command!(SetOverride { assignment: own, user, settings, reason: "ill" }))?;
     let points = |term: &Term, assignment| {

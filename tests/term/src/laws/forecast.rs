@@ -32,18 +32,18 @@ fn play_out(term: &Term, cells: &[Cell], percent: u32) -> Option<Term> {
     })
 }
 
-/// Returns true if a true forecast would reveal an unposted score: which attempt of a quiz counts, or a curve.
+/// Returns true if a true forecast would reveal an unposted score: which attempt of a quiz counts, a curve or a waiver.
 fn depends_on_secret(term: &Term, cells: &[Cell], judge: &mut Judge<'_>) -> bool {
     let is_hidden = |cell: &Cell| {
         let quiz = read!(term, INSTRUCTOR, get_quiz { assignment: cell.assignment }).and_then(|it| it.quiz?.settings);
         let earlier_counts = quiz.zip(term.attempts(*cell).pop()).is_some_and(|(quiz, last)| {
             last.attempt != client::counted(term, *cell) || (last.attempt > 1 && quiz.keep() == v1::KeepScore::Average)
         });
-        term.grade(*cell).map_or(earlier_counts, |it| !it.posted && (earlier_counts || it.frozen))
+        term.grade(*cell).map_or(earlier_counts, |it| !it.posted && (earlier_counts || it.frozen || it.waived))
     };
     judge.except(
         cells.iter().any(is_hidden),
-        "a forecast doesn't reveal an unposted curve, or which attempts of a hidden quiz count",
+        "a forecast doesn't reveal an unposted curve or waiver, or which attempts of a hidden quiz count",
     )
 }
 

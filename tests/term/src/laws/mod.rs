@@ -15,6 +15,7 @@ mod origin;
 mod preview;
 mod quiz_detours;
 mod reach;
+mod reordering;
 mod repetition;
 mod round_trip;
 mod score_detours;

@@ -6,6 +6,7 @@ use lectern_lms::prelude::*;
 use lectern_proto::internal::v1::command::Body;
 
 use super::{Check, Event, Judge};
+use crate::book::{Grade, Origin};
 use crate::class::{self, ADMIN, INSTRUCTOR, LIMITED_TA, Name, OUTSIDERS, RUNNER, STUDENTS, TA};
 use crate::term::Term;
 
@@ -104,7 +105,15 @@ fn stays_within_reach(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, after
         let is_untouched = tables.is_empty()
             && (!changes_rules
                 || course_of(before, user, step.assignment()) == course_of(after, user, step.assignment()));
+        let has_problem = |term: &Term| term.total(user).is_some_and(|it| it.has_problem);
         let is_allowed = is_untouched
+            || judge.except(
+                tables.is_empty()
+                    && step.assignment().is_some_and(|it| !after.shows(user, it))
+                    && !has_problem(before)
+                    && has_problem(after),
+                "a formula reports a problem while a student has none of a list's published work",
+            )
             || judge.except(
                 who == LIMITED_TA
                     && matches!(step.body, Body::MarkAttendance(_))
@@ -139,8 +148,10 @@ fn is_team_effect(before: &Term, after: &Term, user: Name, tables: &[Table]) -> 
                 | Table::TeamsByMember
         )
     };
+    // A score for missing work ends with the team's submission, even if a curve changed it for one member.
+    let is_individual = |grade: Grade| grade.own && grade.origin != Origin::Missing;
     let mut individual = before.differences(after).into_iter().filter(|it| {
-        it.cell.user == user && (!after.is_team_work(it.cell.assignment) || it.old.is_some_and(|old| old.own))
+        it.cell.user == user && (!after.is_team_work(it.cell.assignment) || it.old.is_some_and(is_individual))
     });
     !tables.iter().any(is_personal)
         && individual.all(|it| it.old.map(|old| old.entered) == it.new.map(|new| new.entered))

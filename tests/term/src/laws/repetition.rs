@@ -1,7 +1,7 @@
 //! A retry with the same key changes nothing. Refusals and batch sizes change nothing. Undo restores.
 
 use lectern_lms::Table;
-use lectern_proto::internal::v1::{GradeRecord, OverrideRecord, command::Body};
+use lectern_proto::internal::v1::{GradeRecord, MarkingRecord, OverrideRecord, command::Body};
 use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
 
 use super::{Check, Event, Judge};
@@ -81,15 +81,29 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     judge.expect(restored.is_some(), "refused", event.step.name());
     let restored = restored?;
-    (!super::origin::awaits_rubric(judge, &event.before, &restored)).then_some(())?;
+    let thaws_other_work = event.before.differences(&event.after).iter().any(|it| {
+        Some(it.cell.assignment) != event.step.assignment()
+            && it.old.zip(it.new).is_some_and(|(old, new)| old.frozen && !new.frozen)
+    });
+    let brings_results = matches!(event.step.body, Body::ChangeGrades(_))
+        && event.before.differences(&restored).iter().any(|it| {
+            let marks = |term: &Term| term.records_of::<MarkingRecord>(Table::Markings, it.cell).len();
+            it.new.is_some_and(|new| new.origin == Origin::Rubric) && marks(&event.after) < marks(&restored)
+        });
+    if super::origin::awaits_rubric(judge, &event.before, &restored)
+        || judge.except(brings_results, "an undo fills a rubric with test results that are older than the rubric")
+        || judge.except(thaws_other_work, "work that freed late days have thawed follows the rules after an undo too")
+    {
+        return None;
+    }
     judge.same_scores(event.step.name(), &event.before, &restored);
     for change in event.before.differences(&restored).iter().filter(|it| !it.changes_score()) {
         let [old, new] = [change.old?, change.new?].map(|it| (it.origin, it.entered, it.waived, it.own));
         let is_imported = restored.records_of::<GradeRecord>(Table::Grades, change.cell).iter().any(|it| it.from_file);
         let holds = old == new
             || judge.except(
-                is_imported && new == (old.0, old.1, old.2, false),
-                "an imported score is the team's again once an undo makes the members' scores equal",
+                is_imported && new == (old.0, old.1, old.2, new.3),
+                "after an undo, an imported score is the team's if the members' scores are equal",
             );
         judge.expect(holds, &format!("{}, facts", event.step.name()), change);
     }
@@ -156,7 +170,17 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_away = before.differences(after).iter().any(|it| {
         it.old.is_some_and(|old| old.origin == Origin::Missing) && it.new.is_none() && !after.is_enrolled(it.cell.user)
     });
+    let ends_attempt =
+        before.differences(after).iter().any(|it| after.attempts(it.cell).len() > before.attempts(it.cell).len());
+    let awaits_tests = before.differences(&restored).iter().any(|it| {
+        it.old.is_none()
+            && it
+                .new
+                .is_some_and(|new| new.origin == Origin::Tests && new.attempt != client::counted(&restored, it.cell))
+    });
     if ends_bulk_score(event, judge)
+        || judge.except(awaits_tests, "another attempt's result is shown until the tests of the counted one have run")
+        || judge.except(ends_attempt, "closing a quiz ends its running attempts, and opening it doesn't resume them")
         || judge.except(is_away, "a student who has left gets the score for missing work on their return")
     {
         return None;

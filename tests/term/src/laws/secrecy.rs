@@ -36,6 +36,7 @@ fn compare(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, terms: [&Term; 2
 
 fn is_excepted(judge: &mut Judge<'_>, path: &str) -> bool {
     judge.except(path.ends_with(".used_bytes"), "all staff see how much of the course's storage is used")
+        || judge.except(path.ends_with("check.before"), "a student sees how many checks wait before their own")
         || judge.except(
             path.ends_with(".waits_for_marking"),
             "a student sees that an essay has been read, without its score",
@@ -103,6 +104,10 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 || changes.iter().any(|it| it.cell.assignment != assignment)
                 || !before.tables.differences(&after.tables, lectern_lms::Table::Submissions).is_empty()),
         "a waiver or a retake changes the units for late work at once, because the late warning must be true",
+    ) || judge.except(
+        changes.iter().any(|it| it.old.zip(it.new).is_some_and(|(old, new)| old.frozen && old.attempt != new.attempt))
+            && balances(before) != balances(after),
+        "a frozen grade gives up its late days once another attempt is graded",
     ) {
         return None;
     }
@@ -150,13 +155,14 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let policy = term.policy();
     let mut formulas = policy.columns.iter().map(|it| &it.formula).chain(policy.results.iter().map(|it| &it.condition));
     let group = term.groups().into_iter().find(|it| it.group_id == settings.group);
-    let by_position = group.map(|it| format!("{} * [", it.slug));
-    let is_named = formulas
-        .any(|formula| formula.contains(assignment) || by_position.as_ref().is_some_and(|it| formula.contains(it)));
+    let uses =
+        group.map(|it| [format!("{} * [", it.slug), format!("({}, ", it.slug), format!("(homework, {}", it.slug)]);
+    let is_named =
+        formulas.any(|formula| formula.contains(assignment) || uses.iter().flatten().any(|it| formula.contains(it)));
     if let Some(who) = STUDENTS.into_iter().find(is_removed).filter(|_| is_new && settings.published)
         && !judge.except(
             is_named,
-            "a formula that names an assignment or weights it by position shows a former student that it was published",
+            "a formula that names, pairs or weights an assignment shows a former student that it was published",
         )
     {
         compare(event, judge, who, [&event.before, term], |_| true);
@@ -253,7 +259,11 @@ fn hidden_material(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 report.score = report.tests[0].score + score;
                 before.after(step.who, Body::ReportCheck(request)).filter(|it| is_hidden(it, cell))
             });
-            compare(event, judge, cell.user, [&one?, &other?], |_| true);
+            let [one, other] = [one?, other?];
+            let is_other_best = client::counted(&one, cell) != client::counted(&other, cell);
+            if !judge.except(is_other_best, "if the best attempt counts, the student sees which one that is") {
+                compare(event, judge, cell.user, [&one, &other], |_| true);
+            }
         }
         Body::FinishQuizAttempt(_) => {
             let cell = event.cell().filter(|it| {

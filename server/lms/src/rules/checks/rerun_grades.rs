@@ -1,11 +1,12 @@
 //! Updates a student's grade when a rerun is applied or undone.
 //!
 //! The earlier result normally gives the earlier grade again. A grade doesn't follow from that result if it is frozen,
-//! for another attempt, or the total of a rubric that was removed, so it is then saved.
+//! for another attempt, or older than the adding or removal of a rubric, so it is then saved.
 
 use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, GradeRecord};
 
 use crate::access::context::Tx;
+use crate::records::origin::Origin;
 use crate::records::{effective_attempt, grade};
 use crate::rules::checks::scores::{self, Occasion};
 use crate::rules::settle::{self, Cause};
@@ -25,8 +26,11 @@ pub(super) fn apply(
     let before = grade::grade(&*tx.store, assignment.id(), user_id)?;
     let counted = effective_attempt::attempt(&*tx.store, assignment.id(), user_id)?;
     let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
-    let lost_rubric = |grade: &GradeRecord| grade.by_rubric && !assignment.rubric;
-    let before = before.filter(|it| has_causes && (it.frozen.is_some() || it.attempt != counted || lost_rubric(it)));
+    let has_other_rubric = |grade: &GradeRecord| {
+        if assignment.rubric { Origin::of(grade) == Origin::Tests } else { grade.by_rubric }
+    };
+    let before =
+        before.filter(|it| has_causes && (it.frozen.is_some() || it.attempt != counted || has_other_rubric(it)));
     let saved = saved_grades::save(tx, before.as_ref())?;
     scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
     let after = grade::grade(&*tx.store, assignment.id(), user_id)?;

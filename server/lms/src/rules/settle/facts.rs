@@ -173,7 +173,7 @@ impl<'a> Facts<'a> {
             excused: cell.excused || audience::is_exempt(store, assignment, user_id)?,
             points_for_submitting: assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting),
             frees_unused_units: store.feature_level()? >= levels::TRUE_BALANCES,
-            given: facts.given_score(store, user_id)?,
+            given: facts.given_score(store, rules, user_id)?,
             ..Work::default()
         };
         facts.add_attempts(store, rules, user_id, &mut work)?;
@@ -283,7 +283,7 @@ impl<'a> Facts<'a> {
 
     /// Returns the score that a person or the tests gave. Ignores automatic scores (e.g. for missing work), because
     /// they are outputs of the derivation, not inputs.
-    fn given_score(&self, store: &dyn Store, user_id: &UserId) -> StoreResult<Option<Given>> {
+    fn given_score(&self, store: &dyn Store, rules: &Rules<'_>, user_id: &UserId) -> StoreResult<Option<Given>> {
         let Some(grade) = self.record().filter(|grade| !grade.automatic) else { return Ok(None) };
         let source = self.source(grade);
         let share = match source {
@@ -291,7 +291,11 @@ impl<'a> Facts<'a> {
             _ => None,
         };
         let rubric_score = grade.frozen.filter(|_| self.given.is_none()).and_then(|frozen| frozen.rubric_score);
-        let points = Raw::Points(rubric_score.unwrap_or(grade.entered_score));
+        // A score of the tests keeps its share even if their result is no longer used, as after a rubric was added.
+        let former = grade.points_possible.filter(|_| source == Source::Tests && rules.has_causes);
+        let scaled =
+            former.and_then(|former| points::share(grade.entered_score, former, points_possible(self.assignment)));
+        let points = Raw::Points(rubric_score.or(scaled).unwrap_or(grade.entered_score));
         let raw = share.map_or(points, |(score, total)| Raw::Share(score, total));
         Ok(Some(Given { source, attempt: grade.attempt, raw, waived: grade.late_waived }))
     }

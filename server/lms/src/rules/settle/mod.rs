@@ -58,8 +58,12 @@ pub(crate) fn enter(
     cause: Cause,
 ) -> Result<GradeRecord> {
     let user_id = record.user_id().to_owned();
+    let is_retake = assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
+    let is_charged = is_retake
+        && tx.context.feature_level >= levels::SCORE_CAUSES
+        && grade::grade(&*tx.store, assignment.id(), &user_id)?.is_some_and(|it| it.by_rubric && !cause.is_person());
     settle_one(tx, course, assignment, &user_id, &Trigger::Given(&record, cause))?;
-    if assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some()) {
+    if is_retake && !is_charged {
         // Scoring a retake that has no submission (e.g. one on paper) charges its cost to the student's allowance, such
         // as tokens. Fewer tokens are then left to pay for late work, so recalculate the grades again.
         settle_one(tx, course, assignment, &user_id, &Trigger::Refresh)?;
@@ -225,7 +229,7 @@ pub(crate) fn units_for_new_attempt(
     user_id: &UserId,
 ) -> Result<Option<u32>> {
     let cell = Row::read(view.store, course.id(), user_id)?.cell(assignment.number);
-    let moves_units = (cell.frozen && cell.late_days > 0) || (cell.late && cell.late_waived);
+    let moves_units = (cell.frozen && (cell.late || cell.late_days > 0)) || (cell.late && cell.late_waived);
     if !moves_units || !levels::has_score_causes(view.store)? {
         return Ok(None);
     }

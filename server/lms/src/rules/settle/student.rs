@@ -282,7 +282,8 @@ impl<'a> Student<'a> {
             return Some(stored);
         }
         let scale = |score| points::share(score, self.former_points[at], self.works[at].possible).unwrap_or(score);
-        Some(Score { entered: scale(stored.entered), deducted: scale(stored.deducted), ..stored })
+        let max = if self.keeps_share(at) { grade::max_score(self.cells[at].assignment) } else { i64::MAX };
+        Some(Score { entered: scale(stored.entered).min(max), deducted: scale(stored.deducted).min(max), ..stored })
     }
 
     /// Explains the stored score of the assignment with this number.
@@ -322,6 +323,11 @@ fn guard(rules: &Rules<'_>, facts: &Facts<'_>, work: &Work, trigger: &Trigger<'_
         Trigger::Given(..) if is_target => {
             let is_protected = (grade.posted || grade.frozen.is_some()) && cause != Cause::Undo;
             if is_protected && rules.has_causes { Guard::Rescored } else { Guard::Free }
+        }
+        Trigger::Work { replace_person: true, cause: Cause::Grader }
+            if is_target && rules.has_causes && grade.frozen.is_some() =>
+        {
+            Guard::Rescored
         }
         Trigger::Work { .. } if is_target && (grade.automatic || work.given.is_none()) => posted(cause),
         Trigger::Rules(RuleChange { lower_since, unfreeze, .. }) => {

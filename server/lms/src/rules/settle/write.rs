@@ -349,7 +349,8 @@ impl<'a> Writer<'_, 'a> {
         };
         let Some(before) = self.facts.grade.as_ref().filter(is_same_grade) else {
             let feedback = feedback.or_else(|| self.comment(tx)).cloned().unwrap_or_default();
-            return Ok(priced(self.automatic_record(tx, score.source, feedback)?));
+            let frozen = self.work.frozen.and(self.facts.grade.as_ref()).map(|before| frozen_mark(tx, before));
+            return Ok(GradeRecord { frozen, ..priced(self.automatic_record(tx, score.source, feedback)?) });
         };
         let mut after = priced(before.clone());
         if self.work.frozen.is_some() {

@@ -152,7 +152,7 @@ pub(crate) fn write(
     if before.is_some_and(|before| before.extra_time_percent != after.extra_time_percent) {
         on_extra_time_changed(tx, after.course_id(), &student)?;
     }
-    if before.is_some_and(|before| enrollment::graded_status_changed(before, after)) {
+    if before.is_some_and(|before| enrollment::leaves_or_returns(before, after, tx.context.feature_level)) {
         on_membership_changed(tx, after.course_id(), &student)?;
     }
     Ok(())

@@ -388,7 +388,7 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan) -> Result<()> {
         enrollments::write_record(tx, member.before.as_ref(), &after, &trail::roster_imported())?;
         if let Some(before) = &member.before {
             moved |= enrollments::sections_differ(before, &after);
-            if enrollment::graded_status_changed(before, &after) {
+            if enrollment::leaves_or_returns(before, &after, tx.context.feature_level) {
                 came_or_left.insert(after.user_id().to_owned());
             }
         }
