@@ -1,6 +1,6 @@
 //! Delivers change events to watchers. Holds a ring buffer of recent events and this node's applied index.
 
-use std::collections::{HashSet, VecDeque};
+use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use lectern_lms::Event;
@@ -18,14 +18,49 @@ pub(crate) struct Events {
     wakers: Wakers,
 }
 
+#[derive(Default)]
 struct Ring {
     events: VecDeque<Arc<Event>>,
+    /// The sequence numbers of each topic's events, so that a watcher doesn't look at other people's events.
+    by_topic: HashMap<Topic, VecDeque<u64>>,
     /// The sequence number of `events[0]`. Events are numbered consecutively.
     first_number: u64,
     /// The ring holds all events from log entries after this index.
     complete_after_index: u64,
     /// The number of events since all watchers were woken.
     since_all_woke: usize,
+}
+
+impl Ring {
+    fn end(&self) -> u64 {
+        self.first_number + self.events.len() as u64
+    }
+
+    fn push(&mut self, event: Event) {
+        let number = self.end();
+        for topic in Topic::of_event(&event) {
+            self.by_topic.entry(topic).or_default().push_back(number);
+        }
+        self.events.push_back(Arc::new(event));
+    }
+
+    fn drop_oldest(&mut self) {
+        let Some(dropped) = self.events.pop_front() else { return };
+        for topic in Topic::of_event(&dropped) {
+            if self.by_topic.get_mut(&topic).is_some_and(|numbers| numbers.pop_front().is_some() && numbers.is_empty())
+            {
+                self.by_topic.remove(&topic);
+            }
+        }
+        self.first_number += 1;
+        self.complete_after_index = dropped.index;
+    }
+
+    /// Returns the sequence number of the first event from `number` on that has one of `topics`.
+    fn next_for(&self, topics: &[Topic], number: u64) -> Option<u64> {
+        let lists = topics.iter().filter_map(|topic| self.by_topic.get(topic));
+        lists.filter_map(|numbers| numbers.get(numbers.partition_point(|other| *other < number))).copied().min()
+    }
 }
 
 /// A message to a subscriber.
@@ -40,7 +75,7 @@ pub enum Feed {
 impl Events {
     /// Creates an empty ring for a state that has applied the log up to `applied`.
     pub(crate) fn new(applied: u64, capacity: usize) -> Self {
-        let ring = Ring { events: VecDeque::new(), first_number: 0, complete_after_index: applied, since_all_woke: 0 };
+        let ring = Ring { complete_after_index: applied, ..Ring::default() };
         Self { ring: Mutex::new(ring), applied: watch::Sender::new(applied), capacity, wakers: Wakers::default() }
     }
 
@@ -55,12 +90,11 @@ impl Events {
                 ring.since_all_woke = 0;
                 topics.insert(Topic::Everybody);
             }
-            ring.events.extend(events.into_iter().map(Arc::new));
-            while ring.events.len() > self.capacity
-                && let Some(dropped) = ring.events.pop_front()
-            {
-                ring.first_number += 1;
-                ring.complete_after_index = dropped.index;
+            for event in events {
+                ring.push(event);
+            }
+            while ring.events.len() > self.capacity {
+                ring.drop_oldest();
             }
         }
         self.applied.send_replace(applied);
@@ -75,6 +109,7 @@ impl Events {
             // Skip one sequence number, so that up-to-date subscribers also see a gap.
             ring.first_number += ring.events.len() as u64 + 1;
             ring.events.clear();
+            ring.by_topic.clear();
             ring.complete_after_index = applied;
         }
         self.applied.send_replace(applied);
@@ -98,17 +133,16 @@ pub struct Subscription {
     after_index: u64,
     /// The sequence number of the next event. `None` until `after_index` has been located in the ring.
     next_number: Option<u64>,
+    /// The log index of the newest event when the subscription last found nothing more to deliver.
+    passed_index: u64,
 }
 
 impl Subscription {
     /// Subscribes to events after log index `after_index`. If `after_index` is 0, only future events are delivered.
     pub(crate) fn new(events: Arc<Events>, after_index: u64) -> Self {
         let applied = events.applied();
-        let next_number = (after_index == 0).then(|| {
-            let ring = events.lock();
-            ring.first_number + ring.events.len() as u64
-        });
-        Self { events, applied, after_index, next_number }
+        let next_number = (after_index == 0).then(|| events.lock().end());
+        Self { events, applied, after_index, next_number, passed_index: 0 }
     }
 
     /// Waits for the next event, or returns `None` if the node has shut down. Delivers nothing until this node has
@@ -116,7 +150,7 @@ impl Subscription {
     pub async fn next(&mut self) -> Option<Feed> {
         loop {
             self.applied.mark_unchanged();
-            if let Some(feed) = self.try_next() {
+            if let Some(feed) = self.try_next(&[Topic::Everybody, Topic::Admins]) {
                 return Some(feed);
             }
             self.applied.changed().await.ok()?;
@@ -128,8 +162,13 @@ impl Subscription {
         self.events.wakers.register(topics)
     }
 
-    /// Returns the next event if it is already there.
-    pub(crate) fn try_next(&mut self) -> Option<Feed> {
+    /// Returns a log index up to which all events were delivered or belong to other topics.
+    pub(crate) fn passed_index(&self) -> u64 {
+        self.passed_index
+    }
+
+    /// Returns the next event for one of `topics` if it is already there. Passes over all others.
+    pub(crate) fn try_next(&mut self, topics: &[Topic]) -> Option<Feed> {
         let applied = *self.applied.borrow();
         if applied < self.after_index {
             return None;
@@ -138,7 +177,7 @@ impl Subscription {
         // Events enter the ring before `applied` is updated, so the newest event may be ahead of `applied`. A resync
         // skips all events in the ring, so the resync's index must be at least the newest event's index.
         let applied = ring.events.back().map_or(applied, |newest| applied.max(newest.index));
-        let end = ring.first_number + ring.events.len() as u64;
+        let end = ring.end();
         let next = match self.next_number {
             Some(next) => next,
             None if self.after_index < ring.complete_after_index => {
@@ -151,7 +190,11 @@ impl Subscription {
             self.next_number = Some(end);
             return Some(Feed::Resync(applied));
         }
-        self.next_number = Some(next);
+        let Some(next) = ring.next_for(topics, next) else {
+            self.next_number = Some(end);
+            self.passed_index = ring.events.back().map_or(0, |newest| newest.index);
+            return None;
+        };
         let offset = usize::try_from(next - ring.first_number).expect("the ring offset fits in usize");
         let event = ring.events.get(offset)?.clone();
         self.next_number = Some(next + 1);
@@ -192,6 +235,19 @@ mod tests {
         assert_eq!(next_index(&mut subscription).await, 12);
         events.publish(vec![event(14)], 14);
         assert_eq!(next_index(&mut subscription).await, 14);
+    }
+
+    #[test]
+    fn passes_over_other_topics_and_forgets_dropped_events() {
+        let of_user = |index, user: &str| Event { audience: Audience::User(user.into()), ..event(index) };
+        let (events, ada) = (Arc::new(Events::new(10, 3)), [Topic::User("ada".into())]);
+        let mut subscription = Subscription::new(events.clone(), 10);
+        events.publish(vec![of_user(11, "bob"), of_user(12, "ada"), of_user(13, "bob")], 13);
+        assert_eq!(subscription.try_next(&ada), Some(Feed::Event(Arc::new(of_user(12, "ada")))));
+        assert_eq!((subscription.try_next(&ada), subscription.passed_index()), (None, 13));
+        events.publish(vec![event(14), event(15), event(16)], 16);
+        assert_eq!(subscription.try_next(&ada), None);
+        assert_eq!(events.lock().by_topic.keys().collect::<Vec<_>>(), [&Topic::Admins]);
     }
 
     #[tokio::test]

@@ -126,10 +126,6 @@ impl Watcher {
         Ok(())
     }
 
-    fn may_concern(&self, event: &Event) -> bool {
-        self.waker.topics().iter().any(|topic| topic.covers(event))
-    }
-
     /// Sends one batch of the queued events. Returns true if more may be queued that no waking announces.
     async fn send_batch(
         &mut self,
@@ -137,27 +133,23 @@ impl Watcher {
         out: &StreamSender<WatchEvent>,
     ) -> Result<bool, StreamError> {
         let mut batch = Vec::new();
-        let mut resync = None;
-        while batch.len() < BATCH_SIZE && resync.is_none() {
-            match events.try_next() {
-                Some(Feed::Event(event)) => batch.push(event),
-                Some(Feed::Resync(index)) => resync = Some(index),
-                None => break,
+        let (mut resync, mut has_new_topics, mut is_drained) = (None, false, false);
+        while batch.len() < BATCH_SIZE && !has_new_topics && !is_drained {
+            match events.try_next(self.waker.topics()) {
+                Some(Feed::Event(event)) => {
+                    has_new_topics = matches!(event.kind, EventKind::Enrollment | EventKind::Account);
+                    batch.push(event);
+                }
+                Some(Feed::Resync(index)) => (resync, has_new_topics) = (Some(index), true),
+                None => is_drained = true,
             }
         }
-        let mut about_people =
-            batch.iter().filter(|event| matches!(event.kind, EventKind::Enrollment | EventKind::Account));
-        let has_new_topics = resync.is_some() || about_people.any(|event| self.may_concern(event));
         if has_new_topics {
             self.refresh_topics().await?;
         }
-        let is_full = batch.len() == BATCH_SIZE;
-        if let Some(last) = batch.last() {
-            // The events of a log entry arrive together, so only a full batch can end partway through an entry. For a
-            // full batch, don't count the last entry as delivered.
-            self.last_index = if is_full { last.index.saturating_sub(1).max(self.last_index) } else { last.index };
-        }
-        batch.retain(|event| self.may_concern(event));
+        // A batch that ends early may end partway through the events of a log entry, so that entry isn't complete.
+        let before_last = batch.last().map_or(0, |last| last.index.saturating_sub(1));
+        self.last_index = self.last_index.max(if is_drained { events.passed_index() } else { before_last });
         for event in self.filter_visible(batch).await? {
             out.send(event).await?;
         }
@@ -165,7 +157,7 @@ impl Watcher {
             self.last_index = index;
             out.send(self.control_event(EventKind::Resync)).await?;
         }
-        Ok(is_full || has_new_topics)
+        Ok(!is_drained)
     }
 
     /// Returns the events that the token's owner may currently see. Fails if the token is no longer valid.

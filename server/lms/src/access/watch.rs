@@ -54,20 +54,6 @@ impl Topic {
             Audience::Admins => vec![Self::Admins],
         }
     }
-
-    /// Returns false if belonging to this topic is no reason to see the event.
-    pub fn covers(&self, event: &Event) -> bool {
-        match (self, &event.audience) {
-            (Self::Admins, _) => true,
-            (Self::Everybody, Audience::Course) => event.kind == EventKind::Enrollment,
-            (
-                Self::User(id),
-                Audience::User(user) | Audience::UserAndStaff(user) | Audience::Case { author: user, .. },
-            ) => id == user,
-            (Self::Course(id), Audience::Course) | (Self::Staff(id), _) => *id == event.course_id,
-            _ => false,
-        }
-    }
 }
 
 /// Returns true if the user may receive `event`. `admin` must say whether the user is currently an administrator.
@@ -153,7 +139,7 @@ mod tests {
             let id = class.world.query(username, |view| Ok(view.actor.user_id().to_owned())).unwrap();
             let sees = may_see(&class.world.store, &id, username == "root", event).unwrap();
             let topics = Topic::of_user(&class.world.store, &id, username == "root").unwrap();
-            let is_routed = Topic::of_event(event).iter().any(|topic| topics.contains(topic) && topic.covers(event));
+            let is_routed = Topic::of_event(event).iter().any(|topic| topics.contains(topic));
             assert!(is_routed || !sees, "no topic brings {event:?} to {username}");
             sees
         };

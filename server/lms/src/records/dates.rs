@@ -137,7 +137,11 @@ pub(crate) fn unlock_at_ms(assignment: &AssignmentRecord, overrides: &OverrideSe
 
 /// Moves a date that falls in an outage to the end of the outage plus [`OUTAGE_CREDIT_MS`]. Repeats if the new date
 /// falls in another outage. Other dates are returned unchanged.
-pub fn after_outages(store: &dyn Store, mut date_ms: i64) -> StoreResult<i64> {
+pub fn after_outages(store: &dyn Store, date_ms: i64) -> StoreResult<i64> {
+    crate::store::memo::probe(store, Table::Outages, move_past_outages, date_ms)
+}
+
+fn move_past_outages(store: &dyn Store, mut date_ms: i64) -> StoreResult<i64> {
     loop {
         let until = tables::Outages.key(date_ms.saturating_add(1));
         let rows = store.range(Table::Outages, &[], Some(&until), Order::Descending, MAX_OUTAGES_CHECKED)?;

@@ -125,6 +125,11 @@ pub trait Store {
         None
     }
 
+    /// Returns this store if it notes its reads for a remembered result.
+    fn tracker(&self) -> Option<&memo::Tracker<'_>> {
+        None
+    }
+
     /// Returns how many rows one batch of a grading job handles. All nodes must use `usual`. Only the term simulator
     /// returns less, so that its six students need several batches.
     fn batch_size(&self, usual: usize) -> usize {

@@ -6,6 +6,8 @@
 //! Reads and changes are compared by *scope*: a table and the first zero, one or two ids of a key. A write notes the
 //! index at which its scopes change before it becomes visible. A result that was calculated at index `i` is therefore
 //! valid for a reader at index `j` if none of its scopes has changed after `min(i, j)`.
+//!
+//! A change to some tables concerns all results, but alters hardly any. Such a table is read through [`probe`].
 
 use std::any::{Any, TypeId};
 use std::cell::RefCell;
@@ -83,9 +85,26 @@ struct Entries {
     bytes: usize,
 }
 
+/// What a result has read.
+#[derive(Default)]
+struct Reads {
+    scopes: Vec<Scope>,
+    probes: Vec<Probe>,
+}
+
+/// A call of [`probe`], which can be repeated.
+struct Probe {
+    table: Table,
+    read: ProbeFn,
+    input: i64,
+    output: i64,
+}
+
+type ProbeFn = fn(&dyn Store, i64) -> StoreResult<i64>;
+
 struct Entry {
     result: Arc<dyn Any + Send + Sync>,
-    scopes: Vec<Scope>,
+    reads: Reads,
     feature_level: u32,
     /// The latest index at which the result is known to be right.
     index: AtomicU64,
@@ -119,11 +138,22 @@ impl Memos {
         known.forgotten_until <= index && scopes.iter().filter_map(last_change).all(|changed| changed <= index)
     }
 
-    fn get<T: Memo>(&self, key: &[u8], feature_level: u32, applied: u64) -> Option<Arc<T>> {
+    /// Returns true if the probes, which were right at `index`, give the same answers in `store`.
+    fn are_probes_right(&self, probes: &[Probe], index: u64, store: &dyn Store) -> bool {
+        probes.chunk_by(|one, other| one.table == other.table).all(|probes| {
+            self.is_unchanged_after(&[scope(probes[0].table, &[])], index)
+                || probes.iter().all(|it| (it.read)(store, it.input).is_ok_and(|output| output == it.output))
+        })
+    }
+
+    fn get<T: Memo>(&self, store: &dyn Store, key: &[u8], feature_level: u32, applied: u64) -> Option<Arc<T>> {
         let key = (TypeId::of::<T>(), key.to_vec());
         let entry = Arc::clone(self.entries.lock().unwrap_or_else(PoisonError::into_inner).by_key.get(&key)?);
         let index = entry.index.load(atomic::Ordering::SeqCst).min(applied);
-        if entry.feature_level != feature_level || !self.is_unchanged_after(&entry.scopes, index) {
+        if entry.feature_level != feature_level
+            || !self.is_unchanged_after(&entry.reads.scopes, index)
+            || !self.are_probes_right(&entry.reads.probes, index, store)
+        {
             return None;
         }
         // A result that is in use then outlives the generations of changes.
@@ -131,15 +161,19 @@ impl Memos {
         Arc::clone(&entry.result).downcast().ok()
     }
 
-    fn insert<T: Memo>(&self, key: &[u8], result: Arc<T>, mut scopes: Vec<Scope>, feature_level: u32, applied: u64) {
+    fn insert<T: Memo>(&self, key: &[u8], result: Arc<T>, mut reads: Reads, feature_level: u32, applied: u64) {
+        let Reads { scopes, probes } = &mut reads;
         scopes.sort_unstable();
         scopes.dedup();
         scopes.shrink_to_fit();
-        if !self.is_unchanged_after(&scopes, applied) {
+        probes.sort_unstable_by_key(|it| (it.table as u8, it.input));
+        probes.dedup_by(|one, other| one.input == other.input && std::ptr::fn_addr_eq(one.read, other.read));
+        probes.shrink_to_fit();
+        if !self.is_unchanged_after(scopes, applied) {
             return;
         }
-        let bytes = ENTRY_BYTES + result.bytes() + size_of_val(scopes.as_slice());
-        let entry = Entry { result, scopes, feature_level, index: AtomicU64::new(applied), bytes };
+        let bytes = ENTRY_BYTES + result.bytes() + size_of_val(scopes.as_slice()) + size_of_val(probes.as_slice());
+        let entry = Entry { result, reads, feature_level, index: AtomicU64::new(applied), bytes };
         let mut entries = self.entries.lock().unwrap_or_else(PoisonError::into_inner);
         let replaced = entries.by_key.put((TypeId::of::<T>(), key.to_vec()), Arc::new(entry));
         entries.bytes = entries.bytes + bytes - replaced.map_or(0, |entry| entry.bytes);
@@ -163,34 +197,45 @@ pub(crate) fn remember<T: Memo>(
 ) -> Result<Arc<T>> {
     let Some((memos, applied)) = store.memos() else { return calculate(store).map(Arc::new) };
     let feature_level = store.feature_level()?;
-    if let Some(result) = memos.get::<T>(key, feature_level, applied)
+    if let Some(result) = memos.get::<T>(store, key, feature_level, applied)
         && is_usable(&result)
     {
         return Ok(result);
     }
-    let tracker = Tracker { store, feature_level, scopes: RefCell::new(Some(Vec::new())) };
+    let tracker = Tracker { store, feature_level, reads: RefCell::new(Some(Reads::default())) };
     let result = Arc::new(calculate(&tracker)?);
-    if let Some(scopes) = tracker.scopes.into_inner() {
-        memos.insert(key, Arc::clone(&result), scopes, feature_level, applied);
+    if let Some(reads) = tracker.reads.into_inner() {
+        memos.insert(key, Arc::clone(&result), reads, feature_level, applied);
     }
     Ok(result)
 }
 
-/// A store that notes the scopes of its reads.
-struct Tracker<'a> {
+/// Returns `read(store, input)`, which must read nothing but `table`. After that table has changed, a remembered result
+/// repeats this call, and stays valid if the answer is the same.
+pub(crate) fn probe(store: &dyn Store, table: Table, read: ProbeFn, input: i64) -> StoreResult<i64> {
+    let Some(tracker) = store.tracker() else { return read(store, input) };
+    let output = read(tracker.store, input)?;
+    if let Some(reads) = tracker.reads.borrow_mut().as_mut() {
+        reads.probes.push(Probe { table, read, input, output });
+    }
+    Ok(output)
+}
+
+/// A store that notes what is read from it.
+pub struct Tracker<'a> {
     store: &'a dyn Store,
     feature_level: u32,
     /// `None` once an untracked table was read.
-    scopes: RefCell<Option<Vec<Scope>>>,
+    reads: RefCell<Option<Reads>>,
 }
 
 impl Tracker<'_> {
     /// Notes the narrowest scope of `key` whose prefix `covers_read`.
     fn note(&self, table: Table, key: &[u8], covers_read: impl Fn(&[u8]) -> bool) {
-        let mut scopes = self.scopes.borrow_mut();
+        let mut reads = self.reads.borrow_mut();
         if UNTRACKED.contains(&table) {
-            *scopes = None;
-        } else if let Some(scopes) = scopes.as_mut() {
+            *reads = None;
+        } else if let Some(Reads { scopes, .. }) = reads.as_mut() {
             let prefix = SCOPE_BYTES.iter().filter_map(|length| key.get(..*length)).find(|prefix| covers_read(prefix));
             scopes.push(scope(table, prefix.unwrap_or_default()));
         }
@@ -215,6 +260,10 @@ impl Store for Tracker<'_> {
 
     fn feature_level(&self) -> StoreResult<u32> {
         Ok(self.feature_level)
+    }
+
+    fn tracker(&self) -> Option<&Tracker<'_>> {
+        Some(self)
     }
 }
 

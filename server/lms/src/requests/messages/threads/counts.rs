@@ -4,6 +4,7 @@
 //! threads once for the whole class.
 
 use std::cmp::Reverse;
+use std::ops::RangeInclusive;
 
 use lectern_proto::internal::v1::ThreadRecord;
 use lectern_proto::v1;
@@ -45,7 +46,9 @@ impl Memo for NewestThreads {
 
 /// A user's read marks for some of a course's threads.
 struct ReadMarks {
-    /// Each thread's number and the last message that the user has read, newest thread first.
+    /// The numbers of these threads.
+    numbers: RangeInclusive<u64>,
+    /// The number of each thread that the user has opened, and the last message that they have read. Newest first.
     by_number: Vec<(u64, u32)>,
 }
 
@@ -63,13 +66,14 @@ impl ReadMarks {
         let rows = store.range(Table::ThreadReads, &from, to.as_deref(), Order::Ascending, usize::MAX)?;
         let mark = |thread: &ThreadRecord| {
             let found = rows.binary_search_by(|(key, _)| key[user_id.len()..].cmp(thread.thread_id.as_bytes()));
-            (thread.number, found.map_or(0, |index| decode_mark(&rows[index].1)))
+            Some((thread.number, decode_mark(&rows[found.ok()?].1)))
         };
-        Ok(Self { by_number: threads.iter().map(mark).collect() })
+        let [oldest, newest] = [threads.last(), threads.first()].map(|it| it.map_or(0, |thread| thread.number));
+        Ok(Self { numbers: oldest..=newest, by_number: threads.iter().filter_map(mark).collect() })
     }
 
     fn is_recent(&self, newest_number: u64) -> bool {
-        self.by_number.first().is_some_and(|(number, _)| newest_number < number + MAX_NEWER_THREADS)
+        newest_number < self.numbers.end() + MAX_NEWER_THREADS
     }
 }
 
@@ -90,7 +94,7 @@ pub(crate) fn counts(view: &View<'_>, access: &CourseAccess, max_listed: usize) 
         |store| ReadMarks::read(store, user_id, &threads.0),
     )?;
 
-    let mut marks = marks.by_number.as_slice();
+    let (known, mut marks) = (&marks.numbers, marks.by_number.as_slice());
     let mut unread = Vec::new();
     for thread in &threads.0 {
         while marks.first().is_some_and(|(number, _)| *number > thread.number) {
@@ -103,6 +107,7 @@ pub(crate) fn counts(view: &View<'_>, access: &CourseAccess, max_listed: usize) 
         let last_read = match marks.first() {
             _ if is_others_chat(view, thread)? => thread.message_count,
             Some((number, mark)) if *number == thread.number => *mark,
+            _ if known.contains(&thread.number) => 0,
             _ => read_mark(view, thread)?,
         };
         let count = moderation::unread_count(thread, last_read);
