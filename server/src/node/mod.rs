@@ -32,6 +32,7 @@
 mod apply_thread;
 mod chunk_pace;
 mod disk_monitor;
+mod draft_pace;
 mod error;
 mod events;
 pub mod features;
@@ -75,6 +76,7 @@ use crate::throttle::Throttle;
 use crate::tls::Tls;
 use crate::wall_clock::{SMALL_STEP_MS, WallClock};
 use chunk_pace::ChunkPace;
+use draft_pace::DraftPace;
 pub(crate) use error::CheckpointFailed;
 pub use error::{Contact, NodeError};
 use events::Events;
@@ -147,6 +149,7 @@ pub(crate) struct Shared {
     /// Limits the bytes of in-flight commands, with one permit per byte. File chunks use `chunk_pace` instead.
     command_budget: Arc<Semaphore>,
     chunk_pace: ChunkPace,
+    draft_pace: DraftPace,
     /// Limits the combined rate of snapshot transfers to all peers.
     pub(crate) snapshot_throttle: Throttle,
     pub(crate) keys: ClusterKeys,
@@ -269,6 +272,9 @@ impl Node {
     /// Replicates a command and waits until this node has applied it. Only the leader accepts proposals. Sets the
     /// command's version and timestamp, and generates an id seed if the command has none.
     pub async fn propose(&self, command: Command) -> Result<Outcome, NodeError> {
+        if matches!(command.body, Some(Body::SaveDraft(_))) && self.require_leader().is_ok() {
+            self.shared.draft_pace.admit(&command.token_id).await;
+        }
         self.wait_for_open_term().await?;
         self.propose_now(command).await
     }

@@ -20,6 +20,7 @@ use tokio::sync::{Semaphore, watch};
 
 use super::apply_thread::Applier;
 use super::chunk_pace::ChunkPace;
+use super::draft_pace::DraftPace;
 use super::fetcher::Fetcher;
 use super::flusher::Flusher;
 use super::inbox::Batching;
@@ -270,6 +271,7 @@ fn build_shared(config: &Config, opened: &Opened, tls: Option<Tls>) -> io::Resul
         stopped: AtomicBool::new(false),
         command_budget: Arc::new(Semaphore::new(COMMAND_BYTES_IN_FLIGHT)),
         chunk_pace: ChunkPace::new(config.limits.upload_mib_per_second),
+        draft_pace: DraftPace::default(),
         members: watch::Sender::new(Arc::new(opened.members.clone())),
         snapshot_throttle: Throttle::new(config.limits.snapshot_mib_per_second),
         keys: opened.cluster_identity.keys(),

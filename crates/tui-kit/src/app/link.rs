@@ -13,6 +13,8 @@ const MIN_REPORTED_OUTAGE_MS: i64 = 1_000;
 pub(super) struct LinkStatus {
     link: Option<Link>,
     outage_since_ms: Option<i64>,
+    /// Whether a call has given up during the current outage. Its screen must load again, however soon the outage ends.
+    has_given_up: bool,
 }
 
 impl LinkStatus {
@@ -20,12 +22,15 @@ impl LinkStatus {
     pub(super) fn update(&mut self, link: Link, now_ms: i64) -> Option<String> {
         let was_up = matches!(self.link, Some(Link::Up { .. }) | None);
         let mut sentence = None;
+        self.has_given_up |= matches!(link, Link::Down { .. });
         match &link {
             Link::Up { .. } => {
+                let has_given_up = std::mem::take(&mut self.has_given_up);
                 if let Some(since) = self.outage_since_ms.take()
-                    && now_ms - since >= MIN_REPORTED_OUTAGE_MS
+                    && (has_given_up || now_ms - since >= MIN_REPORTED_OUTAGE_MS)
                 {
-                    sentence = Some(format!("Connected again, after {}.", format_duration(now_ms - since)));
+                    let waited = format_duration(MIN_REPORTED_OUTAGE_MS.max(now_ms - since));
+                    sentence = Some(format!("Connected again, after {waited}."));
                 }
             }
             Link::Connecting => {}
@@ -105,5 +110,7 @@ mod tests {
         status.update(up(), 0);
         status.update(retrying(), 100);
         assert_eq!(status.update(up(), 400), None);
+        status.update(Link::Down { reason: "gone".into() }, 500);
+        assert!(status.update(up(), 600).is_some(), "a call gave up, so its screen must load again");
     }
 }
