@@ -1,6 +1,7 @@
-//! Measures costs that must not grow with use: with the number of watchers, the weeks of a term, the files of a folder
-//! and the distance to the server.
+//! Measures costs that must not grow with use: with the number of watchers, the weeks of a term, the files of a folder,
+//! the distance to the server and the size of a class.
 
+mod class_wide;
 mod distant;
 mod processor;
 mod transfers;
@@ -15,7 +16,7 @@ use crate::release::Release;
 use crate::report::{columns, rounded};
 use crate::{BenchResult, machine, print_line};
 
-/// Measure what watchers, a long term, many small files and a distant server cost.
+/// Measure what watchers, a long term, many small files, a distant server and a large class cost.
 #[derive(Args)]
 pub struct Costs {
     /// Also measure release 0.3.0, whose server, student program and instructor program are in this folder.
@@ -43,6 +44,7 @@ impl Costs {
         {
             let mut figures = processor::measure(runtime, &release)?;
             figures.extend(transfers::measure(runtime, &release)?);
+            figures.extend(class_wide::measure(runtime, &release)?);
             let rows = figures.iter().map(|it| (it.label, ((it.value * 100.0).round() / 100.0).to_string()));
             table.push([("", release.name.to_owned())].into_iter().chain(rows).collect());
             let values: Value = figures.iter().map(|it| (it.name, rounded(it.value))).collect();

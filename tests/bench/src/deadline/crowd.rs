@@ -11,7 +11,7 @@ use super::student::{Plan, Setting, play};
 use crate::BenchResult;
 
 /// The time between two students opening their programs.
-pub const ARRIVAL_INTERVAL: Duration = Duration::from_millis(4);
+pub const ARRIVAL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// A class whose programs are open. Dropping it closes them.
 pub struct Crowd {
