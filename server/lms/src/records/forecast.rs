@@ -11,6 +11,7 @@ use crate::records::allowances::Book;
 use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::quizzes::{attempt, time};
 use crate::records::{anonymous, dates, effective_attempt, late_rules, late_terms, lateness, team_dates};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -42,7 +43,10 @@ pub(crate) fn open_work(
         } else if is_done_on_paper(cell) {
             None
         } else {
-            let dates = dates::effective(view.store, course, assignment, user_id)?;
+            let dates = match attempt::latest(view.store, assignment.id(), user_id)?.filter(attempt::is_in_progress) {
+                Some(running) => time::dates_for_lateness(view.store, course, assignment, &running, view.now_ms)?,
+                None => dates::effective(view.store, course, assignment, user_id)?,
+            };
             let can_submit =
                 assignment.settings.as_ref().is_some_and(dates::takes_submissions) && !dates.is_past_lock(view.now_ms);
             dates.due_at_ms.filter(|_| can_submit && dates.is_late(view.now_ms)).map(|due_ms| (due_ms, view.now_ms))

@@ -48,7 +48,8 @@ pub(crate) fn restore_late_days(
 ) -> StoreResult<()> {
     let key = attempt_key(restored);
     let attempt = tx.store.get(tables::Submissions, key)?;
-    let Some(attempt) = attempt.filter(|it| restored.frozen.is_some() && it.late_days < late_days) else {
+    let Some(attempt) = attempt.filter(|it| restored.frozen.is_some() && late_days > 0 && it.late_days != late_days)
+    else {
         return Ok(());
     };
     tx.put(tables::Submissions, key, &SubmissionRecord { late_days, ..attempt });

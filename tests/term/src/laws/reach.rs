@@ -106,7 +106,12 @@ fn stays_within_reach(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, after
             && (!changes_rules
                 || course_of(before, user, step.assignment()) == course_of(after, user, step.assignment()));
         let has_problem = |term: &Term| term.total(user).is_some_and(|it| it.has_problem);
+        let has_moved = before.enrollment(user).is_some_and(|it| !it.former_sections.is_empty());
         let is_allowed = is_untouched
+            || judge.except(
+                has_moved && step.assignment().is_some_and(|it| before.shows(user, it) != after.shows(user, it)),
+                "a section's work is for those who were in the section on its due date",
+            )
             || judge.except(
                 tables.is_empty()
                     && step.assignment().is_some_and(|it| !after.shows(user, it))

@@ -1,7 +1,7 @@
 //! Plays two neighbouring steps in the other order, for the law of equal routes.
 
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{CountedRecord, MarkingRecord};
+use lectern_proto::internal::v1::{CountedRecord, GradeRecord, MarkingRecord};
 use lectern_proto::v1::{self, SubmissionType};
 
 use super::{Event, Judge};
@@ -110,6 +110,11 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     if judge.except(
         is_same_work && orders.into_iter().any(|(term, step)| repeats_automatic_score(term, step)),
         "entering an automatic score again only adds feedback, so the score stays automatic",
+    ) || judge.except(
+        is_same_work
+            && names == ["regrade_item", "set_marks"]
+            && start.records::<GradeRecord>(lectern_lms::Table::Grades, &[]).iter().any(|it| it.quiz_curve.is_some()),
+        "a curved quiz score follows a regraded question only when a person next scores the attempt",
     ) || judge.except(
         is_same_work
             && names == ["set_marks", "update_assignment"]

@@ -201,7 +201,7 @@ fn in_effect(term: &Term, assignment: &str, mut settings: v1::OverrideSettings) 
     Some(settings)
 }
 
-fn ends_bulk_score(event: &Event<'_>, judge: &mut Judge<'_>) -> bool {
+pub(super) fn ends_bulk_score(event: &Event<'_>, judge: &mut Judge<'_>) -> bool {
     let Event { before, after, .. } = event;
     let ends = before.differences(after).iter().any(|it| {
         it.old.is_some_and(|old| old.origin == Origin::Missing)

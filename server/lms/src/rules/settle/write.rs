@@ -334,7 +334,10 @@ impl<'a> Writer<'_, 'a> {
                 return Ok(priced(given.clone()));
             };
             let is_same_rubric = given.by_rubric && before.by_rubric && given.attempt == before.attempt;
-            let rubric_score = (self.keeps_stored && is_same_rubric).then_some(given.entered_score);
+            // If another attempt's score is turned down, the total behind the stored grade stays too.
+            let total =
+                if is_same_rubric { Some(given.entered_score) } else { before.frozen.and_then(|it| it.rubric_score) };
+            let rubric_score = total.filter(|_| self.keeps_stored);
             let frozen = Some(FrozenRecord { rubric_score, ..frozen_mark(tx, before) });
             let base = if self.keeps_stored && !is_same_rubric { before } else { given };
             return Ok(GradeRecord { frozen, ..priced(base.clone()) });
