@@ -167,6 +167,23 @@ impl Subscription {
         self.passed_index
     }
 
+    /// Returns the events that `old` topics passed over in the log entry of the last delivered event, and that `new`
+    /// topics include. An entry that enrols somebody can have earlier events for them.
+    pub(crate) fn missed_in_entry(&self, old: &[Topic], new: &[Topic]) -> Vec<Arc<Event>> {
+        let ring = self.events.lock();
+        let seen = self.next_number.unwrap_or(0).saturating_sub(ring.first_number);
+        let seen = ring.events.range(..usize::try_from(seen).unwrap_or(usize::MAX).min(ring.events.len()));
+        let index = seen.clone().next_back().map(|last| last.index);
+        let is_missed = |event: &&Arc<Event>| {
+            let topics = Topic::of_event(event);
+            topics.iter().any(|it| new.contains(it)) && !topics.iter().any(|it| old.contains(it))
+        };
+        let mut missed: Vec<_> =
+            seen.rev().take_while(|it| Some(it.index) == index).filter(is_missed).cloned().collect();
+        missed.reverse();
+        missed
+    }
+
     /// Returns the next event for one of `topics` if it is already there. Passes over all others.
     pub(crate) fn try_next(&mut self, topics: &[Topic]) -> Option<Feed> {
         let applied = *self.applied.borrow();
@@ -248,6 +265,17 @@ mod tests {
         events.publish(vec![event(14), event(15), event(16)], 16);
         assert_eq!(subscription.try_next(&ada), None);
         assert_eq!(events.lock().by_topic.keys().collect::<Vec<_>>(), [&Topic::Admins]);
+    }
+
+    #[test]
+    fn new_topics_bring_the_earlier_events_of_the_same_entry() {
+        let of_course = |index| Event { course_id: "c".into(), audience: Audience::Course, ..event(index) };
+        let enrolment = Event { audience: Audience::User("ada".into()), ..event(12) };
+        let (events, topics) = (Arc::new(Events::new(10, 9)), [Topic::User("ada".into()), Topic::Course("c".into())]);
+        let mut subscription = Subscription::new(events.clone(), 10);
+        events.publish(vec![of_course(11), of_course(12), enrolment.clone(), of_course(13)], 13);
+        assert_eq!(subscription.try_next(&topics[..1]), Some(Feed::Event(Arc::new(enrolment))));
+        assert_eq!(subscription.missed_in_entry(&topics[..1], &topics), [Arc::new(of_course(12))]);
     }
 
     #[tokio::test]

@@ -145,7 +145,11 @@ impl Watcher {
             }
         }
         if has_new_topics {
+            let old = self.waker.topics().to_vec();
             self.refresh_topics().await?;
+            if resync.is_none() && old != self.waker.topics() {
+                batch.extend(events.missed_in_entry(&old, self.waker.topics()));
+            }
         }
         // A batch that ends early may end partway through the events of a log entry, so that entry isn't complete.
         let before_last = batch.last().map_or(0, |last| last.index.saturating_sub(1));

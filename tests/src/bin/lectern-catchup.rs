@@ -27,9 +27,9 @@ const MIB: u64 = 1 << 20;
 const FILE_MIB: u64 = 64;
 /// The number of files per student. This limit keeps each student below the quota of 1 GiB.
 const FILES_PER_STUDENT: u64 = 12;
-/// The number of students who save drafts during the measurement.
+/// The number of programs that save drafts during the measurement.
 const WRITERS: usize = 4;
-/// The interval between one student's draft saves.
+/// The interval between one program's draft saves.
 const WRITE_INTERVAL: Duration = Duration::from_millis(40);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// This timeout is long because uploading and transferring gigabytes is slow.
@@ -81,8 +81,9 @@ fn measure(args: &Args) -> Outcome<(Value, bool)> {
         writers: Vec::new(),
     };
     bench.class.assignment("work", &[]);
-    for number in 0..WRITERS {
-        let student = bench.class.another_student(&format!("writer{number}"));
+    // Drafts of different people wait for each other, which would hide a delay.
+    let student = bench.class.another_student("writer");
+    for _ in 0..WRITERS {
         bench.writers.push(client(&student, &bench.class.cluster.endpoints()));
     }
     let mut figures = serde_json::Map::new();

@@ -13,7 +13,7 @@ use crate::rule_change::args::PreviewArgs;
 use crate::ui::settings::flags::Flags;
 
 const SET_AFTER_HELP: &str = "\
-The tests are a zip or a folder: from `checker new`, with pytest tests, or as
+The tests are a zip or a folder: from `test new`, with pytest tests, or as
 for Gradescope, GitHub Classroom or Autolab.
 With --solution they are tried on this machine first, which needs lectern-runner.
 A runner gets the solution and the starter code for a trial run, and keeps the

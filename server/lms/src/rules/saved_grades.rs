@@ -48,8 +48,8 @@ pub(crate) fn restore_late_days(
 ) -> StoreResult<()> {
     let key = attempt_key(restored);
     let attempt = tx.store.get(tables::Submissions, key)?;
-    let Some(attempt) = attempt.filter(|it| restored.frozen.is_some() && late_days > 0 && it.late_days != late_days)
-    else {
+    let is_frozen = restored.frozen.is_some() && tx.context.feature_level >= levels::SCORE_CAUSES;
+    let Some(attempt) = attempt.filter(|it| is_frozen && it.late_days != late_days) else {
         return Ok(());
     };
     tx.put(tables::Submissions, key, &SubmissionRecord { late_days, ..attempt });

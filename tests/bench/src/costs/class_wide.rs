@@ -18,9 +18,11 @@ const STUDENTS: usize = 3_000;
 
 /// Builds a request for the benchmark's course.
 macro_rules! request {
-    ($request:ident { $($field:ident: $value:expr),* }) => {
-        v1::$request { course: COURSE.into(), $($field: $value.into(),)* ..Default::default() }
-    };
+    ($request:ident { $($field:ident: $value:expr),* }) => {{
+        #[allow(clippy::needless_update, clippy::useless_conversion, reason = "it depends on the request")]
+        let request = v1::$request { course: COURSE.into(), $($field: $value.into(),)* ..Default::default() };
+        request
+    }};
 }
 
 /// Measures an edit, a curve, posting and drawing teams in a class whose work is graded.

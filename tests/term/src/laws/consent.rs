@@ -79,9 +79,11 @@ fn has_consent(event: &Event<'_>, judge: &mut Judge<'_>, change: Difference) -> 
 }
 
 fn joins_consent(event: &Event<'_>, change: Difference) -> bool {
-    let running = event.unsettled.records::<RecalculationRecord>(Table::Recalculations, &[]);
+    let running = event.unsettled.records::<RecalculationRecord>(Table::Recalculations, &[&event.before.ids.course]);
+    let id = event.before.book().assignments.get(change.cell.assignment).map(|it| &it.assignment_id);
+    let covers = |ids: &[String]| ids.is_empty() || id.is_some_and(|id| ids.contains(id));
     matches!(event.step.body, Body::Submit(_))
-        && running.iter().any(|it| it.lower)
+        && running.iter().any(|it| it.lower && covers(&it.assignment_ids))
         && !falls(event.unsettled.grade(change.cell), event.applied.grade(change.cell))
         && event.applied.grade(change.cell).is_some_and(|it| it.frozen)
 }

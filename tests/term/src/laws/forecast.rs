@@ -87,6 +87,10 @@ fn what_if(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let percent: u32 = judge.dice.pick(&[40, 80, 100]);
     let mut cells = term.work_of(user);
     cells.retain(|it| judge.dice.split(it.assignment).chance(50));
+    // Any share of 0 points is 0, which would say that work on paper wasn't done.
+    cells.retain(|it| {
+        !term.attempts(*it).is_empty() || term.grade(*it).is_none_or(|grade| grade.possible > 0 || grade.score == 0)
+    });
     (!depends_on_secret(term, &cells, judge)).then_some(())?;
     let tried = |cell: &Cell| {
         let score = term.settings(cell.assignment)?.points_possible * i64::from(percent) / 100;

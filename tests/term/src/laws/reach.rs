@@ -109,7 +109,9 @@ fn stays_within_reach(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, after
         let has_moved = before.enrollment(user).is_some_and(|it| !it.former_sections.is_empty());
         let is_allowed = is_untouched
             || judge.except(
-                has_moved && step.assignment().is_some_and(|it| before.shows(user, it) != after.shows(user, it)),
+                has_moved
+                    && tables.iter().all(|table| *table == Table::Grades)
+                    && step.assignment().is_some_and(|it| before.shows(user, it) != after.shows(user, it)),
                 "a section's work is for those who were in the section on its due date",
             )
             || judge.except(

@@ -113,7 +113,12 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ) || judge.except(
         is_same_work
             && names == ["regrade_item", "set_marks"]
-            && start.records::<GradeRecord>(lectern_lms::Table::Grades, &[]).iter().any(|it| it.quiz_curve.is_some()),
+            && one.differences(&other).iter().any(|it| {
+                start
+                    .records_of::<GradeRecord>(lectern_lms::Table::Grades, it.cell)
+                    .iter()
+                    .any(|it| it.quiz_curve.is_some())
+            }),
         "a curved quiz score follows a regraded question only when a person next scores the attempt",
     ) || judge.except(
         is_same_work

@@ -5,8 +5,8 @@ use lectern_proto::internal::v1::{GradeRecord, MarkingRecord, OverrideRecord, co
 use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
 
 use super::{Check, Event, Judge};
-use crate::book::Origin;
-use crate::class::{DAY_MS, HOUR_MS, STUDENTS};
+use crate::book::{Difference, Origin};
+use crate::class::{DAY_MS, HOUR_MS, Name, STUDENTS};
 use crate::client;
 use crate::term::{Term, response};
 
@@ -81,23 +81,17 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     judge.expect(restored.is_some(), "refused", event.step.name());
     let restored = restored?;
-    let thaws_other_work = event.before.differences(&event.after).iter().any(|it| {
-        Some(it.cell.assignment) != event.step.assignment()
-            && it.old.zip(it.new).is_some_and(|(old, new)| old.frozen && !new.frozen)
-    });
-    let brings_results = matches!(event.step.body, Body::ChangeGrades(_))
-        && event.before.differences(&restored).iter().any(|it| {
-            let marks = |term: &Term| term.records_of::<MarkingRecord>(Table::Markings, it.cell).len();
-            it.new.is_some_and(|new| new.origin == Origin::Rubric) && marks(&event.after) < marks(&restored)
-        });
-    if super::origin::awaits_rubric(judge, &event.before, &restored)
-        || judge.except(brings_results, "an undo fills a rubric with test results that are older than the rubric")
-        || judge.except(thaws_other_work, "work that freed late days have thawed follows the rules after an undo too")
-    {
+    (!super::origin::awaits_rubric(judge, &event.before, &restored)).then_some(())?;
+    let changes = event.before.differences(&restored);
+    let excepted: Vec<Name> =
+        changes.iter().filter(|it| is_beyond_undo(event, judge, &restored, it)).map(|it| it.cell.user).collect();
+    if !excepted.is_empty() {
+        let other = changes.iter().find(|it| it.changes_score() && !excepted.contains(&it.cell.user));
+        judge.expect(other.is_none(), &format!("{}, another student", event.step.name()), other);
         return None;
     }
     judge.same_scores(event.step.name(), &event.before, &restored);
-    for change in event.before.differences(&restored).iter().filter(|it| !it.changes_score()) {
+    for change in changes.iter().filter(|it| !it.changes_score()) {
         let [old, new] = [change.old?, change.new?].map(|it| (it.origin, it.entered, it.waived, it.own));
         let is_imported = restored.records_of::<GradeRecord>(Table::Grades, change.cell).iter().any(|it| it.from_file);
         let holds = old == new
@@ -108,6 +102,16 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         judge.expect(holds, &format!("{}, facts", event.step.name()), change);
     }
     Some(())
+}
+
+fn is_beyond_undo(event: &Event<'_>, judge: &mut Judge<'_>, restored: &Term, change: &Difference) -> bool {
+    let cell = change.cell;
+    let was_thawed = Some(cell.assignment) != event.step.assignment()
+        && change.old.zip(event.after.grade(cell)).is_some_and(|(old, new)| old.frozen && !new.frozen);
+    let markings = |term: &Term| term.records_of::<MarkingRecord>(Table::Markings, cell).len();
+    let is_filled = matches!(event.step.body, Body::ChangeGrades(_)) && markings(&event.after) < markings(restored);
+    judge.except(is_filled, "an undo fills a rubric with test results that are older than the rubric")
+        || judge.except(was_thawed, "work that freed late days have thawed follows the rules after an undo too")
 }
 
 /// A bulk change, some changes of rules and an undo equal the changes of rules alone.
