@@ -7,7 +7,7 @@
 //! index at which its scopes change before it becomes visible. A result that was calculated at index `i` is therefore
 //! valid for a reader at index `j` if none of its scopes has changed after `min(i, j)`.
 //!
-//! A change to some tables concerns all results, but alters hardly any. Such a table is read through [`probe`].
+//! A change to some tables concerns all results, but alters hardly any. Such a table is read through `probe`.
 
 use std::any::{Any, TypeId};
 use std::cell::RefCell;
