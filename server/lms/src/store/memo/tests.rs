@@ -1,13 +1,12 @@
 use std::cell::Cell;
 
 use lectern_proto::internal::v1::OutageRecord;
-use prost::Message as _;
 
 use super::*;
 use crate::records::dates;
 use crate::store::keys::{NO_ID, Parts as _};
 use crate::store::memory::MemoryStore;
-use crate::store::{StoreExt, tables};
+use crate::store::{StoreExt, encode, tables};
 
 const OTHER_ID: &str = "11111111111111111111111111";
 
@@ -99,7 +98,7 @@ fn outage_only_outdates_results_whose_dates_it_moves() {
         has_read.get()
     };
     assert_eq!([10, 25, 40].map(|date_ms| is_calculated(&store, date_ms)), [true; 3]);
-    let value = Some(OutageRecord { started_at_ms: 20, ended_at_ms: 30 }.encode_to_vec());
+    let value = Some(encode(&OutageRecord { started_at_ms: 20, ended_at_ms: 30 }));
     store.commit(vec![Change { table: Table::Outages, key: tables::Outages.key(20), value }]);
     assert_eq!([10, 25, 40].map(|date_ms| is_calculated(&store, date_ms)), [false, true, false]);
 }
