@@ -1,0 +1,9 @@
+# equal-routes: two steps in the other order (set_marks and set_rubric, Rubric)
+# Difference { cell: hw-trees/fay, old: Some(60 of 90, Rubric 60, attempt 1, posted), new: Some(90 of 90, Automatic 90, attempt 1, posted) }
+8768 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
+498 +0h ines create_team_set {"name":"pairs","self_sign_up":true}
+1097 +0h ines create_assignment {"slug":"hw-trees","settings":{"title":"hw-trees","points_possible":1000000,"due_at_ms":1788611400000,"submission_types":[1,2],"published":true,"group":"homework","points_for_submitting":true,"team_set":"pairs"}}
+1186 +0h ines set_rubric {"assignment":"hw-trees","criteria":[{"key":"works","title":"works","points":400000,"scoring":1,"levels":[{"key":"full","title":"full","points":400000},{"key":"part","title":"part","points":300000}]},{"key":"style","title":"style","points":500000,"scoring":3,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":300000}]},{"key":"docs","title":"docs","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":100000}],"extra":true}]}
+2019 +0h fay submit {"assignment":"hw-trees","text":"9"}
+8529 +0h ines set_rubric {"assignment":"hw-trees","criteria":[{"key":"works","title":"works","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":300000}]},{"key":"style","title":"style","points":400000,"scoring":3,"levels":[{"key":"full","title":"full","points":400000},{"key":"part","title":"part","points":100000}]}],"reason":"fairer"}
+2626 +0h ines set_marks {"assignment":"hw-trees","user":"fay","marks":[{"criterion":"works","levels":["part"]},{"criterion":"style","levels":["part"]}]}

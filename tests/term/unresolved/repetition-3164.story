@@ -1,0 +1,11 @@
+# repetition: restoring a rule restores the scores (update_grading_policy, Missing)
+# Difference { cell: quiz/dee, old: Some(0 of 30, Missing 0, attempt 0, posted), new: None }
+7606 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"missing_percent":0,"late_days":3,"late_rule":{"steps":[{"deduct":200,"every_seconds":86400,"basis":2}],"allowance":"tokens","max_units":2,"paid_is_on_time":true,"extensions":{"automatic_seconds":172800,"allowance":"tokens"}},"allowances":[{"name":"tokens","units":2}],"show_points":true}}
+1304 +0h ines create_assignment_group {"slug":"labs","settings":{"name":"labs"}}
+7475 +0h ines create_items {"items":[{"kind":1,"prompt":"Q1","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q2","options":[{"text":"yes"},{"text":"no","right":true}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":6,"prompt":"Q3","topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q4","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000}]}
+728 +0h ines create_assignment {"slug":"quiz","settings":{"title":"quiz","due_at_ms":1788265800000,"lock_at_ms":1788957000000,"submission_types":[300],"group":"labs"}}
+2939 +0h ines set_quiz {"assignment":"quiz","settings":{"entries":[{"item":1,"points":100000},{"item":2,"points":200000}],"time_limit_seconds":1200,"keep":2,"scores":2,"answers":3}}
+539 +0h ines update_assignment {"assignment":"quiz","settings":{"title":"quiz","points_possible":300000,"due_at_ms":1788265800000,"lock_at_ms":1788957000000,"submission_types":[300],"published":true,"group":"labs"}}
+3517 +1h root advance {}
+3277 +0h dee start_quiz_attempt {"assignment":"quiz"}
+116 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_days":3,"late_rule":{"steps":[{"deduct":500,"every_seconds":86400,"maximum":3000}],"allowance":"tokens","all_members_pay":true},"allowances":[{"name":"tokens","units":2}],"days_off":{"weekend":[3]},"show_points":true}}
