@@ -213,9 +213,13 @@ fn corrupt_partial_snapshot_is_discarded() {
 fn installation_of_snapshot_survives_crash() {
     let mut fixture = Fixture::new();
     fixture.class.cluster.start_node(fixture.behind);
-    for message in [STAGED, "installed a snapshot"] {
-        // The node may already have installed the snapshot before the first kill.
-        wait::until(message, TIMEOUT, || fixture.class.cluster.log(fixture.behind).contains(message).then_some(()));
+    // The first kill may come after the switch to the snapshot, and before the node has logged it. The next start
+    // then deletes the former state instead.
+    for messages in [&[STAGED][..], &["installed a snapshot", "state/initial"]] {
+        wait::until(messages[0], TIMEOUT, || {
+            let log = fixture.class.cluster.log(fixture.behind);
+            messages.iter().any(|message| log.contains(message)).then_some(())
+        });
         fixture.class.cluster.kill(fixture.behind);
         fixture.class.cluster.start_node(fixture.behind);
     }
