@@ -42,6 +42,8 @@ pub(crate) struct Group {
     pub bonus: bool,
     /// The number of scores that the group drops.
     pub drops: usize,
+    /// The ids of the assignments that it never drops.
+    pub never_drop: Vec<String>,
     /// The indexes of the group's published assignments.
     pub members: Vec<usize>,
     /// The indexes of its published assignments and drafts, oldest first.
@@ -62,6 +64,7 @@ impl Catalog {
                 weight: settings.weight,
                 bonus: settings.bonus,
                 drops: settings.drop_lowest.saturating_add(settings.drop_highest) as usize,
+                never_drop: settings.never_drop,
                 ..Group::default()
             });
         }

@@ -6,6 +6,7 @@
 use std::cell::OnceCell;
 use std::cmp::Reverse;
 
+use super::catalog::Group;
 use super::compiler::{Fact, Pairing, Reducer};
 use super::{Formula, ItemOp, Node, Number, Op, Operator, Program};
 use crate::{Edition, Mark, Tally, Totals};
@@ -294,17 +295,25 @@ impl<'a> Evaluator<'a> {
         let mut credited = 0;
         for (index, group) in catalog.counted_groups() {
             let excused = group.members.iter().filter(|at| self.totals.marks[**at].is_excused());
-            let mut points: Vec<i64> = excused.map(|at| catalog.assignments[*at].possible).collect();
-            if catalog.edition == Edition::Current {
-                // If too few scores are left to drop, the group would have dropped some of the excused work.
-                let tally = &self.totals.course.groups[index].r#final;
-                let kept = points.len().saturating_sub(group.drops.saturating_sub(tally.dropped.len()));
-                points.sort_unstable_by_key(|points| Reverse(*points));
-                points.truncate(kept.max(usize::from(tally.possible == 0)));
+            let mut points: i64 = excused.map(|at| catalog.assignments[*at].possible).sum();
+            let tally = &self.totals.course.groups[index].r#final;
+            if catalog.edition == Edition::Current && points > 0 && tally.dropped.len() < group.drops {
+                // Too few scores are left to drop, so the excused work only fills up what the group is worth.
+                points = points.min(self.worth(group) - tally.possible).max(0);
             }
-            credited += points.iter().sum::<i64>();
+            credited += points;
         }
         credited
+    }
+
+    /// Returns the most points that a group could count without the student's excuses.
+    fn worth(&self, group: &Group) -> i64 {
+        let own = group.members.iter().filter(|at| !self.totals.marks[**at].not_assigned);
+        let (kept, mut droppable): (Vec<_>, Vec<_>) =
+            own.map(|at| &self.program.catalog.assignments[*at]).partition(|it| group.never_drop.contains(&it.id));
+        droppable.sort_unstable_by_key(|it| Reverse(it.possible));
+        droppable.truncate(droppable.len().saturating_sub(group.drops).max(1));
+        kept.iter().chain(&droppable).map(|it| it.possible).sum()
     }
 }
 

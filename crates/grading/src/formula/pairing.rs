@@ -137,9 +137,9 @@ impl Program {
         let series = &self.catalog.groups[assignment.group].all;
         shapes.iter().any(|other| match (&*other.items, other.is_group) {
             (&[Some(single)], true) => {
-                let is_elsewhere = self.has_partner_in(only, self.catalog.assignments[single].group)
-                    || self.has_partner_in(single, assignment.group);
-                is_elsewhere && !self.are_partners(only, single) && !is_repeated(only) && !is_repeated(single)
+                let is_series =
+                    series.iter().any(|it| self.has_partner_in(*it, self.catalog.assignments[single].group));
+                is_series && !self.are_partners(only, single) && !is_repeated(only) && !is_repeated(single)
             }
             ([_], _) => false,
             (items, true) => {

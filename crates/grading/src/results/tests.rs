@@ -390,6 +390,9 @@ fn excuses_are_not_credited_beyond_the_points_that_count() {
     let mut course = Course::default().group("hw", 0, 100, "90 EX EX");
     course.groups[0].settings.as_mut().unwrap().drop_lowest = 1;
     assert_eq!(course.eval("points"), "180");
+    // The group would have dropped its smallest assignment.
+    (course.assignments[0].2, course.marks[0].score) = (40 * POINT, Some(36 * POINT));
+    assert_eq!(course.eval("points"), "180");
 }
 
 #[test]
