@@ -213,7 +213,7 @@ impl Term {
     }
 
     /// Returns the team that was graded for work without a submission.
-    fn graded_team(&self, cell: Cell) -> Option<Vec<Name>> {
+    pub fn graded_team(&self, cell: Cell) -> Option<Vec<Name>> {
         let graded = self.records_of::<GradeRecord>(Table::Grades, cell).into_iter().map(|it| it.member_user_ids);
         let marked = self.records_of::<MarkingRecord>(Table::Markings, cell).into_iter().map(|it| it.member_user_ids);
         let ids = graded.chain(marked).find(|ids| !ids.is_empty())?;

@@ -5,6 +5,7 @@ use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
 
+use crate::book::Cell;
 use crate::class::{self, HOUR_MS};
 use crate::draw::{self, Author, Choice};
 use crate::laws::{self, Event, Given, Law, Violation};
@@ -177,6 +178,18 @@ pub fn trace(story: &Story, options: Options) -> Vec<String> {
         lines.extend(answer.err().map(|refused| format!("    refused: {}", refused.0)));
         let changes = before.differences(&after);
         lines.extend(changes.iter().map(|it| format!("    {:?}: {:?} -> {:?}", it.cell, it.old, it.new)));
+        let cells = after
+            .book()
+            .assignments
+            .keys()
+            .flat_map(|&assignment| class::STUDENTS.map(|user| Cell { assignment, user }));
+        for cell in cells {
+            let [old, new] =
+                [&before, &after].map(|term| term.attempts(cell).iter().map(|it| it.late_days).collect::<Vec<_>>());
+            if old != new && old.iter().chain(&new).any(|days| *days > 0) {
+                lines.push(format!("    {cell:?}: units of each attempt {old:?} -> {new:?}"));
+            }
+        }
     }
     lines
 }

@@ -112,7 +112,7 @@ fn inherited_from(
         let set_at_ms =
             assignment.dates_moved_at_ms.filter(|_| !former.keeps_dates).max(Some(assignment.created_at_ms));
         if set_at_ms.max(dates_set_at_ms(store, assignment, &later_ids)?) > Some(former.until_ms) {
-            break;
+            continue;
         }
         let theirs = of_sections(store, assignment, former.section_ids.iter())?;
         let passed_due = |it: &OverrideSettings| {

@@ -63,9 +63,13 @@ pub(crate) fn open_work(
         // A frozen grade gives up its units once another attempt is graded.
         let thaws = cell.frozen && !is_graded;
         if submission.is_none() || thaws || (cell.late_waived && !cell.posted) {
-            let members = late_terms::submitters(view.store, assignment, user_id)?;
-            let user_ids =
-                team_dates::without_finished(view.store, course, assignment, user_id, members, submitted_ms)?;
+            let user_ids = if let Some(submission) = &submission {
+                let others = submission.member_user_ids().filter(|other| *other != user_id);
+                [user_id].into_iter().chain(others).map(UserId::to_owned).collect()
+            } else {
+                let members = late_terms::submitters(view.store, assignment, user_id)?;
+                team_dates::without_finished(view.store, course, assignment, user_id, members, submitted_ms)?
+            };
             let mut payers = late_terms::payers(view.store, &book, assignment, &rule.settings, &user_ids)?;
             let key = |user_id: &UserId| (rule.settings.allowance.clone(), user_id.to_string());
             for (payer, user_id) in payers.iter_mut().zip(&user_ids) {

@@ -4,7 +4,7 @@
 use lectern_grading::late_quote::{self, Quote};
 use lectern_grading::late_rule::{self, LATE_DAYS, Rule};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
-use lectern_proto::v1::{self, GradingPolicy, LatePayer};
+use lectern_proto::v1::{self, GradingPolicy, LatePayer, LateRule};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
@@ -20,16 +20,30 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::{StoreResult, levels, lookup};
 
 /// Corrects the units of the payers whose grade is frozen or has a waiver, because a new attempt ends both.
+///
+/// A team's limit ignores frozen grades. If it is above a member's balance, the members pay different amounts, and `rule`
+/// is changed to say so.
 fn correct_units(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
+    rule: &mut LateRule,
     payers: &mut [LatePayer],
 ) -> Result<()> {
-    for payer in payers {
+    for payer in &mut *payers {
         if let (Some(student), Some(units)) = (&payer.student, &mut payer.units) {
             *units = settle::units_for_new_attempt(view, course, assignment, student.user_id())?.unwrap_or(*units);
         }
+    }
+    let members: Vec<&UserId> = payers.iter().filter_map(|it| Some(it.student.as_ref()?.user_id())).collect();
+    if rule.all_members_pay
+        && members.len() > 1
+        && let Some(limit) = settle::team_limit_for_new_attempt(view, course, assignment, &rule.allowance, &members)?
+    {
+        for payer in &mut *payers {
+            payer.units = payer.units.map(|units| units.min(limit));
+        }
+        rule.all_members_pay = payers.iter().all(|it| it.units == payers[0].units);
     }
     Ok(())
 }
@@ -47,7 +61,7 @@ pub(crate) fn unpaid_allowance(
     let Some(due_ms) = dates.due_at_ms.filter(|_| dates.is_late(at_ms)) else { return Ok(None) };
     let store = view.store;
     let policy = policy::read(store, course.id())?.policy.unwrap_or_default();
-    let settings = late_rules::settings(store, &policy, assignment)?;
+    let mut settings = late_rules::settings(store, &policy, assignment)?;
     if !settings.refuse_unpaid {
         return Ok(None);
     }
@@ -59,7 +73,7 @@ pub(crate) fn unpaid_allowance(
     }
     let book = Book::open(store, course.id(), &policy)?;
     let mut payers = payers(store, &book, assignment, &settings, &user_ids)?;
-    correct_units(view, course, assignment, &mut payers)?;
+    correct_units(view, course, assignment, &mut settings, &mut payers)?;
     let rule = Rule { settings, calendar: late_rules::calendar(course, &policy) };
     let Quote { refused, .. } =
         late_quote::quote(&rule, &payers, points_possible(assignment), rule.late_ms(due_ms, at_ms));
@@ -117,7 +131,7 @@ impl Terms {
     ) -> Result<()> {
         let (store, user_id, course) = (view.store, view.actor.user_id(), &access.course);
         let (Some(mine), Some(settings)) = (&mut assignment.mine, &record.settings) else { return Ok(()) };
-        let rule = late_rules::settings(store, &self.policy, record)?;
+        let mut rule = late_rules::settings(store, &self.policy, record)?;
         let mut all = Vec::new();
         if mine.due_at_ms.is_some() && !mine.excused && dates::takes_submissions(settings) {
             // Older clients don't know `late_terms`, and read only these two fields.
@@ -131,7 +145,7 @@ impl Terms {
             let members =
                 team_dates::without_finished(store, course, record, user_id, members, late_ms.max(view.now_ms))?;
             all.extend(payers(store, &self.book, record, &rule, &members[1..])?);
-            correct_units(view, course, record, &mut all)?;
+            correct_units(view, course, record, &mut rule, &mut all)?;
         }
         let retake = settings.retake.as_ref().filter(|_| !self.account.has_taken(record));
         let request = time_request::read(store, record, user_id)?;

@@ -51,6 +51,7 @@ pub(crate) fn regroup(
         let own = differs_from_team(&*tx.store, &before)?;
         if before.own && !own {
             marking::rejoin_team(tx, assignment, &member, before.attempt)?;
+            marking::adjust_to_grade(tx, assignment, &before)?;
         }
         if own != before.own {
             settle::put_grade(tx, assignment, Some(&before), &GradeRecord { own, ..before.clone() }, Cause::Details)?;

@@ -52,7 +52,9 @@ fn with_full_marks(term: &Term, user: Name) -> Option<(Term, Vec<Cell>)> {
     work.retain(|it| {
         !(term.is_in_group(it.assignment, "extra") || uses_retakes && term.is_in_group(it.assignment, "retakes"))
     });
-    Some((work.iter().try_fold(term.clone(), |term, cell| term.scored(*cell, 100, true))?, work))
+    // Another section's work counts once it has a score, though the student can't see it yet.
+    let unseen = term.book().grades.keys().filter(|it| it.user == user && !term.shows(user, it.assignment));
+    Some((work.iter().chain(unseen).try_fold(term.clone(), |term, cell| term.scored(*cell, 100, true))?, work))
 }
 
 /// Removes a final grade that was set by hand.

@@ -4,13 +4,14 @@
 use lectern_lms::Table;
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{GradeRecord, RecalculationRecord};
+use lectern_proto::internal::v1::{GradeRecord, QuizAttemptRecord, RecalculationRecord};
 use lectern_proto::v1::RerunAction;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Difference, Grade, Origin};
+use crate::term::Term;
 
 pub(super) const CHECKS: &[Check] = &[
     Check::always(100, "a posted score falls only on purpose", falls_on_purpose),
@@ -48,6 +49,11 @@ fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             || judge.except(
                 ends_missing(event, change),
                 "a score for missing work ends when the student checks in, even if the code gives less",
+            )
+            || judge.except(
+                matches!(event.step.body, Body::SetRubric(_))
+                    && change.new.is_some_and(|new| new.entered == 2 * new.possible),
+                "saving a rubric limits its totals to twice the points",
             )
             || judge.except(
                 keeps_points,
@@ -133,10 +139,21 @@ fn is_meant(event: &Event<'_>, change: Difference) -> Option<bool> {
             let ends_waiver = old.waived
                 && !new.waived
                 && (matches!(step.body, Body::SetGrade(_)) || step.fields["overall"].is_object());
+            let is_other = new.entered < old.entered || new.attempt != old.attempt || ends_waiver;
             let is_lower = match &step.body {
                 Body::DecideRegrade(_) => event.after.grade(target)?.entered < event.before.grade(target)?.entered,
                 Body::GiveFeedback(it) if it.students[0].score.is_none() => false,
-                _ => new.entered < old.entered || new.attempt != old.attempt || ends_waiver,
+                // Scoring an essay replaces a typed score, so compare the quiz's own scores.
+                Body::SetMarks(_) if old.origin == Origin::Typed && new.origin == Origin::Automatic => {
+                    let scores = |term: &Term| -> i64 {
+                        term.records_of::<QuizAttemptRecord>(Table::QuizAttempts, target)
+                            .iter()
+                            .map(|it| it.score)
+                            .sum()
+                    };
+                    scores(&event.after) < scores(&event.before) || is_other
+                }
+                _ => is_other,
             };
             (target == change.cell || is_shared) && is_lower
         }

@@ -75,8 +75,13 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         |user| before.grade(Cell { assignment, user }).is_none_or(|it| !it.own && !it.waived && it.entered != score);
     (!request.only_this_student && !request.waive_late && team.iter().copied().all(is_plain)).then_some(())?;
     // Raising one member's score doesn't ask to lower a teammate's, but naming that teammate does.
-    let is_above = |user| before.grade(Cell { assignment, user }).is_some_and(|it| it.posted && it.entered > score);
-    (old.is_none_or(|it| it.entered > score) || !team.iter().copied().any(is_above)).then_some(())?;
+    let is_above = |user| {
+        let posted = before.grade(Cell { assignment, user }).filter(|it| it.posted);
+        posted.is_some_and(|it| it.entered > score || (it.attempt != attempt && it.score > new.score))
+    };
+    let may_lower = |user| before.grade(Cell { assignment, user }).is_none_or(|it| it.entered > score);
+    let is_comparable = |user| may_lower(user) || !team.iter().copied().any(is_above);
+    is_comparable(user).then_some(())?;
     let mut compare = |route, other: Option<Term>| other.map(|other| judge.same_scores(route, after, &other));
 
     (attempt > 0 || team.len() == 1).then_some(())?;
@@ -88,7 +93,7 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     team.iter().all(|user| counted(Cell { assignment, user }) == counted(cell)).then_some(())?;
     let students: Vec<_> = team.iter().map(|&user| message!(StudentFeedback { user, attempt, score })).collect();
     compare("upload", before.after(step.who, command!(GiveFeedback { assignment, students })));
-    if let Some(&user) = team.iter().find(|it| **it != user) {
+    if let Some(&user) = team.iter().find(|it| **it != user && is_comparable(it)) {
         compare("teammate", before.after(step.who, command!(SetGrade { assignment, user, attempt, score })));
     }
     (attempt == client::counted(before, cell)).then_some(())?;

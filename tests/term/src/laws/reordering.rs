@@ -57,7 +57,17 @@ fn repeats_automatic_score(term: &Term, step: &Step) -> bool {
         _ => return false,
     };
     let grade = step.assignment().and_then(|it| term.grade(client::cell(it, user)?));
-    grade.is_some_and(|it| matches!(it.origin, Origin::Automatic | Origin::Tests) && Some(it.entered) == score)
+    grade.is_some_and(|it| {
+        matches!(it.origin, Origin::Automatic | Origin::Tests | Origin::Missing) && Some(it.entered) == score
+    })
+}
+
+/// Returns true if a step raises or repeats a member's score, and `cell` is a teammate's work with a higher one.
+fn is_spared_teammate(term: &Term, step: &Step, cell: Cell) -> bool {
+    let Body::SetGrade(request) = &step.body else { return false };
+    let named = client::cell(&request.assignment, &request.user).filter(|it| it.assignment == cell.assignment);
+    named.and_then(|it| term.grade(it)).is_some_and(|it| it.entered <= request.score)
+        && term.grade(cell).is_some_and(|it| it.posted && it.entered > request.score)
 }
 
 pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
@@ -131,6 +141,10 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ) {
         return None;
     }
+    let spares = |(term, step)| one.differences(&other).iter().any(|it| is_spared_teammate(term, step, it.cell));
+    if judge.except(orders.into_iter().any(spares), "raising a member's score lowers no teammate's posted score") {
+        return None;
+    }
     let submits = names.iter().any(|it| it.starts_with("submit"));
     for step in [first, second] {
         if let Some((assignment, user)) = step.assignment().zip(step.students().pop()) {
@@ -146,12 +160,13 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         old.origin != new.origin && [old, new].iter().any(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal))
     });
     if judge.except(
-        (names == ["set_marks", "set_rubric"] && replaces_typed)
+        ((names == ["set_marks", "set_rubric"] || names == ["report_check", "set_marks"]) && replaces_typed)
             || scored_cells([first, second], &one, &other)
                 .into_iter()
                 .any(|cell| was_complete_halfway(cell, &halfway, [&one, &other])),
         "rubric scores become the grade only if they complete the rubric of their time",
-    ) {
+    ) || (names.contains(&"set_rubric") && super::origin::awaits_rubric(judge, &one, &other))
+    {
         return None;
     }
     judge.same_scores(&names.join(" and "), &one, &other);
@@ -218,16 +233,21 @@ fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, 
             term.grade(cell).filter(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal | Origin::Rubric));
         (grade.map(|it| it.attempt), markings)
     };
-    judge.except(
-        receipts(one) != receipts(other),
-        "a receipt keeps the team, the due date and the acceptance of its time",
-    ) || judge.except(
-        held(one).is_some() != held(other).is_some(),
-        "once a grade is posted, a new attempt counts only if the staff enter or choose it",
-    ) || judge.except(
-        submits && switches && held(one) != held(other),
-        "a new attempt after a posted grade fixes the attempt that counted at the time",
-    ) || judge.except(switches && seen(one) != seen(other), "a grader scores the attempt that counted at the time")
+    let graded_teams = [one, other].map(|term| term.graded_team(cell).filter(|_| term.attempts(cell).is_empty()));
+    judge.except(graded_teams[0] != graded_teams[1], "a score without a submission is for the team of its time")
+        || judge.except(
+            receipts(one) != receipts(other),
+            "a receipt keeps the team, the due date and the acceptance of its time",
+        )
+        || judge.except(
+            held(one).is_some() != held(other).is_some(),
+            "once a grade is posted, a new attempt counts only if the staff enter or choose it",
+        )
+        || judge.except(
+            submits && switches && held(one) != held(other),
+            "a new attempt after a posted grade fixes the attempt that counted at the time",
+        )
+        || judge.except(switches && seen(one) != seen(other), "a grader scores the attempt that counted at the time")
         || judge.except(
             submits
                 && one.attempts(cell).iter().all(|it| it.late)

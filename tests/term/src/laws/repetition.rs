@@ -1,7 +1,9 @@
 //! A retry with the same key changes nothing. Refusals and batch sizes change nothing. Undo restores.
 
 use lectern_lms::Table;
-use lectern_proto::internal::v1::{GradeRecord, MarkingRecord, OverrideRecord, command::Body};
+use lectern_proto::internal::v1::{
+    CountedRecord, GradeRecord, MarkingRecord, OverrideRecord, QuizAttemptRecord, command::Body,
+};
 use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
 
 use super::{Check, Event, Judge};
@@ -110,8 +112,17 @@ fn is_beyond_undo(event: &Event<'_>, judge: &mut Judge<'_>, restored: &Term, cha
         && change.old.zip(event.after.grade(cell)).is_some_and(|(old, new)| old.frozen && !new.frozen);
     let markings = |term: &Term| term.records_of::<MarkingRecord>(Table::Markings, cell).len();
     let is_filled = matches!(event.step.body, Body::ChangeGrades(_)) && markings(&event.after) < markings(restored);
-    judge.except(is_filled, "an undo fills a rubric with test results that are older than the rubric")
-        || judge.except(was_thawed, "work that freed late days have thawed follows the rules after an undo too")
+    // Starting the tests again brings in such results too.
+    let is_delivered = matches!(event.step.body, Body::RerunChecks(_))
+        && change.old.is_none()
+        && event
+            .before
+            .with(command!(SetChecker { assignment: cell.assignment, stopped: false }))
+            .is_some_and(|it| it.grade(cell) == change.new);
+    judge.except(
+        is_filled || is_delivered,
+        "an undo brings in test results that are older than the rubric or its removal",
+    ) || judge.except(was_thawed, "work that freed late days have thawed follows the rules after an undo too")
 }
 
 /// A bulk change, some changes of rules and an undo equal the changes of rules alone.
@@ -161,7 +172,7 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             }
             let settings =
                 client::extension(before, &it.assignment, &it.user, &it.section).and_then(|old| old.settings);
-            let settings = settings.and_then(|old| in_effect(before, &it.assignment, old));
+            let settings = settings.and_then(|old| in_effect(before, it, old));
             Body::SetOverride(v1::SetOverrideRequest {
                 settings: settings.or(Some(v1::OverrideSettings::default())),
                 lower: true,
@@ -172,7 +183,10 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     let restored = after.with(back)?.thawed()?;
     let is_away = before.differences(after).iter().any(|it| {
-        it.old.is_some_and(|old| old.origin == Origin::Missing) && it.new.is_none() && !after.is_enrolled(it.cell.user)
+        let has_begun = !after.records_of::<QuizAttemptRecord>(Table::QuizAttempts, it.cell).is_empty();
+        it.old.is_some_and(|old| old.origin == Origin::Missing)
+            && it.new.is_none()
+            && (has_begun || !after.is_enrolled(it.cell.user))
     });
     let ends_attempt =
         before.differences(after).iter().any(|it| after.attempts(it.cell).len() > before.attempts(it.cell).len());
@@ -182,10 +196,15 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 .new
                 .is_some_and(|new| new.origin == Origin::Tests && new.attempt != client::counted(&restored, it.cell))
     });
+    let is_pinned = |term: &Term, cell| {
+        term.records_of::<CountedRecord>(Table::Counted, cell).iter().any(|it| it.chosen_by() == v1::ChosenBy::Posting)
+    };
+    let releases = before.book().grades.keys().any(|&cell| is_pinned(before, cell) && !is_pinned(after, cell));
     if ends_bulk_score(event, judge)
+        || judge.except(releases, "an attempt that an extension let replace a posted one keeps counting without it")
         || judge.except(awaits_tests, "another attempt's result is shown until the tests of the counted one have run")
         || judge.except(ends_attempt, "closing a quiz ends its running attempts, and opening it doesn't resume them")
-        || judge.except(is_away, "a student who has left gets the score for missing work on their return")
+        || judge.except(is_away, "no score for missing work is given to a student who has left, or is taking the quiz")
     {
         return None;
     }
@@ -193,14 +212,22 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
-/// Returns an extension with the class's due date if that has overtaken it. Setting the old date again would shorten
-/// the time.
-fn in_effect(term: &Term, assignment: &str, mut settings: v1::OverrideSettings) -> Option<v1::OverrideSettings> {
+/// Returns an extension with the due date of the class or the section if that has overtaken it. Setting the old date
+/// again would shorten the time.
+fn in_effect(
+    term: &Term,
+    request: &v1::SetOverrideRequest,
+    mut settings: v1::OverrideSettings,
+) -> Option<v1::OverrideSettings> {
+    let assignment = request.assignment.as_str();
     let id = &term.book().assignments.get(assignment)?.assignment_id;
     let records = term.records::<OverrideRecord>(Table::Overrides, &[id]);
     let gave_time = records.iter().any(|it| it.due_is_later && it.settings == Some(settings));
     if let Some(due) = settings.due.as_mut().filter(|_| gave_time) {
         due.at_ms = due.at_ms.zip(term.settings(assignment)?.due_at_ms).map(|(own, class)| own.max(class));
+        let seen = client::cell(assignment, &request.user).filter(|_| !term.is_team_work(assignment));
+        let seen = seen.and_then(|it| read!(term, it.user, get_assignment { assignment })?.assignment?.mine);
+        due.at_ms = seen.map_or(due.at_ms, |it| it.due_at_ms);
     }
     Some(settings)
 }

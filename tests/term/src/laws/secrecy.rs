@@ -30,12 +30,20 @@ fn compare(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, terms: [&Term; 2
     let pages = Page::all(terms[0], assignment, user);
     let mut leaks =
         pages.iter().filter(|page| keep(page.name())).flat_map(|page| page.differences(who, terms[0], terms[1]));
-    let leak = leaks.find(|(path, _)| !is_excepted(judge, path));
+    let freezes = terms[0]
+        .differences(terms[1])
+        .iter()
+        .any(|it| it.old.zip(it.new).is_some_and(|(old, new)| new.frozen && !old.frozen));
+    let leak = leaks.find(|(path, _)| !is_excepted(judge, path, freezes));
     judge.expect(leak.is_none(), leak.as_ref().map_or("", |(path, _)| path), (who, event.step.name(), &leak));
 }
 
-fn is_excepted(judge: &mut Judge<'_>, path: &str) -> bool {
+fn is_excepted(judge: &mut Judge<'_>, path: &str, freezes: bool) -> bool {
     judge.except(path.ends_with(".used_bytes"), "all staff see how much of the course's storage is used")
+        || judge.except(
+            freezes && path.ends_with(".payers.units"),
+            "the late warning counts the late days that a frozen curve keeps",
+        )
         || judge.except(path.ends_with("check.before"), "a student sees how many checks wait before their own")
         || judge.except(
             path.ends_with(".waits_for_marking"),
@@ -98,17 +106,20 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     });
     let is_retake = after.settings(assignment)?.retake.is_some() && pays_lateness_with_tokens(after);
     let balances = |term: &Term| read!(term, INSTRUCTOR, list_allowances {});
+    let moves_units = || {
+        balances(before) != balances(after)
+            || changes.iter().any(|it| it.cell.assignment != assignment)
+            || !before.tables.differences(&after.tables, lectern_lms::Table::Submissions).is_empty()
+    };
+    let thaws = changes.iter().filter(|it| it.cell.assignment == assignment).any(|it| {
+        it.old.zip(it.new).is_some_and(|(old, new)| old.frozen && (!new.frozen || old.attempt != new.attempt))
+    });
     if judge.except(
-        (waives || is_retake)
-            && (balances(before) != balances(after)
-                || changes.iter().any(|it| it.cell.assignment != assignment)
-                || !before.tables.differences(&after.tables, lectern_lms::Table::Submissions).is_empty()),
+        (waives || is_retake) && moves_units(),
         "a waiver or a retake changes the units for late work at once, because the late warning must be true",
-    ) || judge.except(
-        changes.iter().any(|it| it.old.zip(it.new).is_some_and(|(old, new)| old.frozen && old.attempt != new.attempt))
-            && balances(before) != balances(after),
-        "a frozen grade gives up its late days once another attempt is graded",
-    ) {
+    ) || judge
+        .except(thaws && moves_units(), "a frozen grade gives up its late days once a new score ends the freeze")
+    {
         return None;
     }
     let is_hidden = |user: &Name| {
@@ -118,7 +129,7 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let other = match &step.body {
         Body::SetMarks(request)
             if judge.except(
-                after.takes(assignment, SubmissionType::Quiz) && balances(before) != balances(after),
+                after.takes(assignment, SubmissionType::Quiz) && moves_units(),
                 "once an essay has been read, later attempts take their late days, whatever its score",
             ) =>
         {
@@ -231,8 +242,11 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         Body::Submit(_) | Body::SetGrade(_) | Body::SetMarks(_) | Body::GiveFeedback(_) | Body::ChooseAttempt(_)
     )
     .then_some(())?;
-    let moves_late_days =
-        event.before.differences(&event.after).iter().any(|it| Some(it.cell.assignment) != event.step.assignment());
+    // The explanation of a frozen grade shows what the rules would give.
+    let changes_other = |old: &Term, new: &Term| old.differences(new).iter().any(|it| it.cell.assignment != assignment);
+    let has_frozen = event.after.book().grades.values().any(|it| it.frozen);
+    let moves_late_days = changes_other(&event.before, &event.after)
+        || (has_frozen && changes_other(&event.before.thawed()?, &event.after.thawed()?));
     let is_shared =
         STUDENTS.iter().any(|user| !event.before.shows(user, assignment) && event.after.shows(user, assignment));
     if judge.except(is_shared, "a team's submission assigns anonymous work to its members in other sections")
@@ -273,7 +287,12 @@ fn hidden_material(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             let regraded = after
                 .with(command!(RegradeItem { assignment: cell.assignment, regrade, reason: "unclear" }))
                 .filter(|it| is_hidden(it, cell))?;
-            compare(event, judge, cell.user, [after, &regraded], |_| true);
+            // A teammate's best attempt decides how many late days the team has left.
+            let mut teammates = after.teammates(cell.user).into_iter().filter(|it| *it != cell.user);
+            let is_same = |user| {
+                client::counted(after, Cell { user, ..cell }) == client::counted(&regraded, Cell { user, ..cell })
+            };
+            teammates.all(is_same).then(|| compare(event, judge, cell.user, [after, &regraded], |_| true))?;
         }
         _ => {}
     }

@@ -184,7 +184,8 @@ pub(super) fn spares_finished_work(judge: &mut Judge<'_>, before: &Term, routes:
     let members = before.current_team(sent.user);
     let is_spared = |&user: &Name| {
         let cell = Cell { user, ..sent };
-        let has_work = !before.attempts(cell).is_empty() || before.grade(cell).is_some();
+        let has_work =
+            !before.attempts(cell).is_empty() || before.grade(cell).is_some() || before.graded_team(cell).is_some();
         let authors = before.coauthors(cell, client::counted(before, cell));
         has_work
             && members.iter().any(|member| !authors.contains(member))

@@ -4,14 +4,15 @@
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
     AssignmentRecord, AttemptRerunRecord, CheckRecord, CheckWalk, CheckedAttemptRecord, CheckerRecord, CourseRecord,
-    EnrollmentRecord, ScheduleRecord, ScheduledCheckWalk,
+    EnrollmentRecord, GradeRecord, ScheduleRecord, ScheduledCheckWalk,
 };
 use lectern_proto::v1::{CheckState, EventKind};
 
 use crate::access::context::{Audience, Tx};
 use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue};
-use crate::records::{absence, effective_attempt, grade};
+use crate::records::{absence, effective_attempt, grade, marking, rubric};
 use crate::rules::checks::{removal, rerun, rerun_grades, scores, storage};
+use crate::rules::rubrics::score;
 use crate::rules::{schedule, settle};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -191,14 +192,28 @@ fn review(tx: &mut Tx<'_, '_>, course: &CourseRecord, assignment: &AssignmentRec
     if settle::is_active(&*tx.store)? {
         // Changing the checker's settings counts as a rule change, so it must not lower a posted grade.
         let read = |tx: &Tx<'_, '_>| grade::grade(&*tx.store, assignment.id(), user_id);
-        if read(tx)?.as_ref().is_some_and(grade::is_by_checker) {
+        // A person's frozen grade stays, but another attempt may count now.
+        let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+        if read(tx)?.is_some_and(|it| grade::is_by_checker(&it) || (has_causes && it.frozen.is_some())) {
             settle::rules_changed_now(tx, course, assignment, user_id)?;
         }
-        if read(tx)?.is_some_and(|grade| grade.frozen.is_some()) {
+        if let Some(grade) = read(tx)?
+            && (grade.frozen.is_some() || (has_causes && is_above_rubric(tx, assignment, &grade)?))
+        {
             return Ok(());
         }
     }
     scores::update_grade(tx, course, assignment, user_id, scores::Occasion::Review)
+}
+
+/// Returns true if the points for submitting are still posted, although an edit of the rubric has completed its scores.
+fn is_above_rubric(tx: &Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> StoreResult<bool> {
+    let stored = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)?;
+    let Some(stored) = stored.filter(|_| assignment.rubric && grade.automatic && grade.posted) else {
+        return Ok(false);
+    };
+    let (sum, is_complete) = score::total(&rubric::record(&*tx.store, assignment)?, &stored);
+    Ok(is_complete && sum + stored.adjustment < grade.entered_score)
 }
 
 /// Returns a parked check to the queue. Checks are parked while their checker is stopped or awaits approval.

@@ -40,6 +40,30 @@ pub(crate) fn apply_total_score(
     Ok(complete)
 }
 
+/// Updates the marking after a bulk change (an import, a curve or an undo) has set a rubric-based grade. The difference
+/// between the grade and the sum of the marks is stored as the adjustment, so that later changes to the marks still
+/// update the grade.
+///
+/// Returns false if a criterion is still unmarked. In that case, the submission still needs grading.
+pub(crate) fn adjust_to_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
+    if !assignment.rubric || !grade.by_rubric {
+        return Ok(true);
+    }
+    let rubric = rubric::record(&*tx.store, assignment)?;
+    let Some(before) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? else { return Ok(true) };
+    let (sum, complete) = score::total(&rubric, &before);
+    let total =
+        if tx.context.feature_level >= levels::SCORE_CAUSES { score::total_of(grade) } else { grade.entered_score };
+    let marking = MarkingRecord {
+        adjustment: total - sum,
+        waive_late: grade.late_waived,
+        overall_revision: before.overall_revision + 1,
+        ..before.clone()
+    };
+    score::put(tx, Some(&before), &marking)?;
+    Ok(complete)
+}
+
 /// Copies a grade's feedback to its marking, because the grade no longer follows the rubric scores.
 pub(crate) fn keep_feedback(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<()> {
     if let Some(stored) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? {

@@ -436,8 +436,8 @@ impl<'a> Facts<'a> {
             let former = grade.points_possible.filter(|_| rules.has_causes);
             let scaled = former.and_then(|former| points::share(grade.entered_score, former, work.possible));
             // A score out of 0 points has no share to scale.
-            let adjusted =
-                scaled.or(by_policy.filter(|_| former == Some(0) && work.possible > 0)).unwrap_or(grade.entered_score);
+            let least = by_policy.filter(|_| former == Some(0)).unwrap_or(0);
+            let adjusted = scaled.unwrap_or(grade.entered_score.max(least));
             work.missing = if grade.adjusted_by_user_id.is_empty() { by_policy } else { Some(adjusted) };
         } else if by_policy.is_some() && !work.excused {
             match missing::classify(view, rules.course, self.assignment, user_id)? {

@@ -241,6 +241,27 @@ pub(crate) fn units_for_new_attempt(
     Ok(student.units_after_freeze(assignment.number, view.now_ms))
 }
 
+/// Returns the most units that a team could spend on a new attempt, if the members' balances don't tell because one of
+/// them has frozen late work.
+pub(crate) fn team_limit_for_new_attempt(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    allowance: &str,
+    members: &[&UserId],
+) -> Result<Option<u32>> {
+    let mut has_frozen = false;
+    for user_id in members {
+        let row = Row::read(view.store, course.id(), user_id)?;
+        has_frozen |= row.cells().any(|(_, cell)| cell.frozen && (cell.late || cell.late_days > 0));
+    }
+    if !has_frozen || !levels::has_score_causes(view.store)? {
+        return Ok(None);
+    }
+    let rules = Rules::read(view.store, course)?;
+    TeamLimits::for_new_attempt(view, &rules, assignment, allowance, members).map(Some)
+}
+
 /// Returns the calculation steps behind a student's stored score for each of `assignments`, in the same order. An
 /// assignment without a score gets an empty list.
 pub(crate) fn explain(

@@ -137,7 +137,9 @@ impl<'a> Student<'a> {
         // need freezing too. Repeat until no more grades are frozen.
         loop {
             let outcomes = derive::derive(&self.works, &self.bank);
-            if self.limit_new_score(&outcomes) {
+            // A new score is limited last, because a grade that stays frozen may leave it more late days.
+            let thaws = |at: usize| self.guards[at] == Guard::Frozen && self.falls(at, &outcomes[at]);
+            if !(0..self.works.len()).any(thaws) && self.limit_new_score(&outcomes) {
                 continue;
             }
             let falling = |guard: Guard| -> Vec<usize> {

@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_grading::derive::{self, Bank, Work};
-use lectern_proto::internal::v1::ScheduledRecalculation;
+use lectern_proto::internal::v1::{AssignmentRecord, ScheduledRecalculation};
 
 use crate::access::context::View;
 use crate::records::gradebook_rows::Row;
@@ -118,6 +118,26 @@ impl TeamLimits {
             attempt.set_limit(work, self.limits[&attempt]);
         }
         Ok(())
+    }
+
+    /// Returns how many units an attempt that `members` submit now may spend.
+    pub(super) fn for_new_attempt(
+        view: &View<'_>,
+        rules: &Rules<'_>,
+        assignment: &AssignmentRecord,
+        allowance: &str,
+        members: &[&UserId],
+    ) -> Result<u32> {
+        let attempt = TeamAttempt {
+            submitted_ms: view.now_ms + 1,
+            assignment_number: assignment.number,
+            number: u32::MAX,
+            member_ids: members.iter().map(ToString::to_string).collect(),
+            allowance: allowance.into(),
+        };
+        let mut teams = Self::default();
+        teams.calculate(view, rules, &attempt)?;
+        Ok(teams.limits[&attempt])
     }
 
     /// Calculates and caches how many allowance units `target` may spend. This depends on the members' earlier team

@@ -190,7 +190,11 @@ impl<'a> Writer<'_, 'a> {
 
         let is_switched = outcome.counted != facts.stored_counted();
         let scored = outcome.score.filter(|score| score.attempt == outcome.counted);
-        if facts.awaits_answers && (self.is_new_work || is_switched) {
+        // Taking back the points for submitting leaves the written answers to be scored.
+        let lost_score = tx.context.feature_level >= levels::SCORE_CAUSES
+            && scored.is_none()
+            && facts.grade.as_ref().is_some_and(|grade| grade.automatic && grade.attempt == outcome.counted);
+        if facts.awaits_answers && (self.is_new_work || is_switched || lost_score) {
             counts::set_needs_grading(tx, assignment, user_id, true)?;
         } else if is_switched {
             counts::set_needs_grading(tx, assignment, user_id, scored.is_none())?;

@@ -29,7 +29,6 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::gradebook_rows::Row;
 use crate::records::{anonymous, assignment, effective_attempt, grade, late_terms, team};
 use crate::requests::grading::recalculation::catch_up;
-use crate::requests::grading::rubrics;
 use crate::rules::checks::scores;
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{Cause, batches};
@@ -430,7 +429,7 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
     if settle::is_active(&*tx.store)? {
         mark_as_derived(&*tx.store, assignment, change, &mut grade)?;
     }
-    let is_graded = rubrics::adjust_to_grade(tx, assignment, &grade)? && grade.attempt == counted;
+    let is_graded = marking::adjust_to_grade(tx, assignment, &grade)? && grade.attempt == counted;
     let cause = if matches!(change.after, NewGrade::Restored { .. }) { Cause::Undo } else { Cause::Grader };
     settle::put_grade(tx, assignment, change.before.as_ref(), &grade, cause)?;
     if let NewGrade::Restored { late_days, .. } = change.after {

@@ -22,7 +22,7 @@ pub(crate) mod fixture;
 pub(crate) mod marks;
 pub(crate) mod settings;
 
-pub(crate) use marks::{adjust_to_grade, find_criterion, marking, set_marks};
 pub use marks::{criterion_grader, get_marking};
+pub(crate) use marks::{find_criterion, marking, set_marks};
 pub use settings::get_rubric;
 pub(crate) use settings::set_rubric;

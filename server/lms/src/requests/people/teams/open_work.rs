@@ -11,12 +11,12 @@ use lectern_proto::v1::OverrideSettings;
 use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
 use crate::access::enrollment;
-use crate::records::{assignment, dates, submission, team_dates};
+use crate::records::{assignment, dates, lateness, team_dates};
 use crate::requests::deadlines::extensions;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreResult, levels, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, tables};
 
 /// The work that is not due yet before a change of teams, and the students' dates for it.
 pub(super) struct OpenWork(Vec<(AssignmentRecord, Vec<(UserIdBuf, OverrideSettings)>)>);
@@ -86,16 +86,16 @@ fn open_dates(
     if dates.is_late(now_ms) || enrollment::find(store, course.id(), user_id)?.is_none() {
         return Ok(None);
     }
-    let Some(latest) = submission::latest(store, assignment.id(), user_id)? else {
-        return Ok(Some(settings));
-    };
-    // An extension that one of its authors got later also covers the submission.
-    let of_authors = team_dates::Dates::of(store, course, assignment, user_id)?.for_authors(
-        store,
-        course,
-        assignment,
-        &latest.team_id,
-        &latest.member_user_ids,
-    )?;
-    Ok([latest.due_at_ms, of_authors.due_at_ms].contains(&dates.due_at_ms).then_some(settings))
+    let prefix = (assignment.id(), user_id);
+    let attempts = store.records(tables::Submissions, prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
+    let own = team_dates::Dates::of(store, course, assignment, user_id)?;
+    for (at, (_, attempt)) in attempts.iter().enumerate() {
+        // An extension that one of its authors got later also covers the submission.
+        let of_authors = own.for_authors(store, course, assignment, &attempt.team_id, &attempt.member_user_ids)?;
+        let has_other_dates = ![attempt.due_at_ms, of_authors.due_at_ms].contains(&dates.due_at_ms);
+        if has_other_dates && (at == 0 || lateness::is_late(attempt)) {
+            return Ok(None);
+        }
+    }
+    Ok(Some(settings))
 }

@@ -307,30 +307,6 @@ fn describe_marks(marking: &MarkingRecord, changes: &[MarkChange]) -> String {
     changes.iter().filter_map(describe).collect::<Vec<_>>().join("; ")
 }
 
-/// Updates the marking after a bulk change (an import, a curve or an undo) has set a rubric-based grade. The difference
-/// between the grade and the sum of the marks is stored as the adjustment, so that later changes to the marks still
-/// update the grade.
-///
-/// Returns false if a criterion is still unmarked. In that case, the submission still needs grading.
-pub(crate) fn adjust_to_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
-    if !assignment.rubric || !grade.by_rubric {
-        return Ok(true);
-    }
-    let rubric = rubric::record(&*tx.store, assignment)?;
-    let Some(before) = marking::read(&*tx.store, assignment, grade.user_id(), grade.attempt)? else { return Ok(true) };
-    let (sum, complete) = score::total(&rubric, &before);
-    let total =
-        if tx.context.feature_level >= levels::SCORE_CAUSES { score::total_of(grade) } else { grade.entered_score };
-    let marking = MarkingRecord {
-        adjustment: total - sum,
-        waive_late: grade.late_waived,
-        overall_revision: before.overall_revision + 1,
-        ..before.clone()
-    };
-    score::put(tx, Some(&before), &marking)?;
-    Ok(complete)
-}
-
 /// Returns an attempt's marks and the student's grade, even if the student submitted nothing. For staff only.
 pub fn get_marking(view: &View<'_>, request: &v1::GetMarkingRequest) -> Result<v1::GetMarkingResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
