@@ -309,10 +309,12 @@ impl<'a> Evaluator<'a> {
     /// Returns the most points that a group could count without the student's excuses.
     fn worth(&self, group: &Group) -> i64 {
         let own = group.members.iter().filter(|at| !self.totals.marks[**at].not_assigned);
-        let (kept, mut droppable): (Vec<_>, Vec<_>) =
-            own.map(|at| &self.program.catalog.assignments[*at]).partition(|it| group.never_drop.contains(&it.id));
+        let (kept, mut droppable): (Vec<_>, Vec<_>) = own
+            .map(|at| &self.program.catalog.assignments[*at])
+            .filter(|it| it.possible > 0)
+            .partition(|it| group.never_drop.contains(&it.id));
         droppable.sort_unstable_by_key(|it| Reverse(it.possible));
-        droppable.truncate(droppable.len().saturating_sub(group.drops).max(1));
+        droppable.truncate(droppable.len().saturating_sub(group.drops).max(kept.is_empty().into()));
         kept.iter().chain(&droppable).map(|it| it.possible).sum()
     }
 }

@@ -393,6 +393,12 @@ fn excuses_are_not_credited_beyond_the_points_that_count() {
     // The group would have dropped its smallest assignment.
     (course.assignments[0].2, course.marks[0].score) = (40 * POINT, Some(36 * POINT));
     assert_eq!(course.eval("points"), "180");
+
+    // Work without points takes no drop.
+    let mut course = Course::default().group("hw", 0, 100, "90 EX 0");
+    course.groups[0].settings.as_mut().unwrap().drop_lowest = 1;
+    course.assignments[2].2 = 0;
+    assert_eq!(course.eval("points"), "90");
 }
 
 #[test]

@@ -11,8 +11,7 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use crate::records::{assignment, audience};
 
 /// Marks excused work for some sections as not assigned, for as long as the student has more such work in its group than
-/// their section has. That is the largest section of which they have all work, or else the largest of all. `marks` has one
-/// entry for each assignment.
+/// any one section has. `marks` has one entry for each assignment.
 pub(crate) fn drop_replaced(assignments: &[AssignmentRecord], marks: &mut [Mark]) {
     let is_limited = |it: &AssignmentRecord| !audience::section_ids(it).is_empty();
     for (at, excused) in assignments.iter().enumerate() {
@@ -20,18 +19,15 @@ pub(crate) fn drop_replaced(assignments: &[AssignmentRecord], marks: &mut [Mark]
             continue;
         }
         let mut own = 0;
-        // For each section: whether the student has all of its work, and how much there is.
-        let mut by_section: BTreeMap<&String, (bool, usize)> = BTreeMap::new();
+        let mut by_section: BTreeMap<&String, usize> = BTreeMap::new();
         for (other, mark) in assignments.iter().zip(&*marks) {
             if is_limited(other) && assignment::group_id(other) == assignment::group_id(excused) {
                 own += usize::from(!mark.not_assigned);
                 for section_id in audience::section_ids(other) {
-                    let (has_all, count) = by_section.entry(section_id).or_insert((true, 0));
-                    *has_all &= !mark.not_assigned;
-                    *count += 1;
+                    *by_section.entry(section_id).or_default() += 1;
                 }
             }
         }
-        marks[at].not_assigned = by_section.values().max().is_some_and(|(_, count)| *count < own);
+        marks[at].not_assigned = by_section.values().all(|count| *count < own);
     }
 }

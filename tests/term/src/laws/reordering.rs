@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, SubmissionType};
 
 use super::{Event, Judge};
 use crate::book::{Cell, Origin};
-use crate::class::INSTRUCTOR;
+use crate::class::{INSTRUCTOR, Name};
 use crate::client;
 use crate::story::Step;
 use crate::term::Term;
@@ -66,7 +66,12 @@ fn repeats_automatic_score(term: &Term, step: &Step) -> bool {
 fn is_spared_teammate(term: &Term, step: &Step, cell: Cell) -> bool {
     let Body::SetGrade(request) = &step.body else { return false };
     let named = client::cell(&request.assignment, &request.user).filter(|it| it.assignment == cell.assignment);
-    named.and_then(|it| term.grade(it)).is_some_and(|it| it.entered <= request.score)
+    named
+        .filter(|it| {
+            it.user != cell.user && term.is_team_work(it.assignment) && term.teammates(it.user).contains(cell.user)
+        })
+        .and_then(|it| term.grade(it))
+        .is_some_and(|it| it.entered <= request.score)
         && term.grade(cell).is_some_and(|it| it.posted && it.entered > request.score)
 }
 
@@ -233,21 +238,22 @@ fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, 
             term.grade(cell).filter(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal | Origin::Rubric));
         (grade.map(|it| it.attempt), markings)
     };
-    let graded_teams = [one, other].map(|term| term.graded_team(cell).filter(|_| term.attempts(cell).is_empty()));
-    judge.except(graded_teams[0] != graded_teams[1], "a score without a submission is for the team of its time")
-        || judge.except(
-            receipts(one) != receipts(other),
-            "a receipt keeps the team, the due date and the acceptance of its time",
-        )
-        || judge.except(
-            held(one).is_some() != held(other).is_some(),
-            "once a grade is posted, a new attempt counts only if the staff enter or choose it",
-        )
-        || judge.except(
-            submits && switches && held(one) != held(other),
-            "a new attempt after a posted grade fixes the attempt that counted at the time",
-        )
-        || judge.except(switches && seen(one) != seen(other), "a grader scores the attempt that counted at the time")
+    // The due date decides whether a member who has left was still in the team.
+    let [ours, theirs] = [one, other].map(|term| term.graded_team(cell).unwrap_or_default());
+    let is_disputed = |user: &Name| ours.contains(user) != theirs.contains(user) && !one.is_enrolled(user);
+    judge.except(
+        one.attempts(cell).is_empty() && ours.iter().chain(&theirs).any(is_disputed),
+        "a score without a submission is for the team of its time",
+    ) || judge.except(
+        receipts(one) != receipts(other),
+        "a receipt keeps the team, the due date and the acceptance of its time",
+    ) || judge.except(
+        held(one).is_some() != held(other).is_some(),
+        "once a grade is posted, a new attempt counts only if the staff enter or choose it",
+    ) || judge.except(
+        submits && switches && held(one) != held(other),
+        "a new attempt after a posted grade fixes the attempt that counted at the time",
+    ) || judge.except(switches && seen(one) != seen(other), "a grader scores the attempt that counted at the time")
         || judge.except(
             submits
                 && one.attempts(cell).iter().all(|it| it.late)

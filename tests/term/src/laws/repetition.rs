@@ -19,6 +19,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check::always(100, "a score that overtakes a job equals one that waits", overtaking),
     Check::effect(100, "undo restores", undo),
     Check::effect(100, "undo restores after other changes", later_undo),
+    Check::effect(100, "undoing a rerun keeps a later late rule", undo_under_new_rule),
     Check::effect(50, "restoring a rule restores the scores", restore),
     Check::always(10, "changing the points and back restores typed scores", points_and_back),
 ];
@@ -154,6 +155,27 @@ fn later_undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
+/// A stricter rule with consent gives the same scores, whether it comes before a rerun is undone or afterwards.
+fn undo_under_new_rule(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    matches!(&event.step.body, Body::RerunChecks(it) if it.action() == RerunAction::Apply).then_some(())?;
+    let assignment = event.step.assignment()?;
+    let undo = event.step.with_field("action", RerunAction::Undo as i32)?;
+    let steps = [message!(LateStep { deduct: 3000_u32 })];
+    let stricter = |term: &Term| {
+        term.with(client::edit(term, assignment, true, |it| {
+            it.late_rule = Some(message!(LateRule { steps: steps.clone() }))
+        })?)
+    };
+    let [first, last] = [stricter(&event.after)?.with(undo.clone())?, stricter(&event.after.with(undo)?)?];
+    for (&cell, old) in event.before.book().grades.iter().filter(|(cell, _)| cell.assignment == assignment) {
+        if old.origin == Origin::Tests && !old.frozen && event.before.attempts(cell).len() == 1 {
+            let [one, other] = [&first, &last].map(|term| term.grade(cell).map(|it| it.score));
+            judge.equal("score", cell, &one, &other);
+        }
+    }
+    Some(())
+}
+
 /// Changing a rule back is how an instructor undoes it.
 fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let Event { before, after, step, .. } = event;
@@ -183,7 +205,8 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     let restored = after.with(back)?.thawed()?;
     let is_away = before.differences(after).iter().any(|it| {
-        let has_begun = !after.records_of::<QuizAttemptRecord>(Table::QuizAttempts, it.cell).is_empty();
+        let has_begun =
+            after.records_of::<QuizAttemptRecord>(Table::QuizAttempts, it.cell).len() > after.attempts(it.cell).len();
         it.old.is_some_and(|old| old.origin == Origin::Missing)
             && it.new.is_none()
             && (has_begun || !after.is_enrolled(it.cell.user))
@@ -199,13 +222,21 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_pinned = |term: &Term, cell| {
         term.records_of::<CountedRecord>(Table::Counted, cell).iter().any(|it| it.chosen_by() == v1::ChosenBy::Posting)
     };
-    let releases = before.book().grades.keys().any(|&cell| is_pinned(before, cell) && !is_pinned(after, cell));
+    let released = before.book().grades.keys().filter(|&&cell| is_pinned(before, cell) && !is_pinned(after, cell));
+    let released: Vec<Name> = released.flat_map(|it| before.teammates(it.user)).collect();
     if ends_bulk_score(event, judge)
-        || judge.except(releases, "an attempt that an extension let replace a posted one keeps counting without it")
         || judge.except(awaits_tests, "another attempt's result is shown until the tests of the counted one have run")
         || judge.except(ends_attempt, "closing a quiz ends its running attempts, and opening it doesn't resume them")
         || judge.except(is_away, "no score for missing work is given to a student who has left, or is taking the quiz")
     {
+        return None;
+    }
+    if judge
+        .except(!released.is_empty(), "an attempt that an extension let replace a posted one keeps counting without it")
+    {
+        let changes = before.thawed()?.differences(&restored);
+        let other = changes.iter().find(|it| it.changes_score() && !released.contains(&it.cell.user));
+        judge.expect(other.is_none(), &format!("{}, another student", step.name()), other);
         return None;
     }
     judge.same_scores(step.name(), &before.thawed()?, &restored);

@@ -30,10 +30,11 @@ fn compare(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, terms: [&Term; 2
     let pages = Page::all(terms[0], assignment, user);
     let mut leaks =
         pages.iter().filter(|page| keep(page.name())).flat_map(|page| page.differences(who, terms[0], terms[1]));
-    let freezes = terms[0]
-        .differences(terms[1])
-        .iter()
-        .any(|it| it.old.zip(it.new).is_some_and(|(old, new)| new.frozen && !old.frozen));
+    let freezes = matches!(event.step.body, Body::ChangeGrades(_))
+        && terms[0].differences(terms[1]).iter().any(|it| {
+            it.old.zip(it.new).is_some_and(|(old, new)| new.frozen && !old.frozen)
+                && terms[1].teammates(it.cell.user).contains(who)
+        });
     let leak = leaks.find(|(path, _)| !is_excepted(judge, path, freezes));
     judge.expect(leak.is_none(), leak.as_ref().map_or("", |(path, _)| path), (who, event.step.name(), &leak));
 }
@@ -243,7 +244,13 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     )
     .then_some(())?;
     // The explanation of a frozen grade shows what the rules would give.
-    let changes_other = |old: &Term, new: &Term| old.differences(new).iter().any(|it| it.cell.assignment != assignment);
+    let late_days = |term: &Term| -> Vec<u32> {
+        let others = term.book().grades.keys().filter(|it| it.assignment != assignment);
+        others.flat_map(|cell| term.attempts(*cell)).map(|it| it.late_days).collect()
+    };
+    let changes_other = |old: &Term, new: &Term| {
+        old.differences(new).iter().any(|it| it.cell.assignment != assignment) || late_days(old) != late_days(new)
+    };
     let has_frozen = event.after.book().grades.values().any(|it| it.frozen);
     let moves_late_days = changes_other(&event.before, &event.after)
         || (has_frozen && changes_other(&event.before.thawed()?, &event.after.thawed()?));
@@ -292,7 +299,10 @@ fn hidden_material(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             let is_same = |user| {
                 client::counted(after, Cell { user, ..cell }) == client::counted(&regraded, Cell { user, ..cell })
             };
-            teammates.all(is_same).then(|| compare(event, judge, cell.user, [after, &regraded], |_| true))?;
+            if !judge.except(!teammates.all(is_same), "if the best attempt counts, the student sees which one that is")
+            {
+                compare(event, judge, cell.user, [after, &regraded], |_| true);
+            }
         }
         _ => {}
     }

@@ -1,19 +1,20 @@
 //! Updates a student's grade when a rerun is applied or undone.
 //!
-//! The replaced grade is saved, because it need not follow from the earlier result. It may have been frozen, or for
-//! another attempt, or older than a rubric.
+//! The earlier result normally gives the earlier grade again, under the rules of the day. A grade that doesn't follow
+//! from that result is saved.
 
 use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, GradeRecord};
 
 use crate::access::context::Tx;
-use crate::records::grade;
+use crate::records::origin::Origin;
+use crate::records::{effective_attempt, grade};
 use crate::rules::checks::scores::{self, Occasion};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{grading, saved_grades};
 use crate::store::phrases::trail;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{levels, lookup};
+use crate::store::{Store, levels, lookup};
 
 /// Grades the rerun's result. Returns the earlier grade, if an undo needs it.
 pub(super) fn apply(
@@ -23,13 +24,28 @@ pub(super) fn apply(
     user_id: &UserId,
 ) -> Result<Option<BulkGradeRecord>> {
     let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
-    let before = grade::grade(&*tx.store, assignment.id(), user_id)?.filter(|_| has_causes);
+    let before = match grade::grade(&*tx.store, assignment.id(), user_id)? {
+        Some(grade) if has_causes && !follows_from_result(&*tx.store, assignment, &grade)? => Some(grade),
+        _ => None,
+    };
     let saved = saved_grades::save(tx, before.as_ref())?;
     scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
     let after = grade::grade(&*tx.store, assignment.id(), user_id)?;
     // A frozen grade that outlasted the rerun must outlast its undo too.
     let is_needed = before.as_ref().is_some_and(|it| it.frozen.is_some() || before != after);
     Ok(is_needed.then(|| BulkGradeRecord { revision: after.map_or(0, |it| it.revision), ..saved }))
+}
+
+/// Returns true if grading the counted attempt's result would give this grade again.
+fn follows_from_result(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
+    let counted = effective_attempt::attempt(store, assignment.id(), grade.user_id())?;
+    Ok(match Origin::of(grade) {
+        _ if grade.frozen.is_some() || grade.attempt != counted => false,
+        Origin::Attempt | Origin::Missing => false,
+        Origin::Tests => !assignment.rubric,
+        Origin::RubricByTests => scores::rubric_total(store, assignment, grade.user_id(), counted)?.is_some(),
+        Origin::Rubric | Origin::Typed => assignment.rubric || !grade.by_rubric,
+    })
 }
 
 /// Grades the earlier result again. `saved` is what [`apply`] returned.
@@ -41,12 +57,16 @@ pub(super) fn undo(
     saved: Option<BulkGradeRecord>,
 ) -> Result<()> {
     let current = grade::grade(&*tx.store, assignment.id(), user_id)?;
-    let saved = saved.filter(|saved| saved_grades::is_untouched(saved, current.as_ref()));
-    let Some(BulkGradeRecord { before: Some(before), late_days, revision, .. }) = saved else {
+    let was_replaced =
+        saved.as_ref().is_some_and(|it| it.before.as_ref().is_some_and(|old| old.revision != it.revision));
+    let is_frozen = current.as_ref().is_some_and(|it| it.frozen.is_some());
+    let saved =
+        saved.filter(|saved| (was_replaced || is_frozen) && saved_grades::is_untouched(saved, current.as_ref()));
+    let Some(BulkGradeRecord { before: Some(before), late_days, .. }) = saved else {
         scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
         return scores::update_superseded_total(tx, course, assignment, user_id);
     };
-    if (before.revision, before.frozen) != (revision, current.as_ref().and_then(|it| it.frozen)) {
+    if was_replaced {
         restore(tx, course, assignment, (before, late_days), current.as_ref())?;
     }
     settle::rules_changed_now(tx, course, assignment, user_id)?;

@@ -138,8 +138,8 @@ impl<'a> Student<'a> {
         loop {
             let outcomes = derive::derive(&self.works, &self.bank);
             // A new score is limited last, because a grade that stays frozen may leave it more late days.
-            let thaws = |at: usize| self.guards[at] == Guard::Frozen && self.falls(at, &outcomes[at]);
-            if !(0..self.works.len()).any(thaws) && self.limit_new_score(&outcomes) {
+            let stays_frozen = |at: usize| self.guards[at] == Guard::Frozen && self.falls(at, &outcomes[at]);
+            if !(0..self.works.len()).any(stays_frozen) && self.limit_new_score(&outcomes) {
                 continue;
             }
             let falling = |guard: Guard| -> Vec<usize> {
