@@ -163,7 +163,7 @@ fn undo_under_new_rule(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let steps = [message!(LateStep { deduct: 3000_u32 })];
     let stricter = |term: &Term| {
         term.with(client::edit(term, assignment, true, |it| {
-            it.late_rule = Some(message!(LateRule { steps: steps.clone() }))
+            it.late_rule = Some(message!(LateRule { steps }));
         })?)
     };
     let [first, last] = [stricter(&event.after)?.with(undo.clone())?, stricter(&event.after.with(undo)?)?];

@@ -1,0 +1,29 @@
+# secrecy: an unposted score (get_assignment.assignment.mine.submitted_at_ms)
+# (dee, set_grade, Some((get_assignment.assignment.mine.submitted_at_ms, 1788440400170 became 1788440400140)))
+9496 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework"}}
+7234 +0h ines create_team_set {"name":"pairs","self_sign_up":true}
+6243 +0h ines set_team {"team_set":"pairs","team":"blue","members":["cy","dee"]}
+1072 +0h ines create_assignment {"slug":"hw-loops","settings":{"title":"hw-loops","points_possible":1000000,"due_at_ms":1788870600000,"submission_types":[1,2],"post_manually":true,"published":true,"group":"homework","team_set":"pairs"}}
+7537 +0h ines begin_upload {"files":[{"name":"tests.zip","size":3,"digest":"ñç\\ú>¸¢´ô­p÷\"\u0003üÉÝg\u000fGJjU\u001c\nJÒ2\u0005å"},{"name":"public/tests.zip","size":3,"digest":"ñç\\ú>¸¢´ô­p÷\"\u0003üÉÝg\u000fGJjU\u001c\nJÒ2\u0005å"}],"directory":true}
+3978 +0h ines put_chunk {"data":"439","digest":"ñç\\ú>¸¢´ô­p÷\"\u0003üÉÝg\u000fGJjU\u001c\nJÒ2\u0005å"}
+1050 +0h ines put_chunk {"file_index":1,"data":"439","digest":"ñç\\ú>¸¢´ô­p÷\"\u0003üÉÝg\u000fGJjU\u001c\nJÒ2\u0005å"}
+2776 +0h ines set_checker {"assignment":"hw-loops","settings":{"upload_id":"latest","scores":2,"results_per_day":1},"total":200000}
+4660 +0h ines create_assignment {"slug":"hw-lists","settings":{"title":"hw-lists","points_possible":1000000,"due_at_ms":1788352200000,"submission_types":[1,2],"published":true,"group":"homework","team_set":"pairs"}}
+2200 +0h ines begin_upload {"files":[{"name":"tests.zip","size":3,"digest":"\\{\u000eØ\u0005ÞTéÏÔ.úÊNB>\u001d\u0015\rÂ;/H+É%ô\fw"},{"name":"public/tests.zip","size":3,"digest":"\\{\u000eØ\u0005ÞTéÏÔ.úÊNB>\u001d\u0015\rÂ;/H+É%ô\fw"}],"directory":true}
+2586 +0h ines put_chunk {"data":"374","digest":"\\{\u000eØ\u0005ÞTéÏÔ.úÊNB>\u001d\u0015\rÂ;/H+É%ô\fw"}
+5742 +0h ines put_chunk {"file_index":1,"data":"374","digest":"\\{\u000eØ\u0005ÞTéÏÔ.úÊNB>\u001d\u0015\rÂ;/H+É%ô\fw"}
+1201 +0h ines set_checker {"assignment":"hw-lists","settings":{"upload_id":"latest","scores":2,"best_counts":true},"total":200000}
+5237 +49h root advance {}
+5764 +0h cy submit {"assignment":"hw-lists","text":"8"}
+6625 +0h robin lease_checks {"process":"runner","most":8}
+5805 +0h robin report_check {"report":{"score":70000,"max_score":200000,"tests":[{"name":"open","score":70000,"max_score":100000,"visibility":1},{"name":"secret","max_score":100000,"visibility":4}]}}
+8253 +0h cy submit {"assignment":"hw-lists","text":"14"}
+2411 +0h ines post_grades {"assignment":"hw-lists","hide":true}
+290 +0h ada submit {"assignment":"hw-lists","text":"3"}
+6057 +0h fay submit {"assignment":"hw-loops","text":"1"}
+2858 +0h robin lease_checks {"process":"runner","most":8}
+4005 +0h robin report_check {"report":{"score":200000,"max_score":200000,"tests":[{"name":"open","score":100000,"max_score":100000,"visibility":1},{"name":"secret","score":100000,"max_score":100000,"visibility":4}]}}
+8788 +0h robin report_check {"report":{"score":200000,"max_score":200000,"tests":[{"name":"open","score":100000,"max_score":100000,"visibility":1},{"name":"secret","score":100000,"max_score":100000,"visibility":4}]}}
+5726 +0h robin report_check {"report":{"score":70000,"max_score":200000,"tests":[{"name":"open","max_score":100000,"visibility":1},{"name":"secret","score":70000,"max_score":100000,"visibility":4}]}}
+9084 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_rule":{"steps":[{"deduct":2500,"every_seconds":86400}],"working_days":true,"latest_counts":true},"allowances":[{"name":"tokens","units":2}]},"lower":true}
+6958 +0h ines set_grade {"assignment":"hw-lists","user":"dee","score":1000000,"attempt":1,"waive_late":true}
