@@ -243,7 +243,6 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         Body::Submit(_) | Body::SetGrade(_) | Body::SetMarks(_) | Body::GiveFeedback(_) | Body::ChooseAttempt(_)
     )
     .then_some(())?;
-    // The explanation of a frozen grade shows what the rules would give.
     let late_days = |term: &Term| -> Vec<u32> {
         let others = term.book().grades.keys().filter(|it| it.assignment != assignment);
         others.flat_map(|cell| term.attempts(*cell)).map(|it| it.late_days).collect()
@@ -251,6 +250,7 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let changes_other = |old: &Term, new: &Term| {
         old.differences(new).iter().any(|it| it.cell.assignment != assignment) || late_days(old) != late_days(new)
     };
+    // The explanation of a frozen grade shows what the rules would give.
     let has_frozen = event.after.book().grades.values().any(|it| it.frozen);
     let moves_late_days = changes_other(&event.before, &event.after)
         || (has_frozen && changes_other(&event.before.thawed()?, &event.after.thawed()?));

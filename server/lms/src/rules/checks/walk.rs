@@ -192,8 +192,8 @@ fn review(tx: &mut Tx<'_, '_>, course: &CourseRecord, assignment: &AssignmentRec
     if settle::is_active(&*tx.store)? {
         // Changing the checker's settings counts as a rule change, so it must not lower a posted grade.
         let read = |tx: &Tx<'_, '_>| grade::grade(&*tx.store, assignment.id(), user_id);
-        // A person's frozen grade stays, but another attempt may count now.
         let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+        // A person's frozen grade stays, but another attempt may count now.
         if read(tx)?.is_some_and(|it| grade::is_by_checker(&it) || (has_causes && it.frozen.is_some())) {
             settle::rules_changed_now(tx, course, assignment, user_id)?;
         }
