@@ -4,8 +4,9 @@
 # Counting crates would mislead, because the largest come last. So each crate has a cost, in CPU seconds on a 2 GHz core. The
 # estimate divides the remaining cost by the speed that this build has had. `cargo build --timings` measures the costs.
 
+# Each total is the sum of `look_up_cost` over the crates of that build.
 # shellcheck disable=SC2034 # the scripts that build use these
-FIRST_SCREEN_COST=1400 ALL_PROGRAMS_COST=1750 TESTS_COST=2600
+FIRST_SCREEN_COST=1480 ALL_PROGRAMS_COST=1740 TESTS_COST=2330
 ROCKSDB_COST=550
 
 # Sets `cost` for a crate.

@@ -56,7 +56,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     prost_build::Config::new()
         .enable_type_names()
         .btree_map(["."])
-        .bytes(["lectern.v1.PutChunkRequest.data", "lectern.v1.PackedChunk.data"])
+        .bytes(["lectern.v1.PutChunkRequest.data", "lectern.v1.PackedChunk.data", "lectern.v1.PledgedContent.files"])
         .skip_debug(with_secrets.iter().map(|message| format!(".{}", message.full_name())))
         .compile_fds(descriptors)?;
     Ok(())

@@ -81,6 +81,9 @@ pub const CASE_TITLE_PREFIX: &str = "Similar passages: ";
 /// The size of a file chunk, in bytes. A file's last chunk may be smaller.
 pub const CHUNK_BYTES: usize = 256 * 1024;
 
+/// The largest encoded content that a pledge carries. More would delay the pledge, which sets the submission time.
+pub const PLEDGED_CONTENT_BYTES: usize = 64 * 1024;
+
 /// The release date of a module or material that stays hidden: the start of the year 9999.
 pub const NEVER: i64 = 253_370_764_800_000;
 

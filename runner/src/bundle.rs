@@ -5,23 +5,25 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::MAX_FILES;
+use lectern_bundle::discovery::{UnitTests, advice_for_c};
 use lectern_bundle::protection::{Protection, WITHHELD_FILES};
 use lectern_bundle::test_files::TestFiles;
 use lectern_bundle::test_rules::Rules;
+use lectern_bundle::{MAX_FILES, VISIBILITY_FILE};
 use lectern_files::tar;
 use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_session::{Error, Result};
 use rustix::fs::FileType;
 use zip::ZipArchive;
 
-use crate::contracts::{Contract, pytest};
+use crate::contracts::{Contract, pytest, read_text};
 use crate::hints::{HINTS_FILE, Hints};
 use crate::limits::MAX_DEPTH;
 use crate::safe_folder::Folder;
 use crate::state::{ScratchDir, remove};
 use crate::tools::Needs;
-use crate::{StateDir, java};
+use crate::visibility::HiddenTests;
+use crate::{Environment, StateDir, java};
 
 /// The maximum total size of an unpacked zip file, in bytes.
 const MAX_UNPACKED_BYTES: u64 = 2 << 30;
@@ -48,6 +50,10 @@ pub struct Bundle {
     pub mentions_metadata: bool,
     /// The files that may go beside the submission.
     pub(crate) files: TestFiles,
+    /// The unit tests in those files.
+    pub(crate) unit_tests: UnitTests,
+    /// The tests that the instructor hides from students.
+    pub(crate) hidden_tests: HiddenTests,
     /// True if a file has one of [`java::LOCATOR_SIGNS`].
     pub(crate) locates_java: bool,
     /// True if a file has one of [`pytest::SUBFOLDER_SIGNS`].
@@ -126,18 +132,20 @@ impl Bundle {
             mentions_metadata |= METADATA_SIGNS.iter().any(|sign| text.contains(sign));
         };
         hash_folder(&open, "", &mut digest, &mut search).map_err(|error| Error::io(path, error))?;
-        let Some(contract) = contract.or((!files.pytest_functions.is_empty()).then_some(Contract::Pytest)) else {
+        let (framework, unit_tests) = files.discovery.tests().unzip();
+        let Some(contract) = contract.or(framework.map(Contract::from)) else {
             return Err(Error::local_file(format!(
                 "{} has no tests that lectern-runner knows: no run_autograder, autograding.json, classroom.yml, \
-                 autograde-Makefile or pytest tests",
-                path.display()
+                 autograde-Makefile or unit tests in Python, Java or C{}",
+                path.display(),
+                advice_for_c(&paths)
             )));
         };
         let rules = match contract {
             Contract::Classroom(_) => named_rules(path).unwrap_or(default_rules),
             _ => Rules::Current,
         };
-        if matches!(contract, Contract::Classroom(_) | Contract::Pytest) && rules == Rules::Current {
+        if !contract.is_script() && rules == Rules::Current {
             files.validate()?;
         }
         let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
@@ -146,6 +154,8 @@ impl Bundle {
         let is_test_step = contract.mentions_setup_script() && needs.runs_setup_script;
         let hints = open.read(HINTS_FILE, MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join(HINTS_FILE), error))?;
         Ok(Self {
+            unit_tests: unit_tests.unwrap_or_default(),
+            hidden_tests: HiddenTests::parse(&read_text(&open, VISIBILITY_FILE)?.unwrap_or_default())?,
             hints: Hints::parse(&String::from_utf8_lossy(&hints.unwrap_or_default())).map_err(Error::local_file)?,
             protection: Protection::of(contract.judge(), &paths),
             setup: setup.filter(|script| !is_test_step || fetches_files(script)),
@@ -168,9 +178,17 @@ impl Bundle {
     /// in a sandbox can gain rights, so a command that may use `sudo` starts with them.
     pub(crate) fn runs_as_ordinary_user(&self, command: &[OsString]) -> bool {
         let may_use_sudo = self.has_sudo_script || command.iter().any(|word| word.to_string_lossy().contains("sudo "));
-        matches!(self.contract, Contract::Classroom(_) | Contract::Pytest)
-            && self.rules == Rules::Current
-            && !may_use_sudo
+        !self.contract.is_script() && self.rules == Rules::Current && !may_use_sudo
+    }
+
+    /// Returns true if the tests can't start in an environment, because it wasn't prepared with network access.
+    pub(crate) fn lacks_libraries(&self, environment: &Environment) -> bool {
+        self.contract == Contract::Junit && !environment.has_caches()
+    }
+
+    /// Returns the patterns in `visibility.toml`.
+    pub fn visibility_patterns(&self) -> impl Iterator<Item = &str> {
+        self.hidden_tests.patterns()
     }
 
     /// Returns the commands in the tests that may download packages.

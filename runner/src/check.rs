@@ -11,6 +11,7 @@ use lectern_bundle::test_files::{LIST_FILE, Layout};
 use lectern_bundle::test_rules::Rules;
 use lectern_session::{Error, Result};
 
+use crate::contracts::Contract;
 use crate::environment::{Environment, OFFLINE_APT, SHARED_FOLDER};
 use crate::helper::Helper;
 use crate::history::{self, History, Unpacked};
@@ -22,7 +23,7 @@ use crate::safe_folder::Folder;
 use crate::sandbox::Mount;
 use crate::state::{ScratchDir, remove};
 use crate::tools::Tools;
-use crate::{Bundle, Limits, Machine, Outcome, StateDir, System, java, overlay};
+use crate::{Bundle, Limits, Machine, Outcome, StateDir, Status, System, java, overlay, stack_trace};
 
 /// The folder inside a sandbox that holds the runner's own programs. This folder is last in `PATH`.
 pub(crate) const PROGRAMS: &str = "/run/lectern";
@@ -34,6 +35,10 @@ const OFFLINE: [(&str, &str); 3] =
     [("PIP_RETRIES", "0"), ("PIP_BREAK_SYSTEM_PACKAGES", "1"), ("npm_config_fetch_retries", "0")];
 /// Explains the result if the tests read the git history, but the submission has none.
 const NO_HISTORY: &str = "These tests read the git history, but this attempt has none. Submit with `git push`.";
+/// Explains the result of a submission that is a single archive.
+const ONLY_ARCHIVE: &str = "This attempt is one archive, which Lectern doesn't unpack. Unless the task asks for one, \
+                            submit the files or their folder.";
+const NO_LIBRARIES: &str = "The JUnit tests need their libraries, and downloading them needs an approval.";
 
 /// The minimum free disk space. A machine with less counts as faulty, because it can't store even one file of the
 /// maximum size.
@@ -96,6 +101,10 @@ impl Runner {
 
     /// Checks a submission. An error means that this runner couldn't run the check, and another runner may succeed.
     pub fn check(&self, bundle: &Bundle, environment: &Environment, work: &Work, limits: &Limits) -> Result<Outcome> {
+        if bundle.lacks_libraries(environment) {
+            return Ok(Outcome::Failed { reason: NO_LIBRARIES.into(), output: String::new() });
+        }
+
         let tools = Tools::probe(self, bundle, environment)?;
         let mut stage = Workspace::new(self, bundle, environment, work, limits)?;
         let history = work.history.map(|history| history::unpack(&mut stage, history)).transpose()?;
@@ -104,16 +113,29 @@ impl Runner {
             return Ok(Outcome::Failed { reason, output: String::new() });
         }
         tools.add_stand_ins(&mut stage)?;
-        if !tools.lacks("java") {
+        // The JUnit driver sets its own limits, and its preparation has proved that nothing is missing.
+        let is_junit = bundle.contract == Contract::Junit;
+        if !is_junit && !tools.lacks("java") {
             java::limit_heap(&mut stage)?;
         }
-        let outcome = tools.verify(&stage, bundle.contract.check(&stage)?, work)?;
+
+        let outcome = bundle.contract.check(&stage)?;
+        let outcome = if is_junit { outcome } else { tools.verify(&stage, outcome, work)? };
         Ok(match outcome {
             Outcome::Checked(mut report) => {
                 if history == Some(Unpacked::Missing) {
                     report.output = format!("{NO_HISTORY}\n{}", report.output).trim_end().into();
                 }
+                // Scripts often unpack an archive themselves.
+                if !bundle.contract.is_script() && is_only_archive(work.folder) {
+                    report.output = format!("{ONLY_ARCHIVE}\n{}", report.output).trim_end().into();
+                }
+
                 report.remove_escapes();
+                for test in report.tests.iter_mut().filter(|test| test.status == Status::Failed) {
+                    test.output = stack_trace::shorten(&test.output);
+                }
+                bundle.hidden_tests.apply(&mut report);
                 bundle.hints.add_to(&mut report.tests);
                 Outcome::Checked(report.truncate_outputs())
             }
@@ -271,6 +293,12 @@ impl<'a> Workspace<'a> {
         Folder::open(&self.autograder()).map_err(|error| Error::io(self.autograder(), error))
     }
 
+    /// Opens the submission, once it is mounted at the contract's working folder.
+    pub(crate) fn mounted_submission(&self) -> Result<Folder> {
+        let path = self.scratch.path().join("submission");
+        Folder::open(&path).map_err(|error| Error::io(&path, error))
+    }
+
     /// Opens the folder that the sandboxed programs see as `/tmp`.
     pub(crate) fn temporary(&self) -> Result<Folder> {
         self.root.open_folder("/tmp")
@@ -373,4 +401,28 @@ pub fn describe_failure(ended: &ProgramResult) -> Option<String> {
         }
         (None, code) => Some(format!("The program ended with exit code {code}.")),
     }
+}
+
+/// Returns true if a program didn't choose its exit code: it was stopped, wasn't found, or had an uncaught exception.
+pub fn has_crashed(ended: &ProgramResult) -> bool {
+    /// A shell's codes for a command that it can't start, and for signals.
+    const SHELL_CODES: std::ops::Range<i32> = 126..160;
+    const EXCEPTIONS: [&str; 6] = [
+        "Traceback (most recent call last)",
+        "SyntaxError: ",
+        "IndentationError: ",
+        "python3: can't open file",
+        "Exception in thread \"main\"",
+        "Could not find or load main class",
+    ];
+
+    let errors = ended.errors.text();
+    let has_exception = ended.code != 0 && EXCEPTIONS.iter().any(|sign| errors.contains(sign));
+    ended.limit_reached.is_some() || SHELL_CODES.contains(&ended.code) || has_exception
+}
+
+/// Returns true if a folder holds nothing but a zip or tar file.
+fn is_only_archive(folder: &Path) -> bool {
+    let files = Folder::open(folder).and_then(|folder| folder.file_paths()).unwrap_or_default();
+    matches!(&files[..], [only] if lectern_diagnosis::is_archive(only))
 }

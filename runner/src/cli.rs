@@ -18,10 +18,10 @@ Environment:
   LECTERN_BWRAP    the path of bubblewrap, if it is not `bwrap`
 
 Exit codes:
-  0  checked, with any score
-  1  the checker failed, two runs disagreed, `verify` found a problem, or the
+  0  tested, with any score
+  1  the autograder failed, two runs disagreed, `verify` found a problem, or the
      machine lacks something
-  2  wrong use, or a setup.sh that was not approved";
+  2  invalid arguments, or a setup.sh that was not approved";
 
 const CONFIG_HELP: &str = "\
 Keys of runner.toml, which `join` and `connect` write:
@@ -64,12 +64,12 @@ pub struct Cli {
 pub enum Command {
     /// Make tests from a solution and some inputs, and try them.
     New(NewTestsArgs),
-    /// Check one submission, without a cluster.
+    /// Test one submission, without a cluster.
     Try(TryArgs),
     /// Verify tests before publishing: the solution must get full points, two runs must agree, and the starter code
     /// must get a result.
     Verify(VerifyArgs),
-    /// Check whether this machine can run students' programs, and list anything missing.
+    /// Check whether this machine can run students' code and list anything missing.
     Check,
     /// Install, list and remove the images that tests run in.
     #[command(subcommand)]
@@ -95,10 +95,10 @@ pub enum Command {
         #[command(flatten)]
         config: ConfigArg,
     },
-    /// Check submissions from a cluster until stopped.
+    /// Test submissions from a cluster until stopped.
     #[command(after_long_help = CONFIG_HELP)]
     Serve {
-        /// How many submissions to check at once. Defaults to as many as processors and memory allow.
+        /// How many submissions to test at once. Defaults to as many as processors and memory allow.
         #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1_000))]
         jobs: Option<u16>,
         /// The configuration file.
@@ -121,7 +121,7 @@ pub struct ConfigArg {
 /// The arguments of `try`.
 #[derive(Args, Debug)]
 pub struct TryArgs {
-    /// A zip file, tar file or folder with tests for pytest, Gradescope, GitHub Classroom or Autolab.
+    /// A zip file, tar file or folder with unit tests, or with tests for Gradescope, GitHub Classroom or Autolab.
     pub bundle: PathBuf,
     /// The folder with a student's files.
     pub submission: PathBuf,
@@ -153,7 +153,7 @@ pub struct TryArgs {
 /// The arguments of `verify`.
 #[derive(Args, Debug)]
 pub struct VerifyArgs {
-    /// A zip file, tar file or folder with tests for pytest, Gradescope, GitHub Classroom or Autolab.
+    /// A zip file, tar file or folder with unit tests, or with tests for Gradescope, GitHub Classroom or Autolab.
     pub bundle: PathBuf,
     /// The folder with the reference solution.
     pub solution: PathBuf,
@@ -180,7 +180,7 @@ pub struct VerifyArgs {
 /// Resource limits for a check.
 #[derive(Args, Clone, Copy, Debug)]
 pub struct LimitArgs {
-    /// Maximum processor time, for all processes together.
+    /// Maximum CPU time, for all processes together.
     #[arg(long, value_name = "TIME", default_value = "60s", value_parser = limit)]
     pub cpu: Duration,
     /// Maximum elapsed time, up to 40m.

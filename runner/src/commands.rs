@@ -6,6 +6,7 @@ use std::process::ExitCode;
 
 use clap::CommandFactory as _;
 use lectern_client::ClusterAddress;
+use lectern_runner::contracts::Contract;
 use lectern_runner::{
     Bundle, Environment, Finding, ImageRef, LimitReached, Machine, Outcome, Runner, System, Visibility, Work,
     check_requirements, describe_difference,
@@ -78,6 +79,12 @@ fn prepare(
     }
     let environment = if allow_setup || runner.is_prepared(&bundle, &system, samples)? {
         runner.prepare(&bundle, &system, samples)?
+    } else if bundle.contract == Contract::Junit {
+        if let Some(setup) = &bundle.setup {
+            approve(setup, cli.json)?;
+        }
+        approve_download(cli.json)?;
+        runner.prepare(&bundle, &system, samples)?
     } else {
         if let Some(setup) = runner.pending_setup(&bundle, &system) {
             approve(setup, cli.json)?;
@@ -101,6 +108,7 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
     }
     let mut steps = vec![verify::check_solution(&first), verify::check_agreement(&first, &check(&args.solution)?)];
     steps.extend(args.expect_test.iter().map(|name| verify::check_test_exists(&first, name)));
+    steps.extend(bundle.visibility_patterns().map(|pattern| verify::check_test_exists(&first, pattern)));
     steps.extend(args.starter.as_ref().map(check).transpose()?.as_ref().map(verify::check_starter));
     Ok(if verify::show(&steps, cli.json) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -178,6 +186,15 @@ fn approve(setup: &str, as_json: bool) -> Result<()> {
     }
 }
 
+/// Asks the user to let Maven download the tests' libraries.
+fn approve_download(as_json: bool) -> Result<()> {
+    let question = "Download JUnit and the project's libraries? Maven runs once, in a sandbox with network access.";
+    if !as_json && input::should_prompt(false) && input::confirm(question)? {
+        return Ok(());
+    }
+    Err(Error::usage("Maven must download JUnit and the project's libraries once. To allow that, add --allow-setup"))
+}
+
 /// Builds the JSON line printed before the outcome. It describes the bundle and the run as a whole.
 fn run_info(bundle: &Bundle, outcome: &Outcome, disagreement: Option<&str>) -> serde_json::Value {
     let mut info = json!({
@@ -223,7 +240,7 @@ fn check_machine(cli: &Cli, state: &Path) -> ExitCode {
             let advice = if finding.advice.is_empty() { String::new() } else { format!("\n    {}", finding.advice) };
             format!("{sign} {}: {}{advice}", finding.name, finding.description)
         };
-        let end = if is_ready { "Students' programs can run here." } else { "Students' programs cannot run here." };
+        let end = if is_ready { "Students' code can run here." } else { "Students' code cannot run here." };
         findings.iter().map(line).chain([end.to_owned()]).collect::<Vec<_>>().join("\n")
     };
     output::show(cli.json, json!({"ready": is_ready, "findings": findings.iter().map(row).collect::<Vec<_>>()}), text);

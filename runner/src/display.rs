@@ -46,5 +46,5 @@ pub fn to_student(outcome: &Outcome, is_protected: bool) -> v1::Check {
 
 /// Formats a check as text: the score, any errors, then each test.
 pub fn format_check(check: &v1::Check, is_staff: bool) -> String {
-    format!("Automatic tests: {}\n{}", check::status_text(check), check::describe(check, is_staff))
+    format!("Autograder: {}\n{}", check::status_text(check), check::describe(check, is_staff))
 }

@@ -28,11 +28,10 @@ impl Hints {
         }
     }
 
-    /// Adds a hint to each failed test. An exact name match wins, followed by the longest matching prefix.
+    /// Adds a hint to each failed test. An exact name match wins, followed by the longest matching pattern.
     pub(crate) fn add_to(&self, tests: &mut [Test]) {
         for test in tests.iter_mut().filter(|test| test.status == Status::Failed) {
-            let matching =
-                self.0.iter().filter(|(name, _)| name.strip_suffix('*').is_some_and(|it| test.name.starts_with(it)));
+            let matching = self.0.iter().filter(|(pattern, _)| test.matches(pattern));
             let hint = self.0.get(&test.name).or(matching.max_by_key(|(name, _)| name.len()).map(|(_, hint)| hint));
             if let Some(hint) = hint.filter(|hint| !hint.trim().is_empty()) {
                 let hint = hint.split_whitespace().collect::<Vec<_>>().join(" ");

@@ -14,13 +14,13 @@ pub enum ImageCommand {
     /// Install an image. Without arguments, build the default: Debian 12 with tools for Python, C, C++, Java,
     /// JavaScript and Rust.
     ///
-    /// A checker that names no image runs in the image named after its format: gradescope, github-classroom or autolab.
-    /// Without one, it runs in the image named default, or else in this machine's system. This includes existing
-    /// checkers, once the runner restarts. Existing results stay as they are.
+    /// Tests that name no image run in the image named after their format: gradescope, github-classroom or autolab.
+    /// Without one, they run in the image named default, or else in this machine's system. This includes existing
+    /// tests, once the runner restarts. Existing results stay as they are.
     Install(InstallArgs),
     /// List the installed images.
     List,
-    /// Delete an image. Stop the runner first if checks are using it.
+    /// Delete an image. Stop the runner first if tests are using it.
     Remove {
         /// The image's name or ID.
         name: String,
@@ -32,7 +32,7 @@ pub enum ImageCommand {
 pub struct InstallArgs {
     /// A registry reference, or a file from `docker save` or `podman save`.
     image: Option<String>,
-    /// The name by which checkers refer to the image. Defaults to the registry reference.
+    /// The name by which tests refer to the image. Defaults to the registry reference.
     #[arg(long)]
     name: Option<String>,
     /// Also write the default image to this file, to install the same image on other runners.
@@ -86,9 +86,9 @@ fn install(images: &Images, args: &InstallArgs, as_json: bool) -> Result<()> {
     }
     output::show(as_json, json!({"id": image.id, "pinned": image.pinned, "name": name}), || {
         let usage = if name == Some(DEFAULT_IMAGE) {
-            "Restart the runner. Checkers that name no image then run in this one.".to_owned()
+            "Restart the runner. Tests that name no image then run in this one.".to_owned()
         } else {
-            format!("Checkers can use it with `--image {}`.", name.unwrap_or(&image.pinned))
+            format!("Tests can use it with `--image {}`.", name.unwrap_or(&image.pinned))
         };
         format!("Installed {}.\n{usage}", image.pinned)
     });

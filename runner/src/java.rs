@@ -5,14 +5,20 @@
 
 use lectern_session::Result;
 
+use crate::Limits;
 use crate::check::Workspace;
 
 /// Signs that tests start Java by its path, or derive its folder from `PATH`.
 pub(crate) const LOCATOR_SIGNS: [&str; 6] = ["JAVA_HOME", "which java", "command -v java", "mvn", "gradle", "<javac"];
 
-/// Applies the workspace's memory limit to Java. The rest of the memory is for Java itself and the tests.
+/// Returns the options that limit the heap. The rest of the memory is for Java itself and the tests.
+pub(crate) fn heap_options(limits: &Limits) -> [String; 2] {
+    [format!("-XX:MaxRAM={}", limits.memory), "-XX:MaxRAMPercentage=70.0".into()]
+}
+
+/// Applies the workspace's memory limit to Java.
 pub(crate) fn limit_heap(workspace: &mut Workspace) -> Result<()> {
-    let options = format!("-XX:MaxRAM={} -XX:MaxRAMPercentage=70.0", workspace.limits().memory);
+    let options = heap_options(workspace.limits()).join(" ");
     if workspace.bundle.locates_java {
         workspace.java_options = Some(options);
         return Ok(());

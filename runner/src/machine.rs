@@ -46,7 +46,7 @@ impl Machine {
         let (finding, bubblewrap) = check_bubblewrap();
         if let Some(missing) = std::iter::once(finding).chain([check_helpers()]).find(|finding| !finding.is_met) {
             return Err(Error::environment(format!(
-                "students' programs only run in a sandbox, and this machine has none: {}. {}",
+                "students' code only runs in a sandbox, and this machine has none: {}. {}",
                 missing.description, missing.advice
             )));
         }

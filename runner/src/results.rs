@@ -1,7 +1,8 @@
 //! The outcome of a check: test results with exact scores, and their visibility to students.
 
 pub use lectern_bundle::classroom::parse_points;
-use lectern_grading::points as decimal;
+pub use lectern_features::checks::visibility::Visibility;
+use lectern_grading::{points as decimal, test_names};
 use serde_json::{Map, Value, json};
 
 use crate::capture::{MAX_RUN_OUTPUT, MAX_TEST_OUTPUT, truncate_middle};
@@ -74,20 +75,6 @@ pub enum Status {
     Failed,
 }
 
-/// When students may see a test.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Visibility {
-    /// Immediately.
-    #[default]
-    Visible,
-    /// Once nobody in the course can submit any more.
-    AfterDueDate,
-    /// Once the grade is posted.
-    AfterPublished,
-    /// Never.
-    Hidden,
-}
-
 impl Status {
     /// Returns the status's name in JSON output.
     pub fn name(self) -> &'static str {
@@ -98,28 +85,25 @@ impl Status {
     }
 }
 
-impl Visibility {
-    /// Returns Gradescope's name for this visibility.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Visible => "visible",
-            Self::AfterDueDate => "after_due_date",
-            Self::AfterPublished => "after_published",
-            Self::Hidden => "hidden",
-        }
-    }
-
-    /// Parses one of Gradescope's visibility names.
-    pub fn from_name(name: &str) -> Option<Self> {
-        [Self::Visible, Self::AfterDueDate, Self::AfterPublished, Self::Hidden].into_iter().find(|v| v.name() == name)
-    }
-}
-
 impl Test {
     /// Creates an all-or-nothing test result: it scores `max_score` if it passed, and zero otherwise.
     pub fn new(name: impl Into<String>, max_score: i64, status: Status, output: impl Into<String>) -> Self {
         let score = if status == Status::Passed { max_score } else { 0 };
         Self { name: name.into(), score, max_score, status, output: output.into(), ..Self::default() }
+    }
+
+    /// Tags the test, so that patterns can select it by its file.
+    pub(crate) fn with_tag(mut self, tag: &str) -> Self {
+        self.extra_fields.insert("tags".into(), json!([tag]));
+        self
+    }
+
+    /// Returns true if a pattern matches the test's name, its number or one of its tags.
+    pub fn matches(&self, pattern: &str) -> bool {
+        let tags = self.extra_fields.get("tags").and_then(Value::as_array).into_iter().flatten();
+        let labels = tags.chain(self.extra_fields.get("number")).filter(|label| !label.is_null());
+        let labels: Vec<String> = labels.map(|it| it.as_str().map_or_else(|| it.to_string(), str::to_owned)).collect();
+        test_names::selects(pattern, &self.name, labels.iter().map(String::as_str))
     }
 
     fn to_json(&self) -> Value {

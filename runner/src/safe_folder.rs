@@ -109,6 +109,21 @@ impl Folder {
         Ok(entries)
     }
 
+    /// Lists the relative paths of all regular files below this folder.
+    pub fn file_paths(&self) -> io::Result<Vec<String>> {
+        let mut paths = Vec::new();
+        for entry in self.entries()? {
+            let name = entry.name.to_string_lossy();
+            if entry.kind == FileType::Directory {
+                let inside = self.open_folder(&entry.name)?.file_paths()?;
+                paths.extend(inside.iter().map(|path| format!("{name}/{path}")));
+            } else if entry.kind == FileType::RegularFile {
+                paths.push(name.into_owned());
+            }
+        }
+        Ok(paths)
+    }
+
     /// Returns the target of a symlink in this folder, without following the link.
     pub fn read_link(&self, name: &OsStr) -> io::Result<OsString> {
         Ok(OsStr::from_bytes(readlinkat(&self.0, name, Vec::new())?.to_bytes()).to_owned())

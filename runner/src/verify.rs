@@ -51,19 +51,24 @@ fn completed_report(outcome: &Outcome) -> Option<&Report> {
 
 /// Checks that the reference solution gets full points.
 pub fn check_solution(outcome: &Outcome) -> Step {
+    // Tests that got their points would bury the others.
+    let mut shortfall = outcome.clone();
+    if let Outcome::Checked(report) = &mut shortfall {
+        report.tests.retain(|test| test.status != Status::Passed || test.score < test.max_score);
+    }
+
     Step::new(
         "solution",
         completed_report(outcome).is_some_and(has_full_score),
         format!("the solution {}", describe_outcome(outcome)),
-        outcome,
+        &shortfall,
     )
 }
 
-/// Checks that the solution's result has a test with this name, number or tag.
+/// Checks that the solution's result has a test whose name, number or tag matches.
 pub fn check_test_exists(outcome: &Outcome, name: &str) -> Step {
-    let tests = display::to_staff(outcome).report.unwrap_or_default().tests;
-    let is_met =
-        tests.iter().any(|test| test.name == name || test.number == name || test.tags.iter().any(|it| it == name));
+    let tests = if let Outcome::Checked(report) = outcome { &report.tests[..] } else { &[] };
+    let is_met = tests.iter().any(|test| test.matches(name));
     let names: Vec<&str> = tests.iter().map(|test| &*test.name).collect();
     let (description, detail) = if is_met {
         (format!("`{name}` matches a test"), String::new())

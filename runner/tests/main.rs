@@ -5,6 +5,7 @@
 mod common;
 mod contracts;
 mod first_tests;
+mod frameworks;
 mod images;
 mod isolation;
 mod preparation;

@@ -207,7 +207,7 @@ fn read_line() -> io::Result<String> {
 fn format_claims(claims: &Claims, unknown: UnknownPeople) -> String {
     let or_none = |text: &str| if text.is_empty() { "none".to_owned() } else { text.to_owned() };
     let mut report = format!(
-        "  subject   {}\n  SIS id    {}\n  username  {}\n  name      {}\n  e-mail    {}\n  may create courses: {}",
+        "  subject   {}\n  SIS id    {}\n  username  {}\n  name      {}\n  email     {}\n  may create courses: {}",
         claims.subject,
         or_none(&claims.sis_user_id),
         or_none(&claims.username),

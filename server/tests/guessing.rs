@@ -1,7 +1,6 @@
 //! Tests of the limits that protect a node from abusive clients: password guessing with forged addresses, endless
 //! unauthenticated requests, and clients that never read their responses.
 
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -16,71 +15,17 @@ use lectern_rpc::v1::course_service_client::CourseServiceClient;
 use lectern_rpc::v1::file_service_client::FileServiceClient;
 use lectern_rpc::v1::quiz_service_client::QuizServiceClient;
 use lectern_rpc::{BytesCodec, Call as _};
-use lectern_server::config::Config;
-use lectern_server::init::{self, Genesis, GenesisMember};
-use lectern_server::node::{self, Running};
-use lectern_server::services::{self, ServeOptions};
+use lectern_server::services::ServeOptions;
 use prost::Message as _;
-use tempfile::TempDir;
-use tokio::net::TcpListener;
-use tokio::runtime::Handle;
 use tokio::task::JoinSet;
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::Endpoint;
 use tonic::{Code, Request, Status};
 
+use crate::single_node::{TestNode, start, start_with};
+
 const TIMEOUT: Duration = Duration::from_mins(5);
-
-/// A temporary directory and the node that runs in it until the test ends.
-struct TestNode {
-    dir: TempDir,
-    running: Mutex<Option<Running>>,
-}
-
-impl TestNode {
-    fn new() -> Self {
-        Self { dir: tempfile::tempdir().unwrap(), running: Mutex::default() }
-    }
-
-    fn options(&self) -> ServeOptions {
-        ServeOptions::new(self.dir.path().join("scratch"))
-    }
-}
-
-impl Drop for TestNode {
-    /// Stops the node before its data directory is deleted. Otherwise the node would report a damaged disk.
-    fn drop(&mut self) {
-        let Some(running) = self.running.get_mut().unwrap().take() else { return };
-        let stopped = tokio::task::block_in_place(|| Handle::current().block_on(running.shutdown()));
-        assert!(stopped.is_ok() || std::thread::panicking(), "{stopped:?}");
-    }
-}
-
-/// Starts a single-node cluster with its public API. Returns the address and the activation code for `admin`.
-async fn start(test_node: &TestNode) -> (String, String) {
-    start_with(test_node, test_node.options()).await
-}
-
-async fn start_with(test_node: &TestNode, options: ServeOptions) -> (String, String) {
-    let data_dir = test_node.dir.path().join("data");
-    let client = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let peer = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let client_address = client.local_addr().unwrap().to_string();
-    let peer_address = peer.local_addr().unwrap().to_string();
-    let member = GenesisMember { node: 1, peer_address: peer_address.clone(), client_address: client_address.clone() };
-    let (genesis, code) = Genesis::new(vec![member], "admin").unwrap();
-    init::bootstrap_node(&genesis, 1, &data_dir).unwrap();
-    let config: Config = toml::from_str(&format!(
-        "data_dir = \"{}\"\nclient_listen = \"{client_address}\"\npeer_listen = \"{peer_address}\"",
-        data_dir.display()
-    ))
-    .unwrap();
-    let running = node::start(&config, peer).unwrap();
-    tokio::spawn(services::serve(running.node(), options, client, std::future::pending()));
-    *test_node.running.lock().unwrap() = Some(running);
-    (format!("http://{client_address}"), code)
-}
 
 /// Signs in with a wrong password. The call has forged headers, which claim that a node forwarded it for a client at
 /// another address.

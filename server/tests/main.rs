@@ -4,3 +4,5 @@ mod cluster;
 mod guessing;
 mod loopback;
 mod members;
+mod overload;
+mod single_node;

@@ -11,6 +11,7 @@ pub mod asker;
 pub mod class;
 pub mod cluster;
 pub mod disk;
+pub mod exam;
 pub mod git;
 pub mod image;
 pub mod load;

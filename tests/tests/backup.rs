@@ -597,7 +597,9 @@ fn inspect_shows_data_but_no_secrets() {
     assert_eq!(shown["log"]["hard_state"]["vote"], 1, "{}", shown["log"]);
     let entries = shown["entries"].as_array().expect("entries");
     assert_eq!(entries.last().expect("an entry")["index"], shown["log"]["last"]);
-    let submit = entries.iter().find(|entry| entry["command"] == "submit").expect("a submission");
+    // A small submission is a single pledge that carries its files.
+    let submit = entries.iter().find(|entry| entry["command"] == "pledge").expect("a submission");
+    assert!(submit.to_string().contains(r#"[{"bytes":24000}]"#), "{submit}");
     let users = shown["tables"]["users"]["rows"].as_array().expect("users");
     let ada = users.iter().find(|row| row["value"]["user"]["username"] == "ada").expect("ada");
     assert_eq!(submit["actor"], ada["key"]["user_id"], "{submit}");

@@ -229,9 +229,9 @@ fn check_is_marked_failed_if_autograder_keeps_crashing() {
     wait::until("both runners", TIMEOUT, || (fixture.count("runners") == 2).then_some(()));
     fixture.submit(&fixture.class.student, "42", 0);
     wait::until("the third try to fail", TIMEOUT, || (fixture.count("failed") == 1).then_some(()));
-    assert!(fixture.class.student.text_output(&["check", "show", "cs101/hw1"]).contains("says nothing about the work"));
+    assert!(fixture.class.student.text_output(&["check", "show", "cs101/hw1"]).contains("autograder error"));
     assert!(
-        fixture.class.instructor.text_output(&["notification", "list"]).contains("1 submission could not be checked")
+        fixture.class.instructor.text_output(&["notification", "list"]).contains("1 submission could not be tested")
     );
 }
 

@@ -259,8 +259,10 @@ fn renames_are_followed_or_refused() {
     example.assert_in_step();
 
     rename("assignments/hw1", "assignments/doubling");
-    example.course("apply", &["--yes", "--delete"]).refused(REFUSED, "LIKELY_RENAME");
-    example.course("apply", &["--yes", "--new", "doubling"]).ok();
+    example.course("apply", &["--yes"]).refused(REFUSED, "LIKELY_RENAME");
+    example.course("apply", &["--yes", "--delete"]).ok();
+    rename("assignments/doubling", "assignments/twice");
+    example.course("apply", &["--yes", "--new", "twice"]).ok();
 }
 
 #[test]

@@ -374,7 +374,7 @@ fn diff_shows_changes_to_both_mode_and_line_ends() {
     clone.ok(&["push"]);
 
     let diff = class.instructor.run(&["submission", "diff", &homework.name, "ada"]).json();
-    assert_eq!(diff["files"][0]["note"], "now executable, only the line ends or the encoding differ");
+    assert_eq!(diff["files"][0]["note"], "now executable, only the line endings or the encoding differ");
 }
 
 /// A modified client can send arbitrary bytes as its git pack. A new clone must still contain the submitted files.

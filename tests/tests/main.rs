@@ -15,6 +15,7 @@ mod course_life;
 mod crowds;
 mod disks;
 mod documents;
+mod exams;
 mod failpoints;
 mod faults;
 mod formats;

@@ -73,7 +73,7 @@ impl UnprivilegedUser {
         let terminal_output = self.run("TERM=xterm script -qec 'lectern-demo --no-tui' /dev/null").ok().stdout;
         assert!(terminal_output.contains("Three nodes are running"), "{terminal_output}");
         assert!(
-            !terminal_output.contains("Automatic tests"),
+            !terminal_output.contains("Autograder"),
             "the demo must not wait for automatic tests: {terminal_output}"
         );
         let last = self.run("lectern-demo --no-tui --json").ok().stdout;

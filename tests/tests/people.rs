@@ -257,3 +257,21 @@ fn only_operator_can_recover_admin_account() {
     let trail = recovered.run(&["audit", "list", "--action", "account.reset-code"]).json();
     assert_eq!(trail["entries"][0]["actor"]["username"], "operator ada", "{trail}");
 }
+
+#[test]
+#[ignore = "slow"]
+fn adds_new_people_by_name_and_email() {
+    let class = Class::with_nodes(1);
+    let add = |args: &[&str]| class.instructor.run(&[&["roster", "add", "cs101"][..], args].concat());
+    let jo = add(&["Jo@example.org", "--name", "March, Jo", "--section", "Lab A"]).json();
+    assert_eq!([&jo["person"]["name"], &jo["section"]], ["March, Jo", "Lab A"]);
+    class.instructor.run(&["roster", "codes", "cs101", "jo@example.org"]).ok();
+
+    let meg = ["meg", "--name", "Meg", "--email", "meg@example.org", "--role", "ta", "--only-section", "Lab A"];
+    assert!(add(&[&meg[..8], &["Lab Z"][..]].concat()).stderr.contains("has no section"));
+    assert_eq!(add(&meg).json()["only_sections"][0], "Lab A");
+
+    // Neither a member's address nor somebody's username makes a new person.
+    assert!(add(&["jo", "--name", "Jo", "--email", "jo@example.org"]).stderr.contains("already in the course"));
+    assert!(add(&["ada", "--name", "Ada King", "--email", "king@example.org"]).stderr.contains("is taken"));
+}

@@ -37,7 +37,7 @@ fn pause_when_healthy(terminal: &mut Terminal) {
     loop {
         terminal.wait_for(HEALTHY);
         terminal.keys("space");
-        terminal.wait_for("held");
+        terminal.wait_for("paused");
         if terminal.screen().contains(HEALTHY) {
             return;
         }

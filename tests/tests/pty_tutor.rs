@@ -138,7 +138,7 @@ fn ask_similar_question(student: &mut Terminal, screenshots: &mut Screenshots) {
     student.keys("tab");
     student.type_text("I forgot.");
     student.keys("alt-t ctrl-s");
-    student.wait_for("the staff's answer, word for word");
+    student.wait_for("answered by the staff");
     student.wait_for("It ends when its condition is false");
     screenshots.capture("The same question gets the staff's answer", student);
 }

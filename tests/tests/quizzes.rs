@@ -199,7 +199,8 @@ fn access_code_guesses_are_counted_across_nodes() {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let guess = |authorization: &str, address: String| {
         let (course, assignment, access_code) = ("cs101".into(), "quiz1".into(), "0000".into());
-        let mut request = Request::new(StartQuizAttemptRequest { course, assignment, access_code });
+        let mut request =
+            Request::new(StartQuizAttemptRequest { course, assignment, access_code, timed_assignment: false });
         let metadata = request.metadata_mut();
         metadata.insert("authorization", authorization.parse().expect("ASCII"));
         metadata.insert("idempotency-key", lectern_client::new_key().parse().expect("ASCII"));

@@ -38,14 +38,14 @@ fn scripted_rule_change_needs_flag_to_lower_grades() {
     class.instructor.run_line("grade recalculate cs101 --lower").ok();
     assert_eq!(cell(&class, "hw1"), ("70".into(), false));
     let shown = class.student.text_output(&["grade", "show", "cs101/hw1"]);
-    assert!(shown.contains("90 given.") && shown.contains("late: 1 day at 20 %. 70 of 100."), "{shown}");
+    assert!(shown.contains("Raw score 90.") && shown.contains("late: 1 day at 20%. 70 of 100."), "{shown}");
 
     class.instructor.run_line("assignment update cs101/hw1 --points 10 --scale").ok();
     assert_eq!(cell(&class, "hw1"), ("7".into(), false));
 
     class.student.run_line("regrade request cs101/hw1 --body 'Part 2 is right.'").ok();
     let granted = class.instructor.text_output(&["regrade", "grant", "cs101/1", "--given", "10", "--body", "Yes."]);
-    assert!(granted.contains("10 given, 2 deducted"), "{granted}");
+    assert!(granted.contains("Raw score 10, late penalty 2"), "{granted}");
     assert_eq!(cell(&class, "hw1").0, "8");
 }
 
@@ -53,7 +53,7 @@ fn scripted_rule_change_needs_flag_to_lower_grades() {
 #[ignore = "slow"]
 fn interactive_rule_change_asks_before_lowering_grades() {
     let class = graded_class();
-    for (answer, result, score) in [("", "Nothing was changed", "90"), ("y", "20 % off", "70")] {
+    for (answer, result, score) in [("", "Nothing was changed", "90"), ("y", "20% off", "70")] {
         let args = "policy set cs101 --late-percent 20 --late-every day".split(' ');
         let mut terminal = args.fold(class.instructor.full_screen(), Launch::arg).start();
         terminal.wait_for_all(&["0 up, 1 down", "1 posted grade would fall", "Enter: cancel"]);

@@ -42,6 +42,7 @@ fn assert_demo_is_populated(demo: &Value) {
     let person = |program, account| Person::new(program, &accounts.join(account), &nodes.join(","));
     let student = person("lectern-student", "student");
     let count = |args: &[&str], list: &str| student.run(args).json()[list].as_array().map(Vec::len);
+    assert_eq!(count(&["notification", "list", "--unread"], "notifications"), Some(5));
     assert_eq!(count(&["announcement", "list", "cs101"], "announcements"), Some(2));
     assert_eq!(count(&["thread", "show", "cs101/1"], "messages"), Some(2), "a question and its answer");
     assert_eq!(count(&["submission", "list", "cs101/hello"], "attempts"), Some(1));
@@ -81,6 +82,13 @@ fn demo_starts_restarts_and_stops_cleanly() {
     // Simulate a run that was interrupted just after it used the administrator's one-time code.
     std::fs::remove_file(path.join("accounts/admin/active")).expect("the administrator was activated");
     assert_eq!(last_json_line(script("demo", &demo)), first, "a second run prints the same output");
+
+    let pids = || [1, 2, 3].map(|node| std::fs::read(path.join(format!("node{node}/pid"))).expect("the node runs"));
+    let before = pids();
+    script("cluster", &["isolate", "3", "--dir", dir]).ok();
+    script("cluster", &["heal", "--dir", dir]).ok();
+    assert_eq!(pids(), before, "isolating a node restarts nothing");
+
     let status = || last_json_line(script("cluster", &["status", "--json", "--dir", dir]));
     let leader = wait::until("a leader", TIMEOUT, || status()["leader"].as_u64()).to_string();
     script("cluster", &["kill", &leader, "--dir", dir]).ok();
@@ -129,19 +137,23 @@ fn isolated_leader_is_replaced_and_returns() {
 fn demo_monitor_breaks_nodes_and_loses_nothing() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
-    script("demo", &["--no-tui", "--open", "monitor", "--dir", path]).ok();
+    script("demo", &["--no-tui", "--dir", path]).ok();
     assert_demo_is_populated(&last_json_line(script("demo", &["--no-tui", "--json", "--dir", path])));
 
     let launch = Launch::new(&lectern_tests::program::bin("lectern-demo"), dir.path());
     let mut monitor = launch.arg("--open=monitor").arg("--dir").arg(path).size(120, 40).start();
     monitor.wait_for_all(&["All 3 nodes are up", "students are submitting"]);
     for (key, text) in [
-        ("K", "Node 1: unreachable"),
+        ("K", ": unreachable"),
         ("S", "All 3 nodes are up"),
         ("I", "2 of 3 nodes are up"),
         ("H", "All 3 nodes are up"),
         ("A", "All 4 nodes are up"),
-        ("W", " 0 lost, 0 doubled"),
+        ("W", " 0 lost, 0 duplicated"),
+        (">", "All 4 servers are up"),
+        ("K", "Killed server"),
+        ("down", " 0 lost, 0 duplicated"),
+        (">", "w grade homework"),
     ] {
         monitor.keys(key);
         monitor.wait_for(text);
@@ -270,16 +282,16 @@ fn build_is_visible_and_interruptible() {
     assert!(failed.code == 1 && failed.stderr.contains("the build failed"), "{}", failed.stderr);
 }
 
-/// A shell script that starts `scripts/test` and kills it once both test jobs are running. `scripts/test` and its
+/// A shell script that starts `scripts/test` and kills it once its four lanes are running. `scripts/test` and its
 /// children inherit an open pipe. The shell script uses that pipe to report whether all of them have exited.
 const CALLER_SCRIPT: &str = r#"mkfifo lanes
     "$0" 3>lanes >&2 &
     exec 4<lanes
-    for lane in 1 2; do read -r _ <&4 || exit; done
+    for lane in 1 2 3 4; do read -r _ <&4 || exit; done
     kill $!
-    read -r -t 30 _ <&4 || gone=$?
+    timeout 300 cat <&4 >/dev/null && echo 'every lane has ended'
     wait $!
-    echo "goes on: $gone""#;
+    echo 'the caller goes on'"#;
 
 /// Killing `scripts/test` stops the processes that the script started, but leaves the calling shell running.
 #[test]
@@ -288,13 +300,11 @@ fn killing_test_script_stops_only_its_children() {
     let mut caller = Command::new("bash");
     caller.args(["-c", CALLER_SCRIPT]).arg(script_path("test")).current_dir(dir.path()).process_group(0);
     caller.env("CARGO_TARGET_DIR", target_dir()).env("TMPDIR", dir.path()).envs(OWN_LIBRARIES);
-    // Stub out cargo, so that nothing is built and the test jobs run until they are killed.
-    caller.env(
-        "BASH_FUNC_cargo%%",
-        "() { case $* in *'--test end_to_end'* | *'--test integration'*) echo runs >&3; sleep 600 ;; esac; }",
-    );
+    // Stub out cargo, so that nothing is built and the lanes run until they are killed. A lane starts no further
+    // process after it has reported, because one that starts during the kill could miss the signal.
+    caller.env("BASH_FUNC_cargo%%", r#"() { [ "$1" != test ] || sh -c 'echo runs >&3; exec sleep 600'; }"#);
     let ran = RunResult::new("scripts/test, and kill".into(), caller.output().expect("bash starts"));
-    assert_eq!(ran.ok().stdout, "goes on: 1\n", "no leftover process holds the pipe open");
+    assert_eq!(ran.ok().stdout, "every lane has ended\nthe caller goes on\n");
 }
 
 /// Runs `scripts/test NAME` with a stub for cargo. The stub prints `output` as the output of the end-to-end tests.

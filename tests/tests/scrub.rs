@@ -2,6 +2,7 @@
 //! what to do.
 
 use std::fs::{self, File};
+use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
@@ -41,7 +42,9 @@ fn largest_file(dir: &Path, suffix: &str) -> PathBuf {
     while let Some(dir) = dirs.pop() {
         for entry in fs::read_dir(&dir).expect("a folder") {
             let entry = entry.expect("an entry");
-            let (path, metadata) = (entry.path(), entry.metadata().expect("the path exists"));
+            let path = entry.path();
+            // The running node may have deleted the file.
+            let Ok(metadata) = entry.metadata() else { continue };
             if metadata.is_dir() {
                 dirs.push(path);
             } else if path.to_string_lossy().ends_with(suffix) {
@@ -54,18 +57,27 @@ fn largest_file(dir: &Path, suffix: &str) -> PathBuf {
 
 /// Flips one bit in the middle of a file.
 fn flip_bit(path: &Path) {
-    let file = File::options().read(true).write(true).open(path).expect("it opens");
-    let middle = file.metadata().expect("the path exists").len() / 2;
+    try_flip_bit(path).expect("the file exists and is not empty");
+}
+
+fn try_flip_bit(path: &Path) -> io::Result<()> {
+    let file = File::options().read(true).write(true).open(path)?;
+    let middle = file.metadata()?.len() / 2;
     let mut byte = [0];
-    file.read_exact_at(&mut byte, middle).expect("readable");
-    file.write_all_at(&[byte[0] ^ 4], middle).expect("writable");
+    file.read_exact_at(&mut byte, middle)?;
+    file.write_all_at(&[byte[0] ^ 4], middle)
 }
 
 /// Corrupts the largest file in `folder` whose name ends in `suffix`, while the node runs. Returns the file's path once
-/// the node stops, or `None` if the file is deleted before the node stops.
+/// the node stops, or `None` if the file is empty or is deleted before the node stops.
 fn corrupt_file(class: &mut Class, folder: &str, suffix: &str) -> Option<PathBuf> {
     let path = largest_file(&class.cluster.data_dir(1).join(folder), suffix);
-    flip_bit(&path);
+    // Each scrub flushes the write-ahead log, and replaces it with an empty one.
+    if let Err(error) = try_flip_bit(&path) {
+        assert!(matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::UnexpectedEof), "{error}");
+        return None;
+    }
+
     wait::until("the node to stop", TIMEOUT, || match (class.cluster.is_running(1), path.exists()) {
         (true, true) => None,
         (true, false) => Some(None),

@@ -84,8 +84,8 @@ fn warns_about_sum_of_weights_and_assignment_without_group() {
     staff.run(&["group", "create", "cs101/hw", "--weight", "40"]).ok();
     staff.run(&["group", "create", "cs101/exams", "--weight", "60"]).ok();
     let stderr = staff.run_without_json(&["group", "create", "cs101/bonus", "--weight", "5"]).ok().stderr;
-    assert!(stderr.contains("The weights add up to 105 %"), "{stderr}");
-    assert!(staff.text_output(&["policy", "show", "cs101"]).contains("The weights add up to 105 %"));
+    assert!(stderr.contains("The weights add up to 105%"), "{stderr}");
+    assert!(staff.text_output(&["policy", "show", "cs101"]).contains("The weights add up to 105%"));
     let create = ["assignment", "create", "cs101/extra", "--title", "Extra"];
     let stderr = staff.run_without_json(&create).ok().stderr;
     assert!(stderr.contains("cs101/extra has no group, so it does not count"), "{stderr}");

@@ -492,3 +492,29 @@ fn installing_and_removing_gate_preserves_sshd_config() {
     assert_refused(&gate.ssh("learn", &[], &["help"], b""), DENIED, "Permission denied");
     assert!(gate.machine.run("lectern-ssh remove").ok().stdout.contains("Nothing was changed"));
 }
+
+#[test]
+#[ignore = "needs root"]
+fn exam_continues_over_ssh_after_the_laptop_dies() {
+    let Some(gate) = Gate::installed(one_node).map(Gate::with_key) else { return };
+    gate.class.exam("midterm", "1h");
+    assert!(!gate.run_as_ada("assignment show cs101/midterm", b"").ok().stdout.contains("zebras"));
+    assert_refused(&gate.run_as_ada("start cs101/hw1", b""), 1, "git clone");
+
+    let laptop = &gate.class.student;
+    let started = laptop.run_line(&format!("start cs101/midterm --code {} --yes", lectern_tests::exam::CODE)).json();
+    laptop.write("midterm/main.py", "print(1)");
+    laptop.inside("midterm").run_line("submit").ok();
+    fs::remove_dir_all(laptop.folder()).unwrap();
+
+    assert_eq!(gate.run_as_ada("start cs101/midterm --json", b"").json()["clock"], started["clock"]);
+    let ssh = format!("ssh {}", gate.machine.options(&["ada"]).join(" "));
+    let clone =
+        Repository::at(laptop, gate.class.cluster.path("lab")).over_ssh(ssh).cloned(&["me@127.0.0.1:cs101/midterm"]);
+    assert_eq!(clone.read("main.py").as_deref(), Some("print(1)"));
+
+    clone.commit("main.py", "print(2)");
+    assert!(clone.ok(&["push"]).contains(" left, until "));
+    gate.run_as_ada("quiz finish cs101/midterm --yes", b"").ok();
+    assert_eq!(gate.class.attempts(laptop, "cs101/midterm"), 2);
+}

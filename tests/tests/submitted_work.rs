@@ -58,14 +58,15 @@ fn starter_folders_and_archives_are_downloaded() {
         "all files needed to run the work are submitted"
     );
 
-    // If the assignment only accepts plain files, the instructor's files in subfolders are not submitted.
+    // If the assignment takes files, unchanged data in subfolders is submitted only along with work in a subfolder.
     create_assignment(&class, "waves", "files", &attached[..4]);
     class.student.run_line("start cs101/waves").ok();
     let work = class.student.inside("waves");
     work.write("tides.py", "print('waves')\n");
     assert_eq!(names(&work.run_line("submit").json()["submission"]["files"]), ["tides.py"]);
     work.write("north/own.txt", "mine");
-    work.run_line("submit").refused(1, "LOCAL_FILE");
+    let submitted = work.run_line("submit").json();
+    assert_eq!(names(&submitted["submission"]["files"]), ["north/heights.txt", "north/own.txt", "tides.py"]);
 }
 
 #[test]
@@ -228,17 +229,28 @@ fn jplag_report(lines: u32) -> Vec<u8> {
 #[ignore = "slow"]
 fn similarity_check_with_jplag_is_audited() {
     let class = Class::with_nodes(1);
-    create_assignment(&class, "hw1", "files", &[]);
+    let given = class.file("given.py", "LIMIT = 10\n");
+    create_assignment(&class, "hw1", "files", &["--attach", &given]);
     for (student, work) in [(&class.student, "ada/work.py"), (&class.another_student("bob"), "bob/work.py")] {
-        student.run(&["submit", "cs101/hw1", &class.file(work, "def f(x):\n    return x\n")]).ok();
+        student.run(&["submit", "cs101/hw1", &given, &class.file(work, "def f(x):\n    return x\n")]).ok();
     }
     let folder = class.cluster.path("compare").display().to_string();
     let exported = class.instructor.run(&["similar", "export", "cs101/hw1", &folder]).json();
     assert_eq!((&exported["submissions"], &exported["language"]), (&2.into(), &"python3".into()));
     assert!(class.cluster.path("compare/submissions/bob/work.py").is_file());
-    let result = class.file("compare/similar.jplag", jplag_report(2));
+    assert!(!class.cluster.path("compare/submissions/bob/given.py").exists());
+
+    let report = class.file("report.zip", jplag_report(2));
+    let result = format!("{folder}/similar.jplag");
+    let jplag = class.file("jplag", format!("#!/bin/sh\ncp '{report}' '{result}'\n"));
+    lectern_client::make_executable(std::path::Path::new(&jplag)).unwrap();
+    let checked = class.instructor.run(&["similar", "check", "cs101/hw1", "--jplag", &jplag, "--dir", &folder]).json();
+    assert_eq!(checked["identical"].as_array().map(Vec::len), Some(1));
+    assert_eq!(checked["identical"][0]["names"], json!(["work.py"]));
+    assert_eq!(checked["pairs"][0]["average"], 0.75);
+
     let pairs = class.instructor.text_output(&["similar", "show", &result, "cs101/hw1"]);
-    assert!(pairs.contains("ada (Ada Lovelace)") && pairs.contains("75 %"), "{pairs}");
+    assert!(pairs.contains("ada (Ada Lovelace)") && pairs.contains("75%"), "{pairs}");
     let passages = class.instructor.text_output(&["similar", "show", &result, "cs101/hw1", "--pair", "1"]);
     assert!(passages.contains("1     def f(x):     1     def g(y):"), "{passages}");
     class

@@ -107,7 +107,7 @@ fn answers_due_date_and_syllabus_questions() {
     let reply = tutored.ask("when is hw1 due?");
     let last = reply.last().expect("an end");
     assert!(last["body"].as_str().expect("a text").contains("**hw1** is due"), "{last}");
-    assert!(last["body"].to_string().contains("2031-05-0") && tutored.fake().requests().is_empty(), "{last}");
+    assert!(last["body"].to_string().contains("May 2031") && tutored.fake().requests().is_empty(), "{last}");
 
     let reply = tutored.ask("how many points do I need to pass");
     assert_eq!(reply[0]["excerpts"][0]["citation"]["title"], "Syllabus");

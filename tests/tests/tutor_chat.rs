@@ -34,6 +34,8 @@ fn follow_ups_keep_dialogue_and_passages() {
     assert!(!prompt.contains("Sources"), "{prompt}");
     tutored.fake().set_reply(answer("Gladly."));
     assert_eq!(follow_up(&tutored, "thanks!")["body"], "Gladly.");
+    let threads = events(&tutored.class.student.run(&["thread", "list", "cs101"]).ok());
+    assert_eq!(threads[0]["threads"][0]["unread"], 0, "a printed answer is read");
     let body = |question| ask(&tutored, question)["body"].to_string();
     assert!(body("Was bedeutet KeyError?").starts_with("\"Gladly."));
     assert!(body("KeyError: 'a'").starts_with("\"**The error:**"));

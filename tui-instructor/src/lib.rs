@@ -28,6 +28,7 @@ mod ui;
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use clap::CommandFactory as _;
 use lectern_session::args::GlobalArgs;
 use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::shared::account;
@@ -43,6 +44,12 @@ pub fn main() -> ExitCode {
 }
 
 fn run() -> ExitCode {
+    let arguments: Vec<_> = std::env::args_os().skip(1).collect();
+    if let Some(page) = cli::help::HELP.full_page(cli::Cli::command, &arguments) {
+        lectern_session::output::bytes(page.as_bytes());
+        return ExitCode::SUCCESS;
+    }
+
     let cli: cli::Cli = match lectern_session::parse() {
         Ok(cli) => cli,
         Err(code) => return code,

@@ -6,7 +6,7 @@ use lectern_tui_kit::action::{Action, BOTTOM, DOWN, Group, PAGE_DOWN, PAGE_UP, T
 pub const HOLD: Action = Action::new(
     "hold",
     &["space"],
-    "hold",
+    "pause",
     "Pause the screen to read or copy it, or continue. The log keeps recording.",
 )
 .in_bar();
@@ -19,7 +19,7 @@ pub const RIGHT: Action = Action::new("right", &["l", "right"], "right", "Select
 pub const LEFT: Action = Action::new("left", &["h", "left"], "left", "Select the previous node.");
 /// Switches focus between the node table and the event log.
 pub const NEXT_PANE: Action =
-    Action::new("next-pane", &["tab"], "nodes/log", "Switch between the nodes and the log.").in_bar();
+    Action::new("next-pane", &["tab"], "nodes/events", "Switch between the nodes and the events.").in_bar();
 /// Shows the next node.
 pub const NEXT_NODE: Action = Action::new("next-node", &["]", "tab"], "next node", "Show the next node.").in_bar();
 /// Shows the previous node.

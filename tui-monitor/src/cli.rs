@@ -49,9 +49,6 @@ pub struct Cli {
     /// Options for full-screen mode.
     #[command(flatten)]
     pub tui: TuiArgs,
-    /// From `lectern-demo`: the folder of the demo whose nodes the keys may kill, isolate, restart and add.
-    #[arg(long, hide = true, value_name = "DIR")]
-    pub demo: Option<PathBuf>,
     /// The subcommand to run. Without one, the monitor opens full screen.
     #[command(subcommand)]
     pub command: Option<Command>,

@@ -6,14 +6,15 @@ use std::time::{Duration, Instant};
 
 use lectern_proto::v1::GetStatusResponse;
 use lectern_session::{Error, Session};
-use lectern_tui_kit::action::Scope;
+use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::text;
 
+use crate::connection::describe_failure;
 use crate::doctor::{self, Finding};
-use crate::launcher::{DemoCommand, Launcher};
+use crate::launcher::{DemoCluster, DemoCommand};
 use crate::model::Model;
 use crate::node_command::NodeCommand;
 use crate::screens;
@@ -31,7 +32,7 @@ pub struct Monitor;
 pub struct Env {
     pub session: Session,
     /// Only the demo has a launcher.
-    pub launcher: Option<Launcher>,
+    pub launcher: Option<DemoCluster>,
 }
 
 /// The operations that the screens can request.
@@ -106,6 +107,7 @@ impl Program for Monitor {
     // The monitor shows each node's reachability itself, so it doesn't need the connection warnings of
     // `lectern_tui_kit`.
     const REPORTS_CONNECTION: bool = false;
+    const DEMO_TIPS: &'static [(Action, &'static str)] = screens::DEMO_TIPS;
 
     async fn perform(env: Arc<Env>, effect: Effect, reply: Reply<Self>) {
         let session = &env.session;
@@ -138,10 +140,10 @@ impl Program for Monitor {
     }
 
     fn headline(model: &Model) -> String {
-        let live = if model.is_paused() { "held" } else { "live" };
+        let live = if model.is_paused() { "paused" } else { "live" };
         match model.operator() {
-            Some(name) => format!("operator {}, {live}", text::clean(name)),
-            None => live.into(),
+            Some(name) if !model.is_demo() => format!("operator: {} · {live}", text::clean(name)),
+            _ => live.into(),
         }
     }
 }
@@ -166,7 +168,7 @@ async fn fetch_status(session: &Session, address: &str) -> PollResult {
                 Error::Unreachable { message, .. } => message,
                 other => other.to_string(),
             };
-            Err(reason.strip_prefix(&format!("{address}: ")).map(ToOwned::to_owned).unwrap_or(reason))
+            Err(describe_failure(reason.strip_prefix(&format!("{address}: ")).unwrap_or(&reason)))
         }
         Err(_) => Err(format!("no answer within {} seconds", STATUS_TIMEOUT.as_secs())),
     };

@@ -1,14 +1,9 @@
-//! Runs the demo's launcher, which owns the nodes' processes. A real cluster has no launcher, so the monitor can't kill
-//! or isolate its nodes.
+//! Has the demo's launcher break and repair its cluster. A real cluster has no launcher, so the monitor can't kill or
+//! isolate its nodes.
 
-use std::io;
-use std::path::PathBuf;
-use std::process::{Output, Stdio};
-
+use lectern_tui_kit::demo::Launcher;
 use lectern_tui_kit::remote::Failure;
-use tokio::io::{AsyncBufReadExt as _, BufReader};
-use tokio::process::Command;
-use tokio::sync::Notify;
+use tokio::sync::{Mutex, Notify};
 
 /// Something that the launcher can do to the demo's cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,69 +15,49 @@ pub enum DemoCommand {
     Add,
 }
 
-/// The launcher of the demo in a folder.
-pub struct Launcher {
-    dir: PathBuf,
+/// The demo's nodes and its class.
+pub struct DemoCluster {
+    launcher: Launcher,
     stop_class: Notify,
+    /// Keeps killing, isolating and healing in the order of their keys.
+    faults: Mutex<()>,
+    /// Makes a new node wait until the previous one has joined.
+    joining: Mutex<()>,
 }
 
-impl Launcher {
-    pub fn new(dir: PathBuf) -> Self {
-        Self { dir, stop_class: Notify::new() }
-    }
-
-    fn command(&self, first_argument: &str) -> io::Result<Command> {
-        let mut command = Command::new(std::env::current_exe()?.with_file_name("lectern-demo"));
-        command.args([first_argument, "--dir"]).arg(&self.dir).env_remove("QUIET");
-        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        Ok(command)
+impl DemoCluster {
+    pub fn new(launcher: Launcher) -> Self {
+        Self { launcher, stop_class: Notify::new(), faults: Mutex::new(()), joining: Mutex::new(()) }
     }
 
     /// Runs a command, and returns the launcher's report.
     pub async fn run(&self, command: DemoCommand) -> Result<String, Failure> {
-        let (verb, node) = match command {
-            DemoCommand::Kill(node) => ("kill", Some(node)),
-            DemoCommand::Isolate(node) => ("isolate", Some(node)),
-            DemoCommand::Restart(node) => ("restart", Some(node)),
-            DemoCommand::Heal => ("heal", None),
-            DemoCommand::Add => ("add", None),
+        let (verb, node, _turn) = match command {
+            DemoCommand::Kill(node) => ("kill", Some(node), Some(self.faults.lock().await)),
+            DemoCommand::Restart(node) => {
+                // A dying node still holds its files, so wait for the kill. Don't keep the turn, because a restart
+                // waits for a quorum, which may need the next key.
+                drop(self.faults.lock().await);
+                ("restart", Some(node), None)
+            }
+            DemoCommand::Isolate(node) => ("isolate", Some(node), Some(self.faults.lock().await)),
+            DemoCommand::Heal => ("heal", None, Some(self.faults.lock().await)),
+            DemoCommand::Add => ("add", None, Some(self.joining.lock().await)),
         };
-        let output = async { self.command("cluster")?.arg(verb).args(node.map(|it| it.to_string())).output().await };
-        report(output.await)
+
+        let node = node.map(|number| number.to_string());
+        let mut arguments = vec!["cluster", verb];
+        arguments.extend(node.as_deref());
+        self.launcher.run(&arguments).await
     }
 
     /// Has the class submit until [`Self::stop_class`] or the launcher's time limit. Returns the last line of progress,
     /// which says whether anything was lost.
     pub async fn run_class(&self, progress: impl Fn(String)) -> Result<String, Failure> {
-        let mut last = String::new();
-        let output = async {
-            let mut child = self.command("--submit")?.kill_on_drop(true).spawn()?;
-            let mut lines = BufReader::new(child.stdout.take().expect("the output is piped")).lines();
-            loop {
-                tokio::select! {
-                    () = self.stop_class.notified() => drop(child.stdin.take()),
-                    line = lines.next_line() => {
-                        let Some(line) = line? else { return child.wait_with_output().await };
-                        last.clone_from(&line);
-                        progress(line);
-                    }
-                }
-            }
-        };
-        report(output.await)?;
-        Ok(last)
+        self.launcher.follow("--submit", &self.stop_class, progress).await
     }
 
     pub fn stop_class(&self) {
         self.stop_class.notify_one();
     }
-}
-
-fn report(output: io::Result<Output>) -> Result<String, Failure> {
-    let output = output.map_err(|error| Failure::local(format!("cannot run lectern-demo: {error}")))?;
-    let said = String::from_utf8_lossy(&output.stderr);
-    if output.status.success() {
-        return Ok(said.lines().last().unwrap_or_default().to_owned());
-    }
-    Err(Failure::local(said.split_once("error: ").map_or("lectern-demo has stopped", |(_, why)| why.trim())))
 }

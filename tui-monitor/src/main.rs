@@ -10,6 +10,7 @@ mod add;
 mod address;
 mod admin_code;
 mod cli;
+mod connection;
 mod doctor;
 mod effects;
 mod events;
@@ -30,10 +31,11 @@ mod tokens;
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use lectern_tui_kit::demo::Launcher;
 use lectern_tui_kit::launch::{InitialState, launch};
 
 use effects::{Env, Monitor};
-use launcher::Launcher;
+use launcher::DemoCluster;
 use model::Model;
 use screens::Overview;
 
@@ -67,8 +69,11 @@ fn full_screen(cli: &cli::Cli) -> ExitCode {
         let operator_name = session.identity().operator.as_ref().map(|key| key.name().to_owned());
         let model = Model::new(session.client().addresses()).with_key_operator(operator_name);
         let model = model.with_certificate(cli.operator.certificate_files().is_some());
-        let first = if cli.demo.is_some() { Overview::for_demo() } else { Overview::default() };
-        let env = Env { session, launcher: cli.demo.clone().map(Launcher::new) };
+
+        let launcher = Launcher::find().map(DemoCluster::new);
+        let model = model.with_demo(launcher.is_some());
+        let first = if launcher.is_some() { Overview::for_demo() } else { Overview::default() };
+        let env = Env { session, launcher };
         Ok(InitialState { env: Arc::new(env), model, first })
     })
 }

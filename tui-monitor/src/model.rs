@@ -10,7 +10,7 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::widgets::series::{Rate, Series};
 use lectern_tui_kit::widgets::timeline;
 
-use crate::doctor::Finding;
+use crate::doctor::{Finding, Level};
 use crate::effects::PollResult;
 use crate::events::{self, EventKind, Log};
 
@@ -24,6 +24,7 @@ pub struct Model {
     key_operator: Option<String>,
     /// Whether the monitor presents an operator certificate to the nodes.
     has_certificate: bool,
+    is_demo: bool,
 }
 
 impl Model {
@@ -45,6 +46,18 @@ impl Model {
     pub fn with_certificate(mut self, has_certificate: bool) -> Self {
         self.has_certificate = has_certificate;
         self
+    }
+
+    /// Sets whether the cluster is the demo's.
+    #[must_use]
+    pub fn with_demo(mut self, is_demo: bool) -> Self {
+        self.is_demo = is_demo;
+        self
+    }
+
+    /// Returns true if the cluster is the demo's.
+    pub fn is_demo(&self) -> bool {
+        self.is_demo
     }
 
     /// Returns true if the monitor presents a client certificate to the nodes.
@@ -69,7 +82,14 @@ impl Model {
     }
 
     /// Records the result of `doctor`.
-    pub fn record_findings(&mut self, findings: Result<Vec<Finding>, Failure>) {
+    pub fn record_findings(&mut self, mut findings: Result<Vec<Finding>, Failure>) {
+        if self.is_demo
+            && let Ok(findings) = &mut findings
+        {
+            findings.retain(|finding| finding.check != "backups");
+            let message = "The demo needs none.".into();
+            findings.push(Finding { check: "backups", level: Level::Ok, message, remedy: String::new() });
+        }
         self.live.findings = Some(findings);
     }
 
@@ -336,7 +356,7 @@ impl Live {
         let unidentified = unidentified.map(|(address, endpoint)| Row {
             number: None,
             address: address.clone(),
-            role: if endpoint.problem.is_some() { "unreachable" } else { "asked" },
+            role: if endpoint.problem.is_some() { "unreachable" } else { "connecting" },
             member: None,
             reachable: false,
             is_leader: false,
@@ -398,7 +418,7 @@ impl Live {
         let can_lead = |it: &v1::Member| is_voter(it) && !it.drained && cluster.is_replicating(it.node_id);
         if leader == member.node_id {
             let has_successor = membership.members.iter().any(can_lead);
-            return if has_successor { "is drained, and waits to hand over the leadership" } else { &member.next };
+            return if has_successor { "is drained and about to transfer leadership" } else { &member.next };
         }
         match cluster.failure_tolerance() {
             _ if membership.joint => &member.next,
@@ -503,6 +523,35 @@ mod tests {
         let newest = model.shown().log.newest_first().next().unwrap().description();
         assert_eq!(newest, "Node 2: elected in term 8 in 68 ms, replacing node 1");
         assert_eq!(model.shown().leader_round_trips.latest(9).next(), Some(Some(400)));
+    }
+
+    /// Polls time out on a busy machine, although the leader never changes.
+    #[test]
+    fn election_is_logged_once() {
+        let mut model = healthy_model();
+        for at_ms in [5_000, 10_000, 15_000] {
+            for node in 1..=3 {
+                model.record_answer(no_answer(node, "no answer within 2 seconds"), at_ms);
+            }
+            for node in 1..=3 {
+                model.record_answer(answer(node, 2, 8, 1_204), at_ms + 1_000);
+            }
+        }
+
+        let count = |text: &str| model.shown().log.newest_first().filter(|it| it.description().contains(text)).count();
+        assert_eq!(count("elected"), 1);
+        assert_eq!(count("Node 2: still the leader in term 8"), 2);
+    }
+
+    #[test]
+    fn only_the_demo_needs_no_backup() {
+        for (is_demo, level) in [(true, Level::Ok), (false, Level::Problem)] {
+            let mut model = healthy_model().with_demo(is_demo);
+            let missing =
+                Finding { check: "backups", level: Level::Problem, message: String::new(), remedy: String::new() };
+            model.record_findings(Ok(vec![missing]));
+            assert_eq!(model.shown().findings.clone().unwrap().unwrap()[0].level, level);
+        }
     }
 
     #[test]

@@ -213,7 +213,7 @@ mod tests {
         assert!(lost.advice().contains("lectern-server recover"), "{}", lost.advice());
         let electing = no_leader_error(&seen_by(&[1, 2], 0, None));
         assert_eq!(electing.reason(), "NO_LEADER");
-        assert!(electing.advice().contains("choosing a leader"), "{}", electing.advice());
+        assert!(electing.advice().contains("electing a leader"), "{}", electing.advice());
     }
 
     #[test]

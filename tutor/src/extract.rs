@@ -207,10 +207,13 @@ fn is_code(block: &str, format: TextFormat) -> bool {
 
 /// Joins the wrapped lines of a paragraph. Each list item or space-aligned table row starts a new string.
 fn items(block: &str) -> Vec<String> {
+    let is_numbered = |line: &str| line.split_once(". ").is_some_and(|(number, _)| number.parse::<u32>().is_ok());
+    // A single such line is the end of a wrapped sentence.
+    let has_numbered_list = block.lines().filter(|line| is_numbered(line.trim())).count() > 1;
+
     let mut items: Vec<String> = Vec::new();
     for line in block.lines().map(str::trim) {
-        let unnumbered = line.trim_start_matches(|c: char| c.is_ascii_digit());
-        let starts_item = (unnumbered.len() < line.len() && unnumbered.starts_with(". "))
+        let starts_item = (has_numbered_list && is_numbered(line))
             || ["- ", "– ", "• "].iter().any(|bullet| line.starts_with(bullet))
             || (line.starts_with("* ") && block.starts_with("* "))
             || line.contains("   ");
@@ -238,6 +241,12 @@ mod tests {
 
     fn best(outline: &Outline, max_words: usize, question: &str) -> Range<usize> {
         outline.best(max_words, |text| Subject::of(question).coverage(text))
+    }
+
+    #[test]
+    fn wrapped_number_starts_no_list() {
+        assert_eq!(items("It boils at\n100. Let it cool."), ["It boils at 100. Let it cool."]);
+        assert_eq!(items("Steps:\n1. Boil\n2. Cool").len(), 3);
     }
 
     #[test]

@@ -5,6 +5,7 @@
 /// request's random nonce.
 const OPEN_BRACKET: &str = "⟦";
 const CLOSE_BRACKET: &str = "⟧";
+const FIXED_NONCE: &str = "¤";
 
 /// Removes characters that are invisible or that change how other text is displayed.
 ///
@@ -26,6 +27,16 @@ fn is_invisible(c: char) -> bool {
             | 0x1BCA0..=0x1BCA3 | 0x1D173..=0x1D17A | 0xE0000..=0xE0FFF | 0xF0000..=0x10_FFFF)
 }
 
+/// Removes the fence lines that a small model copies from its prompt into its answer.
+pub(crate) fn strip_fences(answer: &str) -> String {
+    let is_nonce = |word: &str| word == FIXED_NONCE || (word.len() >= 8 && word.chars().all(|c| c.is_ascii_hexdigit()));
+    let is_fence = |line: &str| {
+        let inside = line.trim().strip_prefix(OPEN_BRACKET).and_then(|rest| rest.strip_suffix(CLOSE_BRACKET));
+        inside.and_then(|words| words.rsplit(' ').next()).is_some_and(is_nonce)
+    };
+    answer.split_inclusive('\n').filter(|line| !is_fence(line)).collect()
+}
+
 /// Wraps the untrusted text of one request in delimiter lines that carry a random nonce.
 #[derive(Debug, Clone)]
 pub struct Fences {
@@ -41,7 +52,7 @@ impl Fences {
     /// Creates short fences that are the same in every request, so that Ollama can reuse a prompt that it has read.
     /// Use them only for the assignment and the asker's own text, because a known fence is easier to imitate.
     pub fn fixed() -> Fences {
-        Fences { nonce: "¤".into() }
+        Fences { nonce: FIXED_NONCE.into() }
     }
 
     /// Wraps untrusted `text` in fences labelled `name`. The name must be trusted.
@@ -68,6 +79,13 @@ impl Fences {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn copied_fences_are_removed() {
+        for fences in [Fences::new([7; 8]), Fences::fixed()] {
+            assert_eq!(strip_fences(&fences.wrap("excerpt 1", "⟦x + 1⟧")), "⟦x + 1⟧\n");
+        }
+    }
 
     #[test]
     fn strips_only_invisible_characters() {

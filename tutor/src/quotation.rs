@@ -1,6 +1,6 @@
 //! Helpers for quoting a passage as Markdown.
 
-use lectern_search::Passage;
+use lectern_search::{Passage, is_code};
 
 /// The format of a material's text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -65,7 +65,10 @@ pub(crate) fn join_pages(passage: &Passage) -> String {
     let mut text = String::new();
     for part in &passage.parts {
         if !text.is_empty() {
-            text += if text.ends_with(['.', '!', '?', ':', ')', '"']) { "\n\n" } else { "\n" };
+            let last_paragraph = text.rsplit("\n\n").next().unwrap_or_default();
+            let ends_code =
+                is_code(last_paragraph) && part.text.trim_start_matches('\n').starts_with(char::is_uppercase);
+            text += if ends_code || text.ends_with(['.', '!', '?', ':', ')', '"']) { "\n\n" } else { "\n" };
         }
         text += part.text.trim_matches('\n');
     }
@@ -86,6 +89,13 @@ mod tests {
         let harmless = "If a < b, then 2 ** n * s[0] is days_left.";
         assert_eq!(escape(harmless), harmless);
         assert_eq!(escape("# a*b*c <b> __init__"), r"\# a\*b\*c \<b> \_\_init\_\_");
+    }
+
+    #[test]
+    fn prose_on_the_next_page_is_not_part_of_code() {
+        let mut passage = crate::fixture::passage(1, ">>> 1 + 1\n2");
+        passage.parts.push(lectern_search::Part { page: 2, text: "That is the sum.".into() });
+        assert_eq!(join_pages(&passage), ">>> 1 + 1\n2\n\nThat is the sum.");
     }
 
     #[test]

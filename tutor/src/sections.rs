@@ -141,6 +141,8 @@ fn edge_lines(text: &str) -> Vec<&str> {
 
 /// Masks the numbers in a line, so that a header or footer compares equal across pages.
 fn without_numbers(line: &str) -> String {
+    // A page that was rebuilt from its glyphs has the dot operator in place of the middle dot.
+    let line = line.replace('⋅', "·");
     let digits = line.trim().split(|c: char| c.is_ascii_digit()).filter(|part| !part.is_empty());
     let line = digits.collect::<Vec<_>>().join("#");
     // A bare page number yields an empty string, and a trailing page number is dropped.
@@ -191,6 +193,11 @@ mod tests {
         assert!(parts.iter().all(|part| !part.text.contains("CS 101")), "{parts:?}");
         assert!(parts.iter().all(|part| pages[part.number as usize - 1].text.contains(&part.text)));
         assert!(parts[0].text.ends_with("print(number)"), "{parts:?}");
+    }
+
+    #[test]
+    fn footer_of_rebuilt_page_matches_the_others() {
+        assert_eq!(without_numbers("CS 101 ⋅ Loops 2"), without_numbers("CS 101 · Loops"));
     }
 
     #[test]

@@ -81,11 +81,11 @@ def make(source):
     def footer(canvas, document):
         canvas.setFont("Helvetica", 9)
         canvas.drawString(25 * mm, 14 * mm, f"CS 101 \u00b7 {title}")
-        canvas.drawRightString(A4[0] - 25 * mm, 14 * mm, str(document.page))
+        canvas.drawRightString(A4[0] - 27 * mm, 14 * mm, str(document.page))
 
     document = SimpleDocTemplate(
         str(OUT / f"{source.stem}.pdf"), pagesize=A4, title=title, author="CS 101", invariant=1,
-        leftMargin=25 * mm, rightMargin=25 * mm, topMargin=22 * mm, bottomMargin=24 * mm,
+        leftMargin=25 * mm, rightMargin=27 * mm, topMargin=22 * mm, bottomMargin=24 * mm,
     )
     document.build(list(flowables(text)), onFirstPage=footer, onLaterPages=footer)
 

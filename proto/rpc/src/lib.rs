@@ -31,3 +31,6 @@ mod requests;
 pub use codec::{BytesCodec, encode};
 pub use methods::{Call, Kind, Method};
 pub use requests::{RequestCodec, decode_request};
+
+/// A key in the `ErrorInfo` of a `BUSY` status. It says that the node shed the call, and that `RetryInfo` has its turn.
+pub const SHED_KEY: &str = "shed";

@@ -28,6 +28,11 @@ pub fn without_escapes(text: &str) -> String {
     std::iter::once(first).chain(rest).collect()
 }
 
+/// Removes the white space at the end of each line.
+pub fn without_trailing_spaces(text: &str) -> String {
+    text.lines().map(str::trim_end).collect::<Vec<_>>().join("\n")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,20 +1,24 @@
-//! The supported autograder formats, called contracts: Gradescope, GitHub Classroom, Autolab and pytest. Each
-//! follows the documentation of the original system.
+//! The supported autograder formats, called contracts: Gradescope, GitHub Classroom, Autolab, and unit tests in
+//! Python, Java and C. Each follows the documentation of the original system.
 //!
 //! An unsupported step that could affect the score is refused, because skipping it would give a plausible, wrong grade.
 
 pub(crate) mod autolab;
+mod c;
 mod classroom;
 pub(crate) mod formats;
 mod gradescope;
 mod gradescope_results;
+pub(crate) mod junit;
 pub(crate) mod pytest;
 mod reports;
 mod size;
+pub(crate) mod unit_tests;
 
 use std::path::Path;
 
 use lectern_bundle::classroom::parse_yaml;
+use lectern_bundle::discovery::Framework;
 use lectern_bundle::protection::Judge;
 use lectern_session::{Error, Result};
 
@@ -43,6 +47,20 @@ pub enum Contract {
     Autolab(autolab::Lab),
     /// The bundle has files such as `test_square.py`, and is in none of the other formats.
     Pytest,
+    /// The bundle has JUnit tests, with or without a `pom.xml`.
+    Junit,
+    /// The bundle has unit tests in C.
+    C,
+}
+
+impl From<Framework> for Contract {
+    fn from(framework: Framework) -> Self {
+        match framework {
+            Framework::Pytest => Self::Pytest,
+            Framework::Junit => Self::Junit,
+            Framework::C => Self::C,
+        }
+    }
 }
 
 impl Contract {
@@ -65,13 +83,25 @@ impl Contract {
             Self::Classroom(_) => "github-classroom",
             Self::Autolab(_) => "autolab",
             Self::Pytest => "pytest",
+            Self::Junit => "junit",
+            Self::C => "c",
         }
+    }
+
+    /// Returns true if the instructor's own script runs the tests.
+    pub(crate) fn is_script(&self) -> bool {
+        matches!(self, Self::Gradescope | Self::Autolab(_))
+    }
+
+    /// Returns true if a result names every test, whatever was submitted.
+    pub(crate) fn has_fixed_tests(&self) -> bool {
+        matches!(self, Self::Pytest | Self::Junit | Self::C) || self.judge() == Judge::Runner
     }
 
     /// Returns what decides whether the tests have passed.
     pub(crate) fn judge(&self) -> Judge {
         match self {
-            Self::Gradescope | Self::Autolab(_) | Self::Pytest => Judge::Sandbox,
+            Self::Gradescope | Self::Autolab(_) | Self::Pytest | Self::Junit | Self::C => Judge::Sandbox,
             Self::Classroom(tests) => tests.judge(),
         }
     }
@@ -83,6 +113,8 @@ impl Contract {
             Self::Classroom(tests) => tests.commands(),
             Self::Autolab(lab) => vec![format!("make -f {}", lab.makefile)],
             Self::Pytest => vec!["python3 -m pytest".into()],
+            Self::Junit => vec![junit::libraries::DOWNLOAD.into()],
+            Self::C => vec!["gcc".into(), "ar".into()],
         }
     }
 
@@ -94,7 +126,7 @@ impl Contract {
     /// Returns the differences from the original system that an instructor should know about, such as skipped steps.
     pub fn notes(&self) -> Vec<String> {
         match self {
-            Self::Gradescope | Self::Pytest => Vec::new(),
+            Self::Gradescope | Self::Pytest | Self::Junit | Self::C => Vec::new(),
             Self::Classroom(tests) => tests.notes(),
             Self::Autolab(lab) => lab.notes(),
         }
@@ -106,7 +138,7 @@ impl Contract {
             Self::Gradescope => None,
             Self::Classroom(_) => Some(classroom::WORKSPACE),
             Self::Autolab(_) => Some(autolab::DIRECTORY),
-            Self::Pytest => Some(pytest::DIRECTORY),
+            Self::Pytest | Self::Junit | Self::C => Some(unit_tests::DIRECTORY),
         }
     }
 
@@ -127,6 +159,7 @@ impl Contract {
             Self::Classroom(tests) => tests.prepare(workspace),
             Self::Autolab(lab) => lab.prepare(workspace),
             Self::Pytest => pytest::prepare(workspace),
+            Self::Junit | Self::C => unit_tests::prepare(workspace),
         }
     }
 
@@ -137,12 +170,14 @@ impl Contract {
             Self::Classroom(tests) => tests.check(workspace),
             Self::Autolab(lab) => lab.check(workspace),
             Self::Pytest => pytest::check(workspace),
+            Self::Junit => junit::check(workspace),
+            Self::C => c::check(workspace),
         }
     }
 }
 
 /// Reads a text file from a bundle. Returns `None` if the file doesn't exist.
-fn read_text(bundle: &Folder, name: &str) -> Result<Option<String>> {
+pub(crate) fn read_text(bundle: &Folder, name: &str) -> Result<Option<String>> {
     let bytes = bundle.read(name, MAX_TEXT_BYTES).map_err(|error| Error::io(name, error))?;
     Ok(bytes.map(|bytes| String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_owned()))
 }

@@ -7,20 +7,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;
 
-use lectern_bundle::test_files::Layout;
-use lectern_grading::points::POINT;
+use lectern_bundle::test_files::{Layout, file_name};
 use lectern_session::{Error, Result};
 use serde::Deserialize;
 
 use super::classroom::shares;
 use super::size::check_tests;
+use super::unit_tests::{self, DIRECTORY, Language};
 use crate::check::{Step, Workspace, describe_failure};
 use crate::process::shell;
 use crate::state::remove;
 use crate::{Bundle, MAX_TEST_OUTPUT, Outcome, Report, Status, Test, truncate_middle};
 
-/// The folder with the submission, in which pytest starts.
-pub const DIRECTORY: &str = super::classroom::WORKSPACE;
 /// Signs that tests expect to be in the project's subfolder `tests`.
 pub const SUBFOLDER_SIGNS: [&str; 7] =
     ["from tests", "import tests", "\"tests/", "'tests/", ".parent.parent", ".parents[1]", "dirname(os.path.dirname("];
@@ -49,8 +47,12 @@ fn subfolder(bundle: &Bundle) -> &'static str {
 
 /// Copies the tests beside the submission.
 pub fn prepare(workspace: &Workspace) -> Result<()> {
+    if subfolder(workspace.bundle).is_empty() {
+        unit_tests::place_sources(workspace, Language::Python)?;
+    }
+
     let files = &workspace.bundle.files;
-    let (submitted, replacing) = (workspace.files()?, files.replacing(Layout::Pytest));
+    let (submitted, replacing) = (workspace.files()?, files.replacing(Layout::UnitTests));
     // Outside a package, starter code in `tests/` would be imported in place of the student's file.
     let is_solved =
         |path: &&str| !replacing.contains(path) && submitted.open_file(format!("submission/{path}")).is_ok();
@@ -58,7 +60,7 @@ pub fn prepare(workspace: &Workspace) -> Result<()> {
     if !is_package(workspace.bundle) {
         exclude.extend(files.paths().filter(|path| !path.contains('/')).filter(is_solved));
     }
-    workspace.add_bundle_files(subfolder(workspace.bundle), Layout::Pytest, &exclude)?;
+    workspace.add_bundle_files(subfolder(workspace.bundle), Layout::UnitTests, &exclude)?;
     remove_submitted_plugins(workspace)
 }
 
@@ -67,7 +69,7 @@ pub fn prepare(workspace: &Workspace) -> Result<()> {
 fn remove_submitted_plugins(workspace: &Workspace) -> Result<()> {
     let (files, folder) = (&workspace.bundle.files, Path::new(subfolder(workspace.bundle)));
     let own: BTreeSet<_> = files.paths().map(|path| folder.join(path)).collect();
-    for test in files.pytest_functions.keys().map(|path| folder.join(path)) {
+    for test in workspace.bundle.unit_tests.keys().map(|path| folder.join(path)) {
         for plugin in test.ancestors().skip(1).map(|it| it.join("conftest.py")).filter(|it| !own.contains(it)) {
             remove(&workspace.autograder().join("submission").join(&plugin))
                 .map_err(|error| Error::io(&plugin, error))?;
@@ -79,14 +81,12 @@ fn remove_submitted_plugins(workspace: &Workspace) -> Result<()> {
 /// Runs each file of tests. The test functions share the checker's total.
 pub fn check(workspace: &Workspace) -> Result<Outcome> {
     let files = &workspace.bundle.files;
-    let count: u32 = files.pytest_functions.values().sum();
-    let total = if workspace.total > 0 { workspace.total } else { i64::from(count) * POINT };
-    let mut points = shares(total, count as usize).into_iter();
+    let mut points = unit_tests::points(workspace).into_iter();
     let folder = subfolder(workspace.bundle);
     let settings = SETTINGS.into_iter().find(|name| files.paths().any(|path| path == *name));
     let settings = settings.map_or_else(|| "/dev/null".into(), |name| format!("{folder}{name}"));
     let (mut tests, mut log) = (Vec::new(), String::new());
-    for (index, (file, functions)) in files.pytest_functions.iter().enumerate() {
+    for (index, (file, functions)) in workspace.bundle.unit_tests.iter().enumerate() {
         let report = format!("results/pytest-{index}.jsonl");
         let mut command = shell(r#"exec python3 -c "$0" "/autograder/$1" "./$2" -c "$3" --confcutdir=."#);
         command
@@ -98,15 +98,16 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
         let printed = truncate_middle(&ended.output.text(), MAX_TEST_OUTPUT);
         let failure = describe_failure(&ended).unwrap_or_else(|| "pytest did not run this test.".into());
         let fallback = format!("{}\n{failure}", truncate_middle(printed.trim(), 2_000));
-        let worth = points.by_ref().take(*functions as usize).sum();
-        tests.extend(score(file, &String::from_utf8_lossy(&report), worth, fallback.trim()));
+        let worth = points.by_ref().take(functions.len()).sum();
+        let scored = score(functions, &String::from_utf8_lossy(&report), worth, fallback.trim());
+        tests.extend(scored.into_iter().map(|test| test.with_tag(file_name(file))));
         log.push_str(&printed);
     }
     Ok(Outcome::Checked(Report { log, ..Report::from_tests(tests) }))
 }
 
 /// Splits a file's points among its functions, and a function's points among its parameters.
-fn score(file: &str, report: &str, points: i64, fallback: &str) -> Vec<Test> {
+fn score(functions: &[String], report: &str, points: i64, fallback: &str) -> Vec<Test> {
     let (mut collected, mut results, mut first_error) = (Vec::new(), BTreeMap::new(), None);
     for event in report.lines().filter_map(|line| serde_json::from_str(line).ok()) {
         match event {
@@ -117,7 +118,9 @@ fn score(file: &str, report: &str, points: i64, fallback: &str) -> Vec<Test> {
     }
     let why_missing = truncate_middle(first_error.as_deref().unwrap_or(fallback), 4_000);
     if collected.is_empty() || check_tests(collected.len()).is_err() {
-        return vec![Test::new(file, points, Status::Failed, why_missing)];
+        // Each function is listed, so that its criterion gets 0 and its visibility applies.
+        let worth = functions.iter().zip(shares(points, functions.len()));
+        return worth.map(|(name, share)| Test::new(name, share, Status::Failed, &why_missing)).collect();
     }
     let mut cases_of: BTreeMap<&str, usize> = BTreeMap::new();
     for case in &collected {
@@ -142,6 +145,7 @@ fn function(case: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
+    use lectern_grading::points::POINT;
     use proptest::prelude::*;
     use serde_json::json;
 
@@ -152,7 +156,7 @@ mod tests {
         fn report_cannot_change_the_maximum(cases in prop::collection::vec("[ab:\\[é]{0,4}", 0..9), noise in ".*") {
             let passed = json!({"case": cases.first(), "passed": true, "output": ""});
             let lines = format!("{}\n{passed}\n{noise}\n{passed}", json!({"cases": cases}));
-            let report = Report::from_tests(score("test_a.py", &lines, 7 * POINT, ""));
+            let report = Report::from_tests(score(&["test_a".into()], &lines, 7 * POINT, ""));
             prop_assert_eq!(report.max_score, 7 * POINT);
             prop_assert_eq!(report.score == report.max_score, cases.len() == 1);
         }

@@ -12,6 +12,7 @@ use lectern_session::{Error, Result};
 
 use super::{Environment, LAYERS};
 use crate::check::{Step, Workspace, describe_failure};
+use crate::contracts::{Contract, junit};
 use crate::network::hide_passwords;
 use crate::process::{Program, shell};
 use crate::root::Layer;
@@ -44,13 +45,20 @@ pub(super) fn fill(runner: &Runner, bundle: &Bundle, environment: &Environment, 
     let state = runner.state();
     let (shared, empty) = (state.create_scratch()?, state.create_scratch()?);
     let fallback = [empty.path().to_owned()];
-    let samples = if samples.is_empty() { &fallback[..] } else { samples };
+    // A JUnit project names its libraries itself, so no sample has to run.
+    let is_junit = bundle.contract == Contract::Junit;
+    let samples = if samples.is_empty() || is_junit { &fallback[..] } else { samples };
     let limits = Limits { wall: SAMPLE_TIMEOUT, memory: 4 << 30, processes: 2_048, ..Limits::for_setup() };
     let mut log = String::new();
     for (index, sample) in samples.iter().enumerate() {
         let mut workspace = Workspace::new(runner, bundle, environment, &Work::of(sample), &limits)?;
         workspace.go_online(shared.path());
         workspace.set_timeout(TESTS_TIMEOUT);
+        if is_junit {
+            junit::libraries::fetch(&workspace, &format!("{SHARED_FOLDER}/{index}.tar"))?;
+            continue;
+        }
+
         bundle.contract.check(&workspace)?;
         workspace.set_timeout(SAMPLE_TIMEOUT);
         let mut command = shell(include_str!("collect.sh"));
@@ -88,6 +96,9 @@ pub(super) fn fill(runner: &Runner, bundle: &Bundle, environment: &Environment, 
     }
     root.keep()?;
     super::publish(&scratch.path().join("caches"), &environment.folder.join(LAYERS[1]))?;
+    if is_junit {
+        return Ok(());
+    }
 
     // Run the tests offline to verify that no download is missing. The environment is cached permanently, so a network
     // outage must not leave it incomplete.

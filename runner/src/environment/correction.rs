@@ -15,11 +15,13 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use lectern_bundle::VISIBILITY_FILE;
 use lectern_session::{Error, Result};
 use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
 use rustix::io::Errno;
 
 use super::Environment;
+use crate::contracts::Contract;
 use crate::hints::HINTS_FILE;
 use crate::state::remove;
 use crate::{Bundle, Runner};
@@ -106,7 +108,11 @@ impl Runner {
             new.contains_key(name) && unused.contains(&Path::new("source").join(name)) && is_copy_unused
         };
         let has_setup = approved.setup.is_some() || corrected.setup.is_some();
-        let is_used = |name: &Path| has_setup && name != Path::new(HINTS_FILE) && !is_replaceable(name);
+        let is_used = |name: &Path| {
+            let is_read_by_runner = name == Path::new(HINTS_FILE) || name == Path::new(VISIBILITY_FILE);
+            let is_library = corrected.contract == Contract::Junit && name.extension().is_some_and(|it| it == "jar");
+            is_library || (has_setup && !is_read_by_runner && !is_replaceable(name))
+        };
         if let Some(name) = changed.iter().find(|name| is_used(name)) {
             return Ok(Correction::NeedsApproval((*name).clone()));
         }

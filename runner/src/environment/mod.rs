@@ -15,6 +15,7 @@ use std::sync::Arc;
 use lectern_session::{Error, Result};
 
 use crate::bundle::folder_digest;
+use crate::contracts::{Contract, junit};
 use crate::network::hide_passwords;
 use crate::process::{Program, UserMapping, shell};
 use crate::root::{Layer, Root};
@@ -86,6 +87,10 @@ impl Runner {
 /// Returns an environment's cache key: the bundle's digest, plus the samples' digests if the tests download packages.
 fn key(bundle: &Bundle, samples: Option<&[PathBuf]>) -> Result<String> {
     let Some(samples) = samples.filter(|_| !bundle.downloads().is_empty()) else { return Ok(bundle.digest.clone()) };
+    if bundle.contract == Contract::Junit {
+        return junit::libraries::cache_key(bundle);
+    }
+
     let digests: Vec<String> = samples.iter().map(|folder| folder_digest(folder)).collect::<Result<_>>()?;
     Ok(format!("{} prepared {}", bundle.digest, digests.join(" ")))
 }

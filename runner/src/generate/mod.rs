@@ -1,54 +1,34 @@
 //! Makes output tests from a solution and inputs. The result is one `autograding.json`, which never enters a sandbox.
 
+mod example;
 mod recipe;
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use lectern_session::{Error, Result};
 use lectern_text as text;
 use serde_json::{Value, json};
 
-use crate::check::{Step, Workspace, describe_failure};
+use crate::check::{Step, Workspace, describe_failure, has_crashed};
 use crate::contracts::MAX_TEXT_BYTES;
-use crate::process::shell;
+use crate::contracts::unit_tests::{BUILD_TEST, DIRECTORY};
+use crate::process::{ProgramResult, shell};
 use crate::{Bundle, ImageRef, Limits, Runner, Work, java, truncate_middle};
+pub use example::{Example, Expected, Invocation};
 pub use recipe::Recipe;
 
 /// The name of the file with the tests.
 pub const TESTS_FILE: &str = "autograding.json";
-/// The name of the test that compiles the program. It has no points.
-const BUILD_TEST: &str = "compiles";
-/// A student's program may take this many times as long as the solution.
-const SLOWDOWN: f64 = 5.0;
-/// Timeouts are rounded up to a multiple of this many minutes.
-const TIMEOUT_STEP: f64 = 0.25;
-
-/// One run of the solution.
-#[derive(Clone, Debug, Default)]
-pub struct Example {
-    /// The test's name.
-    pub name: String,
-    /// The standard input.
-    pub input: String,
-    /// What the solution printed.
-    pub output: String,
-    /// How long the solution took.
-    pub elapsed: Duration,
-}
 
 impl Recipe {
     /// Returns the text of [`TESTS_FILE`], with one point for each example.
     pub fn to_tests(&self, examples: &[Example]) -> Result<String> {
-        let build = self.build.iter().map(|build| json!({"name": BUILD_TEST, "run": build, "timeout": 2, "points": 0}));
-        let runs = examples.iter().map(|it| {
-            let steps = (it.elapsed.as_secs_f64() * SLOWDOWN / 60.0 / TIMEOUT_STEP).ceil().max(1.0);
-            json!({
-                "name": it.name, "run": self.run, "input": it.input, "output": it.output,
-                "comparison": "exact", "timeout": steps * TIMEOUT_STEP, "points": 1,
-            })
-        });
-        let text = format!("{:#}\n", json!({"tests": build.chain(runs).collect::<Value>()}));
+        let to_test = |build| json!({"name": BUILD_TEST, "run": build, "required": true, "timeout": 2, "points": 0});
+        let runs = examples.iter().map(|example| example.to_json(&self.run));
+        let tests: Value = self.build.iter().map(to_test).chain(runs).collect();
+
+        let text = format!("{:#}\n", json!({ "tests": tests }));
         if text.len() as u64 > MAX_TEXT_BYTES {
             return Err(Error::autograder("the inputs and outputs have over 1 MiB together. Use smaller ones"));
         }
@@ -57,53 +37,104 @@ impl Recipe {
 }
 
 impl Runner {
-    /// Runs the solution in a sandbox, and fills in the output and the time of each example.
+    /// Runs the solution in a sandbox with the data files of `draft`, and fills in what it did for each example. Returns
+    /// warnings.
     pub fn record(
         &self,
         recipe: &Recipe,
         solution: &Path,
-        examples: &mut [Example],
+        draft: &Bundle,
+        examples: &mut Vec<Example>,
         image: Option<&ImageRef>,
-        limits: &Limits,
-    ) -> Result<()> {
-        let draft = self.state().create_scratch()?;
-        self.state().write(&draft.path().join(TESTS_FILE), recipe.to_tests(examples)?.as_bytes(), false)?;
-        let bundle = Bundle::read(draft.path(), self.state())?;
-        let environment = self.environment(&bundle, &self.system_for(&bundle, image)?)?;
-        let mut workspace = Workspace::new(self, &bundle, &environment, &Work::of(solution), limits)?;
+    ) -> Result<Vec<String>> {
+        let limits = Limits::default();
+        let environment = self.environment(draft, &self.system_for(draft, image)?)?;
+        let mut workspace = Workspace::new(self, draft, &environment, &Work::of(solution), &limits)?;
         java::limit_heap(&mut workspace)?;
-        let directory = bundle.contract.working_folder().unwrap_or("/");
-        let run = |line: &str, input: &str, problem: &str| {
-            let ended = workspace.run(Step {
-                command: shell(line),
-                directory,
-                input: input.into(),
-                merge_stderr: false,
-                limits: None,
-            })?;
-            let Some(failure) = describe_failure(&ended) else { return Ok(ended.output.text()) };
-            let errors = text::clean_body(&truncate_middle(&ended.errors.text(), 4_000));
-            Err(Error::autograder(
-                format!("the solution {problem}. `{line}`: {failure}\n{errors}").trim_end().to_owned(),
-            ))
-        };
+
         if let Some(build) = &recipe.build {
-            run(build, "", "doesn't compile")?;
-        }
-        for example in &mut *examples {
-            let began = Instant::now();
-            example.output = run(&recipe.run, &example.input, &format!("fails on the input `{}`", example.name))?;
-            example.elapsed = began.elapsed();
-            // Without an input and an output, GitHub's format compares nothing.
-            if example.output.is_empty() {
-                example.output.push('\n');
+            let ended = run(&workspace, build, "")?;
+            if describe_failure(&ended).is_some() {
+                return Err(failure("doesn't compile", build, &ended));
             }
         }
-        if examples.iter().all(|example| example.output.trim().is_empty()) {
-            return Err(Error::autograder(
-                "the solution prints nothing, so an empty program would pass. To test functions, use a pytest folder",
-            ));
+
+        let mut warnings = Vec::new();
+        for mut example in std::mem::take(examples) {
+            record_example(&workspace, recipe, &mut example)?;
+            let surprises = example.surprises().join(" and ");
+            if example.output.contains(['\0', char::REPLACEMENT_CHARACTER]) {
+                example.is_binary = true;
+                record_example(&workspace, recipe, &mut example)?;
+            }
+
+            let name = &example.name;
+            if example.output.len() as u64 > MAX_TEXT_BYTES {
+                warnings.push(format!("`{name}` is left out, because its output is over 1 MiB."));
+                continue;
+            }
+            if !surprises.is_empty() {
+                warnings.push(format!(
+                    "`{name}` expects another {surprises}. The test takes your solution's, so check it."
+                ));
+            }
+            examples.push(example);
         }
-        Ok(())
+
+        require_behaviour(examples)?;
+        Ok(warnings)
     }
+}
+
+fn record_example(workspace: &Workspace, recipe: &Recipe, example: &mut Example) -> Result<()> {
+    if !example.setup.is_empty() {
+        run(workspace, &example.setup, "")?;
+    }
+
+    let command = example.command(&recipe.run);
+    let began = Instant::now();
+    let ended = run(workspace, &command, &example.input)?;
+    if has_crashed(&ended) {
+        return Err(failure(&format!("fails on the input `{}`", example.name), &command, &ended));
+    }
+
+    example.elapsed = began.elapsed();
+    example.output = ended.output.text();
+    example.errors = ended.errors.text();
+    example.exit_code = ended.code;
+    Ok(())
+}
+
+/// Fails if the runs can't tell the solution from a broken or empty program.
+fn require_behaviour(examples: &[Example]) -> Result<()> {
+    let Some(first) = examples.first() else {
+        return Err(Error::autograder("every output is over 1 MiB. Use smaller inputs"));
+    };
+
+    if examples.iter().all(|it| it.exit_code != 0 && it.expected.exit_code != Some(it.exit_code)) {
+        let printed = text::clean_body(&truncate_middle(&format!("{}{}", first.output, first.errors), 4_000));
+        return Err(Error::autograder(format!(
+            "the solution fails on every input. On `{}`, it ended with exit code {}.\n{}",
+            first.name,
+            first.exit_code,
+            printed.trim_end()
+        )));
+    }
+    if examples.iter().all(|it| it.output.trim().is_empty() && it.exit_code == 0 && !it.compares_errors()) {
+        return Err(Error::autograder(
+            "the solution prints nothing, so an empty program would pass. To test functions, use unit tests",
+        ));
+    }
+    Ok(())
+}
+
+fn run(workspace: &Workspace, line: &str, input: &str) -> Result<ProgramResult> {
+    let command = shell(line);
+    workspace.run(Step { command, directory: DIRECTORY, input: input.into(), merge_stderr: false, limits: None })
+}
+
+fn failure(problem: &str, line: &str, ended: &ProgramResult) -> Error {
+    let reason = describe_failure(ended).unwrap_or_default();
+    let errors = text::clean_body(&truncate_middle(&ended.errors.text(), 4_000));
+    Error::autograder(format!("the solution {problem}. `{line}`: {reason}\n{errors}").trim_end().to_owned())
 }

@@ -3,6 +3,11 @@
 use lectern_diagnosis::SourceFile;
 use lectern_session::{Error, Result};
 
+use super::{Example, Invocation};
+
+/// Where a C program is built.
+const PROGRAM: &str = "/tmp/program";
+
 /// The shell commands for a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recipe {
@@ -32,10 +37,7 @@ impl Recipe {
             "c" => {
                 let sources: Vec<String> =
                     files.iter().filter(|it| extension(it) == "c").map(|it| quote(&it.name)).collect();
-                Self {
-                    build: Some(format!("gcc -Wall -o /tmp/program {} -lm", sources.join(" "))),
-                    run: "/tmp/program".into(),
-                }
+                Self { build: Some(format!("gcc -Wall -o {PROGRAM} {} -lm", sources.join(" "))), run: PROGRAM.into() }
             }
             "java" => {
                 let package =
@@ -50,6 +52,22 @@ impl Recipe {
             }
             _ => Self { build: None, run: format!("python3 {path}") },
         })
+    }
+
+    /// Gives a C program the name by which the examples' commands start it, such as `./wgrep`.
+    #[must_use]
+    pub fn named_as_in(self, examples: &[Example]) -> Self {
+        let commands = examples.iter().filter(|it| matches!(it.invocation, Invocation::Command(_)));
+        let mut words = commands.flat_map(|it| it.invocation.text().split([' ', '\n', ';', '|', '<', '(']));
+        let is_program = |name: &str| name == "a.out" || !(name.is_empty() || name.contains(['.', '/']));
+        let named = words.find(|word| word.strip_prefix("./").is_some_and(is_program));
+
+        match named {
+            Some(name) if self.run == PROGRAM => {
+                Self { build: self.build.map(|build| build.replacen(PROGRAM, &quote(name), 1)), run: quote(name) }
+            }
+            _ => self,
+        }
     }
 }
 

@@ -17,8 +17,8 @@ update-ca-certificates
 apt-get install --yes --quiet --no-install-recommends \
     bc bsdextrautils bzip2 curl dos2unix expect file gawk git jq less locales netbase openssh-client patch procps \
     psmisc rsync sqlite3 time tree tzdata unzip wget xxd xz-utils zip zstd \
-    build-essential autoconf automake bison catch2 check cmake flex gdb libcunit1-dev libgmock-dev libgtest-dev \
-    libssl-dev ninja-build pkg-config valgrind zlib1g-dev \
+    build-essential autoconf automake bison catch2 check cmake flex gdb libcriterion-dev libcunit1-dev libgmock-dev \
+    libgtest-dev libssl-dev ninja-build pkg-config valgrind zlib1g-dev \
     python-is-python3 python3-dev python3-pip python3-pytest python3-setuptools python3-venv python3-wheel \
     ant junit4 maven openjdk-17-jdk-headless \
     cargo-web rust-web-clippy rustfmt-web
@@ -27,7 +27,7 @@ localedef --inputfile=en_US --charmap=UTF-8 en_US.UTF-8
 rm /usr/lib/python3*/EXTERNALLY-MANAGED
 ln -s "$(dirname "$(dirname "$(readlink -f /usr/bin/javac)")")" /usr/lib/jvm/default
 
-# Debian's Gradle and Node.js are too old for many projects. If the host lent us micromamba, take conda-forge's.
+# Debian's Java, Gradle and Node.js are too old for many projects. If the host lent us micromamba, take conda-forge's.
 if [ -f /tmp/micromamba ]; then
     chmod +x /tmp/micromamba
     from_conda() {
@@ -35,13 +35,16 @@ if [ -f /tmp/micromamba ]; then
             --override-channels --ssl-verify /etc/ssl/certs/ca-certificates.crt "$@"
     }
     from_conda --prefix /opt/gradle --no-deps gradle=8
+    # Java 17 stays the default. JUnit tests take this one if they need it.
+    from_conda --prefix /opt/java21 openjdk=21
+    ln -s /opt/java21/lib/jvm /usr/lib/jvm/java-21
     from_conda --prefix /opt/node nodejs=22
     ln -s /opt/gradle/bin/gradle /opt/node/bin/node /opt/node/bin/npm /opt/node/bin/npx /usr/local/bin
     # Put the programs of `npm install --global` in PATH.
     echo prefix=/usr/local >/opt/node/etc/npmrc
 else
     apt-get install --yes --quiet --no-install-recommends gradle nodejs npm
-    echo "note: the image has Debian's old Gradle and Node.js. For newer ones, install micromamba and build it again." >&2
+    echo "note: the image has Debian's old Java, Gradle and Node.js. For newer ones, install micromamba and build it again." >&2
 fi
 
 find /tmp /root/.cache /root/.conda -mindepth 1 -delete 2>/dev/null || true

@@ -29,7 +29,7 @@ pub async fn connect(address: &ClusterAddress, username: &str, config: &Path, as
     client.set_token(Some(Secret::new(signed_in.token)));
     if !signed_in.user.and_then(|user| user.rights).unwrap_or_default().runner {
         return Err(Error::usage(format!(
-            "{username} is no account of a runner; create one: lectern-instructor account create NAME --name Runner \
+            "{username} is not a runner account; create one: lectern-instructor account create NAME --name Runner \
              --runner"
         )));
     }

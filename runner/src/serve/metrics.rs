@@ -17,7 +17,7 @@ const DURATION_BUCKETS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60
 pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
     Metric::counter("lectern_runner_checks_total", "Checks by outcome").labelled(),
-    Metric::gauge("lectern_runner_checks_running", "Checks under way"),
+    Metric::gauge("lectern_runner_checks_running", "Checks in progress"),
     Metric::gauge("lectern_runner_paused", "1 while this runner pauses after three failures of its own in a row"),
     Metric::histogram("lectern_runner_check_seconds", "From a lease to its outcome"),
 ];

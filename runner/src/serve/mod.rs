@@ -107,7 +107,7 @@ async fn sign_in(client: &Client) -> Result<()> {
                 let user = who.user.unwrap_or_default();
                 if !user.rights.unwrap_or_default().runner {
                     return Err(Error::usage(format!(
-                        "{} is no account of a runner; create one: lectern-instructor account create NAME --name \
+                        "{} is not a runner account; create one: lectern-instructor account create NAME --name \
                          Runner --runner",
                         user.username
                     )));

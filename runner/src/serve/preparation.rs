@@ -83,8 +83,9 @@ pub fn prepare(
             Correction::Ready(environment) => *environment,
             Correction::NeedsApproval(file) => {
                 let file = file.display();
+                let user = if bundle.setup.is_some() { "setup.sh" } else { "the preparation" };
                 return Err(Verdict::NeedsApproval(format!(
-                    "setup.sh may use `{file}`, which changed after its approval"
+                    "{user} may use `{file}`, which changed after its approval"
                 )));
             }
         }
@@ -120,10 +121,10 @@ fn sample_folders(samples: &ScratchDir) -> Vec<PathBuf> {
 
 impl PreparedBundle {
     /// Tries the tests without any student's work, and returns the problems and notes for the instructor.
-    pub fn trial(&self, runner: &Runner, limits: &Limits) -> Result<v1::Trial, Error> {
+    pub fn trial(&self, runner: &Runner, criteria: &[String], limits: &Limits) -> Result<v1::Trial, Error> {
         let [solution, starter] = SAMPLES.map(|name| Some(self.samples.path().join(name)).filter(|it| it.is_dir()));
         let samples: (Option<&Path>, Option<&Path>) = (solution.as_deref(), starter.as_deref());
-        let mut findings = runner.try_checker(&self.bundle, &self.environment, samples, limits)?;
+        let mut findings = runner.try_checker(&self.bundle, &self.environment, samples, criteria, limits)?;
         let needs_approval = findings.needs_preparation && self.can_be_approved;
         if needs_approval {
             let commands = self.bundle.downloads().join("`, `");

@@ -65,12 +65,22 @@ fn request(lease: &v1::CheckLease, verdict: &Verdict) -> v1::ReportCheckRequest 
         Verdict::Checked(report) => (Some((**report).clone()), String::new()),
         Verdict::Tried(_) => (None, String::new()),
         Verdict::NeedsApproval(reason)
+        | Verdict::NotCompiled { reason, .. }
         | Verdict::TestsFailed(reason)
         | Verdict::RunnerFailed(reason)
         | Verdict::GivenBack(reason) => (None, truncate_middle(reason.trim(), MAX_REASON_BYTES)),
     };
     let trial = if let Verdict::Tried(trial) = verdict { Some((**trial).clone()) } else { None };
-    v1::ReportCheckRequest { check_id: lease.check_id.clone(), lease: lease.lease.clone(), report, failure, trial }
+    let compiler_errors =
+        if let Verdict::NotCompiled { errors, .. } = verdict { errors.clone() } else { String::new() };
+    v1::ReportCheckRequest {
+        check_id: lease.check_id.clone(),
+        lease: lease.lease.clone(),
+        report,
+        failure,
+        trial,
+        compiler_errors,
+    }
 }
 
 /// Converts a report to its API message. `protected` is true if students' code couldn't read the tests or change the

@@ -8,7 +8,9 @@ use std::time::Duration;
 use lectern_client::{Client, SmallFiles, now_ms, v1};
 use lectern_files::zip_file;
 use lectern_proto::{CHECKER_SAMPLES, PUBLIC_TESTS};
-use lectern_runner::{History, LimitReached, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work};
+use lectern_runner::{
+    Bundle, History, LimitReached, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work, compiler_errors,
+};
 use lectern_session::Error;
 use tokio::sync::OnceCell;
 
@@ -37,6 +39,8 @@ pub enum Verdict {
     Checked(Box<v1::CheckReport>),
     /// The tests failed, or could not run on this submission. This machine is healthy.
     TestsFailed(String),
+    /// A script wrote no result, and its compiler found `errors` in the submitted files.
+    NotCompiled { reason: String, errors: String },
     /// The tests can't run until an administrator approves them.
     NeedsApproval(String),
     /// A trial run ended, with or without problems.
@@ -57,7 +61,7 @@ impl Verdict {
         let [checked, tests_failed, runner_failed, given_back] = Self::OUTCOMES;
         match self {
             Self::Checked(_) | Self::Tried(_) => checked,
-            Self::TestsFailed(_) | Self::NeedsApproval(_) => tests_failed,
+            Self::TestsFailed(_) | Self::NotCompiled { .. } | Self::NeedsApproval(_) => tests_failed,
             Self::RunnerFailed(_) => runner_failed,
             Self::GivenBack(_) => given_back,
         }
@@ -72,6 +76,7 @@ impl Verdict {
             Self::TestsFailed(reason) | Self::NeedsApproval(reason) => {
                 format!("the tests failed: {}", first_line(reason))
             }
+            Self::NotCompiled { .. } => "the submission doesn't compile".into(),
             Self::RunnerFailed(reason) => format!("this runner failed: {}", first_line(reason)),
             Self::GivenBack(reason) => format!("given back: {}", first_line(reason)),
         }
@@ -164,7 +169,7 @@ impl Worker {
         let metadata = metadata::to_gradescope(lease, prepared.bundle.mentions_metadata);
         let lease_time = Duration::from_millis(u64::try_from(ends_at_ms - now_ms() - CHECK_MARGIN_MS).unwrap_or(0));
         let timeout = lease_time.clamp(MIN_CHECK_TIME, MAX_WALL_TIME);
-        let outcome = tokio::task::spawn_blocking(move || {
+        let verdict = tokio::task::spawn_blocking(move || {
             let history = history.as_ref().map(|(commit, packs)| History { commit, packs: packs.path() });
             let work = Work { metadata: metadata.as_deref(), total, history, timeout, ..Work::of(work.path()) };
             let check = || runner.check(&prepared.bundle, &prepared.environment, &work, &limits);
@@ -175,14 +180,9 @@ impl Worker {
             let is_time_left =
                 2 * now_ms() - began_ms + REPORT_MARGIN_MS < ends_at_ms && now_ms() - began_ms < MAX_REPEATED_MS;
             let outcome = if hit_wall_limit(&first) && is_time_left { check()? } else { first };
-            Ok::<_, Error>((outcome, prepared.bundle.protection.is_enforced()))
+            Ok::<_, Error>(to_verdict(outcome, &prepared.bundle, work.folder))
         });
-        match outcome.await.map_err(runner_failure)?.map_err(runner_failure)? {
-            (Outcome::Checked(report), protected) => {
-                Ok(Verdict::Checked(Box::new(report::to_proto_report(report, protected))))
-            }
-            (Outcome::Failed { reason, output }, _) => Ok(Verdict::TestsFailed(format!("{reason}\n{}", output.trim()))),
-        }
+        verdict.await.map_err(runner_failure)?.map_err(runner_failure)
     }
 
     /// Returns a checker's prepared bundle from the cache. On a cache miss, downloads the bundle and builds its
@@ -236,10 +236,13 @@ impl Worker {
     /// Tries a new checker, and returns the findings for its instructor.
     async fn trial(&self, checker: &v1::Checker) -> Verdict {
         let limits = limits(checker.settings.as_ref().and_then(|settings| settings.limits).unwrap_or_default());
+        let criteria = checker.settings.iter().flat_map(|settings| &settings.criteria);
+        let patterns: Vec<String> = criteria.flat_map(|criterion| criterion.tests.clone()).collect();
+
         let tried = match self.get_or_prepare(checker).await {
             Ok(prepared) => {
                 let runner = Arc::clone(&self.runner);
-                let tried = tokio::task::spawn_blocking(move || prepared.trial(&runner, &limits)).await;
+                let tried = tokio::task::spawn_blocking(move || prepared.trial(&runner, &patterns, &limits)).await;
                 tried.map_err(runner_failure).and_then(|tried| tried.map_err(runner_failure))
             }
             Err(verdict) => Err(verdict),
@@ -308,6 +311,20 @@ impl Worker {
             state.write(&path, &content, file.executable || content.starts_with(b"#!")).map_err(runner_failure)?;
         }
         Ok(folder)
+    }
+}
+
+/// Returns the verdict on the submission in `folder`.
+fn to_verdict(outcome: Outcome, bundle: &Bundle, folder: &Path) -> Verdict {
+    let errors = compiler_errors(&outcome, bundle, folder);
+    match outcome {
+        Outcome::Checked(report) => {
+            Verdict::Checked(Box::new(report::to_proto_report(report, bundle.protection.is_enforced())))
+        }
+        Outcome::Failed { reason, output } => {
+            let reason = format!("{reason}\n{}", output.trim());
+            if errors.is_empty() { Verdict::TestsFailed(reason) } else { Verdict::NotCompiled { reason, errors } }
+        }
     }
 }
 

@@ -5,8 +5,9 @@ use std::path::Path;
 use lectern_grading::points;
 use lectern_session::Result;
 
-use super::{DOWNLOAD_FAILED, MISSING, Tools, is_full};
-use crate::{Bundle, Environment, Limits, Outcome, Runner, Work, truncate_middle};
+use super::{DOWNLOAD_FAILED, Tools, is_full, is_missing_something};
+use crate::contracts::Contract;
+use crate::{Bundle, Environment, Limits, Outcome, Report, Runner, Work, truncate_middle};
 
 /// The maximum length of the test output that is quoted in a problem's description.
 const MAX_OUTPUT_BYTES: usize = 1_000;
@@ -22,13 +23,38 @@ pub struct Findings {
     pub needs_preparation: bool,
 }
 
+impl Findings {
+    /// Reports each pattern of a rubric criterion or of `visibility.toml` that matches no test.
+    fn check_patterns(&mut self, bundle: &Bundle, criteria: &[String], report: &Report, is_solution: bool) {
+        let of_criteria = criteria.iter().map(|pattern| (pattern.as_str(), "its criterion gets no score"));
+        let of_hidden = bundle.visibility_patterns().map(|pattern| (pattern, "visibility.toml doesn't apply it"));
+        let names: Vec<&str> = report.tests.iter().map(|test| test.name.as_str()).collect();
+        let names = truncate_middle(&names.join(", "), MAX_OUTPUT_BYTES);
+
+        for (pattern, effect) in of_criteria.chain(of_hidden) {
+            if report.tests.iter().any(|test| test.matches(pattern)) {
+                continue;
+            }
+
+            // Other tests, and the cases of a parameterised one, may appear only for working code.
+            if is_solution || (bundle.contract.has_fixed_tests() && !pattern.contains('[')) {
+                self.problems.push(format!("`{pattern}` matches no test, so {effect}. The tests are: {names}"));
+            } else {
+                self.notes.push(format!("`{pattern}` matches no test for unsolved work. Check it with --solution."));
+            }
+        }
+    }
+}
+
 impl Runner {
     /// Runs the tests on the solution. Falls back to the starter code, or to empty files if there is neither.
+    /// `criteria` has the names and patterns that rubric criteria use.
     pub fn try_checker(
         &self,
         bundle: &Bundle,
         environment: &Environment,
         (solution, starter): (Option<&Path>, Option<&Path>),
+        criteria: &[String],
         limits: &Limits,
     ) -> Result<Findings> {
         let mut findings = Findings { notes: bundle.contract.notes(), ..Findings::default() };
@@ -40,7 +66,11 @@ impl Runner {
         let sample = solution.or(starter);
         let outcome = self.check(bundle, environment, &Work::of(sample.unwrap_or(empty.path())), limits)?;
         match &outcome {
-            Outcome::Failed { reason, .. } if reason.starts_with(MISSING) || reason.starts_with(DOWNLOAD_FAILED) => {
+            Outcome::Failed { reason, .. } if bundle.lacks_libraries(environment) => {
+                findings.needs_preparation = true;
+                findings.problems.push(reason.clone());
+            }
+            Outcome::Failed { reason, .. } if is_missing_something(reason) => {
                 // Preparing the environment with network access can fix a failed download. It can also fix a missing
                 // program, if the tests install packages themselves.
                 let is_preparable = !bundle.downloads().is_empty() && !environment.has_caches();
@@ -50,13 +80,15 @@ impl Runner {
             }
             Outcome::Failed { reason, output } => {
                 let output = truncate_middle(output.trim(), MAX_OUTPUT_BYTES);
-                if sample.is_some() {
+                if sample.is_some() || bundle.contract.has_fixed_tests() {
                     findings.problems.push(format!("{reason}\n{output}"));
                 } else {
                     findings.notes.push("Empty files get no result. Try real work with --solution.".into());
                 }
             }
             Outcome::Checked(report) => {
+                findings.check_patterns(bundle, criteria, report, solution.is_some());
+
                 let score = points::format(report.score);
                 let is_complete = report.max_score == 0 || report.score >= report.max_score;
                 if let Some(reached) = report.limit_reached.filter(|_| sample.is_some()) {
@@ -85,7 +117,9 @@ impl Runner {
                     limits.memory >> 20
                 ));
             }
-            if let (Some(command), None) = (bundle.downloads().first(), sample) {
+            if let (Some(command), None) = (bundle.downloads().first(), sample)
+                && bundle.contract != Contract::Junit
+            {
                 findings.notes.push(format!(
                     "`{command}` gets only the packages that the bundle names. For others, give --solution or --starter."
                 ));

@@ -239,6 +239,11 @@ exit 127
     )
 }
 
+/// Returns true if a checker failed because of a missing tool or a failed download.
+pub(crate) fn is_missing_something(reason: &str) -> bool {
+    reason.starts_with(MISSING) || reason.starts_with(DOWNLOAD_FAILED)
+}
+
 /// Returns true if every test passed, and the score is at least `total`.
 fn is_full(outcome: &Outcome, total: i64) -> bool {
     let Outcome::Checked(report) = outcome else { return false };

@@ -136,6 +136,8 @@ pub fn problem(
         };
         let program =
             capture(&MISSING_PROGRAM).filter(|name| !needs.may_be_submitted(name) && !needs.optional.contains(name));
+        // pytest shortens long texts, so the student's `./hello.py` can appear as `...py`.
+        let program = program.filter(|name| !name.contains("..."));
         let module = capture(&MISSING_MODULE).filter(|name| PYTHON_PACKAGES.contains(&name.as_str()));
         let is_not_found = line.contains("not found") || line.contains("No such file");
         let mut words = line.split([' ', ':', '\'', '"', '‘', '’']);
@@ -165,6 +167,7 @@ mod tests {
             ("npm ERR! code EAI_AGAIN", Some(Problem::Download("npm ERR! code EAI_AGAIN".into()))),
             // These errors are caused by the empty submission, so they aren't problems with the checker.
             ("/usr/bin/python3: can't open file 'a.py': No such file or directory", None),
+            ("assert '/bin/sh: 1: ...py: not found' == 'Hello'", None),
             ("/bin/sh: 1: ./hello: not found", None),
             ("ModuleNotFoundError: No module named 'calculator'", None),
             ("cp: cannot stat 'hello.c': No such file or directory", None),

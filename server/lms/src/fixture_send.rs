@@ -171,8 +171,10 @@ commands! {
     v1::LinkAccountRequest as LinkAccount => v1::LinkAccountResponse;
     v1::LinkProviderRequest as LinkProvider => v1::LinkProviderResponse;
     v1::NoteAccessesRequest as NoteAccesses => v1::NoteAccessesResponse;
+    v1::PledgeRequest as Pledge => v1::PledgeResponse;
     v1::PutChunkRequest as PutChunk => v1::PutChunkResponse;
     v1::ReportCheckRequest as ReportCheck => v1::ReportCheckResponse;
+    v1::SaveDraftRequest as SaveDraft => v1::SaveDraftResponse;
     v1::StartQuizAttemptRequest as StartQuizAttempt => v1::StartQuizAttemptResponse;
     v1::UnlinkAccountRequest as UnlinkAccount => v1::UnlinkAccountResponse;
     v1::UnlinkProviderRequest as UnlinkProvider => v1::UnlinkProviderResponse;

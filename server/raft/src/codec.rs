@@ -6,11 +6,20 @@
 use std::fmt::Write as _;
 
 use prost_raft::Message as Codec;
+use prost_raft::bytes::Bytes;
 use raft::eraftpb::{ConfState, Entry, EntryType, Message, MessageType};
 
 /// Encodes a raft-rs protobuf message.
 pub(crate) fn encode<M: Codec>(message: &M) -> Vec<u8> {
     message.encode_to_vec()
+}
+
+/// Encodes a raft-rs protobuf message after one byte, in a single pass over its data.
+pub(crate) fn encode_with_prefix<M: Codec>(prefix: u8, message: &M) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(1 + message.encoded_len());
+    bytes.push(prefix);
+    message.encode(&mut bytes).expect("a vector grows as needed");
+    bytes
 }
 
 /// Decodes a raft-rs protobuf message. Returns `None` if the bytes are invalid.
@@ -21,7 +30,15 @@ pub(crate) fn decode<M: Codec + Default>(bytes: &[u8]) -> Option<M> {
 /// Decodes a message from a peer. Returns `None` for unknown message or entry types, because raft-rs would panic on
 /// them.
 pub(crate) fn decode_message(bytes: &[u8]) -> Option<Message> {
-    let message: Message = decode(bytes)?;
+    with_known_types(decode(bytes)?)
+}
+
+/// Like [`decode_message`], but copies each entry once. From a slice, prost copies it twice.
+pub(crate) fn decode_owned_message(bytes: Vec<u8>) -> Option<Message> {
+    with_known_types(<Message as Codec>::decode(Bytes::from(bytes)).ok()?)
+}
+
+fn with_known_types(message: Message) -> Option<Message> {
     MessageType::from_i32(message.msg_type)?;
     for entry in &message.entries {
         EntryType::from_i32(entry.entry_type)?;

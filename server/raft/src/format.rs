@@ -130,7 +130,7 @@ fn unframed<'a>(record: &str, value: &'a [u8]) -> Result<&'a [u8], OpenError> {
 
 /// Encodes an entry for storage.
 pub(crate) fn encode_entry(entry: &Entry) -> Vec<u8> {
-    framed(&codec::encode(entry))
+    codec::encode_with_prefix(FORMAT, entry)
 }
 
 /// Decodes a stored entry, and checks that its index matches its key.

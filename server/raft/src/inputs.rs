@@ -152,8 +152,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    pub(crate) fn message(&mut self, from: NodeId, bytes: &[u8]) {
-        let Some(message) = codec::decode_message(bytes) else {
+    pub(crate) fn message(&mut self, from: NodeId, bytes: Vec<u8>) {
+        let Some(message) = codec::decode_owned_message(bytes) else {
             return self.notice(format!("a message from node {from} cannot be read: does it run another release?"));
         };
         let kind = message.get_msg_type();

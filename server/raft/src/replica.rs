@@ -225,7 +225,7 @@ impl<D: Disk> Replica<D> {
             Input::RefusedBy(greeting) => drop(self.check_history(&greeting)),
             Input::PeerSeen { peer, sighting } => self.peer_seen(peer, sighting),
             Input::RoundTrip { peer, ms } => self.round_trips.record(peer, ms, self.now),
-            Input::Message { from, bytes } => self.message(from, &bytes),
+            Input::Message { from, bytes } => self.message(from, bytes),
             Input::PeerLost { peer, refused } => self.peer_lost(peer, refused),
             Input::Propose { id, data } => self.propose(id, data),
             Input::Configure { id, change } => self.propose_configuration(id, change),

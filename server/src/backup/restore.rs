@@ -218,7 +218,7 @@ fn init_cluster_state(
     state.write(&StateWrite { changes: overlay.into_changes(), meta: meta.clone(), members })?;
     // In a checkpoint taken during writes, the recorded applied index can be ahead of the tables. Reset that index to
     // match the tables. Otherwise, the new log would appear to have lost entries.
-    state.save_highest_applied()?;
+    state.set_highest_applied(meta.index)?;
     state.sync()?;
     Ok((meta, ended.tokens))
 }

@@ -56,7 +56,7 @@ If joining is interrupted, run the command again: the node gets the same number.
 
 pub(super) const RECOVER: &str = "Recover the cluster from this stopped node, if a majority is lost for good.
 
-Membership follows liveness while a majority is alive. Losing a majority stops
+Failed nodes are replaced while the cluster has a quorum. Losing quorum stops
 writes and never loses acknowledged data; recovery is an explicit operator
 command with documented loss.
 

@@ -337,7 +337,7 @@ impl Join {
 impl Recover {
     fn confirm(&self, survivor: &Survivor) -> Result<(), CliError> {
         if !self.yes && !io::stdin().is_terminal() {
-            return usage_error("a person has to confirm this, so nothing was changed; --yes confirms it", "recover");
+            return usage_error("this needs confirmation, so nothing was changed; --yes confirms it", "recover");
         }
         if !self.yes && !confirm_recovery(survivor.identity().node)? {
             return Err("nothing was changed".into());
@@ -477,10 +477,10 @@ async fn serve(config: &Config, prepared: Prepared) -> Result<(), CliError> {
     let mut interrupt = signal(SignalKind::interrupt())?;
     // SIGHUP reloads the certificates, so it must not end a node that has not loaded them yet.
     let _hangup = config.tls.as_ref().map(|_| signal(SignalKind::hangup())).transpose()?;
-    let peer_listener = bind("peer_listen", addresses.peer).await?;
-    let client_listener = bind("client_listen", addresses.client).await?;
+    let peer_listener = bind("peer_listen", addresses.peer)?;
+    let client_listener = bind("client_listen", addresses.client)?;
     let metrics_endpoint = match addresses.metrics {
-        Some(listen) => Some((bind("metrics_listen", listen).await?, metrics::install()?)),
+        Some(listen) => Some((bind("metrics_listen", listen)?, metrics::install()?)),
         None => None,
     };
     let running = node::start(config, peer_listener)?;
@@ -536,8 +536,8 @@ fn notify_supervisor(phase: Phase<'_>) {
     }
 }
 
-async fn bind(key: &str, address: SocketAddr) -> Result<TcpListener, CliError> {
-    TcpListener::bind(address).await.map_err(|error| match error.kind() {
+fn bind(key: &str, address: SocketAddr) -> Result<TcpListener, CliError> {
+    crate::listener::listen(address).map_err(|error| match error.kind() {
         io::ErrorKind::AddrInUse => {
             format!("{key}: {address} is in use by another program; stop that program, or choose another port").into()
         }

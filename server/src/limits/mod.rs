@@ -1,5 +1,6 @@
 //! Limits on the number of connections and concurrent requests, and on the memory that they use.
 
+mod admission;
 mod concurrency_limit;
 mod connection_limit;
 mod keyed_quota;
@@ -7,6 +8,7 @@ mod preauth_limit;
 mod request_limit;
 mod response_body;
 
+pub(crate) use admission::{Admission, Priority, Ticket};
 pub(crate) use concurrency_limit::ConcurrencyLimit;
 pub use connection_limit::ConnectionCapacity;
 pub(crate) use connection_limit::{Admitted, CallTracker, ConnectionLimit, Full, OpenCall, Slot, network};

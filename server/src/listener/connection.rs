@@ -128,7 +128,7 @@ impl Lifetime {
         Self::Overflow { sleep: Box::pin(tokio::time::sleep(deadline)), waiting, _permit: permit }
     }
 
-    fn poll_ended(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+    pub(super) fn poll_ended(&mut self, cx: &mut Context<'_>) -> Poll<()> {
         if let Self::Overflow { waiting, .. } = self {
             let slot = waiting.acquired().slot.take();
             if let Some(admitted) = slot {

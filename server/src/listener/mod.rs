@@ -6,32 +6,40 @@
 //! Invariants:
 //! * Handshakes run outside the accept loop, so a slow client cannot block others.
 //! * Handshakes are limited in number and duration. One address can use at most half of the handshake slots.
+//!   Further connections wait for a slot.
 //! * Every connection passed to tonic carries an [`Origin`] that identifies the client.
 //! * Each listener has its own [`ConnectionLimit`]. A connection over the limit gets an error for its calls, and is
 //!   closed shortly afterwards.
 
 mod connection;
+mod handshake_queue;
 mod refusal;
 
 use std::io;
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use lectern_tls::{Accepts, Name, Problem};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::{Semaphore, mpsc};
 use tokio_rustls::TlsAcceptor;
 use tokio_stream::wrappers::ReceiverStream;
 
 use crate::descriptors;
-use crate::limits::{ConnectionCapacity, ConnectionLimit, Full, KeyedQuota, network};
+use crate::limits::{ConnectionCapacity, ConnectionLimit, Full, network};
 use crate::tls::Tls;
 pub(crate) use connection::{Connection, Origin};
 use connection::{Lifetime, Waiting};
+use handshake_queue::HandshakeQueue;
 pub(crate) use refusal::{Refusal, Refusals};
 
+/// How many connections may wait to be accepted. After a failover, thousands arrive at once. The kernel lowers this to
+/// its own limit, which is `net.core.somaxconn` on Linux.
+const LISTEN_QUEUE: u32 = 16_384;
+/// How long a connection may wait for its handshake to begin. By then, its client has given up.
+const QUEUE_DEADLINE: Duration = Duration::from_secs(8);
 /// How long a client has to complete the handshake.
 const HANDSHAKE_DEADLINE: Duration = Duration::from_secs(5);
 /// The maximum number of concurrent handshakes per listener. Together they use about 20 MiB.
@@ -92,6 +100,14 @@ impl Listener {
     }
 }
 
+/// Listens on `address`, with a long listen queue.
+pub(crate) fn listen(address: SocketAddr) -> io::Result<TcpListener> {
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+    socket.set_reuseaddr(true)?;
+    socket.bind(address)?;
+    socket.listen(LISTEN_QUEUE)
+}
+
 /// Starts accepting connections, up to `capacity` at once, and returns them as a stream for `serve_with_incoming`.
 /// Dropping the stream stops the accept loop.
 pub(crate) fn incoming(
@@ -111,9 +127,7 @@ struct Acceptor {
     which: Listener,
     tls: Option<Tls>,
     limit: Arc<ConnectionLimit>,
-    /// Limits the number of concurrent handshakes.
-    handshakes: Arc<Semaphore>,
-    handshakes_per_address: KeyedQuota<IpAddr>,
+    handshakes: HandshakeQueue,
     /// Limits the number of connections that have no slot and are only kept open to receive an error.
     overflow: Arc<Semaphore>,
     refusals: Refusals,
@@ -127,6 +141,7 @@ async fn accept_all(listener: TcpListener, acceptor: Arc<Acceptor>, ready: mpsc:
             accepted = listener.accept() => accepted,
             _ = idle_checks.tick() => {
                 acceptor.close_inactive();
+                acceptor.handshakes.forget_idle();
                 continue;
             }
             () = ready.closed() => return,
@@ -148,8 +163,7 @@ impl Acceptor {
             which,
             tls,
             limit: ConnectionLimit::new(capacity, which.max_newcomers(capacity)),
-            handshakes: Arc::new(Semaphore::new(handshakes)),
-            handshakes_per_address: KeyedQuota::new("handshakes with its address", handshakes / 2),
+            handshakes: HandshakeQueue::new(handshakes),
             overflow: Arc::new(Semaphore::new(descriptors::REJECTED_CONNECTIONS)),
             refusals: Refusals::new(which),
         }
@@ -165,15 +179,21 @@ impl Acceptor {
 
     /// Checks a new connection against the limits, then spawns a task for the handshake.
     fn admit(self: &Arc<Self>, tcp: TcpStream, from: SocketAddr, ready: &mpsc::Sender<io::Result<Connection>>) {
-        let address_slot = self.handshakes_per_address.take(&network(from.ip()));
-        let (Ok(address_slot), Ok(slot)) = (address_slot, Arc::clone(&self.handshakes).try_acquire_owned()) else {
-            self.refusals.record(from, &Refusal::busy());
-            return;
-        };
-        let Some((lifetime, origin)) = self.allocate_slot(from) else { return };
+        let Some((mut lifetime, origin)) = self.allocate_slot(from) else { return };
         let (acceptor, ready) = (Arc::clone(self), ready.clone());
         tokio::spawn(async move {
-            let _handshake = (address_slot, slot);
+            let queued = tokio::time::timeout(QUEUE_DEADLINE, acceptor.handshakes.enter(network(from.ip())));
+            let turn = tokio::select! {
+                biased;
+                turn = queued => turn,
+                // An evicted connection must give up its file descriptor.
+                () = std::future::poll_fn(|cx| lifetime.poll_ended(cx)) => return,
+            };
+            let Ok(_turn) = turn else {
+                acceptor.refusals.record(from, &Refusal::busy());
+                return;
+            };
+
             let result = tokio::time::timeout(HANDSHAKE_DEADLINE, acceptor.handshake(tcp, lifetime, origin)).await;
             match result.unwrap_or_else(|_| Err(Some(Refusal::handshake_timeout(HANDSHAKE_DEADLINE)))) {
                 // Sending only fails if the node is shutting down.
@@ -286,8 +306,6 @@ async fn accept_plaintext(mut tcp: TcpStream) -> Result<TcpStream, Option<Refusa
 
 #[cfg(test)]
 mod tests {
-    use tokio::net::TcpSocket;
-
     use super::*;
 
     #[tokio::test]

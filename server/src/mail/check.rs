@@ -10,18 +10,18 @@ use super::smtp::SmtpClient;
 use crate::config::Config;
 use crate::subcommand::{CliError, print_line};
 
-pub(crate) const HELP: &str = "Look after mail.
+pub(crate) const HELP: &str = "Test the email settings.
 
   lectern-server mail check you@example.org --config server.toml
 
-sends a test mail as this node would, and says what the mail server answered.
+sends a test email as this node would, and says what the mail server answered.
 The node need not run. `lectern-instructor account refused` lists the addresses
 that the mail server refused for good, and `account reset-mail` tries them again.";
 
 /// The `mail` subcommands.
 #[derive(Debug, Subcommand)]
 pub(crate) enum MailCommand {
-    /// Send a test mail
+    /// Send a test email
     Check {
         /// The recipient's address
         address: String,
@@ -48,10 +48,10 @@ impl MailCommand {
             delivered
         });
         match delivered {
-            Ok(()) => print_line(&format!("{server} has taken a test mail to {address}. See whether it arrives.")),
+            Ok(()) => print_line(&format!("{server} accepted a test email for {address}. Check that it arrives.")),
             Err(DeliveryError::Server(problem)) => Err(problem.into()),
             Err(DeliveryError::Temporary(problem)) => {
-                Err(format!("{server} does not take mail to {address} now: {problem}").into())
+                Err(format!("{server} can't accept email for {address} right now: {problem}").into())
             }
             Err(DeliveryError::Refused(problem)) => Err(format!("{server} refuses {address}: {problem}").into()),
         }

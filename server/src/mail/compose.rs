@@ -19,7 +19,7 @@ pub(super) fn message(email: &Email, settings: &MailSettings) -> Result<Message,
     let kind = email.topic.kind().as_str_name().trim_start_matches("MAIL_KIND_").to_lowercase();
     let is_for_staff = matches!(email.topic, Topic::Question | Topic::Requested(_));
     let program = if is_for_staff { "lectern-instructor" } else { "lectern-student" };
-    let text = format!("{text}\n\nTo turn such mail off, type:\n\n  {program} mail off {kind}\n");
+    let text = format!("{text}\n\nTo stop these emails, run:\n\n  {program} mail off {kind}\n");
     let mut builder = message_builder(&email.user.email, &email.user.name, settings)?;
     if let Some(address) = &settings.unsubscribe {
         let link = format!("<mailto:{address}?subject=unsubscribe>");
@@ -34,16 +34,16 @@ pub(super) fn message(email: &Email, settings: &MailSettings) -> Result<Message,
 
 /// Builds the test email for `lectern-server mail check`.
 pub(super) fn test_message(address: &str, settings: &MailSettings) -> Result<Message, String> {
-    let text = "This is a test. Lectern can send mail through this server.\n".to_owned();
+    let text = "This is a test. Lectern can send email through this server.\n".to_owned();
     message_builder(address, "", settings)?
-        .subject("Test of Lectern's mail")
+        .subject("Test email from Lectern")
         .body(with_signature(text, settings))
         .map_err(|error| error.to_string())
 }
 
 fn message_builder(address: &str, name: &str, settings: &MailSettings) -> Result<MessageBuilder, String> {
     let address =
-        address.parse().map_err(|error| format!("`{}` is not a mail address: {error}", sanitize_line(address)))?;
+        address.parse().map_err(|error| format!("`{}` is not an email address: {error}", sanitize_line(address)))?;
     let name = Some(sanitize_line(name)).filter(|name| !name.is_empty());
     let sender = settings.sender().ok_or("the sender in server.toml is not an address")?;
     let automatic = HeaderValue::new(HeaderName::new_from_ascii_str("Auto-Submitted"), "auto-generated".into());
@@ -84,6 +84,14 @@ fn subject_and_body(email: &Email) -> (String, String) {
             let text = format!("“{title}” in {course} is due {due}. You have not submitted anything yet.");
             (format!("“{title}” is due {due}"), text, None)
         }
+        Topic::Reminder { due_at_ms } => {
+            let due = due_at_ms.map(|at| format!(", due {}", format_time(email, at))).unwrap_or_default();
+            (
+                format!("reminder to submit “{title}”"),
+                format!("A reminder from the staff of {course}: you haven't submitted “{title}”{due}."),
+                Some(format!("lectern-student assignment show {place}")),
+            )
+        }
         Topic::Announcement => (
             title.clone(),
             format!("{course} has a new announcement: “{title}”."),
@@ -109,12 +117,12 @@ fn subject_and_body(email: &Email) -> (String, String) {
             Some(format!("lectern-instructor thread show {place}")),
         ),
         Topic::Requested(request) => (
-            format!("a {} is waiting", request_name(request)),
+            format!("new {}", request_name(request)),
             format!("A student's {} in {course} is waiting for a decision.", request_name(request)),
             Some(format!("lectern-instructor {}", request_command(request, slug, &place, true))),
         ),
     };
-    let advice = command.map(|command| format!(" To see it, type:\n\n  {command}")).unwrap_or_default();
+    let advice = command.map(|command| format!(" To see it, run:\n\n  {command}")).unwrap_or_default();
     (format!("{slug}: {subject}"), text + &advice)
 }
 
@@ -122,7 +130,7 @@ fn request_name(request: Request) -> &'static str {
     match request {
         Request::Regrade => "regrade request",
         Request::LateWork => "late-work request",
-        Request::Extension => "request for an extension",
+        Request::Extension => "extension request",
     }
 }
 

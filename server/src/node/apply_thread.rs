@@ -1,9 +1,12 @@
 //! The apply thread, which applies committed entries to the state, replies to proposals and publishes events.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, Sender};
+use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use lectern_lms::{Event, Overlay, lookup};
 use lectern_proto::internal::v1::{ClusterEntry, ClusterRecord, Outcome};
 use lectern_raft::{Committed, CommittedKind, Failpoint, Input, RequestId, decode_conf_state, encode_conf_state};
@@ -18,6 +21,9 @@ use crate::{fatal, faults};
 
 /// A batch is written once its commands reach this total size.
 const BATCH_BYTES: usize = 4 << 20;
+/// A batch is also written once it has taken this long. Small commands can be slow, and until the write no caller gets
+/// an answer and the applied index stands still.
+const BATCH_TIME: Duration = Duration::from_millis(100);
 /// The number of entries between comparisons of the replicas' hash chains.
 const COMPARE_EVERY: u64 = 1_000;
 
@@ -92,33 +98,25 @@ impl Applier {
         }
     }
 
-    /// Applies entries in as few batches as their size allows.
+    /// Applies entries in as few batches as the limits on size and time allow.
     fn apply(&mut self, entries: Vec<Committed>) {
-        let mut batch = Vec::new();
-        let mut bytes = 0;
-        for entry in entries {
-            bytes += command_bytes(&entry);
-            batch.push(entry);
-            if bytes >= BATCH_BYTES {
-                self.apply_batch(std::mem::take(&mut batch));
-                bytes = 0;
-            }
-        }
-        if !batch.is_empty() {
-            self.apply_batch(batch);
+        let mut entries = VecDeque::from(entries);
+        while !entries.is_empty() {
+            let began = Instant::now();
+            self.apply_batch(next_batch(&mut entries, || began.elapsed()));
         }
     }
 
-    fn apply_batch(&mut self, entries: Vec<Committed>) {
+    fn apply_batch(&mut self, entries: impl Iterator<Item = Committed>) {
         faults::point(Failpoint::BeforeApply);
         let state = self.shared.state.current();
         let newest = state.newest();
         let mut overlay = Overlay::new(&newest);
         let mut effects = BatchEffects::default();
-        metrics::histogram!("lectern_apply_batch_entries").record(usize_as_f64(entries.len()));
-        metrics::counter!("lectern_applied_entries_total").increment(entries.len() as u64);
-        let commands = entries.iter().filter(|entry| matches!(entry.kind, CommittedKind::Command(_))).count();
+        let (mut count, mut commands) = (0_usize, 0_u64);
         for entry in entries {
+            count += 1;
+            commands += u64::from(matches!(entry.kind, CommittedKind::Command(_)));
             let before = (self.meta.index, self.meta.term);
             self.apply_entry(entry, &mut overlay, &mut effects);
             if effects.has_panicked {
@@ -127,6 +125,9 @@ impl Applier {
                 break;
             }
         }
+        metrics::histogram!("lectern_apply_batch_entries").record(usize_as_f64(count));
+        metrics::counter!("lectern_applied_entries_total").increment(count as u64);
+
         let feature_level = match lookup::cluster(&overlay) {
             Ok(cluster) => cluster.feature_level,
             Err(problem) => fatal::stop(&problem.to_string()),
@@ -143,7 +144,7 @@ impl Applier {
             stop_before_entry(&state, self.meta.index + 1);
         }
         faults::point(Failpoint::StateWritten);
-        self.shared.board.stats().record_applied(commands as u64);
+        self.shared.board.stats().record_applied(commands);
         self.publish(effects, feature_level);
         // Save the applied index after replying. The saved index is only used to detect a truncated log, so callers
         // need not wait for this write.
@@ -175,7 +176,7 @@ impl Applier {
                     effects.outcomes.extend(proposal.map(|id| (id, outcome)));
                     self.hash_members(effects);
                 } else {
-                    self.apply_command(index, term, &command, proposal, overlay, effects);
+                    self.apply_command(index, term, command.into(), proposal, overlay, effects);
                 }
                 effects.term = term;
             }
@@ -189,14 +190,14 @@ impl Applier {
         &mut self,
         index: u64,
         term: u64,
-        command: &[u8],
+        command: Bytes,
         proposal: Option<RequestId>,
         overlay: &mut Overlay<'_>,
         effects: &mut BatchEffects,
     ) {
         let applied = fatal::contain(|| {
-            faults::panic_at(command);
-            lectern_lms::apply(index, term, command, overlay)
+            faults::panic_at(&command);
+            lectern_lms::apply_buffer(index, term, command, overlay)
         });
         let Some(applied) = applied else {
             effects.has_panicked = true;
@@ -291,6 +292,20 @@ impl Applier {
     }
 }
 
+/// Takes the entries of one batch, at least one, as they are applied. `elapsed` returns the batch's age.
+fn next_batch(entries: &mut VecDeque<Committed>, elapsed: impl Fn() -> Duration) -> impl Iterator<Item = Committed> {
+    let mut bytes = 0;
+    std::iter::from_fn(move || {
+        if bytes >= BATCH_BYTES || (bytes > 0 && elapsed() >= BATCH_TIME) {
+            return None;
+        }
+
+        let entry = entries.pop_front()?;
+        bytes += command_bytes(&entry);
+        Some(entry)
+    })
+}
+
 /// Stops the node because an entry panics. The state is synced first, so that a backup has all earlier entries.
 fn stop_before_entry(state: &StateDb, index: u64) -> ! {
     if let Err(problem) = state.sync() {
@@ -346,4 +361,39 @@ fn command_bytes(entry: &Committed) -> usize {
 #[allow(clippy::cast_precision_loss)] // Precision loss is fine for a histogram.
 fn usize_as_f64(count: usize) -> f64 {
     count as f64
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use super::*;
+
+    /// Returns the batches of five commands that each have `bytes` bytes and take `cost` to apply.
+    fn batches(bytes: usize, cost: Duration) -> Vec<Vec<u64>> {
+        let command =
+            |index| Committed { index, term: 1, kind: CommittedKind::Command(vec![0; bytes]), proposal: None };
+        let mut entries: VecDeque<_> = (1..=5).map(command).collect();
+        let mut batches = Vec::new();
+
+        while !entries.is_empty() {
+            let elapsed = Cell::new(Duration::ZERO);
+            let mut batch = Vec::new();
+            for entry in next_batch(&mut entries, || elapsed.get()) {
+                elapsed.set(elapsed.get() + cost);
+                batch.push(entry.index);
+            }
+            batches.push(batch);
+        }
+        batches
+    }
+
+    #[test]
+    fn batch_ends_at_size_or_time_limit() {
+        let pairs = [vec![1, 2], vec![3, 4], vec![5]];
+
+        assert_eq!(batches(100, Duration::ZERO), [vec![1, 2, 3, 4, 5]]);
+        assert_eq!(batches(BATCH_BYTES / 2, Duration::ZERO), pairs);
+        assert_eq!(batches(100, BATCH_TIME / 2), pairs);
+    }
 }

@@ -89,6 +89,7 @@ pub(crate) use members::{EntryContext, Members, token_to_proto as shown_token};
 pub(crate) use node_status::{Member, REFUSED_PREFIX, StatusBoard};
 use pending::Pending;
 use readers::Readers;
+pub(crate) use readers::with_urgency;
 pub(crate) use start::open_state;
 pub use start::{Running, StartError, start};
 use state_handle::StateHandle;
@@ -178,6 +179,7 @@ impl Shared {
     /// Queues a query for the reader threads. The query sees a snapshot of the state, taken when it starts running.
     fn run_query<T: Send + 'static>(
         self: Arc<Self>,
+        is_urgent: bool,
         query: impl FnOnce(&dyn Store, i64) -> T + Send + 'static,
         answer: oneshot::Sender<Result<T, NodeError>>,
     ) {
@@ -188,7 +190,7 @@ impl Shared {
             }
         };
         let shared = self.clone();
-        self.readers.run(move || work(&shared));
+        self.readers.run(is_urgent, move || work(&shared));
     }
 
     fn is_stopped(&self) -> bool {
@@ -352,9 +354,11 @@ impl Node {
         let began = Instant::now();
         let outcome = self.submit(command.encode_to_vec(), permit).await;
         let now = Instant::now();
+        // Nobody waits for an autosave, so a slow one must not hold up the uploads of submissions.
+        let is_draft = matches!(command.body, Some(Body::SaveDraft(_)));
         if is_chunk {
             self.shared.chunk_pace.record_chunk(now - began, now);
-        } else if matches!(outcome, Ok(_) | Err(NodeError::OutcomeUnknown)) {
+        } else if !is_draft && matches!(outcome, Ok(_) | Err(NodeError::OutcomeUnknown)) {
             self.shared.chunk_pace.record_command(now - began, now);
         }
         outcome
@@ -390,9 +394,10 @@ impl Node {
         let (answer, answered) = oneshot::channel();
         // The callback is stored inside `shared`, so a strong reference would keep a stopped node's databases open.
         let shared = Arc::downgrade(&self.shared);
+        let is_urgent = readers::is_urgent();
         let registered = self.shared.reads.on_answer(None, move |point| {
             match point.and_then(|()| shared.upgrade().ok_or(NodeError::Stopping)) {
-                Ok(shared) => shared.run_query(f, answer),
+                Ok(shared) => shared.run_query(is_urgent, f, answer),
                 Err(problem) => {
                     let _caller_gone = answer.send(Err(problem));
                 }
@@ -434,7 +439,7 @@ impl Node {
         f: impl FnOnce(&dyn Store, i64) -> T + Send + 'static,
     ) -> impl Future<Output = Result<T, NodeError>> + Send {
         let (answer, answered) = oneshot::channel();
-        self.shared.clone().run_query(f, answer);
+        self.shared.clone().run_query(readers::is_urgent(), f, answer);
         async move { answered.await.unwrap_or(Err(NodeError::Stopping)) }
     }
 
@@ -457,6 +462,11 @@ impl Node {
     /// Returns how many full-size file chunks this node accepts per second while uploads back off.
     pub(crate) fn chunks_per_second(&self) -> usize {
         self.shared.chunk_pace.chunks_per_second()
+    }
+
+    /// Returns false if the cluster's disks are too full for more files.
+    pub(crate) fn accepts_files(&self) -> bool {
+        self.shared.board.accepts_files()
     }
 
     /// Returns the current leader, if known.

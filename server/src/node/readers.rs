@@ -4,6 +4,8 @@
 //! arrive in groups, once their read index is known. One thread is woken per group. If queries remain, each woken
 //! thread wakes one more. On a busy machine, the first thread often finishes the group before the second has woken.
 //! Threads don't spin before sleeping, since that would take CPU time from other work.
+//!
+//! Urgent queries have their own queue. The two queues take turns, so a receipt never waits behind a class's reloads.
 
 use std::collections::VecDeque;
 use std::io;
@@ -15,6 +17,20 @@ type Job = Box<dyn FnOnce() + Send>;
 /// The minimum pool size. The pool has more threads than cores, because queries sometimes block on disk.
 const MIN_THREADS: usize = 4;
 const MAX_THREADS: usize = 32;
+
+tokio::task_local! {
+    static IS_URGENT: bool;
+}
+
+/// Sets whether the queries that `call` makes are urgent.
+pub(crate) fn with_urgency<F: Future>(is_urgent: bool, call: F) -> impl Future<Output = F::Output> {
+    IS_URGENT.scope(is_urgent, call)
+}
+
+/// Returns true within an urgent call.
+pub(super) fn is_urgent() -> bool {
+    IS_URGENT.try_with(|is_urgent| *is_urgent).unwrap_or(false)
+}
 
 /// A thread pool for queries. When it is dropped, the threads finish the queued jobs and exit.
 pub(crate) struct Readers(Arc<Queue>);
@@ -28,11 +44,24 @@ struct Queue {
 #[derive(Default)]
 struct QueueState {
     jobs: VecDeque<Job>,
+    urgent_jobs: VecDeque<Job>,
+    is_urgent_turn: bool,
     /// The number of sleeping threads.
     asleep: usize,
     /// True while a sleeping thread is being woken.
     waking: bool,
     shutting_down: bool,
+}
+
+impl QueueState {
+    fn pop(&mut self) -> Option<Job> {
+        self.is_urgent_turn = !self.is_urgent_turn;
+        if self.is_urgent_turn {
+            self.urgent_jobs.pop_front().or_else(|| self.jobs.pop_front())
+        } else {
+            self.jobs.pop_front().or_else(|| self.urgent_jobs.pop_front())
+        }
+    }
 }
 
 impl Readers {
@@ -49,9 +78,10 @@ impl Readers {
     }
 
     /// Queues `job`. The queue is unbounded, so callers must limit how many jobs they submit.
-    pub(crate) fn run(&self, job: impl FnOnce() + Send + 'static) {
+    pub(crate) fn run(&self, is_urgent: bool, job: impl FnOnce() + Send + 'static) {
         let mut state = self.0.lock();
-        state.jobs.push_back(Box::new(job));
+        let queue = if is_urgent { &mut state.urgent_jobs } else { &mut state.jobs };
+        queue.push_back(Box::new(job));
         self.0.wake_one(state);
     }
 }
@@ -68,7 +98,7 @@ impl Queue {
     fn next(&self) -> Option<Job> {
         let mut state = self.lock();
         loop {
-            if let Some(job) = state.jobs.pop_front() {
+            if let Some(job) = state.pop() {
                 self.wake_one(state);
                 return Some(job);
             }
@@ -84,7 +114,8 @@ impl Queue {
 
     /// Wakes one thread if jobs are queued and no thread is already being woken.
     fn wake_one(&self, mut state: MutexGuard<'_, QueueState>) {
-        if !state.jobs.is_empty() && state.asleep > 0 && !state.waking {
+        let has_jobs = !state.jobs.is_empty() || !state.urgent_jobs.is_empty();
+        if has_jobs && state.asleep > 0 && !state.waking {
             state.waking = true;
             drop(state);
             self.wake.notify_one();
@@ -105,18 +136,32 @@ mod tests {
     use super::*;
 
     #[test]
+    fn urgent_jobs_overtake_without_starving_others() {
+        let readers = Readers(Arc::default());
+        let (done, order) = channel();
+        for name in "abcdXY".chars() {
+            let done = done.clone();
+            readers.run(name.is_uppercase(), move || done.send(name).unwrap());
+        }
+
+        std::iter::from_fn(|| readers.0.lock().pop()).for_each(|job| job());
+
+        assert_eq!(order.try_iter().collect::<String>(), "XaYbcd");
+    }
+
+    #[test]
     fn slow_job_does_not_block_others() {
         let readers = Readers::start().unwrap();
         let (go, wait) = channel::<()>();
         let (done, results) = channel();
         let first = done.clone();
-        readers.run(move || {
+        readers.run(false, move || {
             wait.recv().unwrap();
             first.send(0).unwrap();
         });
         for number in 1..=100 {
             let done = done.clone();
-            readers.run(move || done.send(number).unwrap());
+            readers.run(number > 50, move || done.send(number).unwrap());
         }
         let deadline = Duration::from_mins(1);
         let finished: BTreeSet<u32> = (0..100).map(|_| results.recv_timeout(deadline).unwrap()).collect();

@@ -34,6 +34,8 @@ const CONNECTION_LIMITS: ConnectionCapacity =
 const STREAMS_PER_CONNECTION: u32 = 4;
 /// The maximum size of a request's headers.
 const MAX_HEADER_BYTES: u32 = 16 << 10;
+/// The largest HTTP/2 frame that a peer may send. Each frame costs a system call, and the default is only 16 KiB.
+const HTTP2_FRAME_BYTES: u32 = 128 << 10;
 /// The maximum number of queued replies per stream.
 const REPLY_CHANNEL_CAPACITY: usize = 16;
 
@@ -48,6 +50,7 @@ pub(crate) async fn serve(hub: Arc<Hub>, listener: TcpListener) -> Result<(), to
         .http2_keepalive_timeout(Some(dialer::BULK_KEEP_ALIVE_TIMEOUT))
         .initial_stream_window_size(4 << 20)
         .initial_connection_window_size(8 << 20)
+        .max_frame_size(HTTP2_FRAME_BYTES)
         .max_concurrent_streams(STREAMS_PER_CONNECTION)
         .http2_max_header_list_size(MAX_HEADER_BYTES)
         .layer(MapRequestLayer::new(unproven::limit_body))

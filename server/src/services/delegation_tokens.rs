@@ -13,8 +13,9 @@
 use lectern_lms::delegation::{Delegation, Subject};
 use lectern_lms::{Reason, Refusal, Store, from_hex, receipt_key, receipts, refuse, to_hex};
 use lectern_proto::v1::{
-    GetAssignmentRequest, GetCourseRequest, GetMaterialRequest, GetThreadRequest, ListAssignmentsRequest,
-    ListMasteryRequest, ListMaterialsRequest, PrepareAnswerRequest, ReadPagesRequest, WhoAmIRequest,
+    GetAssignmentRequest, GetCourseRequest, GetMaterialRequest, GetThreadRequest, GuardAnswerRequest,
+    ListAssignmentsRequest, ListMasteryRequest, ListMaterialsRequest, PrepareAnswerRequest, ReadPagesRequest,
+    WhoAmIRequest,
 };
 use lectern_rpc::Call as _;
 use tonic::codegen::http::HeaderValue;
@@ -43,7 +44,7 @@ const ANSWER_METHODS: &[&str] = &[
     ListMaterialsRequest::PATH,
     ReadPagesRequest::PATH,
 ];
-/// The token type for previewing an answer. It allows the same RPCs as answering.
+/// The token type for previewing an answer. It allows the same RPCs as answering, and `GuardAnswer`.
 const PREVIEW: &str = "preview";
 /// The token type for drafting questions about a material.
 const DRAFT: &str = "draft";
@@ -113,7 +114,8 @@ impl DelegationTokens {
             DRAFT => (DRAFT_METHODS, Subject::Material(subject.into())),
             _ => return None,
         };
-        if !allowed_methods.contains(&path) {
+        let guards_preview = token_type == PREVIEW && path == GuardAnswerRequest::PATH;
+        if !allowed_methods.contains(&path) && !guards_preview {
             return None;
         }
         Some(DelegationToken {
@@ -198,6 +200,7 @@ mod tests {
             GetThreadRequest::PATH,
             ListMaterialsRequest::PATH,
             GetGradebookRequest::PATH,
+            GuardAnswerRequest::PATH,
             SetGradeRequest::PATH,
             CreateTokenRequest::PATH,
             ListTutorsRequest::PATH,

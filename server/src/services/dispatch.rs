@@ -16,8 +16,10 @@ use tonic::server::Grpc;
 use tonic::{Request, Response, Status};
 use tower::service_fn;
 
-use super::Api;
 use super::routes::Services;
+use super::{Api, priority};
+use crate::limits::Priority;
+use crate::node::with_urgency;
 
 /// A decoded read, which returns its encoded response.
 type Query = Box<dyn FnOnce(&View<'_>) -> lectern_lms::Result<Bytes> + Send>;
@@ -108,6 +110,19 @@ async fn call_unary(
     handler: Handler,
     request: Request<Bytes>,
 ) -> Result<Response<Bytes>, Status> {
+    let priority = priority::of(method, request.metadata());
+    let is_counted = !matches!(handler, Handler::Custom(_)) || priority::COUNTED_CUSTOM_METHODS.contains(&method);
+    let _ticket = if is_counted { Some(api.admit_call(priority)?) } else { None };
+
+    with_urgency(priority == Priority::Urgent, run_handler(&api, method, handler, request)).await
+}
+
+async fn run_handler(
+    api: &Api,
+    method: Method,
+    handler: Handler,
+    request: Request<Bytes>,
+) -> Result<Response<Bytes>, Status> {
     let (head, encoded) = split(request);
     match handler {
         Handler::Read(decode) => {
@@ -118,7 +133,7 @@ async fn call_unary(
             let Write { canonical, command } = decode(encoded)?;
             Box::pin(api.write_encoded(method, &head, canonical, command)).await
         }
-        Handler::Custom(handle) => handle(api, head, encoded).await,
+        Handler::Custom(handle) => handle(api.clone(), head, encoded).await,
     }
 }
 

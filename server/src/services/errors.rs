@@ -98,6 +98,14 @@ pub fn busy(message: impl Into<String>) -> Status {
     with_details(Code::ResourceExhausted, message.into(), details)
 }
 
+/// Returns the status for a call that must wait for more important ones.
+pub fn shed(retry_after: Duration) -> Status {
+    let info_metadata = HashMap::from([(lectern_rpc::SHED_KEY.to_owned(), "true".to_owned())]);
+    let mut details = ErrorDetails::with_error_info(reasons::BUSY, DOMAIN, info_metadata);
+    details.set_retry_info(Some(retry_after));
+    with_details(Code::ResourceExhausted, "the server is busy, and takes submissions first".into(), details)
+}
+
 impl From<QuotaExceeded> for Status {
     fn from(error: QuotaExceeded) -> Self {
         busy(error.to_string())

@@ -50,6 +50,7 @@ mod methods;
 mod operator;
 mod pages;
 mod passwords;
+mod priority;
 mod quizzes;
 mod reachability;
 mod read;
@@ -62,6 +63,7 @@ mod serve;
 mod single_sign_on;
 mod ssh;
 mod stream;
+mod submissions;
 mod teams;
 mod threads;
 mod time;
@@ -80,7 +82,7 @@ use lectern_rpc::proof::Prover;
 use lectern_search_index::SearchIndex;
 use tokio::sync::watch::Receiver;
 
-use crate::limits::{ConcurrencyLimit, ConnectionCapacity, KeyedQuota};
+use crate::limits::{Admission, ConcurrencyLimit, ConnectionCapacity, KeyedQuota};
 use crate::node::Node;
 use accesses::Accesses;
 use authenticator::{Authenticator, PasswordAuthenticator};
@@ -132,6 +134,7 @@ pub(crate) struct Api(Arc<Inner>);
 /// The shared state of an [`Api`].
 pub(crate) struct Inner {
     pub(crate) node: Node,
+    admission: Admission,
     forwarder: Forwarder,
     forwarding_key: ForwardingKey,
     operators: Prover,
@@ -187,6 +190,7 @@ impl Api {
         // assumes that the leader has failed.
         let chunks_queued = MAX_CHUNKS_QUEUED.min(node.chunks_per_second());
         Ok(Self(Arc::new(Inner {
+            admission: Admission::default(),
             forwarding_key,
             operators: node.keys().operator_prover(),
             delegation_tokens: DelegationTokens::new(node.keys().derive(delegation_tokens::CONTEXT)),

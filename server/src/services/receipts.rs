@@ -21,14 +21,17 @@ impl Api {
         let caller = Caller::of(&request)?;
         let request = request.into_inner();
         let facts = self.query(&caller, move |view| receipts::get_receipt(view, &request)).await?;
+        Ok(Response::new(GetReceiptResponse { receipt: self.sign_receipt(&facts)? }))
+    }
+
+    pub(super) fn sign_receipt(&self, facts: &receipts::ReceiptData) -> Result<String, Status> {
         let key = self.node.keys().receipt_key(&facts.key.salt);
         // After a restore from another cluster's backup, the state still lists that cluster's public key, which doesn't
         // match the key derived here. Refuse to sign until the leader sets a new key, which it does soon.
         if key.public().as_bytes() != facts.key.public_key {
             return Err(errors::from_failure(receipts::no_signing_key().into()));
         }
-        let receipt = lectern_receipt::sign(&facts.cluster_id, &facts.submission, &key);
-        Ok(Response::new(GetReceiptResponse { receipt }))
+        Ok(lectern_receipt::sign(&facts.cluster_id, &facts.submission, &key))
     }
 
     pub(super) async fn list_receipt_keys(

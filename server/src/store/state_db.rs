@@ -229,9 +229,15 @@ impl StateDb {
     }
 
     /// Records the applied index in RocksDB's write-ahead log, so that the index survives a crash that loses the
-    /// unflushed state.
+    /// unflushed state. Replaying the log after a crash doesn't lower it.
     pub fn save_highest_applied(&self) -> Result<(), StoreProblem> {
-        let index = self.applied.load(Ordering::SeqCst);
+        // An unreadable value is overwritten.
+        let saved = self.highest_applied().unwrap_or_default();
+        self.set_highest_applied(saved.max(self.applied.load(Ordering::SeqCst)))
+    }
+
+    /// Overwrites the highest applied index, even with a lower one.
+    pub(crate) fn set_highest_applied(&self, index: u64) -> Result<(), StoreProblem> {
         self.db.put(HIGHEST_APPLIED, index.to_be_bytes()).map_err(self.wrap_error("cannot write the state"))
     }
 
@@ -522,6 +528,19 @@ mod tests {
         assert_eq!(state.members().unwrap().as_deref(), Some(&b"us"[..]));
         assert_eq!(state.newest().value(Table::Users, b"b").unwrap().as_deref(), Some(&b"2"[..]));
         assert_eq!(state.newest().value(Table::Chunks, b"digest").unwrap(), Some(vec![9; 10_000]));
+    }
+
+    #[test]
+    fn replay_does_not_lower_highest_applied_index() {
+        let temp = tempfile::tempdir().unwrap();
+        let state = sample(temp.path());
+        state.set_highest_applied(20).unwrap();
+
+        for (applied, highest) in [(13, 20), (21, 21)] {
+            state.write(&StateWrite { changes: Vec::new(), meta: meta(applied), members: None }).unwrap();
+            state.save_highest_applied().unwrap();
+            assert_eq!(state.highest_applied().unwrap(), highest);
+        }
     }
 
     #[test]

@@ -8,7 +8,7 @@ use crate::BenchResult;
 use crate::seeder::{Actor, Person, Seeder, actor};
 
 const COURSES: u32 = 5;
-const HOUR_MS: i64 = 60 * 60 * 1000;
+pub const HOUR_MS: i64 = 60 * 60 * 1000;
 const WEEK_MS: i64 = 7 * 24 * HOUR_MS;
 
 /// How far a term has come.
@@ -25,6 +25,11 @@ pub struct Term {
 impl Term {
     pub const FIRST_WEEK: Self = Self { name: "early", week: 1, threads: 4 };
     pub const WEEK_12: Self = Self { name: "late", week: 12, threads: 400 };
+
+    /// Returns a first week whose names differ from those of earlier runs.
+    pub fn unique() -> Self {
+        Self { name: format!("bench{}-", now_ms() / 1_000).leak(), ..Self::FIRST_WEEK }
+    }
 
     /// Returns the course and the assignment that is due first.
     pub fn due_next(self) -> (String, String) {
@@ -61,7 +66,7 @@ impl Term {
     }
 
     /// Returns the commands that create a course whose open assignment is due at `due_ms`.
-    fn course_commands(self, course: &str, due_ms: i64) -> impl Iterator<Item = Body> {
+    pub fn course_commands(self, course: &str, due_ms: i64) -> impl Iterator<Item = Body> {
         let create = v1::CreateCourseRequest { slug: course.into(), title: course.into(), ..Default::default() };
         let state = Some(v1::CourseState::Available.into());
         let publish = v1::UpdateCourseRequest { course: course.into(), state, ..Default::default() };

@@ -10,6 +10,7 @@ use tonic::transport::{Channel, Endpoint};
 
 use crate::BenchResult;
 use crate::caller::{ASSIGNMENT, COURSE, Caller, Student};
+use crate::release::Release;
 use crate::system::{NODES, StopSignal, System};
 
 /// The number of students who submit. If there are more clients than students, several clients share a student's
@@ -25,6 +26,7 @@ const CODE_BATCH_SIZE: usize = 16;
 pub struct Lectern {
     /// The cluster and the course's test users.
     pub class: Class,
+    name: &'static str,
     tokens: Vec<Secret>,
     /// Nodes that were signalled to stop but may not have exited yet.
     stopping: Vec<u32>,
@@ -45,12 +47,20 @@ impl Lectern {
 
     /// Starts a cluster that has not run yet, and signs the students in.
     pub fn start_on(runtime: &Runtime, cluster: Cluster) -> BenchResult<Self> {
-        let class = Class::with_cluster(cluster);
+        Self::with_class(runtime, "lectern", Class::with_cluster(cluster), STUDENTS)
+    }
+
+    /// Starts a cluster of a release's servers, and signs this many students in.
+    pub fn of_release(runtime: &Runtime, release: &Release, students: usize) -> BenchResult<Self> {
+        Self::with_class(runtime, release.name, release.start(release.cluster(false)), students)
+    }
+
+    fn with_class(runtime: &Runtime, name: &'static str, class: Class, students: usize) -> BenchResult<Self> {
         class.assignment(ASSIGNMENT, &[]);
         let endpoints = class.cluster.endpoints();
         let admin = load::client(&class.admin, &endpoints);
-        let tokens = runtime.block_on(sign_in_students(&admin))?;
-        Ok(Self { class, tokens, stopping: Vec::new() })
+        let tokens = runtime.block_on(sign_in_students(&admin, students))?;
+        Ok(Self { class, name, tokens, stopping: Vec::new() })
     }
 
     /// Writes a large incompressible file, replacing the previous one, and returns its path.
@@ -65,8 +75,8 @@ impl Lectern {
     }
 }
 
-async fn sign_in_students(admin: &Client) -> BenchResult<Vec<Secret>> {
-    let names: Vec<_> = (0..STUDENTS).map(|number| format!("bench{number}")).collect();
+async fn sign_in_students(admin: &Client, count: usize) -> BenchResult<Vec<Secret>> {
+    let names: Vec<_> = (0..count).map(|number| format!("bench{number}")).collect();
     for username in &names {
         let (user, name) = (username.clone(), username.clone());
         admin.call(v1::CreateUserRequest { username: username.clone(), name, ..Default::default() }).await?;
@@ -91,7 +101,7 @@ async fn sign_in_students(admin: &Client) -> BenchResult<Vec<Secret>> {
 
 impl System for Lectern {
     fn name(&self) -> &'static str {
-        "lectern"
+        self.name
     }
 
     fn processes(&self) -> Vec<u32> {

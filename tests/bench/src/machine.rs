@@ -161,6 +161,14 @@ pub fn written_bytes(process: u32) -> u64 {
     field(&format!("/proc/{process}/io"), "write_bytes:")
 }
 
+/// Returns how many TCP connections this machine has begun to open since it started.
+pub fn opened_connections() -> u64 {
+    let text = fs::read_to_string("/proc/net/snmp").unwrap_or_default();
+    let mut lines = text.lines().filter(|line| line.starts_with("Tcp:")).map(str::split_whitespace);
+    let (Some(names), Some(values)) = (lines.next(), lines.next()) else { return 0 };
+    names.zip(values).find(|(name, _)| *name == "ActiveOpens").and_then(|(_, value)| value.parse().ok()).unwrap_or(0)
+}
+
 fn field(path: &str, name: &str) -> u64 {
     let text = fs::read_to_string(path).unwrap_or_default();
     let line = text.lines().find_map(|line| line.strip_prefix(name));

@@ -73,6 +73,9 @@ struct Args {
     /// with a large state.
     #[arg(long, value_name = "NAME")]
     only: Option<String>,
+    /// Compare only writes and storing, also with the lectern-server of release 0.4.0, which is in this folder.
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["only", "json"])]
+    old: Option<PathBuf>,
     /// Path to the etcd executable.
     #[arg(long, default_value = "/usr/bin/etcd", value_name = "FILE")]
     etcd: PathBuf,
@@ -137,6 +140,12 @@ fn compare(runtime: &Runtime, args: &Args) -> BenchResult<bool> {
         None => eprintln!("There is no etcd at {}: its column stays empty.", args.etcd.display()),
     }
     let extent = if args.quick { RunSize::QUICK } else { RunSize::FULL };
+    if args.old.is_some() {
+        let releases = release::Release::list(args.old.as_deref(), &["lectern-server"])?;
+        print_line(&run::releases(runtime, &releases, etcd, extent)?);
+        return Ok(etcd.is_some());
+    }
+
     let comparisons = match args.only.as_deref() {
         Some(memory::NAME) => memory::measure(runtime, etcd, extent)?,
         Some(name) => run::only(runtime, etcd, extent, name)?,

@@ -11,9 +11,10 @@ use tonic::transport::Endpoint;
 use crate::caller::{Caller, Workload};
 use crate::empty::{self, EmptyServer};
 use crate::etcd::Etcd;
-use crate::lectern::Lectern;
+use crate::lectern::{Lectern, STUDENTS};
 use crate::memory::Resident;
-use crate::report::{Comparison, format_number, load_header, load_line};
+use crate::release::Release;
+use crate::report::{Comparison, columns, format_number, load_header, load_line};
 use crate::stats::{Stats, median, ratio};
 use crate::system::{CONNECTIONS, NODES, READY_TIMEOUT, StopSignal, System, callers};
 use crate::{BenchResult, load, machine, memory, pause, print_line, store, upload};
@@ -164,6 +165,55 @@ pub fn only(runtime: &Runtime, program: Option<&Path>, run_size: RunSize, name: 
         compared.push(store::measure(runtime, program, run_size.turns)?);
     }
     Ok(compared)
+}
+
+/// Measures writes and storing on this build, an older release and etcd, in turns. Returns a table of the medians.
+pub fn releases(
+    runtime: &Runtime,
+    releases: &[Release],
+    program: Option<&Path>,
+    run_size: RunSize,
+) -> BenchResult<String> {
+    let start = |number: usize, students: usize| -> BenchResult<Box<dyn System>> {
+        if let Some(release) = releases.get(number) {
+            return Ok(Box::new(Lectern::of_release(runtime, release, students)?));
+        }
+        Ok(Box::new(Etcd::start(runtime, program.ok_or("there is no etcd")?)?))
+    };
+    let count = releases.len() + usize::from(program.is_some());
+    let mut running: Vec<_> = (0..count).map(|number| start(number, STUDENTS)).collect::<BenchResult<_>>()?;
+    let names: Vec<_> = running.iter().map(|system| system.name()).collect();
+    let mut results: Vec<_> = (0..count).map(|_| SystemResults::default()).collect();
+
+    print_line(&load_header());
+    let mut systems: Vec<&mut dyn System> = Vec::new();
+    for system in &mut running {
+        systems.push(&mut **system);
+    }
+    measure_loads(runtime, &mut systems, &mut results, run_size, "write")?;
+    drop(running);
+
+    let mut store_rates = vec![Vec::new(); count];
+    for _ in 0..run_size.turns {
+        for (number, rates) in store_rates.iter_mut().enumerate() {
+            rates.push(Some(store::rate(&mut *start(number, 0)?, runtime)?));
+        }
+    }
+    for (result, rates) in results.iter_mut().zip(store_rates) {
+        result.loads.push(LoadResults { name: store::NAME, figures: Stats::default(), rates });
+    }
+
+    let rate = |load: &LoadResults| median(load.rates.iter().flatten().copied().collect());
+    let mut table = Vec::new();
+    for (name, result) in names.into_iter().zip(&results) {
+        let mut column = vec![("per second (this build ÷ it)", name.to_owned())];
+        for (ours, theirs) in results[0].loads.iter().zip(&result.loads) {
+            let factor = format_number(ratio(rate(ours), rate(theirs)));
+            column.push((ours.name, format!("{} ({factor})", format_number(rate(theirs)))));
+        }
+        table.push(column);
+    }
+    Ok(columns(&table))
 }
 
 /// Compares the throughput of the two systems for each load, turn by turn.

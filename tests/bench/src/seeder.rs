@@ -175,7 +175,8 @@ pub struct Person {
     pub token: Secret,
 }
 
-fn roster_request(course: &str, names: &[String]) -> v1::ImportRosterRequest {
+/// Returns the import that creates these accounts and enrols them as students.
+pub fn roster_request(course: &str, names: &[String]) -> v1::ImportRosterRequest {
     let enrollments = names.iter().map(|name| format!("{course},sis-{name},student,,active\n"));
     let users = names.iter().map(|name| format!("sis-{name},{name},{name},,active\n"));
     let csv = |head: &str, rows: &mut dyn Iterator<Item = String>| format!("{head}\n{}", rows.collect::<String>());

@@ -26,7 +26,7 @@ pub fn measure(runtime: &Runtime, etcd: Option<&Path>, turns: u32) -> BenchResul
 }
 
 /// Returns the system's rate in MB/s.
-fn rate(system: &mut dyn System, runtime: &Runtime) -> BenchResult<f64> {
+pub fn rate(system: &mut dyn System, runtime: &Runtime) -> BenchResult<f64> {
     machine::await_idle_disk(tempfile::tempdir()?.path())?;
     let seconds = system.fill(runtime, u64::from(MEGABYTES) * 1_000_000)?.as_secs_f64();
     print_line(&format!("{NAME:<18} {:<8} {seconds:.1} s", system.name()));

@@ -359,6 +359,35 @@ async fn recover(harness: &mut Harness) -> Result<Duration, String> {
     Ok(started.elapsed())
 }
 
+/// Waits for nodes that are behind, for as long as they make progress. A restarted node forwards writes at once, but
+/// answers reads only after it has replayed its log. A node that is stuck fails the final reads.
+async fn await_catch_up(nodes: &Nodes) {
+    let mut target = 0;
+    for node in 1..=nodes.count() {
+        target = applied_index(nodes, node).await.max(target);
+    }
+
+    for node in 1..=nodes.count() {
+        let mut applied = applied_index(nodes, node).await;
+        let mut progressed_at = Instant::now();
+        while applied < target && progressed_at.elapsed() < TIMEOUT {
+            tokio::time::sleep(POLL_INTERVAL).await;
+            let latest = applied_index(nodes, node).await;
+            if latest > applied {
+                (applied, progressed_at) = (latest, Instant::now());
+            }
+        }
+        if applied < target {
+            eprintln!("node {node} is stuck at entry {applied} of {target}");
+        }
+    }
+}
+
+/// Returns the last entry that a node has applied, or 0 if it doesn't answer.
+async fn applied_index(nodes: &Nodes, node: u32) -> u64 {
+    nodes.status(node).await.and_then(|status| status.self_).map_or(0, |status| status.applied_index)
+}
+
 /// Reads every key through every node once more, checks all rounds, and builds the report.
 async fn conclude(
     harness: Harness,
@@ -368,6 +397,7 @@ async fn conclude(
     home: &ClusterDir,
 ) -> (Report, Vec<Finding>) {
     let world = &harness.world;
+    await_catch_up(&harness.nodes).await;
     eprintln!("reading everything on every node …");
     read_all_keys(world).await;
     // After a violation, don't wait minutes for the leases of killed runners to expire.

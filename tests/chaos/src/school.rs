@@ -122,6 +122,38 @@ impl School {
     pub fn student(&self, student: u32) -> &str {
         &self.student_tokens[student as usize]
     }
+
+    /// Submits a text and a file in one call. The file is empty, so that full disks can't stop the fallback.
+    async fn submit_in_pledge(
+        &self,
+        node: u32,
+        student: u32,
+        key: Option<&str>,
+        assignment: String,
+        text: String,
+    ) -> Answer<v1::SubmitResponse> {
+        let request = v1::PledgeRequest {
+            course: COURSE.into(),
+            assignment: assignment.clone(),
+            files: vec![v1::FileDeclaration { name: "__init__.py".into(), digest: digest(""), ..Default::default() }],
+            text_digest: digest(&text),
+            content: Some(v1::PledgedContent { files: vec!["".into()], text: text.clone(), comment: String::new() }),
+            ..Default::default()
+        };
+        let pledge_id = match self.nodes.call(node, self.student(student), key, request).await {
+            Answer::Done(v1::PledgeResponse { pledge: Some(pledge), submitted: None }) => pledge.pledge_id,
+            answer => return map(answer, |response| Ok(response.submitted.unwrap_or_default())),
+        };
+
+        // The leader ignored the content.
+        let submit_key = format!("submit-{pledge_id}");
+        let request = v1::SubmitRequest { course: COURSE.into(), assignment, text, pledge_id, ..Default::default() };
+        match self.nodes.call(node, self.student(student), Some(&submit_key), request).await {
+            // The pledge has used the key.
+            Answer::NotDone(why) => Answer::Unknown(why),
+            answer => answer,
+        }
+    }
 }
 
 /// Waits for `FEATURE_LEVEL`. A new cluster raises its level once every node has connected to the leader.
@@ -189,6 +221,10 @@ async fn activate(client: &Client, username: &str, code: &str) -> Result<String,
     Err(last_error)
 }
 
+fn digest(text: &str) -> Vec<u8> {
+    blake3::hash(text.as_bytes()).as_bytes().to_vec()
+}
+
 fn error_message(error: &ClientError) -> String {
     error.to_string()
 }
@@ -204,7 +240,7 @@ fn assignment_slug(round: u32) -> String {
 fn settings(value: u64) -> v1::AssignmentSettings {
     v1::AssignmentSettings {
         title: label(value),
-        submission_types: vec![v1::SubmissionType::Text.into()],
+        submission_types: vec![v1::SubmissionType::Text.into(), v1::SubmissionType::Files.into()],
         published: true,
         ..Default::default()
     }
@@ -328,6 +364,21 @@ impl Service for School {
                 map(self.nodes.call(node, self.student(student), key, request).await, |response| {
                     let saved = response.saved.ok_or_else(|| invalid_response("no revision came back"))?;
                     Ok(WriteResult::Draft { revision: saved.revision, conflict: response.conflicting_revision })
+                })
+            }
+            Change::Submit { round, student, value } if value.is_multiple_of(3) => {
+                let answer = self.submit_in_pledge(node, student, key, assignment_slug(round), text(value)).await;
+                map(answer, |response| {
+                    // A receipt is signed anew for each try, with the key of that moment.
+                    let mut submission =
+                        response.submission.ok_or_else(|| invalid_response("no submission came back"))?;
+                    submission.receipt.clear();
+                    let value = if submission.text_digest == digest(&text(value)) { value } else { UNPARSABLE };
+                    Ok(WriteResult::Submit {
+                        value,
+                        position: submission.attempt.into(),
+                        answer: submission.encode_to_vec(),
+                    })
                 })
             }
             Change::Submit { round, student, value } => {

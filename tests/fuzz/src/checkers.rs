@@ -9,16 +9,20 @@ use lectern_runner::{Bundle, Report, StateDir};
 use crate::files::split_files;
 
 /// The files that a bundle's format gives a meaning to. Other names in the input never reach the disk.
-const BUNDLE_FILES: [&str; 9] = [
+const BUNDLE_FILES: [&str; 13] = [
+    "ATest.java",
     "autograde-Makefile",
     "autograding.json",
     "classroom.yml",
     "hints.toml",
     "lab.yml",
+    "pytest.ini",
     "run_autograder",
     "setup.sh",
     "test-files.txt",
+    "test_a.c",
     "test_a.py",
+    "visibility.toml",
 ];
 
 /// Reads a bundle without running it. See [`split_files`] for the input.

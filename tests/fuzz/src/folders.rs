@@ -17,6 +17,9 @@ pub(crate) fn folder(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     let mut source: Memory = split_files(&text).into_iter().map(|(name, text)| (name.into(), text.into())).collect();
     let Ok(read) = folder::read(&mut source, &Today::default()) else { return };
+    // An unreadable draft is refused, but must not panic.
+    let _ = read.clone().hide_drafts(&mut source, &Today::default());
+
     let written = folder::write(&read.course).expect("a valid course can be written");
     assert_holds(store(Memory::new(), written, &read, &source), &read.course);
     if read.is_legacy {

@@ -292,12 +292,11 @@ fn phrases(class: &Class, question: &Question) -> Vec<String> {
     question.shows.iter().map(|phrase| due(phrase).unwrap_or_else(|| phrase.clone())).collect()
 }
 
-/// Returns an assignment's due date in the course's time zone.
+/// Returns an assignment's due date in the student's time zone.
 fn due_day(class: &Class, slug: &str) -> String {
     let shown = class.student.run(&["assignment", "show", &format!("cs101/{slug}")]).json();
     let due: Timestamp = shown["due_at"].as_str().and_then(|due| due.parse().ok()).expect("it has a due date");
-    let zone = TimeZone::get("Europe/Berlin").expect("a time zone");
-    due.to_zoned_datetime(zone).strftime("%Y-%m-%d").to_string()
+    due.to_zoned_datetime(TimeZone::system()).strftime("%a %-d %b").to_string()
 }
 
 /// Returns true if the text contains any of the phrases, ignoring case, line breaks and Markdown formatting.

@@ -23,7 +23,11 @@ pub use membership::QUICK_MEMBERSHIP;
 /// A value for [`Cluster::extra_config`] that sets long election timeouts, so that the leader doesn't change if the
 /// machine stalls for a few seconds. Use it in tests that aren't about elections. A killed leader is still replaced as
 /// quickly as usual.
-pub const STEADY_LEADER: &str = "[timing]\nelection_ticks_min = 200\nelection_ticks_max = 400\n";
+pub const STEADY_LEADER: &str = "[timing]\ntick_ms = 60\nelection_ticks_min = 67\nelection_ticks_max = 134\n";
+
+/// The timing of nodes if `LECTERN_TEST_TIMING` is `calm`. With the default ticks of 20 ms, an idle cluster of
+/// unoptimised nodes uses a quarter of a core, and several clusters run at once.
+const CALM_TIMING: &str = "[timing]\ntick_ms = 60\nelection_ticks_min = 5\nelection_ticks_max = 10\n";
 
 /// A cluster of server processes. Dropping it kills the nodes and deletes their data.
 pub struct Cluster {
@@ -171,7 +175,7 @@ impl Cluster {
     fn write_config(&self, node: u32) -> PathBuf {
         let config = self.path(&format!("node{node}.toml"));
         let node_lines = self.node_config.iter().filter(|(of, _)| *of == node).map(|(_, lines)| lines.as_str());
-        let text = format!(
+        let mut text = format!(
             "data_dir = \"{}\"\n{}{}{}{}",
             self.data_dir(node).display(),
             self.net.config(node.into()),
@@ -179,6 +183,12 @@ impl Cluster {
             node_lines.collect::<String>(),
             if self.fingerprint.is_some() { self.tls_config(node) } else { String::new() },
         );
+        let is_calm = std::env::var("LECTERN_TEST_TIMING").is_ok_and(|timing| timing == "calm");
+        if is_calm && !text.contains("[timing]") {
+            text.push('\n');
+            text.push_str(CALM_TIMING);
+        }
+
         fs::write(&config, text).expect("the folder is writable");
         config
     }

@@ -1,5 +1,6 @@
 //! Everything that a person can read about the course. The list comes from the contract, so it covers new reads.
 
+use std::rc::Rc;
 use std::sync::LazyLock;
 
 use lectern_proto::v1;
@@ -9,6 +10,7 @@ use serde_json::{Value as Json, json};
 
 use crate::class::{COURSE, Name, TEAM_SET};
 use crate::json;
+use crate::tables::ComparingStore;
 use crate::term::Term;
 
 type Query = fn(&Term, Name, &[u8]) -> Option<Vec<u8>>;
@@ -97,15 +99,36 @@ impl Page {
     pub fn read(&self, term: &Term, who: Name) -> Option<Vec<u8>> {
         (self.method.query)(term, who, &self.request)
     }
+}
 
-    /// Returns the fields in which the page differs between two terms, each with both values.
-    pub fn differences(&self, who: Name, old: &Term, new: &Term) -> Vec<(String, String)> {
-        let responses = [old, new].map(|term| self.read(term, who));
-        if responses[0] == responses[1] {
+/// Two terms whose pages are compared.
+pub(crate) struct TermPair<'a> {
+    old: Term,
+    new: &'a Term,
+    store: Rc<ComparingStore>,
+}
+
+impl<'a> TermPair<'a> {
+    pub fn new(old: &Term, new: &'a Term) -> Self {
+        let store = Rc::new(ComparingStore::new(old.tables.clone(), new.tables.clone()));
+        Self { old: old.reading_through(Rc::clone(&store)), new, store }
+    }
+
+    /// Returns the fields in which the page differs between the terms, each with both values.
+    pub fn differences(&self, page: &Page, who: Name) -> Vec<(String, String)> {
+        let old = page.read(&self.old, who);
+        // A query that finds the same rows at the same time gives the same response.
+        if !self.store.take_difference() && self.old.now_ms == self.new.now_ms {
             return Vec::new();
         }
+
+        let new = page.read(self.new, who);
+        if old == new {
+            return Vec::new();
+        }
+
         let [old, new] =
-            responses.map(|it| it.map_or(json!("refused"), |it| json::decode(self.method.response.clone(), &it)));
-        json::differences(self.name(), &old, &new)
+            [old, new].map(|it| it.map_or(json!("refused"), |it| json::decode(page.method.response.clone(), &it)));
+        json::differences(page.name(), &old, &new)
     }
 }

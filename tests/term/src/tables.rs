@@ -1,5 +1,6 @@
 //! Copy-on-write tables, so that a law can copy a term at almost no cost.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::rc::Rc;
@@ -37,6 +38,10 @@ impl Tables {
         }
     }
 
+    fn stored(&self, table: Table, key: &[u8]) -> Option<&[u8]> {
+        self.maps[table as usize].get(key).map(|value| &**value)
+    }
+
     /// Returns the keys whose values differ between two copies of a table.
     pub fn differences(&self, other: &Self, table: Table) -> Vec<Rc<[u8]>> {
         let ours = &self.maps[table as usize];
@@ -60,7 +65,14 @@ impl Tables {
 
 impl Store for Tables {
     fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
-        Ok(self.maps[table as usize].get(key).map(|value| value.to_vec()))
+        Ok(self.stored(table, key).map(<[u8]>::to_vec))
+    }
+
+    fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
+        if let Some(value) = self.stored(table, key) {
+            visit(value);
+        }
+        Ok(())
     }
 
     fn range(
@@ -85,5 +97,64 @@ impl Store for Tables {
 
     fn batch_size(&self, usual: usize) -> usize {
         usual.min(self.batch_limit)
+    }
+}
+
+/// Reads one copy of the tables, and notes whether another copy would have answered differently.
+pub(crate) struct ComparingStore {
+    ours: Tables,
+    theirs: Tables,
+    feature_level: u32,
+    has_same_settings: bool,
+    saw_difference: Cell<bool>,
+}
+
+impl ComparingStore {
+    pub fn new(ours: Tables, theirs: Tables) -> Self {
+        let [feature_level, their_level] = [&ours, &theirs].map(|it| it.feature_level().expect("memory is readable"));
+        let has_same_settings = feature_level == their_level && ours.batch_limit == theirs.batch_limit;
+        Self { ours, theirs, feature_level, has_same_settings, saw_difference: Cell::new(false) }
+    }
+
+    /// Returns true if a read since the last call may have differed between the copies.
+    pub fn take_difference(&self) -> bool {
+        self.saw_difference.take() || !self.has_same_settings
+    }
+
+    fn needs_comparison(&self, table: Table) -> bool {
+        !self.saw_difference.get() && !Rc::ptr_eq(&self.ours.maps[table as usize], &self.theirs.maps[table as usize])
+    }
+}
+
+impl Store for ComparingStore {
+    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+        let value = self.ours.stored(table, key);
+        if self.needs_comparison(table) && value != self.theirs.stored(table, key) {
+            self.saw_difference.set(true);
+        }
+        Ok(value.map(<[u8]>::to_vec))
+    }
+
+    fn range(
+        &self,
+        table: Table,
+        from: &[u8],
+        to: Option<&[u8]>,
+        order: Order,
+        limit: usize,
+    ) -> Result<Rows, StoreError> {
+        let rows = self.ours.range(table, from, to, order, limit)?;
+        if self.needs_comparison(table) && rows != self.theirs.range(table, from, to, order, limit)? {
+            self.saw_difference.set(true);
+        }
+        Ok(rows)
+    }
+
+    fn feature_level(&self) -> Result<u32, StoreError> {
+        Ok(self.feature_level)
+    }
+
+    fn batch_size(&self, usual: usize) -> usize {
+        self.ours.batch_size(usual)
     }
 }

@@ -1,10 +1,11 @@
 //! A term in progress: the tables and the clock. Commands go through the real `apply`, and reads through the real
 //! queries.
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use lectern_lms::{Actor, Failure, Order, Overlay, StoreExt as _, Table, View, ids, jobs, testing};
+use lectern_lms::{Actor, Failure, Order, Overlay, Store, StoreExt as _, Table, View, ids, jobs, testing};
 use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{Advance, Command, GateConnection, GateRecord, command::Body, outcome};
 use lectern_proto::v1;
@@ -12,7 +13,7 @@ use prost::Message;
 
 use crate::book::Book;
 use crate::class::{INSTRUCTOR, Ids, Name};
-use crate::tables::Tables;
+use crate::tables::{ComparingStore, Tables};
 use crate::{Law, client, mistakes};
 
 /// The encoded response to a command, or its refusal.
@@ -36,8 +37,10 @@ pub(crate) struct Term {
     pub upload: Rc<v1::Pledge>,
     index: u64,
     book: Rc<OnceCell<Book>>,
-    /// The instructor's gradebook, and the time at which it was read.
-    gradebook: Rc<OnceCell<(i64, Rc<v1::GetGradebookResponse>)>>,
+    /// The instructor's gradebook, by the time at which it was read.
+    gradebooks: Rc<RefCell<BTreeMap<i64, Rc<v1::GetGradebookResponse>>>>,
+    /// If set, queries read this instead of `tables`.
+    comparing: Option<Rc<ComparingStore>>,
 }
 
 impl Term {
@@ -51,7 +54,8 @@ impl Term {
             upload: Rc::default(),
             index,
             book: Rc::default(),
-            gradebook: Rc::default(),
+            gradebooks: Rc::default(),
+            comparing: None,
         }
     }
 
@@ -77,7 +81,7 @@ impl Term {
         if changes.iter().any(|change| Book::TABLES.contains(&change.table)) {
             self.book = Rc::default();
         }
-        self.gradebook = Rc::default();
+        self.gradebooks = Rc::default();
         self.tables.commit(changes);
         match applied.outcome.result.expect("every outcome has a result") {
             outcome::Result::Response(bytes) => {
@@ -143,9 +147,19 @@ impl Term {
         copy
     }
 
+    /// Returns a copy whose queries read through `store`. Don't send commands to it.
+    pub fn reading_through(&self, store: Rc<ComparingStore>) -> Self {
+        Self { comparing: Some(store), ..self.clone() }
+    }
+
     pub fn view<T>(&self, who: Name, query: impl FnOnce(&View<'_>) -> lectern_lms::Result<T>) -> Option<T> {
-        let actor = Actor::by_token(&self.tables, &testing::token(who), self.now_ms).ok()?;
-        match query(&View { store: &self.tables, actor: &actor, now_ms: self.now_ms, recorder: None }) {
+        let store: &dyn Store = match &self.comparing {
+            Some(comparing) => &**comparing,
+            None => &self.tables,
+        };
+
+        let actor = Actor::by_token(store, &testing::token(who), self.now_ms).ok()?;
+        match query(&View { store, actor: &actor, now_ms: self.now_ms, recorder: None }) {
             Ok(response) => Some(response),
             Err(Failure::Refused(_)) => None,
             Err(Failure::Store(error)) => panic!("{error}"),
@@ -187,8 +201,8 @@ impl Term {
     pub fn gradebook(&self) -> Rc<v1::GetGradebookResponse> {
         let read =
             || Rc::new(read!(self, INSTRUCTOR, get_gradebook {}).expect("the instructor can read the gradebook"));
-        let (read_at_ms, cached) = self.gradebook.get_or_init(|| (self.now_ms, read()));
-        if *read_at_ms == self.now_ms { Rc::clone(cached) } else { read() }
+        let mut gradebooks = self.gradebooks.borrow_mut();
+        Rc::clone(gradebooks.entry(self.now_ms).or_insert_with(read))
     }
 
     /// Returns a student's row of the gradebook.

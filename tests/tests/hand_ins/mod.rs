@@ -355,8 +355,7 @@ fn submit_infers_assignment_from_folder() {
     RunResult::new("submit".into(), elsewhere).refused(2, "USAGE");
 }
 
-/// If the assignment doesn't accept directories, a folder created by the `start` command is submitted as individual
-/// files.
+/// A folder that `start` created is submitted as individual files, until it has work in a subfolder.
 #[test]
 #[ignore = "slow"]
 fn folder_is_submitted_as_files_if_only_files_are_accepted() {
@@ -379,9 +378,7 @@ fn folder_is_submitted_as_files_if_only_files_are_accepted() {
     assert_eq!(done["submission"]["files"][0]["name"], "template.py");
 
     class.file("work/src/more.py", "1\n");
-    let refused = submit().refused(1, "LOCAL_FILE");
-    assert!(
-        refused["error"]["message"].as_str().is_some_and(|message| message.contains("submit cs101/hw2 FILE")),
-        "{refused}"
-    );
+    let done = submit().json();
+    assert_eq!(done["submission"]["directory"], true, "{done}");
+    assert_eq!(done["submission"]["files"].as_array().map(Vec::len), Some(2), "{done}");
 }

@@ -30,7 +30,11 @@ pub(super) struct Help {
 
 impl Help {
     pub(super) fn of(program: &str, path: &[&str]) -> Self {
-        Self::parse(&output_of(program, &[path, &["--help"]].concat()))
+        let text = output_of(program, &[path, &["--help"]].concat());
+        if text.contains(" help --all`") {
+            return Self::parse(&output_of(program, &["help", "--all"]));
+        }
+        Self::parse(&text)
     }
 
     fn parse(text: &str) -> Self {

@@ -22,7 +22,7 @@ use crate::grading::bulk::keys::CHANGES_SCOPE;
 use crate::grading::comments::keys::COMMENTS_SCOPE;
 use crate::grading::graders::keys::GRADERS_SCOPE;
 use crate::grading::marking::keys::{ATTEMPT_CHANGES_SCOPE, GRADING_SCOPE, QUEUE_SCOPE, STUDENTS_SCOPE};
-use crate::grading::regrades::keys::REGRADES_SCOPE;
+use crate::grading::regrades::keys::{REGRADE_SCOPE, REGRADES_SCOPE};
 use crate::grading::rubrics::keys::RUBRIC_SCOPE;
 use crate::grading::similar::keys::{PASSAGES_SCOPE, SIMILAR_SCOPE};
 use crate::home::keys::{HOME_SCOPE, WAITING_SCOPE};
@@ -41,7 +41,8 @@ use crate::results::gradebook::keys::{GRADEBOOK_SCOPE, STATISTICS_SCOPE};
 use crate::results::groups::keys::GROUPS_SCOPE;
 use crate::rule_change::keys::CONSENT_SCOPE;
 use crate::ui::keys::{
-    ANNOUNCEMENTS_SCOPE, DETAIL_SCOPE, FILE_FORM_SCOPE, FORM_SCOPE, IMPORT_SCOPE, PICKER_SCOPE, THREADS_SCOPE,
+    ANNOUNCEMENTS_SCOPE, DETAIL_SCOPE, FILE_FORM_SCOPE, FORM_SCOPE, IMPORT_SCOPE, PICKER_SCOPE, RUN_FORM_SCOPE,
+    THREADS_SCOPE,
 };
 
 /// The key bindings of every screen.
@@ -84,6 +85,7 @@ pub const SCOPES: &[Scope] = &[
     REQUESTS_SCOPE,
     REQUEST_SCOPE,
     REGRADES_SCOPE,
+    REGRADE_SCOPE,
     AUDIT_SCOPE,
     ACCESSES_SCOPE,
     QUEUE_SCOPE,
@@ -99,6 +101,7 @@ pub const SCOPES: &[Scope] = &[
     STUDENTS_SCOPE,
     ATTEMPT_CHANGES_SCOPE,
     FORM_SCOPE,
+    RUN_FORM_SCOPE,
     FILE_FORM_SCOPE,
     PICKER_SCOPE,
     IMPORT_SCOPE,

@@ -13,6 +13,7 @@ use crate::grading::regrades::screen::Regrades;
 use crate::grading::{offline, similar};
 use crate::people::student::screen::StudentScreen;
 use crate::quizzes::bank::SelectedQuestions;
+use crate::quizzes::proctoring::screen::LiveQuizScreen;
 use crate::results::formulas::admissions::Admissions;
 
 /// Opens the list of who is admitted to an assignment.
@@ -28,6 +29,11 @@ pub fn assignment_form(assignment: &v1::Assignment, cx: &mut Cx<'_>) {
 /// Opens a meeting's attendance.
 pub fn attendance(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     cx.push(attendance::screen::AttendanceScreen::new(hw.clone()));
+}
+
+/// Opens the proctor's view of a quiz or exam.
+pub fn live_quiz(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(LiveQuizScreen::new(hw.clone()));
 }
 
 /// Opens the builder at an assignment's task.

@@ -1,13 +1,14 @@
-//! The destinations of the finder: courses, their screens, assignments, materials and people.
+//! The destinations of the finder: courses, their screens, assignments, materials, people and threads.
 
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::{Query, Result, Session};
 use lectern_tui_kit::list_screen::ListScreen;
-use lectern_tui_kit::place::{COURSE, Place};
+use lectern_tui_kit::place::{COURSE, PAGE, Place, THREAD};
 use lectern_tui_kit::shared::SharedScreens;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
+use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::shared::material::ReaderScreen;
 use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::search::SearchScreen;
@@ -36,14 +37,17 @@ use crate::ui::labels;
 
 pub const ASSIGNMENT: &str = "assignment";
 pub const QUIZ: &str = "quiz";
+/// The tag of an assignment that staff can proctor: a quiz, or one with a time limit.
+pub const PROCTORED: &str = "exam";
 const MATERIAL: &str = "material";
 pub const STUDENT: &str = "student";
 const PERSON: &str = "person";
 const TAB: &str = "tab";
-const PAGE: &str = "page";
 const SCREEN: &str = "screen";
 /// The maximum number of courses whose people and materials the finder loads.
 const MAX_COURSES: usize = 10;
+/// How many of a course's latest threads the finder offers. The full-text search finds the others.
+const MAX_THREADS: u32 = 50;
 /// The names and titles of screens that aren't tied to a course.
 const SCREENS: [(&str, &str); 4] = [
     ("to-grade", "Work to grade"),
@@ -53,7 +57,7 @@ const SCREENS: [(&str, &str); 4] = [
 ];
 /// Screens that only administrators can open.
 const ADMIN_SCREENS: [(&str, &str); 3] =
-    [("courses", "All courses"), ("accounts", "All accounts"), ("audit", "Audit trail of all courses")];
+    [("courses", "All courses"), ("accounts", "All accounts"), ("audit", "Audit log of all courses")];
 
 /// Opens a screen for the course with the given slug.
 type OpenFn = fn(String, &mut Cx<'_>);
@@ -94,9 +98,15 @@ impl Query for Directory {
         let roster = Roster::of(&self.course);
         let materials = v1::ListMaterialsRequest { course: self.course.clone(), ..Default::default() };
         let assignments = assignment::Assignments { course: self.course.clone() };
-        let (people, materials, assignments) =
-            tokio::try_join!(roster.run(session), session.list(materials), assignments.run(session))?;
-        Ok(Contents { people, materials, assignments })
+        let threads =
+            v1::ListThreadsRequest { course: self.course.clone(), page_size: MAX_THREADS, ..Default::default() };
+        let (people, materials, assignments, latest) = tokio::try_join!(
+            roster.run(session),
+            session.list(materials),
+            assignments.run(session),
+            session.call(threads)
+        )?;
+        Ok(Contents { people, materials, assignments, threads: latest.threads })
     }
 }
 
@@ -109,6 +119,8 @@ pub struct Contents {
     pub materials: Vec<v1::Material>,
     /// The assignments, in the order of their due dates.
     pub assignments: Vec<v1::Assignment>,
+    /// The latest threads.
+    pub threads: Vec<v1::Thread>,
 }
 
 /// Starts loading the people, materials, assignments and groups of the current courses.
@@ -120,6 +132,7 @@ pub fn load(cx: &mut Cx<'_>) {
             if cx.model.account.signed_in {
                 cx.model.cache.people.insert(slug.clone(), found.people);
                 cx.model.cache.materials.insert(slug.clone(), found.materials);
+                cx.model.cache.threads.insert(slug.clone(), found.threads);
                 cx.model.cache.assignments.insert(slug, found.assignments);
             }
         });
@@ -144,6 +157,7 @@ fn assignment_place(course: &str, assignment: &v1::Assignment) -> Place {
     let counts = assignment.counts.unwrap_or_default();
     Place::new(format!("{course}/{}", assignment.slug), title, ASSIGNMENT)
         .with_tag(QUIZ, lectern_features::quizzes::quiz::is_quiz(assignment))
+        .with_tag(PROCTORED, lectern_features::quizzes::quiz::has_clock(assignment))
         .with_facts(vec![
             lectern_text::with_points(points),
             format!("{} of {} submitted", counts.submitted, counts.students),
@@ -188,6 +202,11 @@ pub fn all(model: &Model) -> Vec<Place> {
     }
     let admin_screens = if model.rights().admin { &ADMIN_SCREENS[..] } else { &[] };
     places.extend(SCREENS.iter().chain(admin_screens).map(|(name, title)| Place::new(*name, *title, SCREEN)));
+    for (course, threads) in &model.cache.threads {
+        places.extend(
+            threads.iter().map(|it| Place::new(format!("{course}/{}", it.number), text::clean(&it.title), THREAD)),
+        );
+    }
     places
 }
 
@@ -222,6 +241,12 @@ pub fn visit(place: &Place, cx: &mut Cx<'_>) {
             let mut people = members.filter_map(|member| member.person.as_ref());
             if let Some(student) = people.find(|person| person.username == rest).cloned() {
                 cx.push(StudentScreen::new(course, &student));
+            }
+        }
+        (THREAD, _) => {
+            let mut threads = cx.model.cache.threads.get(course).into_iter().flatten();
+            if let Some(thread) = threads.find(|thread| rest.parse() == Ok(thread.number)).cloned() {
+                cx.push(ThreadScreen::new(thread, Role::Staff));
             }
         }
         (PERSON, _) => cx.push(CourseScreen::new(course, Section::People)),

@@ -1,9 +1,10 @@
 //! Plugs the instructor program into `lectern_tui_kit`, and handles the messages that update the shared model.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::Scope;
+use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::place::{Place, Task};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::RequestId;
@@ -18,6 +19,8 @@ use crate::app::model::Model;
 use crate::app::{effects, places};
 use crate::grading::marking;
 use crate::grading::marking::queue::QueueScreen;
+use crate::grading::regrades::page::RegradePage;
+use crate::home::keys::{THREADS, WAITING};
 use crate::home::screen::HomeScreen;
 use crate::rule_change::screen::ConsentScreen;
 
@@ -36,6 +39,7 @@ impl Program for Instructor {
 
     const NAME: &'static str = "lectern-instructor";
     const SCOPES: &'static [Scope] = SCOPES;
+    const DEMO_TIPS: &'static [(Action, &'static str)] = &[(WAITING, "grade homework"), (THREADS, "answer students")];
 
     async fn perform(env: Self::Env, effect: Effect, reply: Reply<Self>) {
         Box::pin(effects::perform(&env, effect, &reply)).await;
@@ -143,6 +147,10 @@ impl SharedScreens for Instructor {
 
     fn open_time_requests(cx: &mut Cx<'_>, course: &str, _assignment: &str) {
         cx.push(crate::deadlines::extensions::requests::list(course));
+    }
+
+    fn regrade_opened(cx: &mut Cx<'_>, thread: &v1::Thread) {
+        cx.replace(RegradePage::new(thread.clone(), VecDeque::new()));
     }
 
     fn open_assignment(cx: &mut Cx<'_>, course: &str, assignment: &str) {

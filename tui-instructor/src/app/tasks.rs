@@ -8,7 +8,7 @@ use lectern_tui_kit::shared::discussion::WriteScreen;
 
 use crate::app::course_screen::{CourseScreen, Section};
 use crate::app::model::AssignmentRef;
-use crate::app::places::{ASSIGNMENT, QUIZ, STUDENT, assignment_of, visit};
+use crate::app::places::{ASSIGNMENT, PROCTORED, QUIZ, STUDENT, assignment_of, visit};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::assignment;
 use crate::assignments::assignment::batch;
@@ -21,7 +21,7 @@ use crate::autograding::results::TestResults;
 use crate::courses::course;
 use crate::courses::materials::keys::NEW_MODULE;
 use crate::grading::bulk;
-use crate::grading::marking::keys::{FETCH_WORK, GRADERS, HIDE, POST, SIMILAR};
+use crate::grading::marking::keys::{FETCH_WORK, GRADERS, HIDE, POST, REMIND, SIMILAR};
 use crate::grading::regrades::screen::Regrades;
 use crate::home::keys::SIGN_OUT;
 use crate::people::roster::keys::CODES;
@@ -163,6 +163,13 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new("Type scores", COURSE, "grade set {}/NAME STUDENT 10", "enter record change marks points paper exam")
         .opens(gradebook),
     Task::new("Show who has submitted", ASSIGNMENT, "submission list {}", "see hasn't not missing late work students"),
+    Task::new(
+        "Remind students to submit",
+        ASSIGNMENT,
+        "assignment remind {}",
+        "send reminder nudge chase email message who haven't hasn't not submitted missing",
+    )
+    .then(&REMIND),
     Task::new("Hide grades", ASSIGNMENT, "grade hide {}", "unpost marks scores").then(&HIDE),
     Task::new("Download submissions", ASSIGNMENT, "submission download {}", "export save work files offline")
         .then(&FETCH_WORK),
@@ -176,10 +183,10 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new("Assign graders", ASSIGNMENT, "grader list {}", "split share grading ta assistants progress")
         .then(&GRADERS),
     Task::new(
-        "Find similar submissions",
+        "Check for plagiarism",
         ASSIGNMENT,
-        "similar export {} FOLDER",
-        "check plagiarism cheating copying similarity jplag moss",
+        "similar check {}",
+        "find similar submissions cheating copying similarity jplag moss",
     )
     .then(&SIMILAR),
     Task::new("Show test results", ASSIGNMENT, "test results {}", "see failed autograder")
@@ -195,11 +202,11 @@ pub const TASKS: &[Task<Instructor>] = &[
     .opens(|it, cx| cx.push(StatisticsScreen::new(hw(it)))),
     Task::new("Curve scores", ASSIGNMENT, "grade curve {} --add 2 --reason TEXT", "scale bonus points exam")
         .opens(curve),
-    Task::new("Watch a running quiz", QUIZ, "quiz live {}", "proctor monitor exam add time reopen")
+    Task::new("Watch a running quiz", PROCTORED, "quiz live {}", "proctor monitor exam add time reopen")
         .opens(|it, cx| cx.push(LiveQuizScreen::new(hw(it)))),
     Task::new(
         "Tell students during a quiz",
-        QUIZ,
+        PROCTORED,
         "announcement create COURSE --title TEXT --body TEXT",
         "announce message correction running exam writing",
     )

@@ -37,8 +37,11 @@ pub async fn list(session: &Session) -> Result<()> {
             let by = it.set_by.clone().unwrap_or_default().username;
             vec![name(it), it.version.to_string(), text::time(it.set_at_ms), by, image(it)]
         });
-        let mut lines =
-            vec![text::table(&["assignment", "version", "set", "by", "image"], rows, "No tests wait for approval.")];
+        let mut lines = vec![text::table(
+            &["assignment", "version", "set", "by", "image"],
+            rows,
+            "No tests are waiting for approval.",
+        )];
         lines.extend(found.waiting.first().map(|it| format!("To read them: test review {}", name(it))));
         if !found.trusted_courses.is_empty() {
             lines.push(format!("Trusted courses: {}", found.trusted_courses.join(", ")));

@@ -13,8 +13,8 @@ use crate::rule_change::args::PreviewArgs;
 use crate::ui::settings::flags::Flags;
 
 const SET_AFTER_HELP: &str = "\
-The tests are a zip or a folder: from `test new`, with pytest tests, or as
-for Gradescope, GitHub Classroom or Autolab.
+The tests are a zip or a folder: from `test new`, with unit tests in Python,
+Java or C, or as for Gradescope, GitHub Classroom or Autolab.
 With --solution they are tried on this machine first, which needs lectern-runner.
 A runner gets the solution and the starter code for a trial run, and keeps the
 packages that the tests download for them.
@@ -61,7 +61,7 @@ pub enum CheckerCommand {
         /// The checker settings to change.
         #[command(flatten)]
         settings: Flags<v1::Checker>,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change.
@@ -73,7 +73,7 @@ pub enum CheckerCommand {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
-    /// List the tests that wait for approval, and the trusted courses (administrators).
+    /// List the tests that need approval, and the trusted courses (administrators).
     Approvals,
     /// Show what an approval allows: the image, the scripts and the packages.
     Review {
@@ -90,7 +90,7 @@ pub enum CheckerCommand {
         /// The version that `review` showed. If the tests have changed since, nothing is approved.
         #[arg(value_name = "VERSION")]
         reviewed: u32,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -101,10 +101,10 @@ pub enum CheckerCommand {
     Trust {
         /// The course, such as `cs101`.
         course: String,
-        /// End the trust. Tests that are approved stay approved.
+        /// Stop trusting the course. Tests that are approved stay approved.
         #[arg(long)]
         revoke: bool,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -121,19 +121,19 @@ pub enum CheckerCommand {
         #[command(flatten)]
         section: SectionArg,
     },
-    /// Hide all results and stop checking, for example if a test is wrong.
+    /// Hide all results and stop the autograder, for example if a test is wrong.
     Stop {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Show the results again, and check work that was submitted in the meantime.
+    /// Show the results again, and test work that was submitted in the meantime.
     Start {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change.
@@ -145,7 +145,7 @@ pub enum CheckerCommand {
     Remove {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -159,7 +159,7 @@ pub enum CheckerCommand {
         /// Restore the scores from before the last rerun.
         #[arg(long, conflicts_with = "yes")]
         undo: bool,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },

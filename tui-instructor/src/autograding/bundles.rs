@@ -6,9 +6,10 @@ use std::fs::File;
 use std::io::{self, Cursor, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::MAX_FILES;
+use lectern_bundle::{Bundle, MAX_FILES};
 use lectern_client::private_file;
 use lectern_course_folder::StoredFile;
+use lectern_features::checks::visibility;
 use lectern_features::coursework::transfer;
 use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_proto::v1;
@@ -16,6 +17,14 @@ use lectern_session::{Error, Result, Session};
 use lectern_text::format;
 use zip::write::SimpleFileOptions;
 use zip::{DateTime, ZipArchive, ZipWriter};
+
+/// Opens tests for uploading. Fails if runners can't run them, or would refuse their `visibility.toml`.
+pub fn open(path: &Path) -> Result<Bundle> {
+    let bundle = Bundle::open(path)?;
+    visibility::parse(&bundle.visibility)
+        .map_err(|error| Error::local_file(format!("{} cannot be used: {error}", path.display())))?;
+    Ok(bundle)
+}
 
 /// Calls `visit` with each file in a zip file. Skips directories and symlinks.
 pub fn unpack(zip: &[u8], mut visit: impl FnMut(StoredFile, &[u8]) -> io::Result<()>) -> io::Result<()> {
@@ -95,5 +104,18 @@ mod tests {
         };
         unpack(&std::fs::read(path).unwrap(), collect).unwrap();
         assert_eq!(unpacked, files);
+    }
+
+    #[test]
+    fn refusal_names_the_line_of_a_visibility() {
+        let scratch = Scratch::new().unwrap();
+        let write = |name: &str, text: &str| std::fs::write(scratch.path().join(name), text).unwrap();
+        write("run_autograder", "true");
+        write("visibility.toml", "a = 'hidden'\n");
+        open(scratch.path()).unwrap();
+
+        write("visibility.toml", "a = 'hidden'\nb = 'later'\n");
+        let error = open(scratch.path()).unwrap_err().to_string();
+        assert!(error.contains("visibility.toml, line 2: `later` is not a visibility. Use after_due_date"), "{error}");
     }
 }

@@ -3,7 +3,6 @@
 use std::path::Path;
 
 use jiff::tz::TimeZone;
-use lectern_bundle::Bundle;
 use lectern_bundle::preparation::Samples;
 use lectern_course_folder::folder::COURSE_FILE;
 use lectern_features::checks::{check, runner};
@@ -21,7 +20,7 @@ use serde_json::{Value, json};
 
 use super::reruns::{POLL_INTERVAL, StartRerun, preview_rerun, rerun_request};
 use super::summary::{describe, format_rerun};
-use super::{Check, Checks, approval, check_image_support, get, request, set_stopped, trial, upload};
+use super::{Check, Checks, approval, bundles, check_image_support, get, request, set_stopped, trial, upload};
 use crate::autograding::args::{CheckerCommand, TestsArgs};
 use crate::grading::score_notes;
 use crate::rule_change::args::PreviewArgs;
@@ -109,8 +108,8 @@ async fn set(
     session: &Session,
 ) -> Result<()> {
     session.require_token()?;
-    let mut bundle = tests.bundle.as_deref().map(Bundle::open).transpose()?;
-    let mut public = tests.public.as_deref().map(Bundle::open).transpose()?;
+    let mut bundle = tests.bundle.as_deref().map(bundles::open).transpose()?;
+    let mut public = tests.public.as_deref().map(bundles::open).transpose()?;
     let found = get(target, session).await?;
     if found.checker.is_none() && bundle.is_none() {
         return Err(Error::usage(format!("{target} has no tests yet; name a zip or a folder with them")));
@@ -147,6 +146,9 @@ async fn set(
     }
     if before.largest_max_score > 0 && before.total != checker.total {
         output::note(&format!("note: Existing results keep the old total. To change them: test rerun {target}"));
+    }
+    if let Some(note) = super::rerun_note(&before, checker.settings.as_ref()) {
+        output::note(&format!("note: {note}"));
     }
     if let Some(bundle) = &tests.bundle {
         warn_about_attached_folder(target, bundle, session).await?;
@@ -215,12 +217,22 @@ async fn verify(tests: &TestsArgs, settings: &v1::CheckerSettings) -> Result<Opt
         }
         // Send the runner's output to stderr, since stdout is reserved for this command's result.
         command.arg("--").arg(bundle).arg(solution).stdout(std::io::stderr());
-        if !runner::run(command).await? {
-            return Err(Error::autograder("the tests were not set. Correct them, or leave out --solution"));
+        let status = runner::status(command).await?;
+        if !status.success() {
+            return Err(not_verified(status.code()));
         }
     }
     let max_score = format::parse_points(input::read_text(&max_score_file)?.trim()).map_err(Error::local_file)?;
     Ok(Some(max_score).filter(|max_score| *max_score > 0))
+}
+
+/// Returns the error for a runner that exited with `code`. The runner has already printed its reason.
+pub(super) fn not_verified(code: Option<i32>) -> Error {
+    // The runner exits with 2 if it refuses to start, for example without --allow-setup. The tests may be correct.
+    if code == Some(2) {
+        return Error::autograder("the tests were not tried or set. The message above says why");
+    }
+    Error::autograder("the tests were not set. Correct them, or leave out --solution")
 }
 
 async fn show(target: &AssignmentRef, session: &Session) -> Result<()> {
@@ -283,15 +295,18 @@ async fn results(target: &AssignmentRef, section: &SectionArg, session: &Session
         let rows = checks.iter().map(|it| {
             let student = it.student.clone().unwrap_or_default();
             let failure =
-                it.failure.lines().next().map(|reason| format!("could not be checked: {}", text::clean(reason)));
+                it.failure.lines().next().map(|reason| format!("could not be tested: {}", text::clean(reason)));
             vec![
                 student.username,
                 student.name,
                 it.attempt.to_string(),
-                failure.unwrap_or_else(|| check::status_text(it)),
+                match failure {
+                    Some(failure) if it.compiler_errors.is_empty() => failure,
+                    _ => check::status_text(it),
+                },
             ]
         });
-        text::table(&["username", "name", "attempt", "result"], rows, "Nothing was checked yet.")
+        text::table(&["username", "name", "attempt", "result"], rows, "Nothing has been tested yet.")
     })
 }
 
@@ -328,7 +343,7 @@ async fn undo(target: &AssignmentRef, reason: String, session: &Session) -> Resu
         session,
     )
     .await?;
-    session.show(json!({ "rerun": rerun_json(&undone) }), || "The scores from before the rerun are back.".into())
+    session.show(json!({ "rerun": rerun_json(&undone) }), || "Restored the scores from before the rerun.".into())
 }
 
 async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Session) -> Result<()> {
@@ -380,7 +395,7 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
 async fn wait_for_rerun(target: &AssignmentRef, mut rerun: v1::Rerun, session: &Session) -> Result<v1::Rerun> {
     let progress = Spinner::new(session.is_json());
     while rerun.busy || rerun.done < rerun.total {
-        progress.set_message(&format!("{} of {} checked", rerun.done, rerun.total));
+        progress.set_message(&format!("{} of {} tested", rerun.done, rerun.total));
         tokio::time::sleep(POLL_INTERVAL).await;
         let current = get(target, session).await?.rerun.filter(|current| current.rerun_id == rerun.rerun_id);
         rerun = current.ok_or_else(|| Error::usage("somebody else has ended this rerun; look at `test show`"))?;

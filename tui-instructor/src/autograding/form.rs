@@ -63,7 +63,7 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
     .on_conflict(Checker { hw: hw.clone() }, move |latest, _, model| {
         Some(edit(&hw, latest.checker.as_ref(), criteria.clone(), model))
     })
-    .note("Each submission is checked by the tests from now on. Scores that a person gave stay.")
+    .note("The autograder tests each submission from now on. Manual scores are kept.")
 }
 
 fn tests_field(current: Option<&v1::Checker>) -> Field {

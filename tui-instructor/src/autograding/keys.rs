@@ -22,7 +22,7 @@ pub const APPLY_RERUN: Action = Action::new("apply", &["ctrl-s"], "apply", "Use 
 /// Discards a rerun that was not applied.
 pub const DISCARD_RERUN: Action = Action::new("discard", &["x"], "discard", "Discard the new results.").in_bar();
 /// Undoes the last rerun.
-pub const UNDO_RERUN: Action = Action::new("undo", &["u"], "undo", "Bring back the scores from before.").in_bar();
+pub const UNDO_RERUN: Action = Action::new("undo", &["u"], "undo", "Restore the previous scores.").in_bar();
 const RERUNNING: Group =
     Group { name: "rerun", title: "Rerun", actions: &[RERUN, APPLY_RERUN, DISCARD_RERUN, UNDO_RERUN] };
 /// Key bindings for a rerun and its preview.
@@ -32,7 +32,6 @@ pub const RERUN_SCOPE: Scope = Scope { name: "rerun", title: "Rerun of the tests
 pub const STOP_TESTS: Action =
     Action::new("stop", &["s"], "stop", "Stop the tests and hide their results, or start them again.").in_bar();
 const CHECKER: Group =
-    Group { name: "checker", title: "Automatic tests", actions: &[RESULTS, RERUN, ADD, EDIT, STOP_TESTS, DELETE] };
+    Group { name: "checker", title: "Autograder", actions: &[RESULTS, RERUN, ADD, EDIT, STOP_TESTS, DELETE] };
 /// Key bindings for an assignment's automatic tests.
-pub const CHECKER_SCOPE: Scope =
-    Scope { name: "checker", title: "Automatic tests", groups: &[&CHECKER, &READER_MOVES] };
+pub const CHECKER_SCOPE: Scope = Scope { name: "checker", title: "Autograder", groups: &[&CHECKER, &READER_MOVES] };

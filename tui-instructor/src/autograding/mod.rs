@@ -121,6 +121,14 @@ fn check_image_support(settings: &v1::CheckerSettings, found: &v1::GetCheckerRes
     Ok(())
 }
 
+/// Says that earlier results need a rerun, if `settings` give a checker with results other criteria.
+pub fn rerun_note(before: &v1::Checker, settings: Option<&v1::CheckerSettings>) -> Option<String> {
+    let is_changed = before.settings.as_ref()?.criteria != settings?.criteria;
+    let target = AssignmentRef::new(&before.course_slug, &before.assignment_slug);
+    (is_changed && before.largest_max_score > 0)
+        .then(|| format!("Existing results keep the old criteria. To change them: test rerun {target}"))
+}
+
 /// Uploads tests, and makes `request` set them. Returns a warning if the total may then be wrong.
 pub async fn upload(
     request: &mut v1::SetCheckerRequest,
@@ -155,7 +163,7 @@ impl Change for SetTests {
 
     async fn apply(self, session: &Session) -> Result<Vec<String>> {
         let Self { mut request, tests } = self;
-        let open = tokio::task::spawn_blocking(move || tests.as_deref().map(Bundle::open).transpose());
+        let open = tokio::task::spawn_blocking(move || tests.as_deref().map(bundles::open).transpose());
         let mut bundle = open.await.map_err(|error| Error::internal(error.to_string()))??;
         let prepare = async {
             let found = get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;

@@ -81,9 +81,9 @@ fn header(status: &RerunStatus, width: u16, ctx: &RenderContext) -> Vec<Line<'st
         RerunPhase::Outdated => ("The tests have changed since the last rerun.".into(), "Rerun them."),
         RerunPhase::Checking => {
             let mut spans = Vec::from(ctx.meter(rerun.done.into(), rerun.total.into(), 20, theme.info));
-            spans.push(Span::raw(format!(" {} of {} checked", rerun.done, rerun.total)));
+            spans.push(Span::raw(format!(" {} of {} tested", rerun.done, rerun.total)));
             let (note, style) = match status.runners {
-                0 => ("No runner is working, so the rerun waits.", theme.warn),
+                0 => ("The rerun is waiting for a runner.", theme.warn),
                 _ => ("You can leave this screen. The rerun continues.", theme.dim),
             };
             return std::iter::once(Line::from(spans)).chain(text::wrapped(note, width, style)).collect();
@@ -91,7 +91,7 @@ fn header(status: &RerunStatus, width: u16, ctx: &RenderContext) -> Vec<Line<'st
         RerunPhase::Ready => (results, "Nothing has changed yet."),
         RerunPhase::Updating => (results, "The grades are being updated."),
         RerunPhase::Applied => (results, "You can undo it until the next rerun."),
-        RerunPhase::Undone => (results, "The scores from before it are back."),
+        RerunPhase::Undone => (results, "The previous scores were restored."),
     };
     let mut lines: Vec<Line<'static>> = text::wrapped(&headline, width, theme.title).collect();
     if let Some(impact) = &status.impact {
@@ -158,7 +158,7 @@ impl Screen<Instructor> for RerunScreen {
                 self.step(RerunAction::Drop, "Discard the new results?", "No grade changes.".into(), "discard")
             }
             UNDO_RERUN => {
-                let consequence = "The results and scores from before it come back.".into();
+                let consequence = "This restores the previous results and scores.".into();
                 self.step(RerunAction::Undo, "Undo the rerun?", consequence, "undo")
             }
             _ => return self.list.act(action),

@@ -29,7 +29,7 @@ use crate::ui::keys::DETAIL_SCOPE;
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
 
-const EMPTY: &str = "Nothing was checked yet.";
+const EMPTY: &str = "Nothing has been tested yet.";
 const METER_WIDTH: u8 = 8;
 
 /// Lists the result of each student's latest attempt, or of all attempts.
@@ -71,9 +71,9 @@ impl Row {
                 spans.push(Span::raw(format!(" {}", lectern_features::checks::check::status_text(&self.check))));
                 Line::from(spans)
             }
-            (None, CheckState::Failed) => {
+            (None, CheckState::Failed) if self.check.compiler_errors.is_empty() => {
                 let reason = text::clean(self.check.failure.lines().next().unwrap_or_default());
-                Line::styled(format!("could not be checked: {reason}"), theme.bad)
+                Line::styled(format!("could not be tested: {reason}"), theme.bad)
             }
             (None, CheckState::Waiting) => Line::styled("waiting", theme.dim),
             (None, _) => Line::styled(lectern_features::checks::check::status_text(&self.check), theme.dim),
@@ -118,7 +118,7 @@ impl Listing<Instructor> for TestResults {
             Column::new("attempt", Width::Fixed(7), |row: &Row, _| Line::raw(row.check.attempt.to_string())).right(),
             Column::new("result", Width::Fill(3), |row: &Row, ctx| row.result(ctx))
                 .sorted_by(|a, b| a.score().cmp(&b.score())),
-            Column::new("checked", Width::Fixed(17), |row: &Row, ctx| {
+            Column::new("tested", Width::Fixed(17), |row: &Row, ctx| {
                 Line::raw(ctx.optional_time(row.check.ended_at_ms))
             })
             .drop_order(1),

@@ -53,7 +53,7 @@ impl CheckerScreen {
         }
         job.saying("The tests are stopped.").confirm(Confirm {
             question: format!("Stop the tests of {}?", self.hw.assignment),
-            consequence: "Students no longer see results, and nothing is checked until you start them again.".into(),
+            consequence: "Students no longer see results, and nothing is tested until you start them again.".into(),
             yes: "stop".into(),
         })
     }
@@ -132,7 +132,7 @@ impl Screen<Instructor> for CheckerScreen {
         let Some(response) = self.checker.value() else { return };
         let theme = canvas.ctx.theme;
         let Some(current) = &response.checker else {
-            let notice = "No automatic tests yet. Press a to write input/output tests, or e to upload a zip or a \
+            let notice = "No tests yet. Press a to write input/output tests, or e to upload a zip or a \
                           folder, as for Gradescope or GitHub Classroom.";
             return canvas.lines(content_area, text::wrapped(notice, content_area.width, theme.dim));
         };

@@ -11,7 +11,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     let settings = checker.settings.clone().unwrap_or_default();
     let mut lines = Vec::new();
     if checker.stopped {
-        lines.push("STOPPED  students see no results, and nothing is checked".into());
+        lines.push("STOPPED  students see no results, and nothing is tested".into());
     }
     let (public, files): (Vec<_>, Vec<_>) = checker.files.iter().partition(|file| file.name == PUBLIC_TESTS);
     let files: Vec<String> = files.iter().map(|file| text::clean(&file.name)).collect();
@@ -58,9 +58,9 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     lines.extend(settings.limits.as_ref().and_then(limits));
     lines.extend(trial::describe(checker, found));
     let counts = found.counts.unwrap_or_default();
-    let failed = if counts.failed > 0 { format!(", {} could not be checked", counts.failed) } else { String::new() };
+    let failed = if counts.failed > 0 { format!(", {} could not be tested", counts.failed) } else { String::new() };
     lines.push(format!(
-        "Queue    {} waiting, {} running, {} checked{failed}",
+        "Queue    {} waiting, {} running, {} tested{failed}",
         counts.waiting, counts.running, counts.checked
     ));
     if counts.failed > 0 {
@@ -99,7 +99,7 @@ fn describe_total(checker: &v1::Checker) -> Vec<String> {
 fn limits(limits: &v1::CheckLimits) -> Option<String> {
     let limit = |value: u32, unit: &str| (value > 0).then(|| format!("{value}{unit}"));
     let set: Vec<String> = [
-        limit(limits.cpu_seconds, " s of processor time"),
+        limit(limits.cpu_seconds, " s of CPU time"),
         limit(limits.wall_seconds, " s"),
         limit(limits.memory_mib, " MiB"),
         limit(limits.processes, " processes"),
@@ -116,10 +116,10 @@ pub fn format_rerun(rerun: &v1::Rerun) -> String {
         (true, _) => " (undone)",
         (false, true) => " (applied)",
         (false, false) if rerun.busy || rerun.done < rerun.total => {
-            return format!("{} of {} checked", rerun.done, rerun.total);
+            return format!("{} of {} tested", rerun.done, rerun.total);
         }
         (false, false) => "",
     };
-    let failed = if rerun.failed > 0 { format!(", {} could not be checked", rerun.failed) } else { String::new() };
+    let failed = if rerun.failed > 0 { format!(", {} could not be tested", rerun.failed) } else { String::new() };
     format!("{} up, {} down, {} the same{failed}{state}", rerun.up, rerun.down, rerun.same)
 }

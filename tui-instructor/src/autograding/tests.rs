@@ -3,7 +3,7 @@ use lectern_course_folder::folder::COURSE_FILE;
 use lectern_files::scratch::Scratch;
 use lectern_proto::v1::{self, CheckScores, RerunAction};
 
-use super::command::next_step;
+use super::command::{next_step, not_verified};
 use super::reruns::{LastRerun, RerunStatus, StartRerun};
 use super::summary::{describe, format_rerun};
 use super::{Check, Checker, Checks, SetTests};
@@ -64,7 +64,7 @@ fn description_explains_why_checks_are_blocked() {
     let settings = v1::CheckerSettings { has_setup: true, ..Default::default() };
     let checker = v1::Checker { stopped: true, settings: Some(settings), ..Default::default() };
     let description = describe(&checker, &v1::GetCheckerResponse::default()).join("\n");
-    for hint in ["STOPPED", "WAITS for an administrator", "NONE asked"] {
+    for hint in ["STOPPED", "NEEDS an administrator", "NONE asked"] {
         assert!(description.contains(hint), "{description}");
     }
 }
@@ -73,7 +73,7 @@ fn description_explains_why_checks_are_blocked() {
 fn rerun_summary_shows_changes_or_progress() {
     let rerun = v1::Rerun { total: 95, done: 95, up: 12, down: 3, same: 80, ..Default::default() };
     assert_eq!(format_rerun(&rerun), "12 up, 3 down, 80 the same");
-    assert_eq!(format_rerun(&v1::Rerun { done: 4, ..rerun }), "4 of 95 checked");
+    assert_eq!(format_rerun(&v1::Rerun { done: 4, ..rerun }), "4 of 95 tested");
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn new_tests_in_a_course_folder_are_applied() {
 fn result_list_shows_latest_attempts_by_default() {
     let (mut program, mut fake) = start_and_press("enter enter T enter");
     program.assert_shows("Full score: 1 of 2 students.");
-    program.assert_shows("could not be checked: no python3");
+    program.assert_shows("could not be tested: no python3");
     program.assert_hides("3 of 10 points");
     keys(&mut program, &mut fake, ".");
     program.assert_shows("3 of 10 points");
@@ -118,7 +118,7 @@ fn progress_of_unfinished_rerun_is_polled() {
     program.keys("ctrl-t");
     let unfinished = v1::Rerun { version: 2, total: 14, done: 5, ..Default::default() };
     program.answer_query::<LastRerun>(Ok(RerunStatus { impact: None, rerun: Some(unfinished), ..rerun() }));
-    program.assert_shows("5 of 14 checked");
+    program.assert_shows("5 of 14 tested");
     assert!(program.last::<LastRerun>().is_poll);
 }
 
@@ -130,4 +130,11 @@ fn rerun_of_outdated_tests_is_dropped_and_restarted() {
     keys(&mut program, &mut fake, "ctrl-s ctrl-t");
     assert_eq!(program.sent::<v1::RerunChecksRequest>(), []);
     assert!(program.last::<StartRerun>().outdated.is_some());
+}
+
+/// Tests that only lack `--allow-setup` need no correction.
+#[test]
+fn only_a_failed_trial_names_the_tests_as_wrong() {
+    assert_eq!(not_verified(Some(2)).to_string(), "the tests were not tried or set. The message above says why");
+    assert!(not_verified(Some(1)).to_string().contains("Correct them"));
 }

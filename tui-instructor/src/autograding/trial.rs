@@ -51,7 +51,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         let state = match (settings.setup_approved, checker.approved_files.is_empty()) {
             (true, true) => "approved",
             (true, false) => "approved, and unchanged since",
-            (false, _) => "WAITS for an administrator's approval (`test review`)",
+            (false, _) => "NEEDS an administrator's approval (`test review`)",
         };
         lines.push(format!("Setup    {state}"));
     }
@@ -60,7 +60,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         CheckState::Checked => "Trial    found no problem".into(),
         CheckState::Failed => format!("Trial    FOUND {}", text::count(trial.problems.len(), "problem", "problems")),
         CheckState::Running => "Trial    is running; `test show` will have its findings".into(),
-        CheckState::Waiting | CheckState::Unspecified => "Trial    waits for a runner".into(),
+        CheckState::Waiting | CheckState::Unspecified => "Trial    is waiting for a runner".into(),
     });
     for (label, findings) in [("PROBLEM", &trial.problems), ("Note", &trial.notes)] {
         for (index, line) in findings.iter().flat_map(|finding| correct_note(finding).lines().enumerate()) {

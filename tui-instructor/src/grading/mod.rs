@@ -4,6 +4,7 @@ pub mod bulk;
 pub mod comments;
 pub mod graders;
 pub mod grades;
+pub mod handouts;
 pub mod marking;
 pub mod offline;
 pub mod regrades;

@@ -18,7 +18,7 @@ pub const WAITING: Action =
 pub const ACCOUNTS: Action = Action::new("accounts", &["A"], "accounts", "Show all accounts (administrators).");
 /// Opens the audit trail of all courses. For administrators only.
 pub const ALL_AUDIT: Action =
-    Action::new("audit", &["U"], "audit", "Show the audit trail of all courses (administrators).");
+    Action::new("audit", &["U"], "audit", "Show the audit log of all courses (administrators).");
 /// Lists all courses. For administrators only.
 pub const ALL_COURSES: Action = Action::new("all-courses", &["L"], "all courses", "Show all courses (administrators).");
 /// Creates a course.

@@ -181,13 +181,14 @@ impl Overview {
 ///
 /// 1. is published,
 /// 2. has submissions or grades,
-/// 3. has automatic tests and isn't due yet,
+/// 3. has scores from the autograder for a third of its submissions, and isn't due yet,
 /// 4. is due closest to now.
 fn current(assignments: &[v1::Assignment], now_ms: i64) -> Option<String> {
     let rank = |it: &&v1::Assignment| {
         let counts = it.counts.unwrap_or_default();
         let distance = due_at_ms(it).map_or(u64::MAX, |due| due.abs_diff(now_ms));
-        let is_being_tested = it.has_checker && due_at_ms(it).is_some_and(|due| due > now_ms);
+        let has_scores = counts.graded * 3 > counts.submitted;
+        let is_being_tested = it.has_checker && has_scores && due_at_ms(it).is_some_and(|due| due > now_ms);
         (!assignment::is_published(it), counts.submitted + counts.graded == 0, !is_being_tested, distance)
     };
     assignments.iter().min_by_key(rank).map(|it| it.slug.clone())

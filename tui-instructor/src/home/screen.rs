@@ -49,6 +49,10 @@ const MIN_SIZE: (u16, u16) = (60, 16);
 const PLAIN_SUMMARY_ROWS: u16 = 4;
 /// The maximum height of the charts, including their borders.
 const MAX_CHART_ROWS: u16 = 18;
+/// Below this width, two lists side by side cut their titles.
+const MIN_SIDE_BY_SIDE_WIDTH: u16 = 100;
+/// The number of rows needed to stack both lists and the charts.
+const MIN_STACKED_ROWS: u16 = 30;
 
 /// The panels, in the order of their numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -221,7 +225,16 @@ impl HomeScreen {
                 Layout::vertical([heights[0], heights[1], Constraint::Fill(1), heights[2]]).areas(area);
             return ([courses, tasks, assignments], charts);
         }
+
         let rest = area.height - courses;
+        if area.width < MIN_SIDE_BY_SIDE_WIDTH && rest >= MIN_STACKED_ROWS {
+            let tasks = height(tasks.max(1), rest * 3 / 10);
+            let assignments = height(assignments.max(1), rest * 2 / 5).max(rest.saturating_sub(tasks + MAX_CHART_ROWS));
+            let heights = [courses, tasks, assignments, rest - tasks - assignments].map(Constraint::Length);
+            let [courses, tasks, assignments, charts] = Layout::vertical(heights).areas(area);
+            return ([courses, tasks, assignments], charts);
+        }
+
         let lists = height(tasks.max(assignments), rest * 11 / 20).max(rest / 3);
         let lists = lists.max(rest.saturating_sub(MAX_CHART_ROWS));
         let [courses, lists, charts] =

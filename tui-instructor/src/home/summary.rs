@@ -91,7 +91,7 @@ fn view_scores(statistics: &v1::GetStatisticsResponse, area: Rect, canvas: &mut 
     let theme = canvas.ctx.theme;
     canvas.line(area, Line::styled(describe_scores(statistics), theme.dim));
     if statistics.count > 0 {
-        charts::columns(&statistics.histogram, ["0 %", "100 %"], theme.info, below(area), canvas);
+        charts::columns(&statistics.histogram, ["0%", "100%"], theme.info, below(area), canvas);
     }
 }
 

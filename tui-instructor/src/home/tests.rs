@@ -7,9 +7,10 @@ use super::{Agenda, ChartData, Charts, Home, Me};
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::app::model::AssignmentRef;
+use crate::grading::marking::queue::QueueScreen;
 use crate::tests::fake::data::{assignments, home, statistics};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, event, me};
-use crate::tests::{at_home, start_and_press};
+use crate::tests::{at_home, signed_in, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     let busy = fake.scenario == Scenario::Busy;
@@ -154,4 +155,33 @@ fn hidden_home_reloads_assignments() {
     let (mut program, _) = start_and_press("enter enter enter");
     program.change(event(v1::EventKind::Assignment));
     assert!(program.pending().any(|it| it.get::<Agenda>().is_some()));
+}
+
+#[test]
+fn exam_is_proctored_from_its_submissions() {
+    let settings = v1::AssignmentSettings {
+        time_limit_seconds: 3600,
+        submission_types: vec![v1::SubmissionType::Files.into()],
+        ..Default::default()
+    };
+    let exam = v1::Assignment {
+        course_slug: "cs101".into(),
+        slug: "lab3".into(),
+        settings: Some(settings),
+        ..Default::default()
+    };
+    let mut program = Harness::new(signed_in(), QueueScreen::new(exam), NOW);
+
+    program.keys("Z");
+    program.assert_shows("lab3 live");
+}
+
+/// This is the room that the dashboard leaves in a window of 120 by 40.
+#[test]
+fn tall_narrow_home_shows_whole_titles() {
+    let (mut program, _) = start_and_press("1");
+    program.size = (80, 40);
+
+    program.assert_shows("Homework 1: Minutes and change in cs101");
+    program.assert_shows("Homework 2: Loops and their proofs");
 }

@@ -16,6 +16,9 @@ use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
 use crate::rule_change::{Answer, Prompt};
 
+/// Explains why a student with an A can be listed as `F becomes D`.
+const LETTERS_NOTE: &str = "If the current grade stays, a row shows the final grade, with missing work as 0.";
+
 /// The student, the assignment (or `course grade`), and the change, such as `9 becomes 7`.
 type Row = [String; 3];
 
@@ -87,12 +90,15 @@ impl Screen<Instructor> for ConsentScreen {
         let (question, theme) = (&self.prompt.question, canvas.ctx.theme);
         let mut lines: Vec<Line<'static>> = Vec::new();
         if let Some(impact) = &question.impact {
-            lines.extend(text::wrapped(&format!("{}.", impact.summary()), inner.width, theme.title));
+            lines.extend(text::wrapped(&format!("Grades: {}.", impact.summary()), inner.width, theme.title));
         }
         lines.extend(text::wrapped(&text::clean(&question.text), inner.width, theme.warn));
         let choices =
             [Some(format!("y {}", question.yes)), question.no.map(|no| format!("n {no}")), Some("esc cancel".into())];
         lines.extend(canvas.ctx.facts(choices.into_iter().flatten(), inner.width));
+        if question.impact.as_ref().is_some_and(|impact| impact.letters > 0) {
+            lines.extend(text::wrapped(LETTERS_NOTE, inner.width, theme.dim));
+        }
         // Don't use `Canvas::header`, which limits the text to half of the area. On a small screen, the question
         // matters more than the table.
         let used = u16::try_from(lines.len() + 1).unwrap_or(u16::MAX).min(inner.height);

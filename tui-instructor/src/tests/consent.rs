@@ -37,7 +37,8 @@ fn ask(question: Question) -> (Harness<Instructor>, Receiver<Answer>) {
 #[test]
 fn prompt_shows_grade_changes_before_saving() {
     let (program, mut answers) = ask(Question::lower(3, impact()));
-    program.assert_shows("12 up, 3 down, 2 letters change.");
+    program.assert_shows("Grades: 12 up, 3 down, 2 letters change.");
+    program.assert_shows("a row shows the final grade");
     program.assert_shows("3 posted grades would fall.");
     program.assert_shows("9 becomes 7 (posted)");
     assert_eq!(answers.try_recv(), Err(TryRecvError::Empty));

@@ -77,12 +77,11 @@ fn opening_date_moves_only_on_request() {
 
 #[test]
 fn extension_finds_student_by_name() {
-    let (mut program, mut fake) = start_and_press("enter o a tab");
+    let (mut program, mut fake) = start_and_press("enter o a");
     program.type_text("hakan");
     program.assert_shows("Håkan Ångström (hakan)");
     program.keys("ctrl-u");
     super::fill(&mut program, &["pascal", "3 days"]);
-    program.keys("shift-tab shift-tab shift-tab shift-tab");
     program.type_text("ill");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("Which one? Blaise Pascal (blaise), Blaise Pascal 2");
@@ -113,6 +112,7 @@ fn new_assignment_needs_only_title() {
     program.type_text("Lab 4: Lists\nfri");
     keys(&mut program, &mut fake, "ctrl-s");
     let request = program.last::<assignment::Create>();
+    assert!(!request.settings.published);
     let due = request.settings.due_at_ms.map(lectern_text::format::rfc3339);
     assert_eq!((&*request.hw.assignment, due.as_deref()), ("lab-4", Some("2026-11-27T22:59:59Z")));
 }
@@ -120,7 +120,7 @@ fn new_assignment_needs_only_title() {
 #[test]
 fn can_excuse_work_due_before_student_joined() {
     let (mut program, mut fake) = start_and_press("enter 2 j enter");
-    for text in ["id s7001", "late-days 1 of 3 left", "2 late days", "extension"] {
+    for text in ["id s7001", "1 of 3 late days left", "2 late days", "extension"] {
         program.assert_shows(text);
     }
     keys(&mut program, &mut fake, "J ctrl-s");
@@ -228,4 +228,13 @@ fn threads_key_lists_what_home_counts() {
     program.assert_shows("About ties");
     program.assert_shows("Held answer");
     program.assert_hides("Regrade of hello");
+}
+
+#[test]
+fn cyrillic_letters_are_shortcuts_outside_text_fields() {
+    let (program, _) = start_and_press("enter ф A ф tab tab tab tab tab tab a alt-ы");
+    assert_eq!(program.last::<assignment::Create>().settings.title, "Aф");
+
+    start_and_press("enter p н").0.assert_shows("Choose your answer with the arrow keys");
+    start_and_press("ก").0.assert_shows("Switch to a Latin keyboard layout");
 }

@@ -209,10 +209,10 @@ fn lists_can_be_filtered_to_show_only_pending_requests() {
     program.assert_shows("Your regrade requests");
     program.assert_hides("hw1: Proof");
     keys(&mut program, &mut fake, "esc enter 7");
-    program.assert_shows("accepted");
+    program.assert_shows("granted");
     keys(&mut program, &mut fake, ".");
     program.assert_shows("Late-work requests to decide");
-    program.assert_hides("accepted");
+    program.assert_hides("granted");
 }
 
 #[test]
@@ -291,7 +291,7 @@ fn edits_announcement_and_shows_latest_version() {
     assert_eq!(request.title.as_deref(), Some("The lecture moves to room 12 B"));
     assert_eq!(request.body.as_deref(), Some("From next week on. The tutorials stay where they are."));
     assert_eq!(request.base_revision, Some(0));
-    program.assert_shows("The announcement is changed.");
+    program.assert_shows("Announcement saved.");
     program.change(event(v1::EventKind::Announcement));
     let edited_by = Some(v1::PersonRef { name: "Tom Kilburn".into(), ..Default::default() });
     program.answer_query::<discussion::AnnouncementDetails>(Ok(v1::Announcement {
@@ -312,11 +312,9 @@ fn gradebook_opens_selected_cell_for_grading() {
 
 #[test]
 fn creates_edits_and_ends_extensions() {
-    let (mut program, mut fake) = start_and_press("enter o a right shift-tab");
-    program.type_text("the lab was closed");
-    program.keys("tab tab");
-    program.type_text("Section A");
-    program.keys("tab tab");
+    let (mut program, mut fake) = start_and_press("enter o a shift-tab right tab");
+    super::fill(&mut program, &["Section A", "", "the lab was closed"]);
+    program.keys("space tab");
     program.type_text("2026-12-01 12:00");
     keys(&mut program, &mut fake, "ctrl-s");
     let request = program.last::<crate::rule_change::Reviewed<v1::SetOverrideRequest>>().0;
@@ -326,9 +324,9 @@ fn creates_edits_and_ends_extensions() {
     assert_eq!(request.settings, Some(v1::OverrideSettings { due, ..Default::default() }));
 
     program.assert_shows("15m more");
-    keys(&mut program, &mut fake, "enter shift-tab");
+    keys(&mut program, &mut fake, "enter tab tab tab");
     program.type_text("more questions");
-    program.keys("shift-tab shift-tab ctrl-u");
+    program.keys("shift-tab ctrl-u");
     program.type_text("30m");
     keys(&mut program, &mut fake, "ctrl-s");
     let request = program.last::<crate::rule_change::Reviewed<v1::SetOverrideRequest>>().0;
@@ -363,7 +361,7 @@ fn warns_when_course_storage_is_nearly_full() {
     program.keys("enter");
     let course = v1::Course { used_bytes: 83, course_quota_bytes: 100, ..super::fake::data::course() };
     program.serve_with(&mut fake, |call| call.query(|_: &crate::courses::course::Course| course.clone()));
-    program.assert_shows("Storage: 83 B of 100 B used, 83 %. When it is full, students cannot submit.");
+    program.assert_shows("Storage: 83 B of 100 B used, 83%. When it is full, students cannot submit.");
 }
 
 /// The warning appears when completing the course or exporting final grades, but not when exporting the gradebook.
@@ -446,8 +444,8 @@ fn unsaved_form_is_kept_when_jumping_with_palette() {
 #[test]
 fn asks_before_extension_shortens_deadline() {
     for (due, is_earlier) in [("+1h", true), ("+3d", false)] {
-        let (mut program, mut fake) = start_and_press("enter enter o shift-tab");
-        super::fill(&mut program, &["illness", "", due]);
+        let (mut program, mut fake) = start_and_press("enter enter o tab");
+        super::fill(&mut program, &["illness", " ", due]);
         program.assert_shows(if is_earlier { "EARLIER than" } else { "later than" });
         keys(&mut program, &mut fake, "ctrl-s");
         if is_earlier {

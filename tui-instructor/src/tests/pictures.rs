@@ -288,7 +288,7 @@ fn renders_rubric_and_rubric_grading() {
     snapshot_states_with(with_rubric, "rubric", "enter enter R");
     check_snapshot("rubric_removed", open_screen(with_rubric(), "enter enter R x", Scenario::Busy));
     check_snapshot("marking", open_screen(with_rubric(), "enter enter enter 2 K 1", Scenario::Busy));
-    check_snapshot("marking_comment", open_screen(with_rubric(), "enter enter enter 2 m T r y", Scenario::Busy));
+    check_snapshot("marking_comment", open_screen(with_rubric(), "enter enter enter 2 up m T r y", Scenario::Busy));
     check_snapshot("marking_across", open_screen(with_rubric(), "enter enter enter c b 1 n", Scenario::Busy));
 }
 

@@ -101,14 +101,14 @@ fn shows_late_deduction_while_grading() {
     let (mut program, mut fake) = open_rubric_grading(true);
     keys(&mut program, &mut fake, "A");
     program.assert_shows("Score 10 of 10");
-    program.assert_shows("Grade 9, 1 off for");
+    program.assert_shows("Grade 9, late penalty 1");
     keys(&mut program, &mut fake, "w");
-    program.assert_hides("off for");
+    program.assert_hides("late penalty");
 
     let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter 8");
-    program.assert_shows("Grade 7, 1 off for lateness");
+    program.assert_shows("Grade 7, late penalty 1");
 }
 
 #[test]
@@ -165,14 +165,14 @@ fn new_quiz_without_group_shows_warning() {
     program.keys("tab");
     program.type_text("Loops");
     keys(&mut program, &mut fake, "ctrl-s");
-    program.assert_shows("It does not count");
+    program.assert_shows("does not count towards");
 
     let (mut program, mut fake) = start_and_press("enter b m z");
     program.type_text("quiz2");
     program.keys("tab");
     program.type_text("Loops");
     keys(&mut program, &mut fake, "tab tab right ctrl-s");
-    program.assert_hides("It does not count");
+    program.assert_hides("does not count towards");
     let crate::quizzes::quiz::Create { assignment: settings, quiz: asked, .. } = program.last();
     assert_eq!(settings.group, "g1");
     assert!(asked.shuffle_options && !asked.shuffle_questions);
@@ -185,8 +185,8 @@ fn shows_notice_when_weights_are_scaled() {
     let mut policy = super::fake::data::policy();
     policy.groups[1].settings.get_or_insert_default().weight = 3_000;
     program.serve_with(&mut fake, |call| call.query(|_: &crate::results::policy::Policy| policy.clone()));
-    program.assert_shows("The weights add up to 90 %, so they are scaled:");
-    program.assert_shows("homework 66.67 %");
+    program.assert_shows("The weights add up to 90%, so they are scaled:");
+    program.assert_shows("homework 66.67%");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::Fake;
 use super::{keys, start_and_press};
-use crate::app::places::QUIZ;
+use crate::app::places::{Contents, Directory, PROCTORED, QUIZ};
 use crate::app::program::Instructor;
 use crate::app::tasks::TASKS;
 
@@ -21,6 +21,7 @@ fn everyday_words_find_their_task() {
         ("rubric", "Edit a rubric"),
         ("attendance", "Take attendance"),
         ("new quiz", "Create a quiz"),
+        ("remind", "Remind students"),
         ("upload", "Upload a material"),
         ("publish", "Publish or hide"),
         ("export", "Export the gradebook"),
@@ -29,6 +30,20 @@ fn everyday_words_find_their_task() {
         ("release the marks", "Post grades"),
     ] {
         find(query).0.assert_shows(&format!("▸ {title}"));
+    }
+}
+
+#[test]
+fn whole_word_of_a_task_outranks_prefix_of_a_place() {
+    for (query, title) in [
+        ("extension", "Give an extension"),
+        ("extension req", "Extension requests"),
+        ("extension requests", "Extension requests"),
+        ("statistics", "Statistics"),
+    ] {
+        let (mut program, _) = start_and_press(":");
+        program.type_text(query);
+        program.assert_shows(&format!("▸ {title}"));
     }
 }
 
@@ -54,7 +69,7 @@ fn key_cancels_the_waiting_action() {
 
 #[test]
 fn every_task_starts_without_saving() {
-    for task in TASKS.iter().filter(|task| task.needs != QUIZ) {
+    for task in TASKS.iter().filter(|task| ![QUIZ, PROCTORED].contains(&task.needs)) {
         let (mut program, mut fake) = find(task.title);
         keys(&mut program, &mut fake, "enter");
         if program.screen().contains(": which ") {
@@ -71,4 +86,16 @@ fn delete_does_not_offer_the_course_first() {
     let (mut program, _) = start_and_press(":");
     program.type_text("delete");
     program.assert_shows("▸ Delete an assignment");
+}
+
+#[test]
+fn finds_thread_by_title() {
+    let (mut program, mut fake) = start_and_press("");
+    let contents = Contents { threads: vec![super::fake::data::thread()], ..Contents::default() };
+    program.keys(":");
+    program.serve_with(&mut fake, |call| call.query(|_: &Directory| contents.clone()));
+
+    program.type_text("does 23:59 count");
+    keys(&mut program, &mut fake, "enter");
+    program.assert_shows("thread 12");
 }

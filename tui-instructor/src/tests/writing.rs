@@ -68,7 +68,7 @@ fn save_extension_with_conflict(program: &mut Harness<Instructor>) {
 
 #[test]
 fn edits_to_extensions_are_merged_after_conflict() {
-    let (mut program, mut fake) = start_and_press("enter o enter shift-tab");
+    let (mut program, mut fake) = start_and_press("enter o enter tab tab tab");
     program.type_text("ill");
     save_extension_with_conflict(&mut program);
     let mut theirs = super::fake::dates::overrides();
@@ -85,10 +85,8 @@ fn edits_to_extensions_are_merged_after_conflict() {
 
 #[test]
 fn form_switches_to_editing_if_new_item_already_exists() {
-    let (mut program, mut fake) = start_and_press("enter o a shift-tab");
-    program.type_text("ill");
-    program.keys("tab tab");
-    program.type_text("blaise");
+    let (mut program, mut fake) = start_and_press("enter o a");
+    super::fill(&mut program, &["blaise", "", "ill", " ", "+5d"]);
     save_extension_with_conflict(&mut program);
     program.serve(&mut fake);
     program.assert_shows("Extension for Blaise Pascal");

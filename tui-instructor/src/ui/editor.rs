@@ -19,7 +19,7 @@ pub async fn edit(text: &str, session: &Session, check: impl Fn(&str) -> Result<
             return Err(problem);
         }
         output::note(&format!("error: {problem}"));
-        if !input::confirm("The text has a mistake. Open the editor again? If not, nothing is changed.")? {
+        if !input::confirm("The text has an error. Open the editor again? If not, nothing is changed.")? {
             return Err(problem);
         }
     }

@@ -31,7 +31,7 @@ pub fn toggle(name: &'static str, label: &'static str, on: bool) -> Field {
 
 /// Builds the field that asks for the reason for a change. The reason is recorded in the audit log.
 pub fn reason() -> Field {
-    Field::text("reason", "Reason").hint("why, for the audit trail")
+    Field::text("reason", "Reason").hint("why, for the audit log")
 }
 
 /// Builds a field that confirms a permanent deletion by making the user type `name`.

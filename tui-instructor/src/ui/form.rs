@@ -19,7 +19,7 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE, SAVE_FORM};
+use super::keys::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE, RUN_FORM, RUN_FORM_SCOPE, SAVE_FORM};
 use super::pick::{PickScreen, Picked};
 use crate::app::{Cx, Instructor, Job, Model};
 
@@ -69,6 +69,9 @@ pub struct FormScreen {
     doubt: DoubtFn,
     preview: Option<PreviewFn>,
     has_dates: bool,
+    scope: &'static Scope,
+    /// What the key bar calls sending the form.
+    verb: &'static str,
 }
 
 impl FormScreen {
@@ -99,7 +102,7 @@ impl FormScreen {
             cx.replace(build(form)?);
             Ok(Ticket::default())
         });
-        Self::with(title, unsaved_label, form, open)
+        Self { scope: &RUN_FORM_SCOPE, ..Self::with(title, unsaved_label, form, open) }
     }
 
     fn with(title: String, unsaved_label: &'static str, form: Form, build: BuildFn) -> Self {
@@ -121,7 +124,16 @@ impl FormScreen {
             doubt: Box::new(|_| None),
             preview: None,
             has_dates: false,
+            scope: &FORM_SCOPE,
+            verb: SAVE_FORM.label,
         }
+    }
+
+    /// Shows `verb`, such as `delete`, in the key bar instead of `save`.
+    #[must_use]
+    pub fn verb(mut self, verb: &'static str) -> Self {
+        self.verb = verb;
+        self
     }
 
     /// Marks the named fields as file paths, which enables the file picker.
@@ -219,23 +231,26 @@ impl FormScreen {
         self.doubt = latest.doubt;
         self.preview = latest.preview;
         let conflicts = self.form.merge_edits(&before).join(", ");
+        self.form.move_linked_dates(&self.date_context(cx));
         let notice = if conflicts.is_empty() {
-            "Others changed this. The form now has their changes and yours. Press ctrl-s to save.".into()
+            "Someone else changed this. The form has both changes. Press ctrl-s to save.".into()
         } else {
-            format!("Others also changed {conflicts}. Press ctrl-s to replace their change with yours.")
+            format!("Someone also changed {conflicts}. Press ctrl-s to replace their change with yours.")
         };
         cx.toast(Tone::Bad, &*notice);
         self.conflict_notice = Some(notice);
+    }
+
+    /// Returns the time and the zone in which the form's dates are read.
+    fn date_context(&self, cx: &Cx<'_>) -> RenderContext {
+        RenderContext { zone: self.zone.clone(), now_ms: cx.now_ms, ..RenderContext::new(ThemeName::Mono, true) }
     }
 
     fn send(&mut self, cx: &mut Cx<'_>) {
         if self.sending.is_running() {
             return;
         }
-        let mut render_ctx = RenderContext::new(ThemeName::Mono, true);
-        render_ctx.zone = self.zone.clone();
-        render_ctx.now_ms = cx.now_ms;
-        if self.form.check(&render_ctx).is_err() {
+        if self.form.check(&self.date_context(cx)).is_err() {
             return;
         }
         match (self.doubt)(&self.form) {
@@ -271,7 +286,7 @@ impl FormScreen {
 
 impl Screen<Instructor> for FormScreen {
     fn scope(&self) -> &'static Scope {
-        if self.file_fields.is_empty() { &FORM_SCOPE } else { &FILE_FORM_SCOPE }
+        if self.file_fields.is_empty() { self.scope } else { &FILE_FORM_SCOPE }
     }
 
     fn title(&self, _model: &Model) -> String {
@@ -282,6 +297,10 @@ impl Screen<Instructor> for FormScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         (*action == SAVE_FORM && self.sending.is_running()).then(|| "Saving …".into())
+    }
+
+    fn bar_label(&self, action: &Action) -> &'static str {
+        if *action == SAVE_FORM { self.verb } else { action.label }
     }
 
     fn resumed(&mut self, _cx: &mut Cx<'_>) {
@@ -295,7 +314,7 @@ impl Screen<Instructor> for FormScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             PICK_FILE => self.open_file_picker(cx),
-            SAVE_FORM => self.send(cx),
+            SAVE_FORM | RUN_FORM => self.send(cx),
             BACK => return false,
             _ => return self.form.act(action),
         }
@@ -311,6 +330,7 @@ impl Screen<Instructor> for FormScreen {
     }
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+        self.form.move_linked_dates(&self.date_context(cx));
         if outcome == Outcome::Chosen {
             self.try_act(&SAVE_FORM, cx);
         }
@@ -368,7 +388,7 @@ impl Screen<Instructor> for FormScreen {
         if self.sending.is_running() {
             let status = match self.sending.progress() {
                 Some(progress) if progress.bytes_total > 0 => format!(
-                    "Uploading: {} of {} ({} %)",
+                    "Uploading: {} of {} ({}%)",
                     text::size(progress.bytes_done),
                     text::size(progress.bytes_total),
                     progress.bytes_done * 100 / progress.bytes_total
@@ -379,9 +399,11 @@ impl Screen<Instructor> for FormScreen {
         } else if let Some(failure) = &self.failure {
             let status = match &self.conflict_notice {
                 Some(notice) => format!("Failed. {notice}"),
-                None => format!("NOT saved: {} (press ctrl-s to try again)", failure.sentence()),
+                None if failure.transient => format!("NOT saved: {} (press ctrl-s to try again)", failure.sentence()),
+                // The same input would be refused again.
+                None => format!("NOT saved: {}", failure.sentence()),
             };
-            lines.extend(text::wrapped(&text::clean_body(&status), inner.width, theme.bad));
+            lines.extend(text::wrapped(&text::clean_body(&canvas.ctx.key_hint(&status)), inner.width, theme.bad));
         }
         let form_area = canvas.header(inner, lines);
         // Show the form's dates in the course's time zone rather than the user's.

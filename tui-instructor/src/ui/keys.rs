@@ -12,7 +12,7 @@ pub const SECTION_FILTER: Action =
 pub const BY_SECTION: Group = Group { name: "by-section", title: "Sections", actions: &[SECTION_FILTER] };
 /// Opens the live view of a quiz.
 pub const LIVE_QUIZ: Action =
-    Action::new("live", &["Z"], "watch quiz", "Watch a quiz or exam: who has started, and their time left.");
+    Action::new("live", &["Z"], "proctor", "Watch a quiz or exam: who has started, and their time left.");
 /// One action per tab of the course screen. The keys 1 to 8 switch to these tabs.
 pub const SECTIONS: [Action; 8] = [
     Action::new("assignments", &["1"], "assignments", "Assignments of the course."),
@@ -138,6 +138,13 @@ const SAVING: Group = Group { actions: &[SAVE_FORM, NEXT_FIELD, PREVIOUS_FIELD],
 /// Key bindings for forms.
 pub const FORM_SCOPE: Scope = Scope { name: "form", title: "Forms", groups: &[&SAVING, &EDITING] };
 
+/// Sends a form that saves nothing.
+pub const RUN_FORM: Action = Action { label: "run", help: "Run with these settings. Nothing is saved.", ..SEND };
+const RUNNING: Group = Group { actions: &[RUN_FORM, NEXT_FIELD, PREVIOUS_FIELD], ..FORM };
+/// Key bindings for forms that save nothing.
+pub const RUN_FORM_SCOPE: Scope =
+    Scope { name: "run-form", title: "Forms that save nothing", groups: &[&RUNNING, &EDITING] };
+
 /// Key bindings for forms that have a file field.
 pub const FILE_FORM_SCOPE: Scope =
     Scope { name: "file-form", title: "Forms with a file", groups: &[&SAVING, &PICK_FILE_GROUP, &EDITING] };
@@ -163,7 +170,7 @@ pub const COPY_CODE: Action =
     Action::new("copy-code", &["Y"], "copy", "Copy the selected code to the clipboard.").in_bar();
 /// Toggles between showing only undecided late-work requests and showing all of them.
 pub const PENDING_ONLY: Action =
-    Action::new("pending-only", &["."], "open only", "Show only requests to decide, or all.").in_bar();
+    Action::new("pending-only", &["."], "pending", "Show only requests to decide, or all.").in_bar();
 /// Opens the course's regrade requests.
 pub const REGRADES: Action = Action::new("regrades", &["R"], "regrades", "Show regrade requests.").in_bar();
 /// Opens the builder.

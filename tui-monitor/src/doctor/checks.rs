@@ -6,6 +6,7 @@ use lectern_proto::v1::{BackupSchedule, MaintenanceStatus, MemberStanding, NodeS
 use lectern_text as text;
 
 use super::{Facts, Finding, Level, histories};
+use crate::connection::describe_failure;
 
 const HOUR_MS: i64 = 60 * 60 * 1000;
 const DAY_MS: i64 = 24 * HOUR_MS;
@@ -156,7 +157,8 @@ fn replication(facts: &Facts, node: &NodeStatus, report: &mut Report) {
     }
     let mut links = cluster.broken_links.iter();
     let link = links.find(|((from, to), _)| to == node_id && cluster.is_replicating(*from) && !is_joining(*from));
-    let link = link.map(|((from, _), why)| format!("Node {from} can't connect to node {node_id}: {why}."));
+    let link =
+        link.map(|((from, _), why)| format!("Node {from} can't connect to node {node_id}: {}.", describe_failure(why)));
     let stalled = (!cluster.is_replicating(*node_id)).then(|| format!("Node {node_id} runs, but does not replicate."));
     let sentences: Vec<String> = stalled.into_iter().chain(link).collect();
     if !sentences.is_empty() {

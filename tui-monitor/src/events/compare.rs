@@ -70,7 +70,14 @@ fn status_changes(before: &Member, after: &Member, clusters: (&Cluster, &Cluster
     if !old.version.is_empty() && new.version != old.version {
         changes.push(EventKind::VersionChanged { now: new.version.clone(), before: old.version.clone() });
     }
-    if new.role() == NodeRole::Candidate && old.role() != NodeRole::Candidate {
+    if before.reachable && clusters.1.membership.as_ref().is_some_and(|membership| membership.seen_by_leader) {
+        let was_replicating = clusters.0.is_replicating(new.node_id);
+        if was_replicating != clusters.1.is_replicating(new.node_id) {
+            changes.push(if was_replicating { EventKind::CutOff } else { EventKind::Replicating });
+        }
+    }
+    // While a quorum follows a leader, a candidate gets no votes.
+    if clusters.1.leader.is_none() && new.role() == NodeRole::Candidate && old.role() != NodeRole::Candidate {
         changes.push(EventKind::BecameCandidate { term: clusters.1.term });
     }
     if new.notice != old.notice {

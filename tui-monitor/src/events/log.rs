@@ -32,8 +32,7 @@ impl Log {
         self.events.drain(..excess);
     }
 
-    /// Fills in an event's details from earlier events. Returns `None` to drop a `CaughtUp` event if the node was never
-    /// logged as behind.
+    /// Fills in an event's details from earlier events. Returns `None` if the event says nothing new.
     fn add_history(&self, mut event: Event) -> Option<Event> {
         let Event { at_ms, node, .. } = event;
         let ended = |kind: &EventKind| {
@@ -44,6 +43,18 @@ impl Log {
         {
             event.kind = EventKind::FirstResponse;
         }
+        if let EventKind::BecameLeader { term, .. } = event.kind
+            && self.knows_leader(node, term)
+        {
+            event.kind = EventKind::StillLeader { term };
+        }
+        // An isolated node keeps asking for votes, without raising its term.
+        if matches!(event.kind, EventKind::BecameCandidate { .. })
+            && self.events.iter().any(|earlier| earlier.node == node && earlier.kind == event.kind)
+        {
+            return None;
+        }
+
         match &mut event.kind {
             EventKind::BecameLeader { before, after_ms, .. } => {
                 if let Some((since, old_leader)) = self.leaderless_since() {
@@ -59,6 +70,9 @@ impl Log {
                 );
                 *after_ms = unreachable_since.and_then(|since| reportable_gap(at_ms - since));
             }
+            EventKind::Replicating => {
+                self.ongoing_since(node, |kind| *kind == EventKind::CutOff, |kind| *kind == EventKind::Replicating)?;
+            }
             EventKind::CaughtUp => {
                 self.ongoing_since(
                     node,
@@ -71,12 +85,23 @@ impl Log {
         Some(event)
     }
 
+    /// Returns true if the log already names `node` as the leader of `wanted_term`.
+    fn knows_leader(&self, node: Option<u64>, wanted_term: u64) -> bool {
+        self.events.iter().any(|earlier| match earlier.kind {
+            EventKind::BecameLeader { term, .. } | EventKind::StillLeader { term } => {
+                earlier.node == node && term == wanted_term
+            }
+            EventKind::FirstSeen { leader, term, .. } => leader == node && term == wanted_term,
+            _ => false,
+        })
+    }
+
     /// Returns when the cluster lost its leader, and the previous leader if known. Returns `None` if there is a leader.
     fn leaderless_since(&self) -> Option<(i64, Option<u64>)> {
         let last = self.events.iter().rev().find_map(|earlier| match earlier.kind {
             EventKind::NoLeader { before } => Some(Some((earlier.at_ms, Some(before)))),
             EventKind::FirstSeen { leader: None, .. } => Some(Some((earlier.at_ms, None))),
-            EventKind::BecameLeader { .. } | EventKind::FirstSeen { .. } => Some(None),
+            EventKind::BecameLeader { .. } | EventKind::StillLeader { .. } | EventKind::FirstSeen { .. } => Some(None),
             _ => None,
         });
         last.flatten()

@@ -48,6 +48,11 @@ pub enum EventKind {
         /// How long the winner took once it had noticed that there was no leader, in milliseconds.
         took_ms: Option<i64>,
     },
+    /// A majority confirms the leader again, and there was no election in between.
+    StillLeader {
+        /// The term in which it leads.
+        term: u64,
+    },
     /// The node became a candidate in an election.
     BecameCandidate {
         /// The election's term.
@@ -55,6 +60,10 @@ pub enum EventKind {
     },
     /// The node stopped responding.
     Unreachable,
+    /// The node answers the monitor, but no longer the leader.
+    CutOff,
+    /// The node answers the leader again.
+    Replicating,
     /// The node is responding again.
     Reconnected {
         /// Whether the node restarted while it was unreachable.
@@ -134,13 +143,16 @@ impl Event {
         match &self.kind {
             EventKind::NoLeader { .. }
             | EventKind::Unreachable
+            | EventKind::CutOff
             | EventKind::Notice(_)
             | EventKind::Behind(_)
             | EventKind::Degraded
             | EventKind::FirstSeen { leader: None, .. } => Severity::Bad,
             EventKind::BecameLeader { .. }
+            | EventKind::StillLeader { .. }
             | EventKind::Reconnected { .. }
             | EventKind::FirstResponse
+            | EventKind::Replicating
             | EventKind::NoticeCleared(_)
             | EventKind::CaughtUp => Severity::Good,
             _ => Severity::Info,
@@ -155,7 +167,7 @@ impl EventKind {
                 let led = leader.map_or("There is no leader".into(), |leader| format!("Node {leader} is the leader"));
                 format!("Connected. {led} in term {term}, with {up} of {all} nodes up")
             }
-            Self::NoLeader { before } => format!("Lost the leader, node {before}"),
+            Self::NoLeader { before } => format!("No leader (it was node {before})"),
             Self::JointConsensus => "Old and new voters both count until the membership change is complete".into(),
             other => other.describe_for_node(),
         }
@@ -170,6 +182,7 @@ impl EventKind {
                 let took = took_ms.filter(|ms| *ms < 1_000).map(|ms| format!(" in {ms} ms")).unwrap_or_default();
                 format!("elected in term {term}{took}{}", gap.or(before).unwrap_or_default())
             }
+            Self::StillLeader { term } => format!("still the leader in term {term}"),
             Self::BecameCandidate { term } => format!("started an election in term {term}"),
             Self::Unreachable => "unreachable".into(),
             Self::Reconnected { restarted, after_ms } => {
@@ -177,6 +190,8 @@ impl EventKind {
                 let gap = after_ms.map(|ms| format!(" after {}", format_duration(ms)));
                 format!("{how}{}", gap.unwrap_or_default())
             }
+            Self::CutOff => "cut off from the leader".into(),
+            Self::Replicating => "replicating again".into(),
             Self::FirstResponse => "connected".into(),
             Self::Restarted => "restarted".into(),
             Self::VersionChanged { now, before } => {

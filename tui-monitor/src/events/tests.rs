@@ -64,7 +64,7 @@ fn logs_each_step_of_failover() {
             "Connected. Node 1 is the leader in term 7, with 3 of 3 nodes up",
             "Node 1: unreachable",
             "Node 2: started an election in term 8",
-            "Lost the leader, node 1",
+            "No leader (it was node 1)",
             "Node 2: elected in term 8, after 0.6 seconds without a leader",
             "Node 1: restarted and reachable after 1.8 seconds",
         ]

@@ -1,15 +1,11 @@
-//! The keys that break and mend the demo's cluster, and the lines that name them.
+//! The keys that break and repair the demo's cluster.
 
 use lectern_tui_kit::action::{Action, Group};
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::{Cx, Tone};
-use lectern_tui_kit::text;
-use ratatui::text::{Line, Span};
 
 use crate::effects::{Effect, Monitor};
 use crate::launcher::DemoCommand;
-use crate::model::Live;
 
 const KILL: Action = Action::new("kill", &["K"], "kill", "Kill the selected node with SIGKILL.");
 const RESTART: Action = Action::new("restart", &["S"], "restart", "Start the selected node again.");
@@ -25,7 +21,17 @@ const CLASS: Action = Action::new(
 
 /// The actions that only the demo has.
 pub const DEMO: Group =
-    Group { name: "demo", title: "In the demo", actions: &[KILL, RESTART, ISOLATE, HEAL, ADD, CLASS] };
+    Group { name: "demo", title: "The demo's nodes", actions: &[KILL, RESTART, ISOLATE, HEAL, ADD, CLASS] };
+
+/// The keys that the demo's line names.
+pub const DEMO_TIPS: &[(Action, &str)] = &[
+    (KILL, "kill"),
+    (RESTART, "restart"),
+    (ISOLATE, "isolate"),
+    (HEAL, "heal"),
+    (ADD, "add"),
+    (CLASS, "writes on/off"),
+];
 
 /// Returns true for the demo's actions on the selected node.
 pub fn needs_node(action: &Action) -> bool {
@@ -56,10 +62,7 @@ impl Demo {
         let (command, doing) = match (*action, node) {
             (KILL, Some(node)) => (DemoCommand::Kill(node), format!("Killing node {node} …")),
             (RESTART, Some(node)) => (DemoCommand::Restart(node), format!("Starting node {node} …")),
-            (ISOLATE, Some(node)) => (
-                DemoCommand::Isolate(node),
-                format!("Isolating node {node}. The first time, the nodes may restart in turn …"),
-            ),
+            (ISOLATE, Some(node)) => (DemoCommand::Isolate(node), format!("Isolating node {node} …")),
             (HEAL, _) => (DemoCommand::Heal, "Reconnecting …".into()),
             (ADD, _) => (DemoCommand::Add, "Adding a node …".into()),
             (CLASS, _) if self.is_submitting => {
@@ -71,19 +74,5 @@ impl Demo {
         };
         cx.toast(Tone::Plain, doing);
         cx.request(Effect::Demo(command));
-    }
-
-    /// Returns the demo's keys, and the state of its class.
-    pub fn lines(&self, live: &Live, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-        let key = |action: &Action| {
-            let label = match *action {
-                CLASS if self.is_submitting => "stop and count",
-                CLASS => "submit again",
-                _ => action.label,
-            };
-            Line::from(vec![Span::styled(action.keys[0], ctx.theme.key), Span::raw(format!(" {label}"))])
-        };
-        let class = text::wrapped(&text::clean(&live.class), width, ctx.theme.info).take(2);
-        ctx.facts(DEMO.actions.iter().map(key).chain(class), width)
     }
 }

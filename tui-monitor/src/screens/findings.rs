@@ -72,7 +72,7 @@ pub fn summary(live: &Live, ctx: &RenderContext) -> Span<'static> {
     Span::styled(counts.join(", "), style(*worst, ctx))
 }
 
-/// Lists the findings, the worst first.
+/// Lists the findings, the worst first. Without remedies, a passed check has only its name.
 pub fn lines(live: &Live, with_remedies: bool, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let findings = match &live.findings {
         None => return vec![Line::styled("Checking …", ctx.theme.dim)],
@@ -81,7 +81,10 @@ pub fn lines(live: &Live, with_remedies: bool, width: u16, ctx: &RenderContext) 
     };
     let mut lines = Vec::new();
     for finding in WORST_FIRST.iter().flat_map(|level| findings.iter().filter(|finding| finding.level == *level)) {
-        let mut parts = vec![(format!("{}: {}", finding.check, finding.message), ctx.theme.text)];
+        let is_brief = !with_remedies && finding.level == Level::Ok;
+        let message =
+            if is_brief { finding.check.to_owned() } else { format!("{}: {}", finding.check, finding.message) };
+        let mut parts = vec![(message, ctx.theme.text)];
         if with_remedies && !finding.remedy.is_empty() {
             parts.push((format!("Remedy: {}", finding.remedy), ctx.theme.info));
         }

@@ -23,7 +23,8 @@ const CLOCK_WARNING_SECONDS: f64 = 0.5;
 pub fn headline(live: &Live, ctx: &RenderContext) -> (String, Style) {
     let (cluster, theme) = (&live.cluster, ctx.theme);
     let (all, up) = (cluster.nodes.len(), cluster.reachable());
-    if !live.any_polled() {
+    // The log starts once every node has been polled. Until then, a slow answer would look like a failure.
+    if !live.any_polled() || (up > 0 && live.log.newest_first().next().is_none()) {
         return ("Connecting …".into(), theme.dim);
     }
     if up == 0 {
@@ -33,6 +34,13 @@ pub fn headline(live: &Live, ctx: &RenderContext) -> (String, Style) {
         return (format!("No node is reachable ({}). Retrying.", why.unwrap_or_default()), theme.bad);
     }
     let Some(leader) = cluster.leader else { return (no_leader(cluster), theme.bad) };
+
+    // The nodes still name a leader for a moment after it has lost its followers.
+    let replicating = cluster.voters().into_iter().filter(|number| cluster.is_replicating(*number)).count();
+    if let Some(shortage) = shortage(cluster, replicating) {
+        return (format!("No quorum: {shortage}. Changes wait; nothing is lost."), theme.bad);
+    }
+
     let up = cluster.nodes.keys().filter(|number| cluster.is_replicating(**number)).count();
     let count = match all {
         1 => "The only node is up.".into(),
@@ -49,13 +57,20 @@ pub fn headline(live: &Live, ctx: &RenderContext) -> (String, Style) {
     (format!("{count} {tolerance} Leader: node {leader}."), style)
 }
 
-fn no_leader(cluster: &Cluster) -> String {
-    let (voters, up) = cluster.voter_counts();
+/// Says how many voters are needed, if `up` of them are no quorum.
+fn shortage(cluster: &Cluster, up: usize) -> Option<String> {
+    let voters = cluster.voters().len();
+    let quorum = voters / 2 + 1;
     // Only say "voters" if some nodes don't vote.
     let noun = if voters == cluster.nodes.len() { "nodes" } else { "voters" };
-    let majority = voters / 2 + 1;
-    let reason = if up < majority {
-        format!("{up} of {voters} {noun} {} up, and {majority} are needed", if up == 1 { "is" } else { "are" })
+    let verb = if up == 1 { "is" } else { "are" };
+    (up < quorum).then(|| format!("{up} of {voters} {noun} {verb} up, and {quorum} are needed"))
+}
+
+fn no_leader(cluster: &Cluster) -> String {
+    let (_, up) = cluster.voter_counts();
+    let reason = if let Some(shortage) = shortage(cluster, up) {
+        shortage
     } else if cluster.is_election_blocked() {
         "see the nodes' warnings".into()
     } else {
@@ -71,14 +86,7 @@ pub fn non_member_warning(number: u64, address: &str) -> String {
 }
 
 /// The notice shown while a change of voters is in progress (Raft joint consensus).
-pub const JOINT_CONSENSUS_NOTICE: &str = "  Old and new voters both count until the membership change is complete.";
-
-/// Formats a member's next membership change, such as `✗ node 3 offline 1:12; replaced after 5:00 if a spare is
-/// healthy`.
-pub fn next_change(number: u64, degraded: bool, description: &str, ctx: &RenderContext) -> Line<'static> {
-    let (mark, style) = if degraded { (ctx.glyphs.failed, ctx.theme.bad) } else { (" ", ctx.theme.info) };
-    Line::styled(format!("{mark} node {number} {}", text::clean(description)), style)
-}
+pub const JOINT_CONSENSUS_NOTICE: &str = "Old and new voters both count until the membership change is complete.";
 
 /// Returns a node's styled role label, adding its membership state where relevant, as in `follower, drained`.
 pub fn role(row: &Row, ctx: &RenderContext) -> Span<'static> {
@@ -130,21 +138,21 @@ pub fn percentiles(p50_us: Option<u64>, p99_us: Option<u64>) -> Option<String> {
     Some(p99_us.map_or(median.clone(), |p99| format!("{median}, p99 {}", latency(p99))))
 }
 
-/// Describes a snapshot transfer, such as `sends node 3 a snapshot: 12.0 MiB of 40.0 MiB (30 %), 4 s left`.
+/// Describes a snapshot transfer, such as `is sending node 3 a snapshot: 12.0 MiB of 40.0 MiB (30%), 4 s left`.
 pub fn snapshot(transfer: &SnapshotTransfer) -> String {
     let (done, total) = (transfer.bytes_done, transfer.bytes_total);
     let percent = u128::from(done) * 100 / u128::from(total.max(1));
     let other = transfer.node_id;
     let action = if transfer.sending {
-        format!("sends node {other} a snapshot")
+        format!("is sending node {other} a snapshot")
     } else {
-        format!("receives a snapshot of node {other}")
+        format!("is receiving a snapshot from node {other}")
     };
     let left = match transfer.bytes_per_second {
         0 => String::new(),
         rate => format!(", {} s left", total.saturating_sub(done).div_ceil(rate)),
     };
-    format!("{action}: {} of {} ({percent} %){left}", text::size(done), text::size(total))
+    format!("{action}: {} of {} ({percent}%){left}", text::size(done), text::size(total))
 }
 
 /// Describes how much of a snapshot the receiver already had, and how often the transfer was resumed. For example: `1.2
@@ -158,10 +166,10 @@ pub fn snapshot_saved(transfer: &SnapshotTransfer) -> Option<String> {
 }
 
 /// Describes the progress of the scan for disk corruption, such as `all good 3 hours ago` or
-/// `42 %; all good 8 days ago`.
+/// `42%; all good 8 days ago`.
 pub fn scrub(scrub: &ScrubStatus, now_ms: i64) -> String {
     let done = u128::from(scrub.bytes_done) * 100 / u128::from(scrub.bytes_total.max(1));
-    let running = scrub.running.then(|| format!("{done} %"));
+    let running = scrub.running.then(|| format!("{done}%"));
     let finished = scrub.finished_at_ms.map(|at_ms| format!("all good {}", ago(at_ms, now_ms)));
     let parts: Vec<String> = running.into_iter().chain(finished).collect();
     if parts.is_empty() { "not yet".into() } else { parts.join("; ") }
@@ -241,15 +249,15 @@ mod tests {
         assert!(!snapshot(&transfer).contains("left"), "no time estimate without a transfer rate");
         assert_eq!(snapshot_saved(&transfer), None);
         let transfer = SnapshotTransfer { bytes_per_second: 1 << 20, bytes_saved: 1 << 30, resumed: 1, ..transfer };
-        assert!(snapshot(&transfer).ends_with("1.0 MiB of 5.0 MiB (20 %), 4 s left"), "{}", snapshot(&transfer));
+        assert!(snapshot(&transfer).ends_with("1.0 MiB of 5.0 MiB (20%), 4 s left"), "{}", snapshot(&transfer));
         assert_eq!(snapshot_saved(&transfer).unwrap(), "1.0 GiB were there already; interrupted and resumed 1 time");
 
         let never = ScrubStatus::default();
         assert_eq!(scrub(&never, 0), "not yet");
         let running = ScrubStatus { running: true, bytes_done: 21, bytes_total: 50, ..never };
-        assert_eq!(scrub(&running, 0), "42 %");
+        assert_eq!(scrub(&running, 0), "42%");
         let again = ScrubStatus { finished_at_ms: Some(5_000), ..running };
-        assert_eq!(scrub(&again, 3_635_000), "42 %; all good 1 hour ago");
+        assert_eq!(scrub(&again, 3_635_000), "42%; all good 1 hour ago");
     }
 
     #[test]

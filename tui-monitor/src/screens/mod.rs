@@ -12,6 +12,7 @@ mod timeline;
 
 use lectern_tui_kit::action::Scope;
 
+pub use demo::DEMO_TIPS;
 pub use labels::non_member_warning;
 pub use orders::show_result;
 pub use overview::Overview;

@@ -24,7 +24,7 @@ use crate::orders::sentence;
 pub const SCOPE: Scope = Scope { name: "node", title: "One node", groups: &[&ONE_NODE, &MEMBERSHIP, &SCROLL] };
 
 /// The width of the label before each of the node's details.
-const LABEL_WIDTH: usize = 13;
+const LABEL_WIDTH: usize = 14;
 /// The minimum screen width for showing the node's details in two columns.
 const MIN_TWO_COLUMN_WIDTH: u16 = 72;
 /// The maximum number of events shown.
@@ -209,8 +209,9 @@ fn facts(row: &Row, ctx: &RenderContext) -> Vec<Fact> {
     facts.push(("memory", Line::raw(text::size(status.resident_bytes))));
     facts.push(("disk free", disk(status, ctx)));
     if status.log_bytes + status.state_bytes > 0 {
-        facts.push(("log size", Line::raw(text::size(status.log_bytes))));
-        facts.push(("state size", Line::raw(text::size(status.state_bytes))));
+        // Both sizes count only flushed files. Recent log entries are durable too, but in RocksDB's write-ahead log.
+        facts.push(("log on disk", Line::raw(format!("{} plus the WAL", text::size(status.log_bytes)))));
+        facts.push(("state on disk", Line::raw(text::size(status.state_bytes))));
     }
     if let Some(scrub) = &status.scrub {
         facts.push(("disk check", Line::raw(labels::scrub(scrub, ctx.now_ms))));

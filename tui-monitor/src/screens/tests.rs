@@ -4,6 +4,7 @@ use std::path::Path;
 
 use lectern_proto::v1::{Member, MemberStanding, NodeRole, SnapshotTransfer};
 use lectern_tui_kit::app::Input;
+use lectern_tui_kit::demo::DemoApp;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::RenderContext;
@@ -138,6 +139,43 @@ fn explains_lost_majority() {
 }
 
 #[test]
+fn isolated_leader_has_no_quorum() {
+    let mut members = voters(3);
+    for follower in &mut members[1..] {
+        follower.silent_ms = Some(3_000);
+    }
+
+    let monitor = with_cluster(dark(), &[1, 2, 3], &members);
+    monitor.assert_shows("No quorum: 1 of 3 nodes is up, and 2 are needed.");
+    monitor.assert_hides("failure");
+}
+
+#[test]
+fn logs_a_partition_and_its_end() {
+    let mut monitor = with_cluster(dark(), &[1, 2, 3], &voters(3));
+    deliver(&mut monitor, [with_members(answer(1, 1, 7, 1_204), degraded()[..3].to_vec())]);
+    monitor.assert_shows("Node 3: cut off from the leader");
+
+    deliver(&mut monitor, [answer(1, 1, 7, 1_204)]);
+    monitor.assert_shows("Node 3: replicating again");
+}
+
+#[test]
+fn panes_stay_in_place_during_failures() {
+    for size in [(60, 24), (80, 24), (120, 40)] {
+        let corners = |mut monitor: MonitorHarness| -> Vec<usize> {
+            monitor.size = size;
+            monitor.screen().lines().map(|line| line.matches(['╭', '┏']).count()).collect()
+        };
+
+        let healthy = corners(with_cluster(dark(), &[1, 2, 3], &voters(3)));
+        assert_eq!(corners(after_failover(dark())), healthy);
+        assert_eq!(corners(with_cluster(dark(), &[1, 2], &degraded()[..3])), healthy);
+        assert_eq!(corners(with_cluster(dark(), &[], &voters(3))), healthy);
+    }
+}
+
+#[test]
 fn plain_mode_is_ascii_text() {
     let mut monitor = after_failover(opened(RenderContext::new(ThemeName::Mono, true)));
     assert_snapshots("plain", &mut monitor);
@@ -148,6 +186,7 @@ fn plain_mode_is_ascii_text() {
 fn renders_node_details() {
     let mut monitor = after_failover(dark());
     monitor.keys("down down enter");
+    monitor.assert_shows("state on disk 17.0 MiB");
     assert_snapshots("node", &mut monitor);
     monitor.keys("]");
     monitor.assert_shows("cluster / node 1");
@@ -284,7 +323,7 @@ fn shows_membership_change_in_progress() {
 #[test]
 fn shows_snapshot_progress_of_lagging_learner() {
     let mut members = voters(3);
-    let next = "is behind and catches up".into();
+    let next = "is catching up".into();
     members.push(Member { healthy_ms: None, next, ..member(4, MemberStanding::Learner) });
     let mut monitor = dark();
     let mut leader = with_members(answer(1, 1, 7, 1_204), members.clone());
@@ -308,7 +347,7 @@ fn shows_snapshot_progress_of_lagging_learner() {
     assert_snapshots("catching_up", &mut monitor);
     monitor.size = (80, 24);
     monitor.keys("G enter");
-    monitor.assert_shows("It is behind and catches up");
+    monitor.assert_shows("It is catching up");
 }
 
 #[test]
@@ -327,8 +366,8 @@ fn drained_node_says_whether_it_can_be_switched_off() {
         members[index].next = "leads on, because no other healthy voter is to stay".into();
         with_cluster(dark(), answering, &members)
     };
-    drained(0, &[1, 2, 3]).assert_shows("node 1 is drained, and waits to hand over the leadership");
-    drained(1, &[1, 2, 3]).assert_shows("node 2 can be switched off; one more failure would then stop");
+    drained(0, &[1, 2, 3]).assert_shows("Node 1 is drained and about to transfer leadership");
+    drained(1, &[1, 2, 3]).assert_shows("Node 2 can be switched off; one more failure would then stop");
     drained(1, &[1, 2]).assert_shows("switching it off now would stop submissions");
 }
 
@@ -369,7 +408,7 @@ fn accept_requests(monitor: &mut MonitorHarness) -> Vec<Effect> {
 #[test]
 fn removing_node_shows_preview_and_needs_confirmation() {
     let mut monitor = as_operator();
-    monitor.assert_shows("operator ada, live");
+    monitor.assert_shows("operator: ada · live");
     monitor.keys("X");
     assert_eq!(accept_requests(&mut monitor), [Effect::Preview { command: NodeCommand::Remove, node: 3 }]);
     monitor.assert_shows("Remove node 3 from the cluster for good?");
@@ -488,11 +527,33 @@ fn only_the_demo_can_break_nodes() {
     assert_eq!(accept_requests(&mut real), []);
     let mut demo: MonitorHarness = Harness::new(Model::new(vec![address(1)]), Overview::for_demo(), START_MS);
     deliver(&mut demo, (1..=3).map(|node| answer(node, 1, 7, 1_204)));
+    demo.start_demo(DemoApp::Monitor);
+    demo.assert_shows("K kill  S restart  I isolate  H heal  a add  W writes on/off");
+    demo.assert_shows("> student");
     demo.keys("right K S left I H A tab K W");
     let commands =
         [DemoCommand::Kill(2), DemoCommand::Restart(2), DemoCommand::Isolate(1), DemoCommand::Heal, DemoCommand::Add];
     let expected = [&[Effect::StartClass][..], &commands.map(Effect::Demo), &[Effect::StopClass]].concat();
     assert_eq!(accept_requests(&mut demo), expected);
+}
+
+/// The selection must stay on the killed node, so that `S` restarts it.
+#[test]
+fn the_demo_can_kill_the_leader_at_once() {
+    let mut demo: MonitorHarness = Harness::new(Model::new(vec![address(1)]), Overview::for_demo(), START_MS);
+    deliver(&mut demo, (1..=3).map(|node| answer(node, 2, 7, 1_204)));
+    demo.start_demo(DemoApp::Monitor);
+    demo.keys("K");
+    assert!(accept_requests(&mut demo).contains(&Effect::Demo(DemoCommand::Kill(2))));
+
+    deliver(&mut demo, (1..=3).map(|node| answer(node, 3, 8, 1_205)));
+    demo.keys("S");
+    assert!(accept_requests(&mut demo).contains(&Effect::Demo(DemoCommand::Restart(2))));
+
+    // A node's page has nothing to suggest.
+    demo.keys("enter");
+    demo.assert_shows("> student");
+    demo.assert_hides(" Try ");
 }
 
 #[test]

@@ -14,6 +14,7 @@ use crate::assignments::args::AssignmentCommand;
 use crate::checks::args::CheckCommand;
 use crate::grades::args::GradeCommand;
 use crate::submissions::args::{ReceiptCommand, SubmissionCommand};
+use crate::workbench::command::NO_FOLDER_OVER_SSH;
 
 /// Returns an error if a guest isn't allowed to run this command line.
 pub fn require_allowed(cli: &Cli) -> Result<()> {
@@ -35,9 +36,7 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         }
         Command::Material(ReadCommand::Save { output, .. }) => require_stdout(output.as_deref()),
         Command::Calendar(CalendarCommand::Export { file, .. }) => require_stdout(Some(file)),
-        Command::Start(_) | Command::Assignment(AssignmentCommand::Fetch { .. }) => {
-            refuse("files can't be saved over ssh; get them with: git clone me@HOST:COURSE/ASSIGNMENT")
-        }
+        Command::Assignment(AssignmentCommand::Fetch { .. }) => refuse(NO_FOLDER_OVER_SSH),
         Command::Check(CheckCommand::Run(args)) if args.remote == Some(false) => {
             refuse("over ssh, tests can only run on the server; leave out --remote")
         }
@@ -68,6 +67,7 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         | Command::Material(_)
         | Command::Assignment(_)
         | Command::Quiz(_)
+        | Command::Start(_)
         | Command::Attend { .. }
         | Command::Team(_)
         | Command::Practice(_)

@@ -9,7 +9,7 @@ use lectern_proto::v1;
 use lectern_text as text;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::Job;
-use lectern_tui_kit::place::{COURSE, Place};
+use lectern_tui_kit::place::{COURSE, PAGE, Place};
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
 use lectern_tui_kit::shared::material::ReaderScreen;
@@ -32,7 +32,6 @@ use crate::workbench::screen::Workbench;
 pub const ASSIGNMENT: &str = "assignment";
 const FEEDBACK: &str = "feedback";
 const TESTS: &str = "tests";
-const PAGE: &str = "page";
 pub const QUIZ: &str = "quiz";
 const TAB: &str = "tab";
 const SCREEN: &str = "screen";
@@ -49,7 +48,7 @@ const SCREENS: [(&str, &str); 9] = [
     ("password", "Change your password"),
     ("time-zone", "Time zone"),
     ("tokens", "Signed-in devices"),
-    ("ssh-keys", "Ssh keys"),
+    ("ssh-keys", "SSH keys"),
 ];
 
 /// The data that only the finder loads.

@@ -4,7 +4,7 @@ use lectern_client::{Dirs, WatchItem};
 use lectern_features::coursework::submission::explain_still_counts;
 use lectern_proto::v1;
 use lectern_session::guest;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::{Action, PALETTE, Scope};
 use lectern_tui_kit::place::{Place, Task};
 use lectern_tui_kit::program::{Dockable, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
@@ -24,7 +24,7 @@ use crate::drafts;
 use crate::grades::screen::GradeScreen;
 use crate::home::screen::Home;
 use crate::submit::sending::{AcceptedAttempt, SubmitResult};
-use crate::ui::keys::CHAT;
+use crate::ui::keys::{CHAT, TESTS};
 use crate::ui::labels;
 
 /// The full-screen student program.
@@ -41,6 +41,8 @@ impl Program for Student {
     const SCOPES: &'static [Scope] = SCOPES;
     const GATHERS_CHANGES: bool = true;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = NOT_FOR_GUESTS;
+    const DEMO_TIPS: &'static [(Action, &'static str)] =
+        &[(TESTS, "fix your code"), (CHAT, "ask the tutor"), (PALETTE, "find anything")];
 
     fn dock(model: &Model) -> Option<Dockable<Self>> {
         model.account.signed_in.then_some(Dockable {

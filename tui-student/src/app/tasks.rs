@@ -21,7 +21,7 @@ use crate::ui::keys::{MORE_TIME, START, TESTS};
 pub const TASKS: &[Task<Student>] = &[
     Task::new("Submit files", ASSIGNMENT, "submit {} FILE", "hand turn upload send resubmit homework work assignment")
         .then(&PICK_FILES),
-    Task::new("Write and submit a text", ASSIGNMENT, "submit {} --text FILE", "hand turn draft essay answer")
+    Task::new("Write and submit an answer", ASSIGNMENT, "submit {} --text FILE", "hand turn draft essay answer")
         .then(&WRITE),
     Task::new("Start working in a folder", ASSIGNMENT, "start {}", "download get starter code files homework")
         .then(&START),

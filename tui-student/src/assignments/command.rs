@@ -1,6 +1,6 @@
 //! The `assignment list`, `show` and `fetch` subcommands.
 
-use lectern_features::coursework::{assignment, transfer};
+use lectern_features::coursework::{assignment, timed, transfer};
 use lectern_session::{Result, Session};
 
 use super::args::AssignmentCommand;
@@ -10,6 +10,7 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
         AssignmentCommand::Read(command) => assignment::read(&command, session).await,
         AssignmentCommand::Fetch { assignment, into } => {
             let found = assignment::get(&assignment, session).await?;
+            timed::require_started(&assignment, &found)?;
             transfer::save_files(&found.attachments, &into, session).await
         }
     }

@@ -5,6 +5,8 @@ use lectern_tui_kit::action::{
 };
 use lectern_tui_kit::shared::material;
 
+use crate::exams::keys::TIMED;
+use crate::quizzes::keys::DURING_AN_ATTEMPT;
 use crate::ui::keys::{MORE_TIME, START, TABS, TESTS};
 
 /// Opens the draft editor.
@@ -65,5 +67,5 @@ pub const ASSIGNMENTS_SCOPE: Scope =
 pub const ASSIGNMENT_SCOPE: Scope = Scope {
     name: "assignment",
     title: "Assignment",
-    groups: &[&ASSIGNMENT, &material::LINKS, &material::FILES, &PANEL_KEYS, &READER_MOVES],
+    groups: &[&ASSIGNMENT, &material::LINKS, &material::FILES, &TIMED, &DURING_AN_ATTEMPT, &PANEL_KEYS, &READER_MOVES],
 };

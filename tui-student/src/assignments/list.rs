@@ -88,7 +88,9 @@ impl Listing<Student> for Assignments {
             ctx.facts([Line::raw(points), Line::raw(accepts), labels::assignment_status(it, ctx).into()], width);
         lines.extend(ctx.facts(labels::dates(it, ctx), width));
         lines.push(Line::default());
-        if it.content_hidden {
+        if lectern_features::coursework::timed::awaits_start(it) {
+            lines.extend(text::wrapped("The task is shown once you start your time.", width, ctx.theme.dim));
+        } else if it.content_hidden {
             lines.extend(text::wrapped(labels::DESCRIPTION_HIDDEN, width, ctx.theme.dim));
         }
         lines.extend(markdown::lines(&settings.description, width, ctx));

@@ -3,10 +3,11 @@
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
 use lectern_features::coursework::submission::explain_counted_attempt;
+use lectern_features::coursework::timed;
 use lectern_features::grading::rubric;
 use lectern_features::quizzes::quiz::is_quiz;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope, TOP, panel_index};
+use lectern_tui_kit::action::{Action, BACK, OPEN, Scope, TOP, panel_index};
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
 use lectern_tui_kit::program::{KitAnswer, concerns};
@@ -32,8 +33,12 @@ use crate::app::program::Student;
 use crate::checks::poller::CheckPoller;
 use crate::courses::{AssignmentDetails, SavedAssignment};
 use crate::drafts::screen::Draft;
+use crate::exams::clock::ExamClock;
+use crate::exams::keys::FINISH_EXAM;
+use crate::exams::start::StartPrompt;
 use crate::extensions::screen::MoreTimeScreen;
 use crate::grades::screen::GradeScreen;
+use crate::quizzes::keys::READ_ANNOUNCEMENTS;
 use crate::quizzes::screen::QuizScreen;
 use crate::submissions::screen::Attempt;
 use crate::submissions::{Attempts, MyAttempts};
@@ -81,6 +86,8 @@ pub struct AssignmentScreen {
     /// Whether the list has keyboard focus. If false, the description has it.
     list_focused: bool,
     saver: Saver,
+    clock: ExamClock,
+    start: StartPrompt,
 }
 
 impl AssignmentScreen {
@@ -89,6 +96,8 @@ impl AssignmentScreen {
         Self {
             assignment: Live::new(AssignmentDetails(assignment_ref.clone())),
             saved_copy: Ticket::default(),
+            clock: ExamClock::new(assignment_ref.clone()),
+            start: StartPrompt::default(),
             attempts: Live::new(MyAttempts(assignment_ref.clone())),
             assignment_ref,
             check: CheckPoller::default(),
@@ -107,6 +116,21 @@ impl AssignmentScreen {
 
     fn assignment(&self) -> Option<&v1::Assignment> {
         self.assignment.value().map(|(assignment, _)| assignment)
+    }
+
+    fn awaits_start(&self) -> bool {
+        self.assignment().is_some_and(timed::awaits_start)
+    }
+
+    /// Returns true if `action` starts a timed assignment. Enter does too, because the folder's key is off over ssh.
+    fn starts_clock(&self, action: &Action) -> bool {
+        self.awaits_start() && (*action == START || (*action == OPEN && !self.list_focused))
+    }
+
+    fn advance_start(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some((assignment, _)) = self.assignment.value() {
+            self.start.advance(&self.assignment_ref, assignment, cx);
+        }
     }
 
     /// Shows the copy on this machine, unless the server's assignment is shown already.
@@ -140,9 +164,17 @@ impl AssignmentScreen {
 
     /// Rebuilds the description and the list from the loaded data.
     fn rebuild(&mut self) {
+        if let Some((assignment, _)) = self.assignment.value() {
+            self.clock.set(assignment);
+        }
+        if !self.awaits_start() {
+            self.start.code = None;
+        }
+
         if let Some(settings) = self.settings().cloned() {
             let takes_files = labels::accepts(&settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
             let hint = match (labels::text_not_accepted_message(&settings), takes_files) {
+                _ if self.awaits_start() => "",
                 (None, true) if lectern_session::guest::is_on() => " Press e to write. Files: ssh me@HOST submit",
                 (Some(_), true) if lectern_session::guest::is_on() => " To send files: ssh me@HOST submit",
                 (None, true) => " Press e to write, or f to choose files.",
@@ -227,6 +259,7 @@ impl AssignmentScreen {
         let takes_files = labels::accepts(settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
         match *action {
             WRITE => labels::text_not_accepted_message(settings),
+            PICK_FILES | TESTS if self.awaits_start() => Some(labels::START_FIRST.into()),
             PICK_FILES if !takes_files => {
                 Some(format!("This assignment accepts {}, not files.", labels::accepted(settings)))
             }
@@ -254,7 +287,13 @@ impl AssignmentScreen {
         let points = Span::styled(lectern_text::with_points(settings.points_possible), theme.dim);
         let mut lines: Vec<Line<'static>> =
             lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
-        lines.extend(lay_out(labels::dates(assignment, ctx)));
+        let mut time = self.clock.facts(ctx);
+        if time.is_empty() {
+            time = labels::dates(assignment, ctx);
+        } else if self.clock.is_running() && !lectern_session::guest::is_on() {
+            time.push(Span::raw("press b to work in a folder"));
+        }
+        lines.extend(lay_out(time));
         if let Some(cost) = labels::late_penalty(assignment) {
             lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).take(max_lines));
         }
@@ -326,7 +365,9 @@ impl AssignmentScreen {
 
     fn view_text(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
         let inner = if framed { canvas.numbered_pane(area, 1, "What to do", !self.list_focused) } else { area };
-        if self.description.is_empty() {
+        if let Some(assignment) = self.assignment().filter(|it| timed::awaits_start(it)) {
+            self.start.view(assignment, inner, canvas);
+        } else if self.description.is_empty() {
             let hidden = self.assignment().is_some_and(|it| it.content_hidden);
             let message = if hidden { labels::DESCRIPTION_HIDDEN } else { "There is no description." };
             canvas.line(inner, Line::styled(message, canvas.ctx.theme.dim));
@@ -370,8 +411,21 @@ impl Screen<Student> for AssignmentScreen {
         self.assignment_ref.to_string()
     }
 
+    fn bar_label(&self, action: &Action) -> &'static str {
+        match *action {
+            _ if self.starts_clock(action) => START.label,
+            START if self.assignment().and_then(timed::clock).is_some() => "workbench",
+            _ => action.label,
+        }
+    }
+
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
+            FINISH_EXAM | READ_ANNOUNCEMENTS => self.clock.disabled(action),
+            _ if self.starts_clock(action) => None,
+            ASK if self.clock.is_running() && self.settings().is_some_and(|it| it.exam) => {
+                Some("You can't post during an exam. Ask the proctor.".into())
+            }
             WITHDRAW if !matches!(self.items.selected(), Some(Item::Pledge(_))) => {
                 Some("Select an unfinished upload.".into())
             }
@@ -392,7 +446,7 @@ impl Screen<Student> for AssignmentScreen {
             MORE_TIME => MoreTimeScreen::unavailable(self.assignment()),
             FEEDBACK if self.score().is_none() => Some("There is no grade yet.".into()),
             TESTS if !self.assignment().is_some_and(|it| it.has_checker) => {
-                Some("This assignment has no automatic tests.".into())
+                Some("This assignment has no tests.".into())
             }
             START => self.assignment().map_or(Some("The assignment is not loaded.".into()), labels::no_folder_message),
             _ if panel_index(action).is_some_and(|index| index > 1) => Some("There is no such panel.".into()),
@@ -414,6 +468,7 @@ impl Screen<Student> for AssignmentScreen {
             v1::NotificationKind::Assignment,
             v1::NotificationKind::Dates,
             v1::NotificationKind::Extension,
+            v1::NotificationKind::Reminder,
             v1::NotificationKind::Starter,
             v1::NotificationKind::TimeDeclined,
         ];
@@ -434,6 +489,10 @@ impl Screen<Student> for AssignmentScreen {
             return true;
         }
         match *action {
+            BACK if self.start.code.is_some() => self.start.code = None,
+            _ if self.starts_clock(action) => self.advance_start(cx),
+            FINISH_EXAM => self.clock.finish(false, cx),
+            READ_ANNOUNCEMENTS => self.clock.open_announcements(cx),
             WRITE => cx.push(Draft::new(self.assignment_ref.clone())),
             PICK_FILES => cx.push(FilesScreen::new(self.assignment_ref.clone(), AfterPick::Submit)),
             ASK => cx.push(WriteScreen::question(
@@ -477,15 +536,28 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn part(&self) -> Option<&dyn Part> {
+        if let Some(code) = &self.start.code {
+            return Some(code);
+        }
         Some(if self.saver.text_focus() { &self.saver } else { &self.description })
     }
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        if let Some(code) = &mut self.start.code {
+            return Some(code);
+        }
         Some(if self.saver.text_focus() { &mut self.saver } else { &mut self.description })
     }
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        self.saver.on_outcome(outcome, cx);
+        match outcome {
+            _ if self.start.code.is_none() => {
+                self.saver.on_outcome(outcome, cx);
+            }
+            Outcome::Chosen => self.advance_start(cx),
+            Outcome::Left => self.start.code = None,
+            Outcome::Changed | Outcome::Ignored => {}
+        }
     }
 
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
@@ -502,7 +574,10 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        vec![&mut self.assignment, &mut self.attempts, &mut self.check.check]
+        let mut queries: Vec<&mut dyn LiveData<Student>> =
+            vec![&mut self.assignment, &mut self.attempts, &mut self.check.check];
+        queries.extend(self.clock.query());
+        queries
     }
 
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
@@ -528,6 +603,7 @@ impl Screen<Student> for AssignmentScreen {
         self.pictures.answered(&mut self.description, cx);
         self.rebuild();
         self.pictures.load(&self.assignment_ref.course, &self.description, cx);
+        self.clock.tick(cx);
     }
 
     fn saved(&mut self) {
@@ -535,6 +611,7 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        self.clock.received(request);
         match message {
             Message::Shared(shared::Message::Material(message)) => self.saver.received(request, message, cx),
             _ => self.check.received(request),
@@ -561,7 +638,11 @@ impl Screen<Student> for AssignmentScreen {
         let assignment = self.assignment()?;
         let mine = assignment.mine.unwrap_or_default();
         let dates = [labels::effective_due_date(assignment), mine.unlock_at_ms].into_iter().flatten();
-        dates.map(|at| text::relative_time_changes_at(at, now_ms)).min()
+        dates.map(|at| text::relative_time_changes_at(at, now_ms)).chain(self.clock.wakes_at(now_ms)).min()
+    }
+
+    fn woke(&mut self, cx: &mut Cx<'_, Student>) {
+        self.clock.tick(cx);
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
@@ -577,6 +658,7 @@ impl Screen<Student> for AssignmentScreen {
             return canvas.line(below, Line::styled(hint, canvas.ctx.theme.dim));
         };
         let below = header::draw(self.header_lines(model, area, canvas.ctx), area, canvas);
+        let below = self.clock.view_announcements(below, canvas);
         self.view_body(below, canvas);
     }
 }
@@ -586,10 +668,10 @@ fn late_work_message(request: &v1::ExtensionRequest) -> String {
     let reason = text::clean(&request.reason);
     let suffix = if reason.is_empty() { String::new() } else { format!(": {reason}") };
     match request.state() {
-        v1::ExtensionState::Accepted => format!("Your late work was accepted{suffix}"),
-        v1::ExtensionState::Declined => format!("Your late work was declined{suffix}"),
+        v1::ExtensionState::Accepted => format!("Your late-work request was granted{suffix}"),
+        v1::ExtensionState::Declined => format!("Your late-work request was declined{suffix}"),
         v1::ExtensionState::Pending | v1::ExtensionState::Unspecified => {
-            "Your work came too late. Your instructor has not decided yet.".into()
+            "You missed the closing date. Your instructor has not decided yet.".into()
         }
     }
 }
@@ -598,7 +680,7 @@ fn name(item: &Item) -> String {
     match item {
         Item::Attempt { submission, .. } => format!("Attempt {}", submission.attempt),
         Item::Grade(..) => "Grade and feedback".into(),
-        Item::Check(_) => "Automatic tests".into(),
+        Item::Check(_) => "Autograder".into(),
         Item::Pledge(_) => "Unfinished upload".into(),
         Item::Request(_) => "Late work".into(),
         Item::Attachment(file) => file.name.clone(),
@@ -617,14 +699,14 @@ fn state(item: &Item, ctx: &RenderContext) -> Span<'static> {
         }
         Item::Check(check) => match &check.report {
             Some(report) => Span::raw(lectern_features::checks::check::score(report)),
-            None if lectern_features::checks::check::is_pending(check) => Span::styled("under way", theme.info),
+            None if lectern_features::checks::check::is_pending(check) => Span::styled("being tested", theme.info),
             None => Span::styled("no result", theme.dim),
         },
         Item::Pledge(_) => Span::styled("NOT submitted", theme.warn),
         Item::Request(request) => match request.state() {
-            v1::ExtensionState::Accepted => Span::styled("accepted", theme.good),
+            v1::ExtensionState::Accepted => Span::styled("granted", theme.good),
             v1::ExtensionState::Declined => Span::styled("declined", theme.bad),
-            v1::ExtensionState::Pending | v1::ExtensionState::Unspecified => Span::styled("not decided", theme.info),
+            v1::ExtensionState::Pending | v1::ExtensionState::Unspecified => Span::styled("pending", theme.info),
         },
         Item::Attachment(file) => Span::styled(text::size(file.size), theme.dim),
     }
@@ -663,7 +745,7 @@ fn table() -> Table<Item> {
         })
         .drop_order(1),
         Column::new("state", Width::Fixed(15), |item: &Item, ctx| Line::from(state(item, ctx))),
-        Column::new("digest", Width::Fixed(16), |item: &Item, ctx| Line::styled(digest(item), ctx.theme.dim))
+        Column::new("checksum", Width::Fixed(16), |item: &Item, ctx| Line::styled(digest(item), ctx.theme.dim))
             .drop_order(2),
     ];
     let key = |item: &Item| match item {

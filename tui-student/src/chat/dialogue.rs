@@ -87,7 +87,7 @@ impl Dialogue {
     pub fn open_source(&mut self, cx: &mut Cx<'_, Student>) {
         let Some(source) = self.sources().into_iter().cycle().nth(self.sources_opened) else { return };
         self.sources_opened += 1;
-        material::open(&self.thread.course_slug, &source.material_id, source.pages[0], cx);
+        material::open_citation(&self.thread.course_slug, &source, cx);
     }
 
     /// Asks the tutor to answer the last message, if it needs an answer.

@@ -47,7 +47,7 @@ pub const CHAT_CODE: Action =
 /// Runs `lectern-tutor setup` for the demo's tutor.
 pub const CHAT_SETUP: Action = Action::new(
     "setup",
-    &["alt-g", "f12"],
+    &["alt-x", "f12"],
     "get a model",
     "Get a language model for the demo's tutor. You confirm first.",
 )

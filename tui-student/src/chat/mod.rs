@@ -61,8 +61,8 @@ pub struct Chat {
     finding_test: Option<(Ticket<Option<v1::Check>>, AssignmentRef)>,
     /// The failed test whose files are being read for the typed message.
     attaching: Option<(Ticket<Vec<SourceFile>>, FailedTest)>,
-    /// The question with the student's code, which waits for their confirmation.
-    unconfirmed: Option<(RequestId, v1::CreateThreadRequest)>,
+    /// What waits for the student's confirmation: a question with their code, or sending the chat to the staff.
+    unconfirmed: Option<(RequestId, discussion::Change)>,
     scroll: Scroll,
     /// The configuration file of the demo's tutor. `None` outside the demo.
     demo_tutor: Option<OsString>,
@@ -192,7 +192,8 @@ impl Chat {
             consequence: describe_sending(&question, AskedOf::Tutor),
             yes: "send".into(),
         });
-        self.unconfirmed = Some((confirmation, to_request(&failed.assignment_ref, &question, AskedOf::Tutor)));
+        let request = to_request(&failed.assignment_ref, &question, AskedOf::Tutor);
+        self.unconfirmed = Some((confirmation, discussion::Change::Ask(request)));
     }
 
     fn send(&mut self, change: discussion::Change, cx: &mut Cx<'_, Student>) {
@@ -212,7 +213,7 @@ impl Chat {
                 self.dialogue = Some(Dialogue::new(thread, TestQuestion::parse(&asked.body)));
                 self.input.set_text("");
             }
-            (Some(discussion::Change::HandOver(_)), _) => cx.toast(Tone::Good, "The staff get this chat now."),
+            (Some(discussion::Change::HandOver(_)), _) => cx.toast(Tone::Good, "Sent to the staff."),
             // A key sent this message, so the typed text is still unsent.
             (Some(discussion::Change::Reply(reply)), _) if reply.body != self.input.text() => {}
             _ => self.input.set_text(""),
@@ -270,12 +271,12 @@ impl Screen<Student> for Chat {
             }
             CHAT_SEND | CHAT_NEW if dialogue.is_some_and(Dialogue::is_busy) => "Wait for the tutor's answer.",
             CHAT_PERSON | CHAT_NEW if dialogue.is_none() => "Ask something first.",
-            CHAT_PERSON if dialogue.is_some_and(Dialogue::is_with_staff) => "The staff have this chat already.",
+            CHAT_PERSON if dialogue.is_some_and(Dialogue::is_with_staff) => "This chat was already sent to the staff.",
             CHAT_SOURCE if dialogue.is_none_or(|it| it.sources().is_empty()) => "The answer has no page to open.",
             CHAT_SIMPLER | CHAT_DEEPER | CHAT_HINT | CHAT_QUIZ | CHAT_CODE
                 if dialogue.and_then(Dialogue::last_answer).is_none() =>
             {
-                "This needs an answer from the tutor first."
+                "Ask the tutor something first."
             }
             CHAT_HINT if !dialogue.is_some_and(Dialogue::has_hints) => "Hints are for questions about an assignment.",
             CHAT_CODE if dialogue.is_none_or(|it| it.wants_code_of.is_empty()) => "Ask about your failed tests first.",
@@ -310,7 +311,12 @@ impl Screen<Student> for Chat {
             (CHAT_SOURCE, Some(dialogue)) => dialogue.open_source(cx),
             (CHAT_PERSON, Some(Dialogue { thread, .. })) => {
                 let request = v1::AskInstructorRequest { course: thread.course_slug.clone(), number: thread.number };
-                self.send(discussion::Change::HandOver(request), cx);
+                let confirmation = cx.confirm(Confirm {
+                    question: "Send this chat to the staff?".into(),
+                    consequence: "They are notified, and the tutor stops answering in this chat.".into(),
+                    yes: "send".into(),
+                });
+                self.unconfirmed = Some((confirmation, discussion::Change::HandOver(request)));
             }
             (CHAT_SIMPLER, _) => self.steer(wishes::SIMPLER, cx),
             (CHAT_DEEPER, _) => self.steer(wishes::DEEPER, cx),
@@ -363,8 +369,8 @@ impl Screen<Student> for Chat {
     }
 
     fn confirmed(&mut self, confirmation: RequestId, cx: &mut Cx<'_, Student>) {
-        if let Some((_, request)) = self.unconfirmed.take_if(|(waiting, _)| *waiting == confirmation) {
-            self.send(discussion::Change::Ask(request), cx);
+        if let Some((_, change)) = self.unconfirmed.take_if(|(waiting, _)| *waiting == confirmation) {
+            self.send(change, cx);
         }
     }
 

@@ -17,6 +17,39 @@ const HELP: &str = "im lost,am lost,still lost,so lost,totally lost,completely l
 /// Other phrases that are meant for the tutor.
 const REQUESTS: &str = "quiz me,test me,ask me,show me,another example,another question,thank you,\
     how do i,how can i,why do,why does,can you";
+/// How a question starts. A bare "do" could also start an answer.
+const QUESTION_STARTS: &str = "whats,hows,what about,what if,what happens,how about,how come,how to,why not,explain,\
+    tell me,give me,i need,i want,is there,is it,is this,are there,can i,do i,should i,does";
+/// These start both questions and answers: "what does it return", but "what it returns".
+const QUESTION_WORDS: &str = "what,why,how,which,who,when,where";
+const AUXILIARIES: &str = "am,is,isnt,are,arent,was,were,do,dont,does,doesnt,did,didnt,can,cant,could,should,would,\
+    will,wont,must";
+/// Words that start the subject of a clause.
+const SUBJECT_STARTS: &str = "a,an,the,i,you,we,it,they,there,this,that,these,my,your,its,each,every";
+
+/// Returns true if `typed` is a question, even without a question mark.
+fn is_question(typed: &str) -> bool {
+    let plain = typed.to_lowercase().replace(['\'', '’', ','], "");
+    let plain =
+        ["wait ", "ok ", "but ", "so "].iter().fold(plain.as_str(), |rest, word| rest.trim_start_matches(*word));
+    typed.ends_with(['?', '？', '؟'])
+        || QUESTION_STARTS.split(',').any(|start| plain.starts_with(&format!("{start} ")))
+        || has_question_order(plain)
+}
+
+/// Returns true if `plain` starts with a question word, and has its verb before its subject. "How long is the list"
+/// asks, whereas "how long the list is" answers.
+fn has_question_order(plain: &str) -> bool {
+    let is_in = |list: &str, word: &str| list.split(',').any(|it| it == word);
+    let words: Vec<&str> = plain.split_whitespace().collect();
+    // The last word can't be a verb before its subject.
+    let [first, middle @ .., _] = words.as_slice() else { return false };
+
+    // Only these words form longer phrases, such as "how many times". "When x is zero" is an answer.
+    let reach = if is_in("how,what,which", first) { middle.len() } else { 1 };
+    let mut before_subject = middle.iter().take(reach).take_while(|word| !is_in(SUBJECT_STARTS, word));
+    is_in(QUESTION_WORDS, first) && before_subject.any(|word| is_in(AUXILIARIES, word))
+}
 
 /// Returns true if `typed` has one of the comma-separated phrases.
 fn has_phrase(typed: &str, phrases: &str) -> bool {
@@ -85,10 +118,11 @@ impl Quiz {
                 .find(|(_, option)| is_typed(option))
                 .map(|(at, _)| v1::Answer { chosen: vec![at], text: String::new() })
         };
-        let is_message = typed.ends_with(['?', '？', '؟'])
+        let is_message = is_question(typed)
             || has_phrase(typed, HELP)
             || has_phrase(typed, REQUESTS)
-            || (question.kind() == ItemKind::Numeric && !typed.contains(char::is_numeric));
+            || (question.kind() == ItemKind::Numeric
+                && (!typed.contains(char::is_numeric) || has_phrase(typed, QUESTION_WORDS)));
         let Some(answer) = parse_answer(question.kind(), typed).ok().filter(|_| !is_message).or_else(by_text) else {
             self.open = None;
             return false;
@@ -107,5 +141,27 @@ impl Quiz {
         let lines: Vec<&str> = lines.iter().map(|line| line.trim()).collect();
         self.notes.push((self.after_message, format!("`{typed}` is {}", lines.join("  \n"))));
         Some(answered.topics)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn word_order_tells_questions_from_answers() {
+        for (question, answer) in [
+            ("how many times does it run", "how many times it runs"),
+            ("How long is the list", "How long the list is"),
+            ("what does len do", "what len does"),
+            ("what's a docstring", "what the function is for"),
+            ("which loop should I use", "which branch runs"),
+            ("when is it due", "when x is zero"),
+            ("why isn't it 3", "why the result is right"),
+            ("how many?", "how many"),
+        ] {
+            assert!(is_question(question), "{question}");
+            assert!(!is_question(answer), "{answer}");
+        }
     }
 }

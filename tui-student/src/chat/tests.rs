@@ -62,7 +62,7 @@ fn answered_with(ctx: RenderContext, extras: v1::AnswerDone) -> Harness<Student>
     let asking = harness.take(is_ask_tutor).expect("the tutor is asked");
     let done = v1::AnswerDone {
         message: 2,
-        body: "Ten metres need a post at *both* ends.\n\n*Sources: Notes, page 2.*".into(),
+        body: "`Ten` metres need a post at *both* ends.\n\n*Sources: Notes, page 2.*".into(),
         topic: practice::tests::topics().into_iter().find(|it| it.topic == "loops"),
         ..extras
     };
@@ -82,7 +82,8 @@ fn chat_matches_snapshot() {
 #[test]
 fn hidden_chat_continues_its_thread() {
     let mut harness = answered(dark(), None);
-    harness.assert_shows("68 % developing");
+    harness.assert_shows("68% developing");
+    harness.assert_shows("Ten metres");
     harness.keys("esc");
     harness.assert_hides("Ten metres");
     harness.keys("ctrl-g");
@@ -116,7 +117,14 @@ fn practice_question_is_answered_in_chat() {
 
 #[test]
 fn message_to_tutor_is_not_graded_as_answer() {
-    let cases = [("I'm lost", Some("I'm lost\n\nName a loop.")), ("quiz me", Some("quiz me")), ("lost update", None)];
+    let cases = [
+        ("I'm lost", Some("I'm lost\n\nName a loop.")),
+        ("quiz me", Some("quiz me")),
+        ("wait, what is a loop", Some("wait, what is a loop")),
+        ("do while", None),
+        ("how often it repeats", None),
+        ("lost update", None),
+    ];
     for (typed, expected) in cases {
         let mut harness = answered(dark(), Some(v1::PractiseRequest::default()));
         let question =
@@ -137,6 +145,9 @@ fn message_to_tutor_is_not_graded_as_answer() {
 fn student_can_ask_for_person() {
     let mut harness = answered(dark(), None);
     harness.keys("ctrl-t");
+    assert!(harness.effects().find_map(change).is_none());
+
+    harness.keys("y");
     assert!(matches!(harness.effects().find_map(change), Some(Change::HandOver(_))));
 }
 

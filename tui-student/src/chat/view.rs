@@ -35,7 +35,7 @@ pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'
         .map(|line| text::wrap(line, area.width.saturating_sub(3).into()).len().max(1))
         .sum();
     let input_rows = u16::try_from(typed_rows).unwrap_or(u16::MAX).min(MAX_INPUT_ROWS);
-    let keys = key_hints(chat, model, area.width, ctx);
+    let keys = key_hints(chat, model, area.width, canvas);
     let [header, body, hints, status, input] = Layout::vertical([
         Constraint::Length(level.is_some().into()),
         Constraint::Fill(1),
@@ -58,20 +58,23 @@ pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'
 }
 
 /// Returns the keys that respond to the last answer. They stay in view while a long answer scrolls.
-fn key_hints(chat: &Chat, model: &Model, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+fn key_hints(chat: &Chat, model: &Model, width: u16, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
+    let ctx = canvas.ctx;
+    let key = |action: &Action| canvas.key_in_text(chat.scope(), action);
+
     let mut actions = vec![CHAT_SIMPLER, CHAT_DEEPER, CHAT_HINT, CHAT_QUIZ, CHAT_CODE];
     let mut answers = chat.dialogue.iter().flat_map(Dialogue::messages).filter_map(|message| message.tutor.as_ref());
     if answers.all(|answer| answer.model.is_empty()) {
         actions.push(CHAT_SETUP);
     }
-    actions.retain(|action| chat.disabled(action, model).is_none());
+    actions.retain(|action| chat.disabled(action, model).is_none() && !key(action).is_empty());
     if actions.is_empty() {
         return Vec::new();
     }
 
     let hint = |action: &Action| {
         Line::from(vec![
-            Span::styled(action.keys[0], ctx.theme.key),
+            Span::styled(key(action), ctx.theme.key),
             Span::styled(format!(" {}", action.label), ctx.theme.dim),
         ])
     };
@@ -94,7 +97,7 @@ fn level_line(topic: &v1::TopicMastery, ctx: &RenderContext) -> Line<'static> {
     let mut spans = vec![Span::styled(format!("{}: ", text::clean(&topic.topic)), ctx.theme.title)];
     if let Some(percent) = topic.percent {
         spans.extend(ctx.meter(percent.into(), 100, METER_WIDTH, ctx.theme.accent));
-        spans.push(Span::raw(format!(" {percent} % {}", level(topic))));
+        spans.push(Span::raw(format!(" {percent}% {}", level(topic))));
     } else {
         spans.push(Span::styled("practise to see your level", ctx.theme.dim));
     }
@@ -105,12 +108,12 @@ fn level_line(topic: &v1::TopicMastery, ctx: &RenderContext) -> Line<'static> {
 fn status_text(chat: &Chat) -> String {
     if let Some(question) = chat.dialogue.as_ref().and_then(|it| it.quiz.open.as_ref()?.question.as_ref()) {
         let form = match question.kind() {
-            ItemKind::Choices => "Type all right numbers",
-            ItemKind::Ordering => "Type the numbers in order",
+            ItemKind::Choices => "Type all correct numbers",
+            ItemKind::Ordering => "Type numbers in order",
             _ if question.options.is_empty() => "Type your answer",
             _ => "Type its number",
         };
-        return format!("{form}, or ask with ?");
+        return format!("{form}, or a question");
     }
     let subject = &chat.subject;
     let assignment = chat.continued().map_or(&subject.assignment, |it| &it.thread.assignment_slug);

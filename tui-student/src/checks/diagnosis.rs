@@ -115,7 +115,7 @@ impl Screen<Student> for DiagnosisScreen {
         let Some(area) = placeholders::draw_load_state(self.files.remote(), "your files", area, canvas) else { return };
         let mut lines = markdown::message(&self.diagnosis, area.width, canvas.ctx);
         lines.push(Line::default());
-        lines.extend(text::wrapped("Rules found this. Nothing was sent.", area.width, canvas.ctx.theme.dim));
+        lines.extend(text::wrapped("Diagnosed without the tutor. Nothing was sent.", area.width, canvas.ctx.theme.dim));
         self.scroll.view(lines.len(), |at| lines[at].clone(), area, canvas);
     }
 }

@@ -88,7 +88,7 @@ async fn run_remotely(remote: &RemoteRun, tested: &Tested<'_>, session: &Session
     let files = text::count(tested.sources.len(), "file", "files");
     note(&format!("Sending {files} to the server for testing.\n{}", remote_tests::PRIVACY), session);
     let line = Spinner::new(session.is_json());
-    let on_wait = |found: &v1::Check| line.set_message(&format!("Automatic tests: {}", check::status_text(found)));
+    let on_wait = |found: &v1::Check| line.set_message(&format!("Autograder: {}", check::status_text(found)));
     let finished = tokio::select! {
         finished = remote.finish(session, on_wait) => finished,
         Ok(()) = tokio::signal::ctrl_c() => {
@@ -111,8 +111,7 @@ async fn show(found: &v1::Check, quota: Value, closing: &str, tested: &Tested<'_
     if !quota.is_null() {
         value["remote"] = quota;
     }
-    session
-        .show(value, || format!("Automatic tests: {}\n{}", check::status_text(found), check::describe(found, false)))?;
+    session.show(value, || format!("Autograder: {}\n{}", check::status_text(found), check::describe(found, false)))?;
     note(closing, session);
     let report = found.report.as_ref().ok_or_else(not_run)?;
     last_run::save(tested.assignment, found, &tested.sources, session).await;
@@ -132,7 +131,7 @@ async fn show(found: &v1::Check, quota: Value, closing: &str, tested: &Tested<'_
 }
 
 fn not_run() -> Error {
-    Error::environment("the public tests could not be run. This says nothing about your work")
+    Error::environment("the public tests could not be run. This doesn't mean that your work is wrong")
 }
 
 fn note(message: &str, session: &Session) {

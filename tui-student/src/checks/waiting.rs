@@ -30,7 +30,7 @@ pub async fn wait_for_result(submission: &v1::Submission, session: &Session) {
         if !check::is_pending(&found) || began.elapsed() > RESULT_TIMEOUT {
             break Some(found);
         }
-        line.set_message(&format!("Automatic tests: {}", check::status_text(&found)));
+        line.set_message(&format!("Autograder: {}", check::status_text(&found)));
         tokio::time::sleep(POLL_INTERVAL).await;
     };
     line.finish();
@@ -42,11 +42,11 @@ pub async fn wait_for_result(submission: &v1::Submission, session: &Session) {
 fn format_result(assignment_ref: &AssignmentRef, found: &v1::Check) -> String {
     let status = check::status_text(found);
     if check::is_pending(found) {
-        return format!("\nAutomatic tests: {status}. To see the result later: test show {assignment_ref}");
+        return format!("\nAutograder: {status}. To see the result later: test show {assignment_ref}");
     }
     let advice =
         if has_failed_test(found) { format!("To find the cause: test why {assignment_ref}") } else { String::new() };
-    format!("\nAutomatic tests: {status}\n{}\n{advice}", check::describe(found, false)).trim_end().to_owned()
+    format!("\nAutograder: {status}\n{}\n{advice}", check::describe(found, false)).trim_end().to_owned()
 }
 
 #[cfg(test)]
@@ -58,6 +58,6 @@ mod tests {
         let assignment_ref = AssignmentRef::new("cs101", "hw1");
         let waiting = v1::Check { state: v1::CheckState::Waiting.into(), before: 2, ..Default::default() };
         let message = format_result(&assignment_ref, &waiting);
-        assert!(message.contains("2 before it") && message.ends_with("test show cs101/hw1"), "{message}");
+        assert!(message.contains("2 ahead") && message.ends_with("test show cs101/hw1"), "{message}");
     }
 }

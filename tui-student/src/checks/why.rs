@@ -23,7 +23,9 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let subject =
         if files_of_run.is_some() { "your last `test run`".into() } else { format!("attempt {}", found.attempt) };
     let Some(report) = &found.report else {
-        return Err(Error::usage(format!("attempt {} has no result: {}", found.attempt, check::status_text(&found))));
+        let errors = text::clean_body(&found.compiler_errors);
+        let message = format!("attempt {} has no result: {}\n{errors}", found.attempt, check::status_text(&found));
+        return Err(Error::usage(message.trim_end()));
     };
     let failed: Vec<&v1::TestResult> = report.tests.iter().filter(|test| !test.passed).collect();
     let Some(test) = choose(report, args.test.as_deref())? else {
@@ -75,7 +77,7 @@ async fn find_result(args: &WhyArgs, session: &Session) -> Result<(v1::Check, Op
             Err(Error::usage(format!("you have no tested attempt {} at {assignment}", args.attempt)))
         }
         (None, None) => Err(Error::usage(format!(
-            "you have no test result for {assignment}. If it has automatic tests, use `test run` or submit first"
+            "you have no test result for {assignment}. If it has tests, use `test run` or submit first"
         ))),
     }
 }

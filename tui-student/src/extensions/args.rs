@@ -17,7 +17,7 @@ pub enum ExtendCommand {
         #[arg(long, default_value = "")]
         reason: String,
     },
-    /// Withdraw a request that isn't decided yet.
+    /// Withdraw a pending request.
     Withdraw {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

@@ -60,7 +60,7 @@ fn student_can_request_extension_only_before_due_date() {
     harness.keys("m");
     harness.type_text("2");
     harness.keys("ctrl-s");
-    harness.assert_shows("is not a length of time");
+    harness.assert_shows("is not a duration");
     harness.type_text("d");
     harness.assert_shows("until ");
     harness.keys("tab");

@@ -1,6 +1,7 @@
 //! The `grade list`, `explain`, `what-if`, `show` and `fetch` subcommands.
 
 use lectern_client::{Code, Reason};
+use lectern_features::coursework::assignment::unsubmitted_status;
 use lectern_features::coursework::{source, transfer};
 use lectern_features::deadlines::late_rule;
 use lectern_features::grading::course_grade::{current_grade, final_grade};
@@ -13,7 +14,7 @@ use lectern_text::{self as text, format};
 use serde_json::json;
 
 use super::args::{GradeCommand, WhatIfScoreArg};
-use super::fetch_all;
+use super::{WorkStates, fetch_all, fetch_unsubmitted};
 use crate::grades::CourseGrade;
 
 pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
@@ -35,6 +36,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
 
 async fn list(course: &CourseArg, session: &Session) -> Result<()> {
     let (grades, last_page) = fetch_all(course, session).await?;
+    let work = work_states(course, &grades, session).await?;
     let policy = last_page.policy.clone().unwrap_or_default();
     let value = json!({
         "grades": grades.iter().map(json::my_grade).collect::<Vec<_>>(),
@@ -46,8 +48,9 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
         "allowances": late_rule::balances_json(&last_page.allowances),
     });
     session.show(value, || {
-        let rows =
-            grades.iter().map(|row| vec![row.assignment_slug.clone(), row.title.clone(), score(row), status(row)]);
+        let rows = grades
+            .iter()
+            .map(|row| vec![row.assignment_slug.clone(), row.title.clone(), score(row), status(row, &work)]);
         let mut lines =
             vec![text::table(&["assignment", "title", "score", "state"], rows, "This course has no assignments yet.")];
         lines.extend(group_lines(&last_page.groups, &last_page.group_totals));
@@ -58,6 +61,11 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
         lines.extend(last_page.total.iter().flat_map(course_grade::caveats));
         lines.join("\n")
     })
+}
+
+/// Fetches what [`status`] needs to know about unsubmitted work. JSON output doesn't use it.
+async fn work_states(course: &str, rows: &[v1::MyGrade], session: &Session) -> Result<WorkStates> {
+    if session.is_json() { Ok(WorkStates::new()) } else { fetch_unsubmitted(course, rows, session).await }
 }
 
 /// Formats a line for each assignment group, with the points that count and the group's weight.
@@ -138,7 +146,9 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     let explanation = if row.grade.is_some() { explanation::try_fetch(assignment, "", session).await } else { None };
     value["explanation"] = explanation.as_ref().map(explanation::to_json).into();
     let comments = if session.is_json() { Vec::new() } else { source::quoted_comments(&comments, session).await };
-    session.show(value, || [vec![describe(&row, explanation.as_ref(), assignment)], comments].concat().join("\n"))
+    let work = work_states(&assignment.course, std::slice::from_ref(&row), session).await?;
+    session
+        .show(value, || [vec![describe(&row, &work, explanation.as_ref(), assignment)], comments].concat().join("\n"))
 }
 
 /// Fetches the graded attempt, which includes the grader's line comments.
@@ -153,9 +163,14 @@ async fn fetch_attempt(assignment: &AssignmentRef, attempt: u32, session: &Sessi
 }
 
 /// Formats a grade with its deductions, rubric scores and feedback.
-fn describe(row: &v1::MyGrade, explanation: Option<&v1::ScoreExplanation>, assignment: &AssignmentRef) -> String {
+fn describe(
+    row: &v1::MyGrade,
+    work: &WorkStates,
+    explanation: Option<&v1::ScoreExplanation>,
+    assignment: &AssignmentRef,
+) -> String {
     let grade = row.grade.clone().unwrap_or_default();
-    let mut lines = vec![format!("{}: {} ({})", text::clean(&row.title), score(row), status(row))];
+    let mut lines = vec![format!("{}: {} ({})", text::clean(&row.title), score(row), status(row, work))];
     lines.extend(explanation::of_grade(&grade, explanation));
     lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
     if !grade.feedback.is_empty() {
@@ -181,17 +196,20 @@ fn score(row: &v1::MyGrade) -> String {
     format!("{got} / {}", text::points(row.points_possible))
 }
 
-fn status(row: &v1::MyGrade) -> String {
+fn status(row: &v1::MyGrade, work: &WorkStates) -> String {
     match (&row.grade, row.missing, row.late, row.state()) {
         _ if row.excused => "excused".into(),
         (Some(_), ..) if row.dropped => "graded, dropped".into(),
         (Some(grade), ..) if !grade.grade_matches_current_submission => "graded (an earlier attempt)".into(),
         (Some(_), ..) => "graded".into(),
-        (None, ..) if row.late_work_waits => "late work sent, not decided".into(),
+        (None, ..) if row.late_work_waits => "late-work request pending".into(),
         (None, true, ..) => "missing".into(),
         (None, _, true, _) => "submitted late".into(),
         (None, _, _, v1::WorkflowState::Submitted | v1::WorkflowState::Graded) => "submitted".into(),
-        (None, ..) => "not submitted".into(),
+        (None, ..) => {
+            let mine = work.get(&row.assignment_slug).copied().unwrap_or_default();
+            unsubmitted_status(&mine, text::now_ms()).into()
+        }
     }
 }
 
@@ -202,6 +220,15 @@ mod tests {
     use super::*;
 
     #[test]
+    fn status_says_if_work_is_not_open_yet() {
+        let row = v1::MyGrade { assignment_slug: "hw3".into(), ..Default::default() };
+        for (opens_at_ms, expected) in [(i64::MAX, "not open yet"), (0, "not submitted")] {
+            let mine = v1::MySubmissionState { unlock_at_ms: Some(opens_at_ms), ..Default::default() };
+            assert_eq!(status(&row, &WorkStates::from([("hw3".into(), mine)])), expected);
+        }
+    }
+
+    #[test]
     fn total_line_shows_letter_grades() {
         let total = v1::CourseTotal {
             current: Some(9_500),
@@ -210,7 +237,7 @@ mod tests {
             final_level: "F".into(),
             ..Default::default()
         };
-        let expected = "Current grade: 95 % (A). Final grade: 47.5 % (F) if everything else gets 0.";
+        let expected = "Current grade: 95% (A). Final grade: 47.5% (F) if everything else gets 0.";
         assert_eq!(total_line(&total), expected);
     }
 
@@ -232,8 +259,8 @@ mod tests {
         };
         let assignment = AssignmentRef { course: "cs101".into(), assignment: "hw2".into() };
         assert_eq!(
-            describe(&row, None, &assignment),
-            "Sorting: 7 / 10 (graded)\n9 given, 2 deducted for lateness\nWell argued."
+            describe(&row, &WorkStates::new(), None, &assignment),
+            "Sorting: 7 / 10 (graded)\nRaw score 9, late penalty 2\nWell argued."
         );
     }
 }

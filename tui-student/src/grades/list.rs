@@ -27,10 +27,18 @@ use crate::grades::screen::GradeScreen;
 use crate::grades::{Grades, MyGrades};
 use crate::ui::labels;
 
+/// A row of the grades table.
+#[derive(Clone, Debug, PartialEq)]
+struct Row {
+    mine: v1::MyGrade,
+    /// The state of the work, if it is unsubmitted.
+    work: Option<v1::MySubmissionState>,
+}
+
 /// Lists the student's grades in a course, and lets them try what-if scores.
 pub struct GradesTab {
     course: String,
-    list: LiveTable<MyGrades, v1::MyGrade>,
+    list: LiveTable<MyGrades, Row>,
     /// The what-if scores, by assignment slug. `None` means that the assignment has no score.
     what_if_scores: BTreeMap<String, Option<i64>>,
     /// The assignment slug and the input field, while the user is typing a what-if score.
@@ -40,7 +48,6 @@ pub struct GradesTab {
 impl GradesTab {
     /// Creates the tab for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        let rows = |grades: &Grades| grades.rows.clone();
         let list = LiveTable::with_rows(MyGrades::of(course), table(), "your grades", rows);
         Self { course: course.into(), list, what_if_scores: BTreeMap::new(), score_input: None }
     }
@@ -51,13 +58,13 @@ impl GradesTab {
 
     fn open(&self, cx: &mut Cx<'_, Student>) {
         if let Some(row) = self.list.selected() {
-            cx.push(GradeScreen::new(AssignmentRef::new(&self.course, &row.assignment_slug)));
+            cx.push(GradeScreen::new(AssignmentRef::new(&self.course, &row.mine.assignment_slug)));
         }
     }
 
     fn open_score_input(&mut self) {
         let Some(row) = self.list.selected() else { return };
-        self.score_input = Some((row.assignment_slug.clone(), LineInput::default()));
+        self.score_input = Some((row.mine.assignment_slug.clone(), LineInput::default()));
     }
 
     /// Applies the typed what-if score. Empty input means no score.
@@ -214,7 +221,7 @@ impl Screen<Student> for GradesTab {
     }
 }
 
-/// Formats the total of an assignment group, such as `Homework (weight 40 %) 17.5 / 20` and `87.5 %`.
+/// Formats the total of an assignment group, such as `Homework (weight 40%) 17.5 / 20` and `87.5%`.
 fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &RenderContext) -> Vec<Line<'static>> {
     let (theme, settings) = (ctx.theme, group.settings.clone().unwrap_or_default());
     let weight = match settings.weight {
@@ -231,7 +238,7 @@ fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &Render
     vec![Line::from(vec![name, score]), Line::styled(format::percent(percent), theme.dim)]
 }
 
-/// Formats the course total, such as `Current grade 87.5 % (B+)` and `Final grade 43 % (F) with missing work as 0`.
+/// Formats the course total, such as `Current grade 87.5% (B+)` and `Final grade 43% (F) with missing work as 0`.
 ///
 /// The final grade counts future work as 0 too, so it is left out until the course has ended.
 fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
@@ -257,29 +264,36 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: 
     [current_line].into_iter().chain(final_line).collect()
 }
 
-fn table() -> Table<v1::MyGrade> {
-    let score = |row: &v1::MyGrade, ctx: &RenderContext| {
-        if let Some(grade) = &row.grade {
-            return Line::raw(labels::format_score(grade.score, row.points_possible));
+fn rows(grades: &Grades) -> Vec<Row> {
+    let row =
+        |mine: &v1::MyGrade| Row { mine: mine.clone(), work: grades.unsubmitted.get(&mine.assignment_slug).copied() };
+    grades.rows.iter().map(row).collect()
+}
+
+fn table() -> Table<Row> {
+    let score = |row: &Row, ctx: &RenderContext| {
+        if let Some(grade) = &row.mine.grade {
+            return Line::raw(labels::format_score(grade.score, row.mine.points_possible));
         }
-        let label = format!("{} / {}", ctx.glyphs.dash, text::points(row.points_possible));
+        let label = format!("{} / {}", ctx.glyphs.dash, text::points(row.mine.points_possible));
         Line::styled(label, ctx.theme.dim)
     };
-    let bar = |row: &v1::MyGrade, ctx: &RenderContext| {
-        let Some(grade) = row.grade.as_ref().filter(|_| row.points_possible > 0 && !ctx.plain) else {
+    let bar = |row: &Row, ctx: &RenderContext| {
+        let Some(grade) = row.mine.grade.as_ref().filter(|_| row.mine.points_possible > 0 && !ctx.plain) else {
             return Line::default();
         };
-        let style = labels::score_style(grade.score, row.points_possible, None, ctx);
-        Line::from(ctx.meter(grade.score, row.points_possible, 10, style).to_vec())
+        let style = labels::score_style(grade.score, row.mine.points_possible, None, ctx);
+        Line::from(ctx.meter(grade.score, row.mine.points_possible, 10, style).to_vec())
     };
     let columns = vec![
-        Column::new("title", Width::Fill(1), |row: &v1::MyGrade, _| Line::raw(row.title.clone())).min_width(24),
-        Column::new("name", Width::Fixed(10), |row: &v1::MyGrade, _| Line::raw(row.assignment_slug.clone()))
-            .drop_order(2),
+        Column::new("title", Width::Fill(1), |row: &Row, _| Line::raw(row.mine.title.clone())).min_width(24),
+        Column::new("name", Width::Fixed(10), |row: &Row, _| Line::raw(row.mine.assignment_slug.clone())).drop_order(2),
         Column::new("", Width::Fixed(10), bar).drop_order(3),
         Column::new("score", Width::Fixed(11), score).right(),
-        Column::new("state", Width::Fixed(15), |row: &v1::MyGrade, ctx| Line::from(labels::grade_status(row, ctx)))
-            .drop_order(1),
+        Column::new("state", Width::Fixed(15), |row: &Row, ctx| {
+            Line::from(labels::grade_status(&row.mine, row.work.as_ref(), ctx))
+        })
+        .drop_order(1),
     ];
-    Table::new(columns, |row: &v1::MyGrade| row.assignment_slug.clone(), "This course has no assignments yet.")
+    Table::new(columns, |row: &Row| row.mine.assignment_slug.clone(), "This course has no assignments yet.")
 }

@@ -10,6 +10,9 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use std::collections::BTreeMap;
+
+use lectern_features::coursework::assignment;
 use lectern_features::grading::{explanation, what_if};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
@@ -21,11 +24,16 @@ use crate::app::model::AssignmentRef;
 const GRADE_EVENTS: &[EventKind] =
     &[EventKind::Assignment, EventKind::Course, EventKind::Grade, EventKind::Grading, EventKind::Submission];
 
+/// The state of the student's work, by assignment slug.
+pub type WorkStates = BTreeMap<String, v1::MySubmissionState>;
+
 /// The student's grades in a course.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Grades {
     /// One grade per assignment.
     pub rows: Vec<v1::MyGrade>,
+    /// The state of the work that isn't submitted yet.
+    pub unsubmitted: WorkStates,
     /// The what-if scores that were asked for, and their result.
     pub what_if: Option<(what_if::Scores, v1::GradeProjection)>,
     /// The course's assignment groups.
@@ -63,8 +71,10 @@ impl Query for MyGrades {
         let (rows, page) = fetch_with(&self.course, &self.scores, session).await?;
         let what_if =
             (!self.scores.is_empty()).then(|| (self.scores.clone(), what_if::projection(&rows, &page, &self.scores)));
+        let unsubmitted = fetch_unsubmitted(&self.course, &rows, session).await?;
         Ok(Grades {
             rows,
+            unsubmitted,
             what_if,
             groups: page.groups,
             group_totals: page.group_totals,
@@ -86,6 +96,19 @@ impl MyGrades {
 /// Fetches all of the student's grades in a course. Also returns the last page, which holds the totals.
 pub async fn fetch_all(course: &str, session: &Session) -> Result<(Vec<v1::MyGrade>, v1::ListMyGradesResponse)> {
     fetch_with(course, &what_if::Scores::new(), session).await
+}
+
+/// Fetches the state of the unsubmitted work among `rows`, because a grade doesn't say whether its assignment is open.
+async fn fetch_unsubmitted(course: &str, rows: &[v1::MyGrade], session: &Session) -> Result<WorkStates> {
+    let is_settled =
+        |row: &v1::MyGrade| row.grade.is_some() || row.submitted_at_ms.is_some() || row.missing || row.excused;
+    if rows.iter().all(is_settled) {
+        return Ok(WorkStates::new());
+    }
+
+    let assignments = assignment::all(course, session).await?;
+    let states = assignments.into_iter().filter_map(|it| Some((it.slug, it.mine?)));
+    Ok(states.filter(|(_, mine)| mine.submitted_at_ms.is_none()).collect())
 }
 
 async fn fetch_with(

@@ -247,20 +247,21 @@ impl GradeScreen {
         let theme = ctx.theme;
         let mut lines = vec![Line::styled(text::clean(&row.title), theme.title)];
         let Some(grade) = &row.grade else {
-            lines.push(Line::from(vec![labels::grade_status(row, ctx), Span::raw(", no grade yet")]));
+            let work = self.grades.value().and_then(|grades| grades.unsubmitted.get(&row.assignment_slug));
+            lines.push(Line::from(vec![labels::grade_status(row, work, ctx), Span::raw(", no grade yet")]));
             return lines;
         };
         let possible = row.points_possible;
         lines.push(Line::from(vec![
             Span::styled(labels::format_score(grade.score, possible), theme.title),
             Span::raw("  "),
-            labels::grade_status(row, ctx),
+            labels::grade_status(row, None, ctx),
         ]));
         if let Some(sentences) = explanation::of_grade(grade, self.explanation.value().and_then(Option::as_ref)) {
             lines.extend(text::wrapped(&sentences, area.width, Style::default()));
         }
         let grader = match &grade.grader {
-            None if grade.by_checker => Some("graded by the automatic tests".into()),
+            None if grade.by_checker => Some("graded by the autograder".into()),
             grader => grader.as_ref().map(|who| format!("graded by {}", text::clean(&who.name))),
         };
         let attempt = (grade.attempt > 0).then(|| format!("attempt {}", grade.attempt));

@@ -11,12 +11,13 @@ use crate::app::effects::Effect;
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
+use crate::grades::list::GradesTab;
 use crate::grades::{MyGrades, Regrades};
 use crate::submissions::{Attempts, MyAttempts};
 use crate::tests::fixtures::{file, grades, rubric_scores};
 use crate::tests::pictures::{model, snapshot};
 use crate::tests::server::{Call, ServerMode};
-use crate::tests::{NOW_MS, docs};
+use crate::tests::{NOW_MS, docs, open};
 
 fn answer(call: &mut Call<'_>) {
     let comment = |name: &str, line, text: &str| v1::LineComment {
@@ -49,6 +50,24 @@ fn open_feedback(ctx: RenderContext) -> Harness<Student> {
     harness.keys("v");
     harness.serve_with(&mut ServerMode::Ready, answer);
     harness
+}
+
+#[test]
+fn grades_tab_says_if_work_is_not_open_yet() {
+    let mut found = grades();
+    for (slug, opens_at_ms) in [("hw3", NOW_MS - 1), ("hw4", NOW_MS + 60_000)] {
+        let mine = v1::MySubmissionState { unlock_at_ms: Some(opens_at_ms), ..Default::default() };
+        found.rows.push(v1::MyGrade { assignment_slug: slug.into(), title: slug.into(), ..Default::default() });
+        found.unsubmitted.insert(slug.into(), mine);
+    }
+
+    let mut harness = open(GradesTab::new("cs101"));
+    harness.answer_query::<MyGrades>(Ok(found));
+
+    let screen = harness.screen();
+    for (slug, status) in [("hw3", "not started"), ("hw4", "not open yet")] {
+        assert!(screen.lines().any(|line| line.contains(slug) && line.contains(status)), "{screen}");
+    }
 }
 
 #[test]

@@ -2,7 +2,8 @@
 
 use lectern_client::Link;
 use lectern_proto::v1;
-use lectern_tui_kit::testkit::Harness;
+use lectern_tui_kit::demo::DemoApp;
+use lectern_tui_kit::testkit::{Harness, cluster_status};
 
 use crate::app::course_screen::Course;
 use crate::app::effects::{Effect, Message};
@@ -29,6 +30,25 @@ fn open_home(response: &v1::GetHomeResponse) -> Harness<Student> {
 fn line_containing<'a>(screen: &'a str, text: &str) -> &'a str {
     let mut rows = screen.lines().skip_while(|line| !line.contains("To do"));
     rows.find(|line| line.contains(text)).unwrap_or_else(|| panic!("`{text}` is not on:\n{screen}"))
+}
+
+#[test]
+fn demo_opens_the_dashboard_if_there_is_room() {
+    let mut harness = open_home(&home());
+    harness.start_demo(DemoApp::Student);
+    harness.cluster(Some(cluster_status(3, 1, &[])));
+    harness.assert_shows("C dashboard");
+    harness.assert_shows("ctrl-g ask the tutor");
+    harness.assert_shows("K kill the leader");
+    harness.assert_hides("All 3 servers are up.");
+
+    harness.size = (120, 40);
+    harness.assert_shows("All 3 servers are up.");
+    harness.keys("C");
+    harness.assert_hides("All 3 servers are up.");
+
+    harness.keys("K");
+    assert!(harness.take_failover_request(), "the demo's key wins over the one for ssh keys");
 }
 
 #[test]
@@ -135,7 +155,7 @@ fn cached_home_and_drafts_are_available_offline() {
     harness.finish(&known, vec![Message::LastHome(Some(Box::new(home())))]);
     harness.assert_shows("As of Tue 24 Nov 12:00. Loading");
     harness.answer_query::<HomeData>(Err(unreachable()));
-    harness.assert_shows("As of Tue 24 Nov 12:00. The server does not answer.");
+    harness.assert_shows("As of Tue 24 Nov 12:00. Can't reach the server.");
     harness.keys("j enter");
     harness.assert_shows("Press e to write your draft.");
     harness.keys("e");
@@ -165,6 +185,16 @@ fn new_first_item_is_selected_when_fresh_data_arrives() {
     assert!(selected(&harness, "Sorting a list  "), "{}", harness.screen());
     settle(&mut harness);
     assert!(selected(&harness, "Hello, world  "), "{}", harness.screen());
+}
+
+#[test]
+fn enter_shows_the_unread_announcement() {
+    let mut harness = open_home(&home());
+    harness.keys("3 g enter");
+    settle(&mut harness);
+
+    harness.assert_shows("home / No lecture on Friday");
+    harness.assert_shows("The building is closed.");
 }
 
 #[test]

@@ -134,7 +134,7 @@ fn wrong_answer_shows_passage() {
 fn style_key_changes_tutor_style() {
     let mut harness = open(ListScreen::new(Mastery::new("cs101")));
     harness.serve(&mut ServerMode::Ready);
-    harness.assert_shows("hw2 tests 60 %");
+    harness.assert_shows("hw2 tests 60%");
     harness.assert_shows("The tutor's answers follow your level.");
     harness.keys("Y");
     harness.serve(&mut ServerMode::Ready);

@@ -50,7 +50,7 @@ pub enum QuizCommand {
         #[arg(long)]
         base: Option<u64>,
     },
-    /// Submit the attempt.
+    /// Submit the attempt, or finish a timed assignment early.
     Finish {
         /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,

@@ -1,6 +1,7 @@
 //! The `quiz` subcommands, which let a student take a quiz from the command line, one answer per command.
 
 use lectern_client::{Code, Reason};
+use lectern_features::coursework::{assignment, timed};
 use lectern_features::deadlines::late_rule;
 use lectern_features::json;
 use lectern_features::quizzes::{quiz, quiz_json};
@@ -54,8 +55,12 @@ async fn cost_warning(quiz: &AssignmentRef, session: &Session) -> Result<Option<
 
 async fn start(quiz: &AssignmentRef, code: Option<String>, session: &Session) -> Result<()> {
     let access_code = code.as_deref().map(input::text_or_stdin).transpose()?.unwrap_or_default().trim().to_owned();
-    let request =
-        v1::StartQuizAttemptRequest { course: quiz.course.clone(), assignment: quiz.assignment.clone(), access_code };
+    let request = v1::StartQuizAttemptRequest {
+        course: quiz.course.clone(),
+        assignment: quiz.assignment.clone(),
+        access_code,
+        timed_assignment: false,
+    };
     let started = session.call(request).await?;
     let value = json!({
         "attempt": started.attempt, "resumed": started.resumed, "ends_at": json::time(started.ends_at_ms),
@@ -107,7 +112,33 @@ async fn save(quiz: &AssignmentRef, number: u32, typed: &str, base: Option<u64>,
     session.show(value, || format!("Saved your answer to question {number} (revision {}).", saved.revision))
 }
 
+/// Stops the clock of a timed assignment.
+async fn finish_timed(
+    name: &AssignmentRef,
+    found: &v1::Assignment,
+    now_ms: i64,
+    yes: bool,
+    session: &Session,
+) -> Result<()> {
+    if timed::running_clock(found).is_none() {
+        let message = format!("your time for {name} is not running");
+        return Err(Error::refused(Code::FailedPrecondition, Reason::AttemptOver, message));
+    }
+    let warning = timed::finish_warning(found, now_ms);
+    if !yes && !input::confirm_with(&warning, "Finish now?")? {
+        return session.show(json!({ "finished": false }), || "Your time continues.".into());
+    }
+
+    let done = session.call(timed::finish_request(name)).await?.attempt.unwrap_or_default();
+    session.show(quiz_json::attempt(&done), || format!("You have finished {name}."))
+}
+
 async fn finish(quiz: &AssignmentRef, yes: bool, session: &Session) -> Result<()> {
+    let details = assignment::fetch(quiz, session).await?;
+    if let Some(found) = details.assignment.filter(|it| timed::clock(it).is_some()) {
+        return finish_timed(quiz, &found, details.now_ms, yes, session).await;
+    }
+
     let attempt = current_attempt(quiz, session).await?;
     let question = format!(
         "Submit attempt {} at {quiz}? You answered {} of {} questions. You can't change it afterwards.",

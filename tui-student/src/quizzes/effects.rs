@@ -21,6 +21,7 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
                 course: assignment_ref.course,
                 assignment: assignment_ref.assignment,
                 access_code,
+                timed_assignment: false,
             };
             Message::QuizStarted(call_with_key(session, &key, request, reply).await)
         }

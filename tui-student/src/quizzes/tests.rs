@@ -227,7 +227,7 @@ fn unsaved_answer_is_flagged_and_blocks_submit() {
     harness.keys("ctrl-s");
     assert!(harness.screen().contains("still being saved"), "{}", harness.screen());
     harness.advance_time(HOUR_MS);
-    harness.assert_shows("time is over, unless the server was down");
+    harness.assert_shows("time is up, unless the server was down");
 }
 
 /// Reopens an attempt whose first question has two unconfirmed answers stored on disk. Option 2 was being sent when the

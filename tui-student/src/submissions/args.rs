@@ -9,7 +9,7 @@ use lectern_session::args::{AssignmentRef, ForceArg, PagesArg, SaveDirArg};
 /// Subcommands for submissions.
 #[derive(Subcommand, Debug)]
 pub enum SubmissionCommand {
-    /// List your unfinished uploads, and your attempts with their digests.
+    /// List your unfinished uploads, and your attempts with their checksums.
     List {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

@@ -130,7 +130,7 @@ impl Screen<Student> for Attempt {
             OPEN => self.open(cx),
             COPY => {
                 cx.kit(KitWork::Copy(clipboard_text(&self.submission)));
-                cx.toast(Tone::Good, "Copied the attempt, time and digests.");
+                cx.toast(Tone::Good, "Copied the attempt, time and checksums.");
             }
             SAVE_RECEIPT => {
                 let job = Job::query(SaveReceipt(self.assignment_ref.clone(), self.submission.attempt), |path, cx| {
@@ -195,7 +195,7 @@ fn table() -> Table<Item> {
             Line::styled(text::size(bytes), ctx.theme.dim)
         })
         .right(),
-        Column::new("BLAKE3 digest", Width::Fill(3), |part: &Item, _| {
+        Column::new("BLAKE3 checksum", Width::Fill(3), |part: &Item, _| {
             let digest = match part {
                 Item::Text { digest, .. } => digest,
                 Item::File(file) => &file.digest,

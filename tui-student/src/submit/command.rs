@@ -228,7 +228,7 @@ fn collect_piped(
         Content::Folder(folder) => {
             let files = folder::collect_directory(&content_root(&folder)?, &[], &args.folder, session)?;
             let assignment_ref = args.assignment.clone().unwrap_or_default();
-            starter::select_files_to_submit(&assignment_ref, &found, &[], files)?
+            starter::select_files_to_submit(&assignment_ref, &found, &[], files)
         }
     };
     Ok(CollectedFiles { files, directory, unpacked: None })
@@ -269,7 +269,12 @@ fn collect(
         return Ok(CollectedFiles { files, directory: true, unpacked: Some(scratch) });
     }
     let (files, directory) = match started {
-        Some(started) => started.files_to_submit(&args.folder, session)?,
+        Some(mut started) => {
+            if let Some(assignment) = details.and_then(|known| known.assignment.as_ref()) {
+                started.refresh(assignment);
+            }
+            started.files_to_submit(&args.folder, session)?
+        }
         None => folder::collect(&args.paths, &args.folder, session)?,
     };
     Ok(CollectedFiles { files, directory, unpacked: None })

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use lectern_proto::v1;
+use lectern_features::coursework::assignment::accepts_directory;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
@@ -91,8 +91,9 @@ impl Screen<Student> for FilesScreen {
                 Some("The directory is still being read.".into())
             }
             CONFIRM_DIRECTORY => {
-                let settings = model.assignment(&self.assignment_ref)?.settings.as_ref()?;
-                let refuses = !labels::accepts(settings, &[v1::SubmissionType::Directory]);
+                let assignment = model.assignment(&self.assignment_ref)?;
+                let settings = assignment.settings.as_ref()?;
+                let refuses = !accepts_directory(assignment);
                 refuses.then(|| format!("This assignment accepts {}, not a directory.", labels::accepted(settings)))
             }
             MARK if self.picker.is_dir_selected() => Some(match self.disabled(&CONFIRM_DIRECTORY, model) {

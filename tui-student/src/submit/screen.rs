@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use crossterm::event::KeyEvent;
 use lectern_client::Reason;
+use lectern_features::coursework::assignment::accepts_directory;
 use lectern_features::coursework::folder::{Junk, describe_junk, is_junk};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, Scope};
@@ -127,17 +128,16 @@ impl SubmitScreen {
             return Some("Still loading the draft.".into());
         }
         if self.text.is_empty() && self.files().next().is_none() {
-            return Some("Add a text or files first.".into());
+            return Some("Add text or files first.".into());
         }
-        let settings = model.assignment(&self.assignment_ref)?.settings.as_ref()?;
-        let kinds = match (scan.files.is_empty(), scan.directory) {
-            (true, _) => None,
-            (false, true) => Some(("a directory", [v1::SubmissionType::Directory, v1::SubmissionType::Directory])),
-            (false, false) => Some(("files", [v1::SubmissionType::Files, v1::SubmissionType::Files])),
+        let assignment = model.assignment(&self.assignment_ref)?;
+        let settings = assignment.settings.as_ref()?;
+        let (label, is_accepted) = if scan.directory {
+            ("a directory", accepts_directory(assignment))
+        } else {
+            ("files", labels::accepts(settings, &[v1::SubmissionType::Files]))
         };
-        if let Some((label, kinds)) = kinds
-            && !labels::accepts(settings, &kinds)
-        {
+        if !scan.files.is_empty() && !is_accepted {
             return Some(format!("This assignment accepts {}, not {label}.", labels::accepted(settings)));
         }
         if let Some(why) = labels::text_not_accepted_message(settings).filter(|_| !self.text.is_empty()) {
@@ -232,13 +232,13 @@ impl SubmitScreen {
     fn summary(&self) -> String {
         let mut parts = Vec::new();
         if !self.text.is_empty() {
-            parts.push(format!("a text of {}", text::size(self.text.len() as u64)));
+            parts.push(format!("text ({})", text::size(self.text.len() as u64)));
         }
         if let Some(scan) = self.scan.value().filter(|scan| !scan.files.is_empty()) {
             let bytes = text::size(self.files().map(|file| file.size).sum());
             let count = text::count(self.files().count() as u64, "file");
             let kind = if scan.directory { "a directory with " } else { "" };
-            parts.push(format!("{kind}{count} of {bytes}"));
+            parts.push(format!("{kind}{count} ({bytes})"));
         }
         parts.join(" and ")
     }
@@ -472,7 +472,7 @@ fn progress_lines(progress: &Progress, width: u16, canvas: &Canvas<'_>) -> Vec<L
         Progress::Waiting { failure, queued: true } => {
             let why = placeholders::failure_message(failure);
             (
-                format!("NOT submitted. It is queued on this machine, and sent as soon as the server answers ({why})."),
+                format!("NOT submitted. It is queued on this machine, and sent as soon as the server is back ({why})."),
                 theme.warn,
             )
         }
@@ -535,7 +535,7 @@ impl Screen<Student> for SubmitScreen {
             COPY => {
                 if let Stage::Done(SubmitResult::Submission(stored)) = &self.stage {
                     cx.kit(KitWork::Copy(submissions::screen::clipboard_text(&stored.submission)));
-                    cx.toast(Tone::Good, "Copied the attempt, time and digests.");
+                    cx.toast(Tone::Good, "Copied the attempt, time and checksums.");
                 }
             }
             SUBMIT if self.scan.is_loading() => self.submit_after_scan = true,
@@ -599,11 +599,8 @@ impl Screen<Student> for SubmitScreen {
                     Ok(None) if self.text.is_empty() => cx.toast(Tone::Plain, "There is no draft."),
                     Ok(None) => {}
                     Err(failure) => {
-                        let how = if self.text.is_empty() {
-                            "is not submitted"
-                        } else {
-                            "is submitted as this machine has it"
-                        };
+                        let how =
+                            if self.text.is_empty() { "is not submitted" } else { "on this machine will be submitted" };
                         cx.toast(Tone::Bad, format!("The draft {how}: {}", placeholders::failure_message(&failure)));
                     }
                 }

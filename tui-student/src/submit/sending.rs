@@ -171,7 +171,7 @@ async fn unreachable_error(client: &Client) -> Option<Error> {
     }
     match &*link.borrow() {
         Link::Retrying { reason, .. } | Link::Down { reason } => Some(Error::unavailable(Reason::Unreachable, reason)),
-        Link::Connecting | Link::Up { .. } => None,
+        Link::Connecting | Link::Up { .. } | Link::Busy { .. } => None,
     }
 }
 

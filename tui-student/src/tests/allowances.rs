@@ -78,12 +78,12 @@ fn late_penalty_is_shown_before_submitting() {
         late_days_left: Some(2),
         ..Default::default()
     };
-    open_assignment(mine).assert_shows("late: 2 late days left, then 10 % off for each day begun, down to 50 %");
-    start_submit(mine).assert_shows("late: 2 late days left, then 10 % off");
+    open_assignment(mine).assert_shows("late: 2 late days left, then 10% off per day or part of a day, down to 50%");
+    start_submit(mine).assert_shows("late: 2 late days left, then 10% off");
     let on_time = v1::MySubmissionState { attempts_used: 1, submitted_at_ms: Some(NOW_MS - 2 * HOUR_MS), ..mine };
     let prompt = start_submit(on_time);
     prompt.assert_shows("on time and still counts");
-    prompt.assert_hides("10 % off");
+    prompt.assert_hides("10% off");
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn grades_tab_shows_remaining_late_days() {
     harness.serve(&mut ServerMode::Ready);
     harness.keys("5");
     harness.serve(&mut ServerMode::Ready);
-    harness.assert_shows("Late: 2 late days left, then 10 % off");
+    harness.assert_shows("Late: 2 late days left, then 10% off");
 }
 
 #[test]

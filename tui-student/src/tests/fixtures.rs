@@ -333,6 +333,7 @@ pub fn grades() -> Grades {
     let submitted = v1::WorkflowState::Submitted.into();
     Grades {
         what_if: None,
+        unsubmitted: crate::grades::WorkStates::new(),
         rows: vec![
             row("hw0", "A first program", Some(grade)),
             v1::MyGrade { missing: true, ..row("hw1", "Hello, world", None) },

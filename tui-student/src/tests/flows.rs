@@ -86,7 +86,7 @@ fn regrade_request_is_reloaded_if_it_changes_while_loading() {
     harness.change(change_event(v1::EventKind::Thread));
     harness.answer_query::<Regrades>(Ok(Vec::new()));
     settle(&mut harness);
-    harness.assert_shows("Regrade request: open");
+    harness.assert_shows("Regrade request: pending");
 }
 
 #[test]
@@ -187,7 +187,7 @@ fn failed_question_is_restored_with_same_idempotency_key() {
     harness.input(Input::Incoming(Incoming::Message { to: asking.to, request: asking.request, message: kept }));
     harness.keys("esc");
     harness.assert_shows("What to do");
-    harness.assert_shows("Your text is sent as soon as the server answers.");
+    harness.assert_shows("Your text is sent as soon as the server is back.");
     harness.finish(&asking, vec![wrap(discussion::Message::Changed(Err(unreachable())))]);
     harness.keys("a");
     let is_recall =
@@ -315,7 +315,7 @@ fn grades_tab_opens_explanation() {
     }
     settle(&mut harness);
     harness.assert_shows("open    percent(exam) is 0 (at least 40 needed)");
-    harness.assert_shows("85 to 100 % gives A, 40 to 84 % gives B");
+    harness.assert_shows("85 to 100% gives A, 40 to 84% gives B");
     harness.assert_shows("sum(bonus) (7) is capped at 5.");
 }
 
@@ -325,14 +325,14 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
     settle(&mut harness);
     harness.keys("5");
     settle(&mut harness);
-    assert!(harness.screen().contains("Current grade 95 % (A)"), "{}", harness.screen());
+    assert!(harness.screen().contains("Current grade 95% (A)"), "{}", harness.screen());
     harness.keys("j j =");
     harness.type_text("5");
     harness.keys("enter");
     settle(&mut harness);
     let screen = harness.screen();
     // The lowest score is dropped: of 9.5 and 5, that is the 5.
-    assert!(screen.contains("What if hw2 = 5") && screen.contains("Current grade would be 95 % (A)"), "{screen}");
+    assert!(screen.contains("What if hw2 = 5") && screen.contains("Current grade would be 95% (A)"), "{screen}");
     harness.assert_hides("with missing work as 0");
     harness.keys("k =");
     harness.type_text("10x");
@@ -340,10 +340,10 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
     assert!(harness.screen().contains("is not a number of points"), "{}", harness.screen());
     harness.keys("backspace enter");
     settle(&mut harness);
-    assert!(harness.screen().contains("Current grade would be 97.5 % (A)"), "{}", harness.screen());
+    assert!(harness.screen().contains("Current grade would be 97.5% (A)"), "{}", harness.screen());
     assert_eq!(harness.operations().iter().filter(|it| it.is_change()).count(), 0, "nothing is changed");
     harness.keys("x");
-    assert!(harness.screen().contains("Current grade 95 % (A)"), "{}", harness.screen());
+    assert!(harness.screen().contains("Current grade 95% (A)"), "{}", harness.screen());
 }
 
 #[test]
@@ -370,7 +370,7 @@ fn pending_check_is_polled_until_done() {
     let waiting = v1::Check { state: v1::CheckState::Waiting.into(), before: 3, ..Default::default() };
 
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| Some(waiting.clone())));
-    harness.assert_shows("queued, 3 before it");
+    harness.assert_shows("queued, 3 ahead");
     let pause = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("another poll is scheduled");
     harness.finish(&pause, vec![Message::Paused]);
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| Some(check())));

@@ -37,7 +37,7 @@ fn unread_count_matches_panel() {
 fn panels_keep_their_numbers() {
     let mut harness = Harness::new(model(v1::HomeCourse::default(), Vec::new()), Home::default(), NOW_MS);
     harness.keys("3");
-    harness.assert_shows("Nothing is unread.");
+    harness.assert_shows("No unread notifications.");
     harness.keys("4");
     harness.assert_shows("┏ 4 Latest grades");
 }
@@ -78,10 +78,10 @@ fn explanation_leads_with_current_grade_until_term_ends() {
         ..Default::default()
     };
     harness.answer_query::<CourseGrade>(Ok(explanation));
-    harness.assert_shows("Current grade: 86 % (B)");
+    harness.assert_shows("Current grade: 86% (B)");
     for misleading in ["(F)", "17.2", "Needed for D"] {
         harness.assert_hides(misleading);
     }
     harness.advance_time(1);
-    harness.assert_shows("Final grade: 17.2 % (F)");
+    harness.assert_shows("Final grade: 17.2% (F)");
 }

@@ -299,7 +299,7 @@ fn saved(mode: ServerMode, text: &str, base: u64) -> Result<v1::SaveDraftRespons
         return Err(Failure { reason: "WRONG_STATE".into(), ..Failure::local("the course is completed") });
     }
     let saved = v1::DraftRevision { revision: base + 1, text_bytes: text.len() as u64, ..Default::default() };
-    Ok(v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: None })
+    Ok(v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: None, busy: false })
 }
 
 fn shared_messages(mode: ServerMode, effect: &shared::Effect) -> Vec<Message> {

@@ -101,7 +101,7 @@ fn question_to_tutor_is_private_and_opens_a_thread() {
     let made = discussion::ChangeResult::Thread(thread(v1::AskedOf::Tutor));
     harness.finish(&asking, vec![wrap_message(discussion::Message::Changed(Ok(made)))]);
     load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "I do not see it.", None)]);
-    harness.assert_shows("looking in the course");
+    harness.assert_shows("searching the course");
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn streamed_answer_ends_up_in_thread() {
     let piece = v1::AnswerPiece { text: "When its condition is false [1].".into(), unverified: false };
     let done = v1::ask_event::Event::Done(v1::AnswerDone::default());
     harness.finish(&asking, vec![tutor_event(v1::ask_event::Event::Waiting(2))]);
-    harness.assert_shows("2 questions are before yours");
+    harness.assert_shows("2 questions are ahead of yours");
     harness.finish(&asking, vec![tutor_event(v1::ask_event::Event::Piece(piece))]);
     harness.assert_shows("When its condition is false [1].");
     harness.finish(&asking, vec![tutor_event(done)]);

@@ -60,10 +60,10 @@ pub const PREVIOUS_COMMENT: Action =
 pub const COMMENTS: Group = Group { name: "comments", title: "Comments", actions: &[NEXT_COMMENT, PREVIOUS_COMMENT] };
 /// Copies an attempt's number, time and digests to the clipboard.
 pub const COPY: Action =
-    Action::new("copy", &["y"], "copy digests", "Copy attempt, time and digests to the clipboard.").in_bar();
+    Action::new("copy", &["y"], "copy checksums", "Copy attempt, time and checksums to the clipboard.").in_bar();
 /// The screen that shows the text or a file of an attempt.
 pub const ATTEMPT_TEXT_SCOPE: Scope =
     Scope { name: "attempt-text", title: "A submitted text or file", groups: &[&COMMENTS, &READER_MOVES] };
 
 pub const NO_FILES_OVER_SSH: &str =
-    "Files can't be chosen over ssh. Add a key (K at home), then: ssh me@HOST submit ASSIGNMENT < FILE";
+    "Files can't be chosen over ssh. Add a key (K on the home screen), then: ssh me@HOST submit ASSIGNMENT < FILE";

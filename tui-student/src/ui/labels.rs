@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use lectern_features::checks::check;
+use lectern_features::coursework::timed;
 use lectern_features::deadlines::lateness;
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
@@ -18,16 +19,19 @@ pub const KEPT_AS_REQUEST: &str =
 
 /// Explains that work stays in the outbox until the cluster is reachable. This text is shown after the assignment's
 /// name.
-pub const QUEUED: &str = "is queued here, NOT submitted. It is sent when the server answers.";
+pub const QUEUED: &str = "is queued here, NOT submitted. It is sent when the server is back.";
 
 /// The status label of a late-work request that the staff haven't decided yet.
-const LATE_WORK_PENDING: &str = "not decided";
+const LATE_WORK_PENDING: &str = "pending";
 
 /// The status label of a quiz in progress.
-const UNDER_WAY: &str = "under way";
+const IN_PROGRESS: &str = "in progress";
 
 /// Shown instead of the description until an assignment opens.
 pub const DESCRIPTION_HIDDEN: &str = "The description is shown when the assignment opens.";
+
+/// Explains why a timed assignment takes no work yet.
+pub const START_FIRST: &str = "It has a time limit. Start it on the assignment's screen first.";
 
 /// Work due within this many milliseconds counts as due soon.
 pub const SOON_MS: i64 = 24 * 3_600_000;
@@ -51,7 +55,9 @@ pub fn dates(assignment: &v1::Assignment, ctx: &RenderContext) -> Vec<Span<'stat
         }
         None => facts.push(Span::styled("no due date", theme.dim)),
     }
-    if let Some(lock) = mine.lock_at_ms {
+    if let Some(limit) = timed::describe_limit(assignment) {
+        facts.push(Span::styled(limit, theme.info));
+    } else if let Some(lock) = mine.lock_at_ms {
         let label = if lock < ctx.now_ms { "closed" } else { "closes" };
         facts.push(Span::styled(format!("{label} {}", ctx.time(lock)), theme.dim));
     }
@@ -93,6 +99,9 @@ pub fn score_style(score: i64, possible: i64, tests: Option<v1::TestSummary>, ct
 /// Returns the reason why an assignment can't have a working folder, if there is one.
 pub fn no_folder_message(assignment: &v1::Assignment) -> Option<String> {
     let settings = assignment.settings.as_ref()?;
+    if timed::awaits_start(assignment) {
+        return Some(START_FIRST.into());
+    }
     if assignment.content_hidden {
         return Some("The assignment is not open yet.".into());
     }
@@ -123,7 +132,7 @@ pub fn due_style(due_at_ms: Option<i64>, done: bool, ctx: &RenderContext) -> Sty
 pub fn due_item_status(item: &v1::DueItem, ctx: &RenderContext) -> Span<'static> {
     let theme = ctx.theme;
     match item {
-        v1::DueItem { under_way: true, .. } => Span::styled(UNDER_WAY, theme.warn),
+        v1::DueItem { under_way: true, .. } => Span::styled(IN_PROGRESS, theme.warn),
         v1::DueItem { score: Some(score), .. } => {
             let style = score_style(*score, item.points_possible, item.tests, ctx);
             Span::styled(format!("graded {}", format_score(*score, item.points_possible)), style)
@@ -149,9 +158,8 @@ pub fn assignment_status(assignment: &v1::Assignment, ctx: &RenderContext) -> Sp
         return Span::styled("excused", theme.info);
     }
     if mine.under_way {
-        return Span::styled(UNDER_WAY, theme.warn);
+        return Span::styled(IN_PROGRESS, theme.warn);
     }
-    let opens_later = mine.unlock_at_ms.is_some_and(|at| at > ctx.now_ms);
     if let Some(score) = mine.score {
         let possible = assignment.settings.as_ref().map_or(0, |settings| settings.points_possible);
         return Span::styled(format_score(score, possible), score_style(score, possible, mine.tests, ctx));
@@ -166,9 +174,18 @@ pub fn assignment_status(assignment: &v1::Assignment, ctx: &RenderContext) -> Sp
         v1::MySubmissionState { submitted_at_ms: Some(_), .. } => Span::styled("submitted", theme.good),
         v1::MySubmissionState { late_work_waits: true, .. } => Span::styled(LATE_WORK_PENDING, theme.info),
         v1::MySubmissionState { missing: true, .. } => Span::styled("missing", theme.bad),
+        _ => unsubmitted_status(mine, ctx),
+    }
+}
+
+/// Returns the status label of work that is neither submitted nor missing.
+fn unsubmitted_status(mine: &v1::MySubmissionState, ctx: &RenderContext) -> Span<'static> {
+    let theme = ctx.theme;
+    match mine {
+        v1::MySubmissionState { under_way: true, .. } => Span::styled(IN_PROGRESS, theme.warn),
         v1::MySubmissionState { uploading: true, .. } => Span::styled("uploading", theme.info),
         v1::MySubmissionState { has_draft: true, .. } => Span::styled("draft saved", theme.info),
-        _ if opens_later => Span::styled("not open yet", theme.dim),
+        _ if mine.unlock_at_ms.is_some_and(|at| at > ctx.now_ms) => Span::styled("not open yet", theme.dim),
         _ => Span::styled("not started", theme.dim),
     }
 }
@@ -194,8 +211,8 @@ pub fn format_score(score: i64, possible: i64) -> String {
     format!("{} / {}", text::points(score), text::points(possible))
 }
 
-/// Returns the status label of a row in the grades table.
-pub fn grade_status(row: &v1::MyGrade, ctx: &RenderContext) -> Span<'static> {
+/// Returns the status label of a row in the grades table. `work` is the state of the row's work, if it is unsubmitted.
+pub fn grade_status(row: &v1::MyGrade, work: Option<&v1::MySubmissionState>, ctx: &RenderContext) -> Span<'static> {
     let theme = ctx.theme;
     match (&row.grade, row.missing, row.late, row.state()) {
         _ if row.excused => Span::styled("excused", theme.info),
@@ -208,7 +225,7 @@ pub fn grade_status(row: &v1::MyGrade, ctx: &RenderContext) -> Span<'static> {
         (None, true, ..) => Span::styled("missing", theme.bad),
         (None, _, true, _) => Span::styled("submitted late", theme.warn),
         (None, _, _, v1::WorkflowState::Submitted | v1::WorkflowState::Graded) => Span::styled("submitted", theme.info),
-        (None, ..) => Span::styled("not submitted", theme.dim),
+        (None, ..) => work.map_or_else(|| Span::styled("not submitted", theme.dim), |it| unsubmitted_status(it, ctx)),
     }
 }
 
@@ -300,9 +317,9 @@ mod tests {
     fn quiz_in_progress_shows_its_status_instead_of_earlier_score() {
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let retake = v1::DueItem { under_way: true, submitted: true, score: Some(POINT), ..v1::DueItem::default() };
-        assert_eq!(due_item_status(&retake, &ctx).content, "under way");
+        assert_eq!(due_item_status(&retake, &ctx).content, "in progress");
         let mine = v1::MySubmissionState { under_way: true, score: Some(POINT), ..Default::default() };
         let assignment = v1::Assignment { mine: Some(mine), ..v1::Assignment::default() };
-        assert_eq!(assignment_status(&assignment, &ctx).content, "under way");
+        assert_eq!(assignment_status(&assignment, &ctx).content, "in progress");
     }
 }

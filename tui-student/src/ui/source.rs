@@ -15,6 +15,7 @@ use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen};
 use lectern_tui_kit::theme::Theme;
+use lectern_tui_kit::widgets::markdown::without_backticks;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{code, placeholders, text};
 use ratatui::layout::Rect;
@@ -219,7 +220,7 @@ fn coloured<'t>(line: &'t str, tokens: &[code::Token], theme: &Theme) -> Vec<Spa
 
 fn add_comment(rows: &mut Rows, comment: &v1::LineComment, prefix: &str, indent: usize, ctx: &RenderContext) {
     let author = comment.author.as_ref().map(|author| format!(" ({})", author.name)).unwrap_or_default();
-    let body = text::clean_body(&format!("{prefix}{}{author}", comment.text.trim_end()));
+    let body = text::clean_body(&format!("{prefix}{}{author}", without_backticks(comment.text.trim_end())));
     let mut mark = if ctx.plain { "^" } else { "╰" };
     rows.comments.push(rows.lines.len());
     for row in text::wrap(&body, usize::from(rows.key.0).saturating_sub(indent + 2).max(1)) {

@@ -16,4 +16,10 @@ pub struct StartArgs {
     /// The option to replace existing files.
     #[command(flatten)]
     pub force: ForceArg,
+    /// The access code of a timed assignment; `-` for standard input.
+    #[arg(long)]
+    pub code: Option<String>,
+    /// Start your time without asking.
+    #[arg(long)]
+    pub yes: bool,
 }

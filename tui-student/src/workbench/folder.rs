@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
 
-use lectern_client::{LocalFile, walk_directory};
+use lectern_client::{LocalFile, declare, walk_directory};
 use lectern_features::checks::public_tests;
 use lectern_features::checks::public_tests::Run;
 use lectern_features::checks::remote_tests::RemoteRun;
@@ -38,23 +38,34 @@ pub struct WorkFile {
     pub modified: SystemTime,
 }
 
-/// Creates a working folder in the current directory. Downloads the files of the student's latest attempt into it, plus
-/// any starter files that the attempt lacks. No existing file is replaced.
+/// Creates a working folder in the current directory.
 pub async fn start(assignment_ref: &AssignmentRef, session: &Session) -> Result<PathBuf> {
     let details = assignment::get(assignment_ref, session).await?;
     let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
     let path = here.join(transfer::local_name(&details.slug));
+    fill(&path, assignment_ref, &details, session).await?;
+    Ok(path)
+}
+
+/// Downloads the files of the student's latest attempt into a working folder, plus any starter files that the attempt
+/// lacks. No existing file is replaced.
+pub async fn fill(
+    path: &Path,
+    assignment_ref: &AssignmentRef,
+    details: &v1::Assignment,
+    session: &Session,
+) -> Result<starter::StarterDownloads> {
     let submitted = submission::latest(assignment_ref, session).await?.map(|latest| latest.files).unwrap_or_default();
     let is_new = |file: &v1::FileRef| !path.join(transfer::local_name(&file.name)).exists();
     let submitted: Vec<v1::FileRef> = submitted.into_iter().filter(is_new).collect();
     let mut wanted = details.attachments.clone();
     wanted.retain(|file| is_new(file) && submitted.iter().all(|own| own.name != file.name));
-    let begun = starter::begin_with(&path, assignment_ref, &details, &wanted, ForceArg::default(), session).await?;
+    let begun = starter::begin_with(path, assignment_ref, details, &wanted, ForceArg::default(), session).await?;
     // Let the submitted files overwrite those just unpacked from a starter archive. Files that existed earlier were
     // filtered out above.
     let force = ForceArg { force: !begun.unpacked.is_empty() };
-    transfer::save_all(&Download::in_dir(&path, &submitted), force, session).await?;
-    Ok(path)
+    transfer::save_all(&Download::in_dir(path, &submitted), force, session).await?;
+    Ok(begun)
 }
 
 /// Waits until the folder's files differ from `known`, then returns them. Doesn't wait if `known` is `None`.
@@ -106,6 +117,12 @@ async fn work_files(path: &Path, assignment_ref: &AssignmentRef) -> Result<(Vec<
 pub async fn paths_to_submit(path: PathBuf, assignment_ref: &AssignmentRef) -> Result<Vec<PathBuf>> {
     let (files, is_directory) = work_files(&path, assignment_ref).await?;
     Ok(if is_directory { vec![path] } else { files.into_iter().map(|file| file.path).collect() })
+}
+
+/// Returns the names and digests of the files that would be submitted from a working folder.
+pub async fn digests(path: &Path, assignment_ref: &AssignmentRef) -> Result<Vec<v1::FileDeclaration>> {
+    let (files, _) = work_files(path, assignment_ref).await?;
+    declare(&files, &|_| {}).await
 }
 
 /// Runs the public tests on a working folder.

@@ -2,6 +2,8 @@
 
 use lectern_tui_kit::action::{Action, Group, PANEL_KEYS, READER_MOVES, Scope};
 
+use crate::exams::keys::TIMED;
+use crate::quizzes::keys::DURING_AN_ATTEMPT;
 use crate::ui::keys::{NEXT_PANEL, START};
 
 /// Opens a file of the working folder in the user's editor.
@@ -37,5 +39,8 @@ const WORKBENCH: Group = Group {
     actions: &[EDIT_FILE, WHY, START, SUBMIT_FOLDER, NEW_FILE, SWITCH_RESULTS, RUN_ON_SERVER, NEXT_PANEL],
 };
 /// The screen that shows the results of the automatic tests.
-pub const WORKBENCH_SCOPE: Scope =
-    Scope { name: "check", title: "Automatic tests", groups: &[&WORKBENCH, &PANEL_KEYS, &READER_MOVES] };
+pub const WORKBENCH_SCOPE: Scope = Scope {
+    name: "check",
+    title: "Autograder",
+    groups: &[&WORKBENCH, &TIMED, &DURING_AN_ATTEMPT, &PANEL_KEYS, &READER_MOVES],
+};

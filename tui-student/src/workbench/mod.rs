@@ -75,6 +75,19 @@ impl Query for FolderPaths {
     }
 }
 
+/// The names and digests of the files to submit from a working folder.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FolderDigests(pub AssignmentRef, pub PathBuf);
+
+impl Query for FolderDigests {
+    type Output = Vec<v1::FileDeclaration>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, _session: &Session) -> Result<Self::Output> {
+        folder::digests(&self.1, &self.0).await
+    }
+}
+
 /// The result of the public tests on a working folder.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LocalTests {

@@ -14,10 +14,10 @@ use super::{dates, intent};
 const AGENDA_WORDS: &str = "agenda announced announcements assignments class coming course deadlines doing done due \
                             finish hand happening homework hw left list missed new news next plan quiz quizzes read \
                             remaining schedule still submit tasks today todo tomorrow tonight turn up week weekend \
-                            begin first right start";
+                            begin first right start cover";
 /// Phrases that ask for the agenda without naming a period.
 const NEXT_STEP: &str = "do next,do first,do now,work on next,work on first,work on now,should i work on,where do i start,where should i start,\
-                         where do i begin,get started,to do list,homework do i have,assignments do i have,any homework,any announcements,\
+                         where do i begin,where should i begin,get started,to do list,homework do i have,assignments do i have,any homework,any announcements,\
                          am i missing,coming up,read first";
 /// The maximum number of entries in each list of an answer, such as "Due this week" or "Overdue".
 const MAX_ENTRIES: usize = 10;

@@ -51,6 +51,8 @@ pub(super) struct QuestionContext {
     pub cited: Vec<v1::Citation>,
     /// The style of the latest answer that has one.
     pub previous_style: String,
+    /// The topic of the latest answer, or empty.
+    pub previous_topic: String,
     /// True if a part of the latest answer was withheld, or if the conversation has turned away from open work.
     pub asks_again: bool,
     /// The practice questions that the asker last got wrong.
@@ -76,9 +78,9 @@ pub(super) struct QuestionContext {
     pub total: Option<v1::CourseTotal>,
     /// True if the cluster can store the confidence of an answer.
     pub records_confidence: bool,
-    /// True if the cluster can store the topic of an answer.
+    /// True if the cluster can store the topic of an answer, and the headings of its sources.
     pub records_topic: bool,
-    /// The course's time zone.
+    /// The asker's time zone, or else the course's.
     pub time_zone: String,
     /// The cluster time when the question was read.
     pub now_ms: i64,
@@ -139,6 +141,7 @@ impl QuestionContext {
             translations: HashMap::new(),
             cited: answers().map(|it| it.citations.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
             previous_style: answers().map(|it| it.style.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
+            previous_topic: answers().next().map(|it| it.topic.clone()).unwrap_or_default(),
             asks_again: answers().next().is_some_and(|it| it.end() == v1::TutorEnd::Withheld),
             mistakes: prepared.mistakes,
             previous_help,
@@ -151,7 +154,7 @@ impl QuestionContext {
             records_confidence: prepared.records_confidence,
             assignments,
             published,
-            time_zone: course_info.time_zone,
+            time_zone: dates::preferred_zone(&ask.time_zone, &course_info.time_zone).to_owned(),
             now_ms,
         };
         Ok((asked, listed))

@@ -9,19 +9,25 @@ use lectern_search::Passage;
 
 use super::material_index::MaterialInfo;
 use crate::answer::Event;
+use crate::budget::truncate;
+use crate::fences::strip_fences;
 use crate::leaks::Verdict;
 use crate::quotation::pages;
 use crate::stream::{Counts, End};
 
+/// The cluster refuses an answer whose citation has a very long heading.
+const MAX_HEADING_BYTES: usize = 120;
+
 const CODE_NOTE: &str = "*Code left out: it is too close to your graded work.*";
 const WITHHELD_NOTE: &str = "*The tutor stops here: the rest would give away the answer.*";
-const LENGTH_NOTE: &str = "*The answer reached its longest length. Ask the tutor to continue.*";
+const LENGTH_NOTE: &str = "*The answer reached the length limit. Ask the tutor to continue.*";
 const REPEATS_NOTE: &str = "*The language model started to repeat itself, and was stopped.*";
 const UNRELIABLE_NOTE: &str = "*This language model failed a test of plain facts. Check what it says.*";
 const CLOUD_LEAD: &str = "*Your question goes to a language model at ";
 const SOURCES_LEAD: &str = "*Sources: ";
 /// Answers that were saved by release 0.4 may have these lines.
 const CLOSEST_LEAD: &str = "*This may not be from your course. Closest: ";
+const OLD_LENGTH_LEAD: &str = "*The answer reached its longest length";
 const NO_SOURCE_LEAD: &str = "*Not from your course";
 
 /// Builds a model's answer from the events emitted while it is generated.
@@ -43,7 +49,7 @@ impl Composer {
             }
             Event::Cloud(host) => self.paragraph(&format!("{CLOUD_LEAD}{host}.*")),
             Event::UnreliableModel => self.paragraph(UNRELIABLE_NOTE),
-            Event::Sentence(text) => text,
+            Event::Sentence(text) => strip_fences(&text),
             Event::Withheld(Verdict::NewCode) if self.text.trim_end().ends_with(CODE_NOTE) => return None,
             Event::Withheld(verdict) => {
                 self.withheld = true;
@@ -61,7 +67,7 @@ impl Composer {
 
     /// Adds the hint that replaces withheld code, and returns the added text.
     pub fn add_hint(&mut self, hint: &str) -> String {
-        let piece = self.paragraph(&format!("**Hint:** {}", hint.trim()));
+        let piece = self.paragraph(&format!("**Hint:** {}", strip_fences(hint).trim()));
         self.text += &piece;
         piece
     }
@@ -106,7 +112,7 @@ pub(super) fn error_help(help: &ErrorHelp) -> String {
 
 /// Returns what a later prompt keeps of a saved answer. Quotations would fill the prompt, and a model imitates notes.
 pub(super) fn dialogue_text(body: &str, answer: &TutorAnswer) -> String {
-    const NOTES: [&str; 9] = [
+    const NOTES: [&str; 10] = [
         CODE_NOTE,
         WITHHELD_NOTE,
         LENGTH_NOTE,
@@ -116,6 +122,7 @@ pub(super) fn dialogue_text(body: &str, answer: &TutorAnswer) -> String {
         SOURCES_LEAD,
         CLOSEST_LEAD,
         NO_SOURCE_LEAD,
+        OLD_LENGTH_LEAD,
     ];
     let is_quotation = answer.end() == TutorEnd::Quoted && answer.published_thread == 0 && !answer.citations.is_empty();
     if is_quotation || answer.end() == TutorEnd::NothingFound {
@@ -142,6 +149,7 @@ pub(super) fn citation(passage: &Passage, materials: &HashMap<String, MaterialIn
         ordinal: passage.ordinal,
         hash: passage.hash.clone(),
         verified: true,
+        heading: shown.map(|_| truncate(&passage.title, MAX_HEADING_BYTES).0.to_owned()).unwrap_or_default(),
     }
 }
 

@@ -73,14 +73,19 @@ pub(super) fn zone(name: &str) -> TimeZone {
     TimeZone::get(name).unwrap_or(TimeZone::UTC)
 }
 
+/// Returns the name of the asker's time zone, so that dates match their screen. Falls back to the course's.
+pub(super) fn preferred_zone<'a>(asker: &'a str, course: &'a str) -> &'a str {
+    if TimeZone::get(asker).is_ok() { asker } else { course }
+}
+
 /// Returns the local date of a time in Unix milliseconds.
 pub(super) fn date(ms: i64, zone: &TimeZone) -> Date {
     Timestamp::from_millisecond(ms).unwrap_or_default().to_zoned_datetime(zone.clone()).date()
 }
 
-/// Formats the local date of a time, such as `Mon 2031-05-05`.
+/// Formats the local date of a time, such as `Mon 5 May`.
 pub(super) fn day(ms: i64, zone: &TimeZone) -> String {
-    date(ms, zone).strftime("%a %Y-%m-%d").to_string()
+    date(ms, zone).strftime("%a %-d %b").to_string()
 }
 
 pub(super) fn title(assignment: &v1::Assignment) -> &str {
@@ -96,10 +101,7 @@ pub(super) fn due(assignment: &v1::Assignment) -> Option<i64> {
 }
 
 pub(super) fn describe_due_date(due: i64, assignment: &v1::Assignment, now_ms: i64, zone: &TimeZone) -> String {
-    let time = |ms| {
-        let time = Timestamp::from_millisecond(ms).unwrap_or_default();
-        time.to_zoned_datetime(zone.clone()).strftime("%a %Y-%m-%d %H:%M %Z").to_string()
-    };
+    let time = |ms| lectern_text::screen_time::with_zone(ms, now_ms, zone);
     let title = title(assignment);
     let mine = assignment.mine.unwrap_or_default();
     let mut text = format!("**{title}** {} {}.", if due < now_ms { "was due" } else { "is due" }, time(due));
@@ -159,6 +161,12 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn prefers_the_askers_time_zone() {
+        let zones = ["Asia/Tokyo", "", "Mars/Olympus"].map(|asker| preferred_zone(asker, "Europe/Berlin"));
+        assert_eq!(zones, ["Asia/Tokyo", "Europe/Berlin", "Europe/Berlin"]);
+    }
+
+    #[test]
     fn distinguishes_quiz_from_homework_with_same_number() {
         let assignments = [work("hw1", "Homework 1", 1), work("q1", "Quiz 1", 1)];
         let count = |name: &str| named(&assignments, &stemmed(name)).len();
@@ -183,9 +191,9 @@ pub(super) mod tests {
             ..empty_question()
         };
         let before = answer(&asked(DAY)).expect("a date");
-        assert!(before.starts_with("**One** is due Thu 1970-01-08 00:00 UTC. It closes Sun 1970-01-11"), "{before}");
+        assert!(before.starts_with("**One** is due Thu 8 Jan 00:00 UTC. It closes Sun 11 Jan"), "{before}");
         assert_eq!(answer(&asked(20 * DAY)), None, "nothing is due any more");
         let named = QuestionContext { text: "when was hw1 due".into(), ..asked(20 * DAY) };
-        assert!(answer(&named).expect("a date").contains("was due Thu 1970-01-08 00:00 UTC. It is closed."));
+        assert!(answer(&named).expect("a date").contains("was due Thu 8 Jan 00:00 UTC. It is closed."));
     }
 }

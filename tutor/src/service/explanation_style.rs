@@ -114,7 +114,8 @@ impl Adaptation {
 /// Returns the topic of a question, with the student's mastery of it.
 ///
 /// The topic comes from the first text that names any: the question, the earlier questions if this one follows up on
-/// them, the assignment, or the best passage. If that text names several, the student's weakest is used.
+/// them, the assignment, or the best passage. If that text names several, the student's weakest is used. A message like
+/// "next hint" keeps the topic of the last answer.
 pub(super) fn topic(asked: &QuestionContext, best: Option<&Passage>) -> Option<TopicMastery> {
     let settings = asked.assignment.as_ref().and_then(|assignment| assignment.settings.as_ref());
     let continues = asked.says(intent::is_follow_up)
@@ -132,6 +133,10 @@ pub(super) fn topic(asked: &QuestionContext, best: Option<&Passage>) -> Option<T
         let known = asked.mastery.topics.iter().find(|it| it.topic == name).cloned();
         known.unwrap_or_else(|| TopicMastery { topic: name.into(), ..TopicMastery::default() })
     };
+    if !asked.previous_topic.is_empty() && asked.says(intent::only_steers) {
+        return Some(mastery(&asked.previous_topic));
+    }
+
     texts.iter().find_map(|text| {
         let stems = stemmed(text);
         let is_named = |topic: &&str| {
@@ -232,6 +237,15 @@ mod tests {
         assert_eq!(explain(mastery(), "A while loop", "Why?"), "With an example, because you are new to while loops.");
         let strong = v1::ListMasteryResponse { overall_style: ExplanationStyle::Questions.into(), ..mastery() };
         assert_eq!(explain(strong, "", "What is recursion?"), "In full, because you have no level yet.");
+    }
+
+    #[test]
+    fn next_hint_keeps_the_topic() {
+        let previous_topic = "recursion".into();
+        let asked =
+            QuestionContext { mastery: mastery(), previous_topic, text: "next hint".into(), ..empty_question() };
+        let best = Passage { title: "Loops".into(), ..crate::fixture::passage(1, "It repeats.") };
+        assert_eq!(topic(&asked, Some(&best)).unwrap().topic, "recursion");
     }
 
     #[test]

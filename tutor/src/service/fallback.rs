@@ -2,7 +2,7 @@
 
 use lectern_client::v1::{self, TutorAnswer, TutorEnd};
 use lectern_diagnosis::{RULES_STYLE, explain_error};
-use lectern_search::Subject;
+use lectern_search::{stemmed, subject_stems};
 
 use super::asker::QuestionContext;
 use super::explanation_style::Adaptation;
@@ -11,13 +11,12 @@ use super::quoting::{self, Quotation};
 use super::{compose, intent, named_work, own_work, situation, task_parts, usage};
 use crate::fences::strip_invisible;
 use crate::instructions::Style;
+use crate::quotation::escape;
 
 const NOT_FOUND: &str = "The tutor found no answer to this in the course's pages.";
 const NOTHING_MORE: &str = "That is all the tutor can find on this. Say \"quiz me\" to try it out, or ask a person.";
 const NO_MORE_HINTS: &str =
     "The tutor has no more hints for this assignment. Ask about a term in its task, or ask a person.";
-/// A row of the syllabus's schedule is shown if it has this fraction of the question's keywords.
-const MIN_SCHEDULE_COVERAGE: f32 = 0.5;
 
 /// Everything that an answer without a model is made from.
 pub(super) struct Fallback<'a> {
@@ -77,7 +76,7 @@ impl Fallback<'_> {
             return by_rules(format!("Look at this failed test: {}", failure.to_markdown()));
         }
 
-        match quoting::all(&self.grounding.found).iter().find(|it| self.is_new(&it.text)) {
+        match quoting::hints(&self.grounding.found).iter().find(|it| self.is_new(&it.text)) {
             Some(quotation) => self.quote("This may help with the task:", quotation),
             None => by_rules(NO_MORE_HINTS.into()),
         }
@@ -87,7 +86,12 @@ impl Fallback<'_> {
         let found = &self.grounding.found;
         let citations = vec![compose::citation(&found.ranking.passages[quotation.position], &found.materials)];
         let remark = if quotation.remark.is_empty() { String::new() } else { format!("*{}*", quotation.remark) };
-        let text = format!("{lead}\n\n{}\n\n{remark}", quotation.text).trim().to_owned();
+        let mut text = format!("{lead}\n\n{}\n\n{remark}", quotation.text).trim().to_owned();
+
+        if quotation.position == 0 && !self.grounding.contents.is_empty() {
+            text += "\n\nAlso on this page: ";
+            text += &escape(&strip_invisible(&self.grounding.contents.join("; ")));
+        }
         (text, TutorAnswer { citations, end: TutorEnd::Quoted.into(), ..TutorAnswer::default() })
     }
 
@@ -101,12 +105,12 @@ impl Fallback<'_> {
         if let Some(assignment) = named_work::meant(self.asked, question) {
             paragraphs.push(situation::task(self.asked, assignment));
         } else {
-            paragraphs.extend(self.scheduled().map(|row| format!("The syllabus has it in its schedule:\n\n{row}")));
+            paragraphs.extend(self.scheduled().map(|row| format!("The syllabus lists this topic:\n\n{row}")));
             let mut questions: Vec<String> =
                 self.grounding.suggestions.iter().map(|heading| format!("- Explain \"{heading}\"")).collect();
             questions.push("- What is due this week?".into());
             paragraphs.push(format!(
-                "You can ask a person, use other words, or try one of these:\n\n{}",
+                "Rephrase your question, ask a person, or try one of these:\n\n{}",
                 questions.join("\n")
             ));
         }
@@ -121,8 +125,11 @@ impl Fallback<'_> {
         let schedule = self.grounding.schedule.as_ref()?.text();
         let mut rows = schedule.lines().filter(|line| line.starts_with('|')).map(|line| line.trim().trim_matches('|'));
         let header = rows.next()?;
-        let subject = Subject::of(&self.asked.latest_question());
-        let row = rows.find(|row| subject.coverage(row) >= MIN_SCHEDULE_COVERAGE)?;
+        let subject = subject_stems(&self.asked.latest_question());
+        let row = rows.find(|row| {
+            let stems = stemmed(row);
+            !subject.is_empty() && subject.iter().all(|stem| stems.contains(stem))
+        })?;
 
         let cells = header.split('|').zip(row.split('|')).filter(|(_, cell)| !cell.trim().is_empty());
         Some(cells.map(|(name, cell)| format!("- {}: {}", name.trim(), cell.trim())).collect::<Vec<_>>().join("\n"))

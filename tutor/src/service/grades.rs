@@ -105,7 +105,7 @@ mod tests {
     #[test]
     fn general_grade_question_gets_course_grade() {
         let expected = format!(
-            "Your current grade is **80 %**. With all ungraded work counted as 0, it is 40 %.\n\n\
+            "Your current grade is **80%**. With all ungraded work counted as 0, it is 40%.\n\n\
              - Homework 1: 8 of 10 points\n\n{FOOTER}"
         );
         for question in ["my grade", "whats my grade so far?", "How am I doing?", "how many points do i have"] {

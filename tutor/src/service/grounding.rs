@@ -9,12 +9,13 @@ use super::course_texts::{is_material, is_syllabus};
 use super::material_index::{Assignments, IndexingError, SearchResults, Searchable};
 use super::open_work::OpenWork;
 use super::semantic_ranker::Ranking;
-use super::{intent, own_work, situation, task_parts};
+use super::{hint_passages, intent, own_work, situation, task_parts};
 use crate::request::MAX_EXCERPTS;
 
 /// The open page and the previous answer each leave room in the prompt for a search result.
 const MAX_CONTEXT_PASSAGES: usize = 2;
 const MAX_SUGGESTIONS: usize = 2;
+const MAX_CONTENTS: usize = 8;
 /// Words in the heading of the part of a syllabus that says what the course is about.
 const OVERVIEW_HEADINGS: [&str; 7] = ["about", "aim", "description", "goal", "objective", "outcome", "overview"];
 
@@ -29,6 +30,8 @@ pub(super) struct Grounding {
     pub open_passages: usize,
     /// Headings to suggest if nothing answers the question.
     pub suggestions: Vec<String>,
+    /// If the best passage only introduces its material, the headings that follow it.
+    pub contents: Vec<String>,
     /// The syllabus's schedule, if it has one.
     pub schedule: Option<Passage>,
 }
@@ -56,6 +59,8 @@ impl Grounding {
             overview(course, asked)
         } else if asked.questions().iter().all(|it| intent::lacks_subject(it)) {
             passages.clone()
+        } else if let Some(material) = asked.materials.iter().find(|it| intent::wants_summary(&question, &it.title)) {
+            summary(course, material)
         } else {
             under_heading(course, &question)
         };
@@ -82,7 +87,8 @@ impl Grounding {
             .passages(|it| is_syllabus(&it.material) && !it.explains() && it.text().contains("\n|"))
             .into_iter()
             .next();
-        Ok(Grounding { found, passages, open_passages, suggestions, schedule })
+        let contents = found.ranking.passages.first().map(|best| contents_after(course, best)).unwrap_or_default();
+        Ok(Grounding { found, passages, open_passages, suggestions, contents, schedule })
     }
 }
 
@@ -93,7 +99,7 @@ async fn search(
     question: &str,
 ) -> Result<SearchResults, IndexingError> {
     let mut found = if let Some(task) = situation::needs_hint(asked).and_then(task_text) {
-        course.search(vec![task], Assignments::Excluded).await?
+        search_for_hints(course, asked, task).await?
     } else {
         let queries = explain_error(question)
             .iter()
@@ -109,6 +115,25 @@ async fn search(
     };
     found.ranking.is_sure = false;
     found.ranking.subject = Subject::default();
+    Ok(found)
+}
+
+/// Finds passages that help with a task. They come from the materials that it names, if there are any.
+async fn search_for_hints(
+    course: &Searchable<'_>,
+    asked: &QuestionContext,
+    task: String,
+) -> Result<SearchResults, IndexingError> {
+    let named: Vec<_> = asked.materials.iter().filter(|it| hint_passages::names_material(&task, &it.title)).collect();
+    let sections = course.passages(|it| named.iter().any(|named| named.material_id == it.material) && it.explains());
+    // A material's title says where to look, not what to look for.
+    let subject = named.iter().fold(task.clone(), |text, material| text.replace(&material.title, ""));
+    let passages = hint_passages::closest(&subject, sections);
+
+    let mut found = course.search(vec![task], Assignments::Excluded).await?;
+    if !passages.is_empty() {
+        found.ranking = Ranking { passages, ..Ranking::default() };
+    }
     Ok(found)
 }
 
@@ -136,6 +161,19 @@ fn suggestions(course: &Searchable<'_>, ranking: &Ranking) -> Vec<String> {
     headings
 }
 
+/// Returns a material's headings if `passage` is its introduction, and otherwise none.
+fn contents_after(course: &Searchable<'_>, passage: &Passage) -> Vec<String> {
+    if passage.section > 0 || !is_material(&passage.material) || !passage.material_title.contains(&passage.title) {
+        return Vec::new();
+    }
+
+    let sections = course.passages(|it| it.material == passage.material && it.title != passage.title && it.explains());
+    let mut headings: Vec<String> = sections.into_iter().map(|it| it.title).collect();
+    headings.dedup();
+    headings.truncate(MAX_CONTENTS);
+    headings
+}
+
 /// Returns the passages of a page that share most with the question.
 fn on_page(course: &Searchable<'_>, open: &v1::OpenPage, question: &str) -> Vec<Passage> {
     let mut passages = course.passages(|it| {
@@ -154,6 +192,14 @@ fn overview(course: &Searchable<'_>, asked: &QuestionContext) -> Vec<Passage> {
         passages = course.passages(|it| it.material == first.material_id);
     }
     passages.sort_by_key(|it| !OVERVIEW_HEADINGS.iter().any(|word| it.title.to_lowercase().contains(word)));
+    passages.truncate(MAX_EXCERPTS as usize);
+    passages
+}
+
+/// Returns a material's own summary, if it has one, and then its start.
+fn summary(course: &Searchable<'_>, material: &v1::Material) -> Vec<Passage> {
+    let mut passages = course.passages(|it| it.material == material.material_id);
+    passages.sort_by_key(|it| !it.title.to_lowercase().contains("summary"));
     passages.truncate(MAX_EXCERPTS as usize);
     passages
 }

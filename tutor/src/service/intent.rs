@@ -77,8 +77,19 @@ pub(super) fn wants_quiz(text: &str) -> bool {
 /// Returns true for questions like "What is this course about?".
 pub(super) fn wants_overview(text: &str, course: &str) -> bool {
     has_phrase(text, &format!("course,this class,the class,we learn,i learn,we cover,to learn,{course}"))
-        && has_phrase(text, "about,learn,cover,overview,topics,teach,describe")
-        && has_only(text, &format!("course class learn cover overview topics teach all semester term {course}"))
+        && has_phrase(text, "about,learn,cover,overview,topics,teach,describe,like")
+        && !has_phrase(text, "who,whos,when,where")
+        && has_only(text, &format!("course class learn cover overview topics teach like all semester term {course}"))
+}
+
+/// Returns true for a request like "summarize chapter 2", if `title` is that of the chapter.
+pub(super) fn wants_summary(text: &str, title: &str) -> bool {
+    const PHRASES: &str = "summarize,summarise,summary,recap,main points,key points,cover";
+    // Students call the notes of a lecture by either word.
+    let text = &text.to_lowercase().replace("lecture", "notes");
+    let title = title.to_lowercase().replace("lecture", "notes");
+    let short_title = title.split([':', ',']).next().unwrap_or_default();
+    has_phrase(text, short_title) && has_phrase(text, PHRASES) && has_only(text, &format!("{PHRASES} {title}"))
 }
 
 /// Returns true if a message names no subject, like "why?" or "I'm still lost".
@@ -146,6 +157,9 @@ mod tests {
             wants_overview("What is this course about?", "cs101")
                 && !wants_overview("Does the course cover sets?", "cs101")
         );
+        assert!(!wants_overview("Who teaches this course?", "cs101"));
+        assert!(wants_summary("summarize chapter 2", "Chapter 2: Trees"));
+        assert!(!wants_summary("summarize chapter 3", "Chapter 2: Trees"));
         assert!(is_follow_up("I'm still lost") && !is_follow_up("What is a tuple?"));
         assert!(is_general_question("What is a tuple?") && !is_general_question("how do I write the loop"));
     }

@@ -534,7 +534,7 @@ mod tests {
         let texts = vec![CourseText::announcement(&course, &moved), CourseText::staff_answer(&course, answer)];
         let listing = CourseListing { texts, ..fetch_listing(&client).await };
         for (question, title) in
-            [("which room", "Announcement of Thu 1970-01-01"), ("divmod", "Staff-approved answer in cs101/7")]
+            [("which room", "Announcement of Thu 1 Jan"), ("divmod", "Staff-approved answer in cs101/7")]
         {
             let found = look_up(&material_index, &client, listing.clone(), vec![question.into()]).await;
             assert_eq!(found[0].material_title, title);

@@ -40,6 +40,7 @@ mod fallback;
 mod grades;
 mod grounding;
 mod guarded;
+mod hint_passages;
 mod intent;
 pub mod join;
 mod listen;

@@ -49,12 +49,17 @@ pub(super) fn meant<'a>(asked: &'a QuestionContext, text: &str) -> Option<&'a v1
     find(asked, text).map(|named| named.assignment).or(asked.assignment.as_ref())
 }
 
-/// Like [`meant`], but takes "the homework" for the open assignment with failing tests, or the one that is due next.
+/// Like [`meant`], but takes "the homework" for the [`current`] assignment.
 pub(super) fn meant_or_current<'a>(asked: &'a QuestionContext, text: &str) -> Option<&'a v1::Assignment> {
     let named = meant(asked, text);
     if named.is_some() || !intent::has_phrase(text, &HOMEWORK.join(",")) || text.contains(char::is_numeric) {
         return named;
     }
+    current(asked)
+}
+
+/// Returns the open assignment with failing tests, or else the one that is due next.
+pub(super) fn current(asked: &QuestionContext) -> Option<&v1::Assignment> {
     let open = asked.assignments.iter().filter(|it| is_open(it) && !is_quiz(it) && !it.content_hidden);
     open.min_by_key(|it| {
         let is_submitted = it.mine.is_some_and(|mine| mine.attempts_used > 0);

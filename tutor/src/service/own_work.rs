@@ -14,7 +14,7 @@ use super::asker::{QuestionContext, is_open};
 use super::intent::{has_only, has_phrase};
 use super::{dates, named_work};
 use crate::fences::strip_invisible;
-use crate::quotation::escape;
+use crate::quotation::{escape, fenced};
 
 /// The cluster sends the output of this many failed tests.
 const MAX_EXPLAINED_TESTS: usize = 5;
@@ -76,8 +76,8 @@ fn main_failures<'a>(asked: &'a QuestionContext, assignment: &v1::Assignment) ->
 /// If `text` asks about the student's own test results, returns the assignment that it means.
 pub(super) fn tests_asked_about<'a>(asked: &'a QuestionContext, text: &str) -> Option<&'a v1::Assignment> {
     const MAX_WORDS: usize = 25;
-    const TROUBLE: &str =
-        "fail,failure,wrong,pass,broken,fix,incorrect,not work,doesnt work,isnt work,wont work,doesnt my,isnt my,red";
+    const TROUBLE: &str = "fail,failure,wrong,pass,broken,fix,incorrect,not work,doesnt work,isnt work,wont work,doesnt my,isnt my,red,\
+         you check my,you review my,look at my";
     const WORK: &str = "my code,my program,my submission,my solution,my homework,my assignment,my output,my attempt,i do wrong,i doing wrong";
     const OTHER_WORDS: &str = "all keep still right look check says went some error";
 
@@ -100,8 +100,9 @@ pub(super) fn tests_asked_about<'a>(asked: &'a QuestionContext, text: &str) -> O
             .filter(|it| it.has_checker)
             .min_by_key(|it| Reverse((has_failed_tests(asked, it), is_open(it))))
     };
+    let is_graded_work = names_tests || has_phrase(text, "my homework,my assignment,my submission");
     let first_open =
-        || asked.assignments.iter().find(|it| names_tests && it.has_checker && is_open(it) && !it.content_hidden);
+        || asked.assignments.iter().find(|it| is_graded_work && it.has_checker && is_open(it) && !it.content_hidden);
     meant.or_else(failing).or_else(first_open).filter(|it| it.has_checker)
 }
 
@@ -109,7 +110,7 @@ pub(super) fn tests_asked_about<'a>(asked: &'a QuestionContext, text: &str) -> O
 pub(super) fn test_summary(asked: &QuestionContext, assignment: &v1::Assignment) -> String {
     let title = escape(dates::title(assignment));
     let Some(check) = of(asked, assignment).and_then(|work| work.check.as_ref()) else {
-        return format!("The tutor sees no test results for **{title}**. It only knows those of submitted work.");
+        return format!("You have no test results for **{title}** yet. The tutor only sees submitted work.");
     };
 
     let attempt = format!("attempt {} at **{title}**", check.attempt);
@@ -118,7 +119,8 @@ pub(super) fn test_summary(asked: &QuestionContext, assignment: &v1::Assignment)
         (_, v1::CheckState::Waiting | v1::CheckState::Running) => {
             return format!("The tests of {attempt} are still running.");
         }
-        _ => return format!("There are no results of single tests that you can see for {attempt}."),
+        _ if !check.compiler_errors.is_empty() => return format!("Your {attempt} doesn't compile."),
+        _ => return format!("You can't see individual test results for {attempt}."),
     };
     let hidden = if check.hidden_tests > 0 { " There are hidden tests too." } else { "" };
     match tests.iter().filter(|test| !test.passed).count() {
@@ -130,6 +132,12 @@ pub(super) fn test_summary(asked: &QuestionContext, assignment: &v1::Assignment)
 /// Explains the latest test results by rules.
 pub(super) fn explain_tests(asked: &QuestionContext, assignment: &v1::Assignment) -> String {
     let mut paragraphs = vec![test_summary(asked, assignment)];
+    if let Some(check) = of(asked, assignment).and_then(|work| work.check.as_ref())
+        && !check.compiler_errors.is_empty()
+    {
+        paragraphs.push(fenced(&strip_invisible(&check.compiler_errors)));
+    }
+
     paragraphs.extend(main_failures(asked, assignment).iter().map(Failure::to_markdown));
     paragraphs.join("\n\n")
 }

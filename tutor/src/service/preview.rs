@@ -1,5 +1,4 @@
-//! Lets a staff member ask as an imaginary student. The question takes the same path as a real one, except that the
-//! cluster doesn't compare it with quiz questions and their answers.
+//! Lets a staff member ask as an imaginary student. The question takes the same path as a real one.
 
 use lectern_client::{Client, v1};
 use tonic::{Code, Status};

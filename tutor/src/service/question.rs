@@ -105,7 +105,7 @@ async fn answer(
         // means that the cluster doesn't compute them for unauthorized callers, or for questions that the queue
         // rejects.
         let GuardedAnswers { fingerprint, quoted } = match request.preview {
-            Some(_) => GuardedAnswers::default(),
+            Some(_) => GuardedAnswers::read_for_preview(&client, &asked).await?,
             None => GuardedAnswers::read(&shared.tutor_client, &asked).await?,
         };
         let quotes_work = !quoted.is_empty();

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use lectern_search::{Passage, Subject};
 
-use super::course_texts::is_staff_answer;
+use super::course_texts::{is_material, is_staff_answer};
 use super::explanation_style::{Adaptation, Reason};
 use super::material_index::SearchResults;
 use crate::extract::Outline;
@@ -59,9 +59,10 @@ pub(super) fn answers(found: &SearchResults, adaptation: &Adaptation, is_repeate
     hits(found).filter(is_relevant).map(quote).collect()
 }
 
-/// Returns every search result that explains something, however well it fits.
-pub(super) fn all(found: &SearchResults) -> Vec<Quotation> {
-    hits(found).filter(|hit| hit.passage.explains()).map(|hit| hit.quote(&hit.outline.all())).collect()
+/// Returns every search result that teaches something, however well it fits. The syllabus and announcements don't.
+pub(super) fn hints(found: &SearchResults) -> Vec<Quotation> {
+    let teaches = |it: &Passage| it.explains() && (is_material(&it.material) || is_staff_answer(&it.material));
+    hits(found).filter(|hit| teaches(hit.passage)).map(|hit| hit.quote(&hit.outline.all())).collect()
 }
 
 fn hits(found: &SearchResults) -> impl Iterator<Item = Hit<'_>> {
@@ -184,6 +185,14 @@ mod tests {
     fn quotes_only_what_fits() {
         assert!(quotations(&found(false), Style::Hints).is_empty());
         assert_eq!(quotations(&found(true), Style::Hints).iter().map(|it| it.position).collect::<Vec<_>>(), [0, 2]);
+    }
+
+    #[test]
+    fn course_rules_are_no_hints() {
+        let mut found = found(false);
+        found.ranking.passages[0].material = "syllabus c".into();
+        found.ranking.passages[1].material = "announcement a".into();
+        assert_eq!(hints(&found).iter().map(|it| it.position).collect::<Vec<_>>(), [2]);
     }
 
     #[test]

@@ -53,6 +53,10 @@ impl Replier<'_> {
 
         if self.asked.records_topic {
             answer.topic = self.topic.map(|it| it.topic.clone()).unwrap_or_default();
+        } else {
+            for citation in &mut answer.citations {
+                citation.heading.clear();
+            }
         }
         if answer.style.is_empty() {
             answer.style = self.adaptation.style.name().into();

@@ -29,6 +29,10 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
         && let Some(rules) = task_parts::rules(assignment, &rest)
     {
         quote_task(assignment, &rules)
+    } else if task_parts::only_names_part(&rest)
+        && let Some((assignment, section)) = task_parts::section(asked, &question)
+    {
+        quote_task(assignment, &format!("## {section}"))
     } else if asks_for_task(&rest) {
         task(asked, named_work::meant_or_current(asked, &question)?)
     } else {
@@ -46,7 +50,7 @@ pub(super) fn needs_hint(asked: &QuestionContext) -> Option<&v1::Assignment> {
     if !is_stuck(&rest) && !wants_solution(asked) && !wants_more && !asked.says(intent::wants_hint) {
         return None;
     }
-    tested.or_else(|| named_work::meant_or_current(asked, &question)).filter(|it| !it.content_hidden)
+    tested.or_else(|| work_in_question(asked, &question)).filter(|it| !it.content_hidden)
 }
 
 /// Returns the assignment that a message is about even without its name, so that its limit on help can apply.
@@ -59,21 +63,32 @@ pub(super) fn implied_work<'a>(asked: &'a QuestionContext, text: &str) -> Option
     let implied = if asks_for_feedback(&rest) {
         own_work::with_feedback(asked, text)
     } else if is_stuck(&rest) || intent::wants_hint(text) || asks_for_task(&rest) {
-        named_work::meant_or_current(asked, text)
+        work_in_question(asked, text)
     } else {
         None
     };
     implied.filter(|it| asked.assignment.as_ref().is_none_or(|own| own.slug != it.slug))
 }
 
+/// Returns the assignment that a request for help means, also by one of its parts, as in "the sorting problem".
+fn work_in_question<'a>(asked: &'a QuestionContext, text: &str) -> Option<&'a v1::Assignment> {
+    named_work::meant_or_current(asked, text).or_else(|| Some(task_parts::section(asked, text)?.0))
+}
+
 /// Returns true if the student asks for the solution of open work.
 pub(super) fn wants_solution(asked: &QuestionContext) -> bool {
-    has_phrase(&asked.text, "me the code,me the solution,me the answer,solve it for me,write it for me")
+    let rest = named_work::without_name(asked, &asked.text);
+    let is_bare = has_phrase(&rest, "for me,solution,answer")
+        && !has_phrase(&rest, "my,how,when,where,why,explain,help,hint")
+        && has_only(&rest, "answer code complete correct finish full need send show solution solve whole write");
+
+    (is_bare || has_phrase(&asked.text, "me the code,me the solution,me the answer,solve it for me,write it for me"))
         && named_work::meant(asked, &asked.text).is_some_and(is_open)
 }
 
 fn is_stuck(text: &str) -> bool {
-    has_phrase(text, "stuck,help") && has_only(text, &format!("stuck totally {WORK_WORDS}"))
+    has_phrase(text, "stuck,help,hint,no idea,no clue,dont know how,dont know where")
+        && has_only(text, &format!("stuck totally hint idea clue know start begin {WORK_WORDS}"))
 }
 
 fn asks_for_feedback(text: &str) -> bool {
@@ -92,7 +107,7 @@ fn asks_for_levels(text: &str) -> bool {
         text,
         "am i bad at,am i good at,am i weak,am i weakest,am i worst,my weak,my weakest,my strength,my level,my progress,\
          am i struggling,should i study,should i practice,should i practise,should i review,should i revise,\
-         should i focus,i need to work on,i need to practice,i need to improve,am i behind,falling behind",
+         should i focus,can i practice,can i practise,i need to work on,i need to practice,i need to improve,am i behind,falling behind",
     )
 }
 

@@ -1,7 +1,7 @@
 //! Finds the part of an assignment's task that a question is about, such as "the sorting problem".
 
 use lectern_client::v1;
-use lectern_search::content_words;
+use lectern_search::{content_words, subject_stems};
 
 use super::asker::{QuestionContext, is_open};
 use super::intent::has_phrase;
@@ -29,6 +29,14 @@ pub(super) fn section<'a>(asked: &'a QuestionContext, question: &str) -> Option<
         found.extend(sections.filter(|it| is_referred_to(it)).map(|it| (assignment, it)));
     }
     found.pop().filter(|_| found.is_empty())
+}
+
+/// Returns true if a question names nothing but a part of a task, as in "help me with the sorting problem".
+pub(super) fn only_names_part(question: &str) -> bool {
+    let generic = content_words(&format!("stuck approach begin {}", PART_WORDS.join(" ")));
+    let is_reference = |phrase: &[String]| phrase[0] == "the" && PART_WORDS.contains(&phrase[2].as_str());
+    words(question).windows(3).any(is_reference)
+        && subject_stems(question).iter().filter(|stem| !generic.contains(stem)).count() == 1
 }
 
 /// If the question asks what may be used or must be handed in, returns the task's paragraphs about that.

@@ -41,7 +41,7 @@ const TOPICS: &[Topic] = &[
                  has your work. On the command line: `lectern-student submit WORK FILE…`",
     },
     Topic {
-        phrases: "ask for an extension,request an extension,how do i get an extension,how can i get an extension",
+        phrases: "ask for an extension,request an extension,i get an extension",
         words: "deadline",
         answer: "Open the assignment and press `m` to send your instructor a request. For the course's rules, ask about late work.",
     },
@@ -54,7 +54,7 @@ const TOPICS: &[Topic] = &[
         phrases: "how do i contact,how can i contact,how do i reach,how can i reach,talk to,speak to,how do i ask the,how do i ask a,\
                   can i ask a human,how do i message",
         words: "instructor professor prof teacher lecturer ta staff person human real",
-        answer: "Press `ctrl-t` to send this chat to the course's staff. For a new question, open the course's threads and press \
+        answer: "In the chat, \"ask a person\" sends it to the staff. For a new question, open the course's threads and press \
                  `a`, or run `lectern-student ask COURSE QUESTION`.",
     },
     Topic {

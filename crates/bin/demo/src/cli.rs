@@ -58,6 +58,12 @@ struct DemoArgs {
     /// From the monitor: have the class submit until standard input ends.
     #[arg(long, hide = true)]
     submit: bool,
+    /// From an app: kill the leader while the class submits, and print each step.
+    #[arg(long, hide = true)]
+    kill_leader: bool,
+    /// From an app: only open another app, and leave the nodes as they are.
+    #[arg(long, hide = true)]
+    switch: bool,
 }
 
 #[derive(Parser)]
@@ -144,6 +150,12 @@ fn run_demo(installation: &Installation, args: &DemoArgs) -> Result {
     if args.submit {
         return demo::submit(&cluster);
     }
+    if args.kill_leader {
+        return demo::kill_leader(&cluster);
+    }
+    if args.switch {
+        return Demo::new(&cluster)?.open(&args.open);
+    }
     if args.start_runner {
         return Demo::new(&cluster)?.start_runner();
     }
@@ -155,7 +167,7 @@ fn run_demo(installation: &Installation, args: &DemoArgs) -> Result {
     if args.stop {
         return demo::stop_workers(&cluster).and(cluster.stop());
     }
-    if args.open == "monitor" && !cluster.is_running() {
+    if !cluster.is_running() {
         cluster.use_relay()?;
     }
     let demo = Demo::start(&cluster, args.tls, args.finish_build)?;
@@ -164,7 +176,7 @@ fn run_demo(installation: &Installation, args: &DemoArgs) -> Result {
     if args.tutor
         && let Err(error) = demo.set_up_model()
     {
-        output::say(format!("note: the demo runs without a model: {error}"));
+        output::say(format!("note: the tutor's setup did not finish: {error}"));
     }
     if args.json {
         print(demo.to_json()?);

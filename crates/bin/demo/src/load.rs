@@ -96,6 +96,12 @@ impl Outcome {
         }
     }
 
+    /// Returns the counts in a form that fits one line of an app.
+    pub fn summary(&self) -> String {
+        let Self { acknowledged, lost, doubled, longest_pause_ms, .. } = self;
+        format!("{acknowledged} submissions, {lost} lost, {doubled} duplicated. Longest pause: {longest_pause_ms} ms.")
+    }
+
     /// Fails if a submission was lost or stored twice.
     pub fn check(&self) -> Result {
         if self.lost + self.doubled == 0 {

@@ -243,5 +243,14 @@ fn extracts_sample_course_notes() {
         assert!(normalized(&pages[0]).contains(opening), "{name}: {}", pages[0].text);
         let last = pages.last().unwrap();
         assert!(normalized(last).contains(closing), "{name}: {}", last.text);
+
+        // The parser can mistake a page with much inline code for two columns, which tears its sentences apart.
+        let letters = |text: &str| text.replace(|c: char| !c.is_ascii_alphabetic(), "");
+        let lines = pages.iter().flat_map(|page| page.text.lines());
+        let text: String = lines.filter(|line| !line.replace('⋅', "·").contains("CS 101 ·")).map(letters).collect();
+        let source = std::fs::read_to_string(materials.join("../src").join(name).with_extension("md")).unwrap();
+        for paragraph in source.lines() {
+            assert!(text.contains(&letters(paragraph)), "{name}: {paragraph}");
+        }
     }
 }

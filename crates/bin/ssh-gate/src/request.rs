@@ -83,7 +83,7 @@ fn split_arguments(command: &str) -> Result<Vec<String>> {
     }
     if let Some(open) = quote {
         return Err(Error::invalid_input(format!(
-            "the quote {open} is not closed; to use it as a letter, write \\{open}"
+            "the quote {open} is not closed; to use it literally, write \\{open}"
         )));
     }
     words.extend(word);

@@ -29,12 +29,20 @@ pub fn missing_file(output: &str, files: &[SourceFile]) -> Option<String> {
     files.iter().all(|file| file.name != wanted).then(|| wanted.to_owned())
 }
 
+/// Returns true for the name of a zip file or a similar archive.
+pub fn is_archive(name: &str) -> bool {
+    matches!(name.to_lowercase().rsplit_once('.'), Some((_, "zip" | "tar" | "gz" | "tgz" | "7z" | "rar")))
+}
+
 pub(crate) fn diagnose(output: &str, files: &[SourceFile]) -> Option<Diagnosis> {
-    let wanted = &*missing_file(output, files)?;
+    let wanted = &*missing_file(output, files).or_else(|| missing_program(output, files))?;
     let base = |name: &str| name.rsplit('/').next().unwrap_or_default().to_owned();
     let stem = |name: &str| base(name).to_lowercase().split('.').next().unwrap_or_default().to_owned();
     let similar = files.iter().find(|file| stem(&file.name).contains(&stem(wanted)));
     let explanation = match (similar, files) {
+        (_, [only]) if is_archive(&only.name) => {
+            format!("The test doesn't look inside {}. Submit the files or their folder instead.", quote(&only.name))
+        }
         (Some(file), _) if base(&file.name) == wanted => {
             format!("You have {}, but the test doesn't look inside that folder.", quote(&file.name))
         }
@@ -56,6 +64,12 @@ pub(crate) fn diagnose(output: &str, files: &[SourceFile]) -> Option<Diagnosis> 
         question: "Which file names does the assignment ask for?".into(),
         ..Diagnosis::default()
     })
+}
+
+/// Returns the program that a shell didn't find, if the submission is a single archive.
+fn missing_program(output: &str, files: &[SourceFile]) -> Option<String> {
+    let path = output.lines().find_map(|line| line.strip_suffix(": not found")?.rsplit([' ', '/']).next())?;
+    matches!(files, [only] if is_archive(&only.name)).then(|| path.to_owned())
 }
 
 /// Returns the path that a line of output reports as missing.

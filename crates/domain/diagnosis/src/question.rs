@@ -133,7 +133,7 @@ mod tests {
     #[test]
     #[ignore = "slow"]
     fn large_submission_fits_in_message() {
-        let files = vec![file("a.py", &"é\n".repeat(50_000)); 100];
+        let files = vec![file("a.py", &"é\n".repeat(MAX_CODE_BYTES / 2)); MAX_FILES + 2];
         assert!(TestQuestion::new("", "t", &"é".repeat(50_000), &files).to_string().len() < 32 * 1024);
     }
 }

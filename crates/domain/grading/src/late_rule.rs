@@ -15,6 +15,7 @@ use lectern_proto::v1::{
 use crate::calendar::{Calendar, DAY_MS, DAY_SECONDS};
 use crate::late::{share, started_intervals};
 use crate::points::POINT;
+use crate::timed;
 
 /// The name of the allowance that `GradingPolicy::late_days` defines.
 pub const LATE_DAYS: &str = "late-days";
@@ -28,6 +29,10 @@ pub fn resolve(
     group: Option<&AssignmentGroupSettings>,
     assignment: Option<&AssignmentSettings>,
 ) -> LateRule {
+    if assignment.is_some_and(timed::is_timed) {
+        return timed::late_rule();
+    }
+
     let own = assignment.and_then(|assignment| assignment.late_rule.as_ref());
     own.or_else(|| group?.late_rule.as_ref()).cloned().unwrap_or_else(|| of_course(policy))
 }

@@ -176,7 +176,7 @@ fn parse_hundredths(text: &str) -> Result<u32, String> {
 
 /// Parses a duration, such as `36h`, `1d12h`, `2 days` or `a week more`, and returns it in seconds.
 pub fn parse_duration(text: &str) -> Result<u32, String> {
-    let problem = || format!("`{text}` is not a length of time; write 30m, 12h, 2d or 1w");
+    let problem = || format!("`{text}` is not a duration; write 30m, 12h, 2d or 1w");
     let lower = text.trim().to_lowercase();
     let typed = lower.strip_prefix('+').unwrap_or(&lower);
     let typed = typed.strip_suffix(" more").unwrap_or(typed);
@@ -211,7 +211,7 @@ pub fn parse_duration(text: &str) -> Result<u32, String> {
 
 /// Parses a duration that must be longer than 0.
 pub fn parse_length(text: &str) -> Result<u32, String> {
-    Some(parse_duration(text)?).filter(|seconds| *seconds > 0).ok_or_else(|| format!("`{text}` is no time at all"))
+    Some(parse_duration(text)?).filter(|seconds| *seconds > 0).ok_or_else(|| format!("`{text}` must be longer than 0"))
 }
 
 /// Formats a duration in the largest unit that divides it, such as `2d` or `36h`.
@@ -282,7 +282,7 @@ mod tests {
             ("10", "`10` has no value"),
             ("deduct=ten", "`ten` is not a number"),
             ("deduct=10,each=1d", "no `each`"),
-            ("deduct=10,every=0", "no time at all"),
+            ("deduct=10,every=0", "longer than 0"),
             ("deduct=10,deduct=20", "twice"),
             ("after=2d", "takes nothing"),
         ] {

@@ -51,6 +51,8 @@ pub mod rubric;
 pub mod scheme;
 pub mod scientific;
 pub mod statistics;
+pub mod test_names;
+pub mod timed;
 
 pub use course::{Course, Group, GroupTotals, Rules, Tally, Work};
 pub use edition::Edition;

@@ -63,15 +63,7 @@ impl TypedAnswer<'_> {
                 _ => encoded.push(character),
             }
         }
-        let (pattern, text) = (self.normalize(&encoded), self.normalize(self.text));
-        let mut pieces = pattern.split(WILDCARD);
-        let Some(mut rest) = text.strip_prefix(pieces.next().unwrap_or_default()) else { return false };
-        let Some(last) = pieces.next_back() else { return rest.is_empty() };
-        for piece in pieces {
-            let Some((_, after)) = rest.split_once(piece) else { return false };
-            rest = after;
-        }
-        rest.ends_with(last)
+        crate::test_names::matches_wildcards(&self.normalize(&encoded), &self.normalize(self.text), WILDCARD)
     }
 }
 

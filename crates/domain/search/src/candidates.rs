@@ -196,6 +196,33 @@ mod tests {
     }
 
     #[test]
+    fn unsure_of_a_term_that_the_course_lacks() {
+        for is_unknown in [false, true] {
+            let mut subject = Subject::of("read zip file");
+            subject.words.iter_mut().for_each(|word| word.is_unknown = is_unknown);
+            let found = Candidates::new("read zip file", vec![passage(0, 9.0, "Read the file.")], subject);
+            assert_eq!(found.is_sure_by_keywords(), !is_unknown);
+        }
+    }
+
+    #[test]
+    fn one_shared_word_is_no_answer() {
+        let is_sure = |question: &str| {
+            let passages = vec![passage(0, 9.0, "Seminars have notes."), passage(1, 9.0, "Seminars are fun.")];
+            Candidates::new(question, passages, Subject::of("seminars")).is_sure_by_keywords()
+        };
+        assert!(is_sure("tell me about seminars"));
+        assert!(!is_sure("do I have to go to seminars"));
+    }
+
+    #[test]
+    fn lines_of_a_summary_do_not_add_up() {
+        let summary = Passage { title: "Summary".into(), ..passage(0, 9.0, "- Pass a list.\n- Fail early.") };
+        let rival = passage(1, 5.0, "It may fail.");
+        assert!(!Candidates::new("pass fail", vec![summary, rival], Subject::of("pass fail")).is_sure_by_keywords());
+    }
+
+    #[test]
     fn embeddings_can_answer_off_topic_question() {
         let off_topic = Candidates { is_on_topic: false, ..candidates("go round again", [9.0, 8.0, 1.0]) };
         assert!(off_topic.rank_by_keywords().is_empty() && off_topic.rank_with_similarity(&[0.1; 3]).is_empty());

@@ -8,7 +8,7 @@ use crate::rank;
 use crate::sentences::{is_code, sentences};
 use crate::subject::{Subject, SubjectWord};
 use crate::terms::Stems;
-use crate::tokenizer::content_words;
+use crate::tokenizer::{content_words, stemmed};
 
 /// How much a term counts outside prose. Code and tables use a term without explaining it.
 const CODE_CREDIT: f32 = 0.55;
@@ -35,6 +35,8 @@ const LEAD: f32 = 0.22;
 const CLEAR_LEAD: f32 = 0.4;
 /// A term of this rarity occurs in so few passages that any mention of it matters.
 const RARE: f32 = 2.6;
+/// In a question with at most this many terms, each of them is part of the subject. A longer one has background too.
+const SHORT_QUESTION_TERMS: usize = 3;
 
 /// How well one passage fits a question.
 #[derive(Clone, Copy, Debug, Default)]
@@ -52,7 +54,7 @@ pub(crate) struct Fit {
 /// What a passage does with the question's subject.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Role {
-    /// It poses exercises, answers another question, or has only vague words in common.
+    /// It poses exercises, answers another question, or lacks the words that matter.
     #[default]
     Unrelated,
     /// It uses the question's only term in passing.
@@ -85,7 +87,8 @@ impl Fit {
             windows.map(|window| subject.weighted_mean(|word| credit(word, window))).fold(0.0, f32::max)
         };
         let overall = best_of(units.len());
-        let coverage = (best_of(1) + best_of(WINDOW) + overall) / 3.0;
+        // The lines of a summary or a schedule have nothing to do with each other.
+        let coverage = if passage.explains() { (best_of(1) + best_of(WINDOW) + overall) / 3.0 } else { best_of(1) };
         let found = main.iter().filter(|word| credit(word, &units) > 0.0).count();
 
         let focus = focus(subject, &passage.title);
@@ -107,10 +110,18 @@ impl Fit {
         let is_vague = rarest.term.is_minor && definition < 1.0 && focus < 1.0;
         let is_plain_word =
             !rarest.term.own.is_phrase() && rarest.term.own.words().all(|it| it.contains(char::is_alphabetic));
-        let is_aside = main.len() == 1 && is_plain_word && in_heading == 0 && definition <= 0.0;
-        let role = if is_other_question || is_vague || rank::is_exercises(passage) {
+        let is_aside = main.len() == 1
+            && is_plain_word
+            && in_heading == 0
+            && definition < 1.0
+            && !settles_single_term(question, rarest, definition > 0.0)
+            && !subject.words.iter().any(|word| word.term.asks_for_detail() && credit(word, &units) > 0.0);
+        // A page on reading files doesn't say how to read a ZIP file, if the course never mentions ZIP.
+        let is_beyond_course = main.len() <= SHORT_QUESTION_TERMS
+            && main.iter().any(|word| word.is_unknown && credit(word, &units) <= 0.0);
+        let role = if is_other_question || is_vague || is_beyond_course || rank::is_exercises(passage) {
             Role::Unrelated
-        } else if is_aside && (asks_for_definition(question) || rarest.rarity < RARE) {
+        } else if is_aside {
             Role::Mentions
         } else {
             Role::Discusses
@@ -180,9 +191,15 @@ fn definition(word: &SubjectWord, units: &[Unit]) -> f32 {
     const KINDS: [&str; 6] = ["function", "statement", "oper", "keyword", "method", "sign"];
     const COPULAS: [&str; 5] = ["is a ", "is an ", "is the ", "mean ", "refer "];
 
+    let is_a = Stems::of("is a");
     let rate = |sentence: &Stems, wording: &Stems| {
         let (before, after) = sentence.around(wording)?;
         let before = [" a", " an", " the"].iter().find_map(|article| before.strip_suffix(article)).unwrap_or(before);
+        // "An endless loop is a loop that…" has the wordings of "what is a loop", but defines something else.
+        if wording.contains(&is_a) {
+            return before.is_empty().then_some(1.0);
+        }
+
         let is_named = NAMING.iter().any(|it| before.ends_with(it))
             || before.strip_prefix(" the ").is_some_and(|kind| KINDS.contains(&kind));
         // An abbreviation may follow the term, as in "An integer (int) is a whole number".
@@ -192,7 +209,7 @@ fn definition(word: &SubjectWord, units: &[Unit]) -> f32 {
         if is_named || (before.is_empty() && is_equated) {
             Some(1.0)
         } else {
-            (before.is_empty() || wording.is_phrase()).then_some(STATEMENT_CREDIT)
+            ((before.is_empty() && !after.is_empty()) || wording.is_phrase()).then_some(STATEMENT_CREDIT)
         }
     };
     let statements = units.iter().filter(|unit| unit.is_statement);
@@ -203,6 +220,22 @@ fn definition(word: &SubjectWord, units: &[Unit]) -> f32 {
 fn is_question(title: &str) -> bool {
     const MAX_HEADING_WORDS: usize = 12;
     title.contains('?') || title.split_whitespace().count() > MAX_HEADING_WORDS
+}
+
+/// Returns true if a passage that only uses a question's single term can answer the question.
+///
+/// That takes a question about the term itself. "Do I have to come to lectures?" has one term too, but most sentences
+/// about lectures don't answer it.
+fn settles_single_term(question: &str, word: &SubjectWord, starts_sentence: bool) -> bool {
+    if asks_for_definition(question) {
+        return starts_sentence;
+    }
+
+    let stems = stemmed(question);
+    let asks_for_usage = stems.len() <= 2
+        || stems.starts_with(&stemmed("what does"))
+        || stems.iter().any(|stem| ["about", "mean", "understand", "use"].contains(&stem.as_str()));
+    asks_for_usage && (starts_sentence || word.rarity >= RARE)
 }
 
 fn asks_for_definition(question: &str) -> bool {

@@ -52,4 +52,5 @@ pub use query::{Asker, MAX_CANDIDATES};
 pub use sentences::{is_code, sentences};
 pub use similarity::question_similarity;
 pub use subject::Subject;
+pub use terms::subject_stems;
 pub use tokenizer::{content_words, stemmed, without_accents};

@@ -144,7 +144,8 @@ impl Search<'_> {
                     passages = passages.max(count(other)?);
                 }
             }
-            subject.push(SubjectWord { term, rarity: rarity(passages as u64, self.searcher.num_docs()) });
+            let rarity = rarity(passages as u64, self.searcher.num_docs());
+            subject.push(SubjectWord { term, rarity, is_unknown: passages == 0 });
         }
         Ok(subject)
     }

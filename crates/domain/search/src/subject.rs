@@ -21,6 +21,8 @@ pub struct Subject {
 pub(crate) struct SubjectWord {
     pub term: Term,
     pub rarity: f32,
+    /// True if no indexed passage has the term, in any wording.
+    pub is_unknown: bool,
 }
 
 impl SubjectWord {
@@ -38,7 +40,11 @@ impl SubjectWord {
 impl Subject {
     /// Returns the subject words of a text, all with the same weight.
     pub fn of(text: &str) -> Subject {
-        let word = |stem| SubjectWord { term: Term { own: Stems::join(&[stem]), ..Term::default() }, rarity: 1.0 };
+        let word = |stem| SubjectWord {
+            term: Term { own: Stems::join(&[stem]), ..Term::default() },
+            rarity: 1.0,
+            is_unknown: false,
+        };
         Subject { words: tokenizer::content_words(text).into_iter().map(word).collect() }
     }
 

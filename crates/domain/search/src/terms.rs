@@ -74,6 +74,11 @@ pub(crate) struct Term {
 }
 
 impl Term {
+    /// Returns true for a phrase like "when is", whose other wordings are possible answers.
+    pub fn asks_for_detail(&self) -> bool {
+        self.is_minor && self.own.is_phrase() && !self.others.is_empty()
+    }
+
     pub fn wordings(&self) -> impl Iterator<Item = &Stems> {
         std::iter::once(&self.own).chain(&self.others)
     }
@@ -87,6 +92,15 @@ pub(crate) fn is_listed(word: &str) -> bool {
 /// Returns true if a word says little about a question's subject.
 pub(crate) fn is_minor(word: &str) -> bool {
     RELATED.get(&Stems::of(word).0).is_some_and(|it| it.is_minor)
+}
+
+/// Returns the stems that name a question's subject. Numbers and words like "basically" are left out.
+pub fn subject_stems(question: &str) -> Vec<String> {
+    let names_subject = |word: &String| {
+        tokenizer::classify(word) == WordKind::Subject && word.contains(char::is_alphabetic) && !is_minor(word)
+    };
+    let words = tokenizer::words(question).into_iter().map(|(word, ..)| word);
+    words.filter(names_subject).map(|word| tokenizer::stem(&word)).collect()
 }
 
 /// Returns the distinct terms among a question's normalized words.

@@ -1,10 +1,11 @@
-//! Validates a course without a server. The server checks the remaining limits, and permissions.
+//! Validates a course without a server. `refusals/` has the server's remaining rules.
 
 use std::collections::BTreeSet;
 
 use lectern_grading::contract::{self, AssignmentInfo};
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_grading::results::{self, Place, TableError};
+use lectern_grading::timed;
 use lectern_proto::v1::{self, ItemKind, LateRule};
 use lectern_proto::{DEFAULT_SECTION, MAX_FILE_BYTES, MAX_FILES};
 use serde_json::Value;
@@ -17,7 +18,8 @@ use crate::parts::{Fault, Kind, Part, PartId, Parts};
 
 const MAX_FILE_NAME_BYTES: usize = 400;
 const MAX_MATERIALS: usize = 2_000;
-pub(crate) const MAX_TITLE_BYTES: usize = 200;
+/// The maximum size of a title or name.
+pub const MAX_TITLE_BYTES: usize = 200;
 const MAX_BODY_BYTES: usize = 64 * 1024;
 const MAX_DIFFICULTY: u32 = 5;
 /// Fields that may contain line breaks and tabs.
@@ -269,6 +271,29 @@ impl Check<'_> {
         } else if !it.allowed_extensions.is_empty() && !takes(&["files", "directory"]) {
             self.report("allowed_extensions", "extensions need an assignment that takes files");
         }
+        self.time_limit(it);
+    }
+
+    /// Checks an assignment's settings and extensions against its time limit.
+    fn time_limit(&mut self, it: &Assignment) {
+        let Ok(settings) = it.settings() else { return };
+        for conflict in timed::check_each(&settings).into_iter().filter_map(Result::err) {
+            self.report("time_limit_seconds", conflict.to_string());
+        }
+        if it.time_limit_seconds > timed::MAX_SECONDS {
+            self.report("time_limit_seconds", "a time limit can be at most a week");
+        }
+        if !timed::is_timed(&settings) {
+            return;
+        }
+
+        let course = self.course;
+        for extension in course.overrides.iter().filter(|extension| extension.assignment == it.slug) {
+            if let Err(conflict) = timed::check_extension(&extension.settings()) {
+                let part = PartId::of_override(&it.slug, &extension.section);
+                self.faults.push(Fault::new(&part, "", conflict.to_string()));
+            }
+        }
     }
 
     /// Checks the rubrics, quizzes and extensions.
@@ -323,7 +348,7 @@ impl Check<'_> {
     fn files(&mut self, field: &str, files: &[StoredFile]) {
         for file in files {
             let problem = match &file.name {
-                name if name.len() > MAX_FILE_NAME_BYTES || !is_safe_path(name) => "has a name that no file can have",
+                name if name.len() > MAX_FILE_NAME_BYTES || !is_safe_path(name) => "has an invalid file name",
                 _ if !is_digest(&file.digest) => "has no digest",
                 _ if file.size > MAX_FILE_BYTES => "is larger than the limit",
                 _ => continue,
@@ -355,7 +380,7 @@ pub(crate) fn is_digest(text: &str) -> bool {
     text.len() == 2 * blake3::OUT_LEN && text.bytes().all(|byte| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte))
 }
 
-fn is_slug(text: &str) -> bool {
+pub(crate) fn is_slug(text: &str) -> bool {
     (1..=MAX_SLUG_CHARS).contains(&text.len())
         && !text.starts_with('-')
         && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
@@ -369,6 +394,6 @@ pub(crate) fn is_safe_path(path: &str) -> bool {
     !path.chars().any(|c| c == '\\' || is_unsafe_char(c) || is_direction_mark(c)) && path.split('/').all(is_safe)
 }
 
-fn is_unsafe_char(c: char) -> bool {
+pub(crate) fn is_unsafe_char(c: char) -> bool {
     c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }

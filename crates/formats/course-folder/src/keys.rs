@@ -7,11 +7,12 @@ use unicode_normalization::UnicodeNormalization as _;
 use unicode_normalization::char::is_combining_mark;
 
 use crate::base::Base;
+use crate::check::{MAX_TITLE_BYTES, is_unsafe_char};
 use crate::course::Course;
 use crate::parts::{Kind, PartId};
 
 /// The maximum length of a slug or key.
-pub(crate) const MAX_SLUG_CHARS: usize = 40;
+pub const MAX_SLUG_CHARS: usize = 40;
 /// The maximum length of a generated key, before a suffix such as `-2` is added to make it unique.
 const MAX_GENERATED_CHARS: usize = 32;
 const KINDS: [Kind; 3] = [Kind::Module, Kind::Question, Kind::Announcement];
@@ -27,6 +28,25 @@ pub(crate) fn shortened_slug(text: &str, max_chars: usize) -> String {
     let words: Vec<&str> = plain.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
     let slug: String = words.join("-").chars().take(max_chars).collect();
     slug.trim_end_matches('-').into()
+}
+
+/// Returns the key of an assignment or announcement that is named after its file. The key is never empty.
+pub(crate) fn key_of_name(name: &str, kind: Kind) -> String {
+    let slug = slugify(name);
+    if slug.is_empty() { lectern_questions::key_from(name, kind.name(), |_| false) } else { slug }
+}
+
+/// Makes a title that the server accepts from any text. Uses `fallback` if nothing is left of the text.
+pub fn title_from(text: &str, fallback: &str) -> String {
+    let mut titles = [text, fallback].into_iter().map(|it| shortened_line(it, MAX_TITLE_BYTES));
+    titles.find(|title| !title.is_empty()).unwrap_or_else(|| "Untitled".into())
+}
+
+/// Returns a text on one line of at most `max_bytes`, without the characters that the server refuses.
+pub(crate) fn shortened_line(text: &str, max_bytes: usize) -> String {
+    let safe = text.replace(['\t', '\n'], " ").replace(is_unsafe_char, "");
+    let line: String = safe.trim().nfc().collect();
+    line[..line.floor_char_boundary(max_bytes)].trim().into()
 }
 
 /// The server's ids of a course's modules, questions and announcements, in the order of the [`Course`].

@@ -290,6 +290,15 @@ kind! {
         /// What the assignment costs, if it is a retake.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         retake: Option<Units>,
+        /// Each student's time from their own start, or 0 for no limit.
+        #[serde(default, skip_serializing_if = "is_default")]
+        time_limit_seconds: u32,
+        /// The code that starts a timed assignment. Folders, archives and bases only say that there is one.
+        #[serde(default, skip_serializing_if = "is_default")]
+        access_code: String,
+        /// Whether students can't post, practise or ask the tutor while their time runs.
+        #[serde(default, skip_serializing_if = "is_default")]
+        exam: bool,
     }
     /// An assignment's automatic tests.
     Checker {

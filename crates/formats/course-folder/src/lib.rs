@@ -28,6 +28,7 @@ pub mod merge;
 mod normalize;
 mod parts;
 mod read;
+mod refusals;
 mod renames;
 pub mod settings;
 mod shift;
@@ -37,9 +38,9 @@ mod values;
 mod write;
 
 pub use base::{Base, Ids, Uncommitted};
-pub use check::course as check;
+pub use check::{MAX_TITLE_BYTES, course as check};
 pub use course::Course;
-pub use keys::{ServerIds, match_keys, slugify};
+pub use keys::{MAX_SLUG_CHARS, ServerIds, match_keys, slugify, title_from};
 pub use kinds::{
     About, Announcement, Assignment, Checker, Column, Comment, Group, Item, LatePolicy, Level, Material, Module, Moved,
     Override, Policy, Quiz, Rubric, Section, StoredFile, TeamSet, Units,

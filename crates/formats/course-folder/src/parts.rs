@@ -304,6 +304,8 @@ impl Parts {
                 part.set("module", module.key.clone().into());
             } else if part.id.kind == Kind::Quiz {
                 part.map_questions(|number| Some(course.items.get(index(number)?)?.key.clone().into()))?;
+            }
+            if matches!(part.id.kind, Kind::Quiz | Kind::Assignment) {
                 let has_code = !part.text("access_code").is_empty();
                 part.set("access_code", if has_code { NEW_ACCESS_CODE.into() } else { Value::Null });
             }

@@ -99,6 +99,8 @@ fn homework() -> Assignment {
         late_rule: Some(late_rule(&[("allowance", "tokens"), ("max-units", "2")])),
         retake: Some(Units { allowance: "tokens".into(), units: 1 }),
         sections: texts(&["Lab 1/2", "Monday"]),
+        // A time limit excludes several of these settings, so it has tests of its own.
+        ..Assignment::default()
     }
 }
 

@@ -136,5 +136,8 @@ fn for_scripts(course: &Course) -> Course {
     for code in course.quizzes.iter_mut().filter_map(|quiz| quiz.quiz.get_mut("access_code")) {
         *code = NEW_ACCESS_CODE.into();
     }
+    for assignment in course.assignments.iter_mut().filter(|it| !it.access_code.is_empty()) {
+        assignment.access_code = NEW_ACCESS_CODE.into();
+    }
     course
 }

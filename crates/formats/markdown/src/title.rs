@@ -39,13 +39,32 @@ fn headings(markdown: &str) -> Vec<String> {
             _ => {}
         }
     }
-    let on_one_line = |heading: &String| heading.split_whitespace().collect::<Vec<_>>().join(" ");
-    headings.iter().map(on_one_line).filter(|heading| !heading.is_empty()).collect()
+    headings.iter().map(|heading| on_one_line(heading)).filter(|heading| !heading.is_empty()).collect()
+}
+
+/// Joins a heading's words. Leaves out the emoji codes at its ends, such as `:books:`, which only GitHub draws.
+fn on_one_line(heading: &str) -> String {
+    let words: Vec<&str> = heading.split_whitespace().collect();
+    let first = words.iter().position(|word| !is_emoji_code(word)).unwrap_or(0);
+    let end = words.iter().rposition(|word| !is_emoji_code(word)).map_or(words.len(), |last| last + 1);
+    words[first..end].join(" ")
+}
+
+fn is_emoji_code(word: &str) -> bool {
+    let name = word.strip_prefix(':').and_then(|rest| rest.strip_suffix(':')).unwrap_or_default();
+    name.starts_with(|c: char| c.is_ascii_lowercase())
+        && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "_-:".contains(c))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn title_has_no_emoji_codes() {
+        let page = "# :books: Slices like a[1:n:2] :white_check_mark:";
+        assert_eq!(title(page, Format::Page).as_deref(), Some("Slices like a[1:n:2]"));
+    }
 
     #[test]
     fn title_skips_navigation_comments_and_badges() {

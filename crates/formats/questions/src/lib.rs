@@ -13,6 +13,7 @@ mod gift;
 mod html;
 mod imported;
 mod item_file;
+mod keys;
 mod limits;
 mod moodle;
 mod moodle_xml;
@@ -32,6 +33,7 @@ pub use html::page::{Head, Page, Resolver, escape as escape_markdown};
 pub use html::text::to_text as html_to_text;
 pub use imported::{Imported, Location, Note, Question};
 pub use item_file::{read as read_items, write as write_items};
+pub use keys::key_from;
 pub use names::{keep_name, kind_name, scoring_name, when_name};
 pub use numbers::points as parse_rounded_points;
 pub use qti::assessments::{Assessment, AssessmentEntry, Assessments, read as read_assessments};
@@ -147,5 +149,25 @@ pub(crate) fn count_newlines(bytes: &[u8]) -> usize {
 
 /// Converts a TOML parse error into a `Problem` with a line number.
 pub(crate) fn toml_problem(text: &str, error: &toml::de::Error) -> Problem {
-    Problem::at(text, error.span().map_or(0, |span| span.start), error.message().trim())
+    let offset = error.span().map_or(0, |span| span.start);
+    odd_space_in_toml(text).unwrap_or_else(|| Problem::at(text, offset, error.message().trim()))
+}
+
+/// Explains a TOML syntax error that is caused by a no-break or other unusual space, as pasted from a web page.
+pub fn odd_space_in_toml(text: &str) -> Option<Problem> {
+    let is_odd = |c: char| !c.is_ascii() && (c.is_whitespace() || c == '\u{200b}');
+    let error_line = |text: &str| {
+        let span = text.parse::<toml::Table>().err()?.span()?;
+        Some(Problem::at(text, span.start, "").line)
+    };
+
+    let line = error_line(text)?;
+    let (index, space) = text.lines().nth(line - 1)?.chars().enumerate().find(|(_, c)| is_odd(*c))?;
+    if error_line(&text.replace(is_odd, " ")) == Some(line) {
+        return None;
+    }
+
+    let name = if space == '\u{a0}' { "a no-break space" } else { "an unusual space" };
+    let code = u32::from(space);
+    Some(Problem::new(line, format!("column {} has {name} (U+{code:04X}); replace it with a normal space", index + 1)))
 }

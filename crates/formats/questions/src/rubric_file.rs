@@ -19,14 +19,13 @@
 //!
 //! If a criterion has no levels, the grader enters points directly. `extra = true` makes a criterion extra credit.
 
+use std::collections::BTreeSet;
+
 use lectern_grading::points;
 use lectern_proto::v1::{Criterion, RatingLevel, Scoring};
 use serde::{Deserialize, Serialize};
 
-use crate::{Problem, names, toml_number, toml_problem};
-
-/// The maximum key length that the server accepts.
-const MAX_KEY_CHARS: usize = 40;
+use crate::{Problem, key_from, names, toml_number, toml_problem};
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
@@ -89,11 +88,12 @@ pub fn read(text: &str) -> Result<Vec<Criterion>, Problem> {
             let offset = spanned.span().start;
             let level = spanned.into_inner();
             let points = parse_points(&level.points).map_err(|message| Problem::at(text, offset, message))?;
-            let key = key(level.key, &level.title);
-            levels.push(RatingLevel { key, title: level.title, description: level.description, points });
+            levels.push(RatingLevel { key: level.key, title: level.title, description: level.description, points });
         }
+        fill_keys(levels.iter_mut().map(|it| (&mut it.key, it.title.as_str())).collect(), "level");
+
         criteria.push(Criterion {
-            key: key(it.key, &it.title),
+            key: it.key,
             points: parse_points(&it.points).map_err(to_problem)?,
             scoring: names::parse_scoring(&it.scoring).map_err(to_problem)?.into(),
             title: it.title,
@@ -102,6 +102,8 @@ pub fn read(text: &str) -> Result<Vec<Criterion>, Problem> {
             extra: it.extra,
         });
     }
+
+    fill_keys(criteria.iter_mut().map(|it| (&mut it.key, it.title.as_str())).collect(), "part");
     Ok(criteria)
 }
 
@@ -109,16 +111,15 @@ fn parse_points(text: &str) -> Result<i64, String> {
     points::parse(text).map_err(|error| format!("points: {error}"))
 }
 
-/// Returns `explicit`, or derives a key from the title if `explicit` is empty. For example, `It is right!` becomes
-/// `it-is-right`.
-fn key(explicit: String, title: &str) -> String {
-    if !explicit.is_empty() {
-        return explicit;
+/// Derives each missing key from the title beside it.
+fn fill_keys(parts: Vec<(&mut String, &str)>, fallback: &str) {
+    let mut taken: BTreeSet<String> = parts.iter().map(|(key, _)| String::clone(key)).collect();
+    for (key, title) in parts {
+        if key.is_empty() {
+            *key = key_from(title, fallback, |candidate| taken.contains(candidate));
+            taken.insert(key.clone());
+        }
     }
-    let lower = title.to_lowercase();
-    let words: Vec<&str> = lower.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
-    let key: String = words.join("-").chars().take(MAX_KEY_CHARS).collect();
-    key.trim_end_matches('-').into()
 }
 
 /// Serializes a rubric's criteria to TOML that [`read`] can parse.
@@ -145,13 +146,13 @@ pub fn write(criteria: &[Criterion]) -> String {
 /// Returns an example rubric to use as a starting point.
 pub fn example() -> Vec<Criterion> {
     let level = |title: &str, points: i64| RatingLevel {
-        key: key(String::new(), title),
+        key: key_from(title, "level", |_| false),
         title: title.into(),
         points: points * lectern_proto::POINT,
         ..RatingLevel::default()
     };
     let criterion = |title: &str, points: i64, scoring: Scoring, levels| Criterion {
-        key: key(String::new(), title),
+        key: key_from(title, "part", |_| false),
         title: title.into(),
         points: points * lectern_proto::POINT,
         scoring: scoring.into(),
@@ -202,10 +203,26 @@ level = [{ title = "Names", points = "1" }]
         assert_eq!(read(&write(&example())).unwrap(), example());
     }
 
+    fn keys_of(titles: &[&str]) -> Vec<String> {
+        let tables: Vec<String> =
+            titles.iter().map(|it| format!("[[criterion]]\ntitle = '{it}'\npoints = 1")).collect();
+        read(&tables.join("\n")).unwrap().into_iter().map(|it| it.key).collect()
+    }
+
+    #[test]
+    fn titles_in_any_script_get_distinct_keys() {
+        let long = "word ".repeat(20);
+        let keys = keys_of(&["Ясность", "论据", "Задача 1", "Стиль 1", "C", "C++", "?", "?", &long, &long]);
+        assert_eq!(keys.iter().collect::<BTreeSet<_>>().len(), keys.len());
+        assert!(keys.iter().all(|key| key.is_ascii() && (1..=40).contains(&key.len())), "{keys:?}");
+        assert_eq!(keys_of(&["论据"])[0], keys[1], "scores must stay with their criterion");
+    }
+
     #[test]
     fn errors_include_line_number() {
         for (text, line, expected) in [
             ("[[criterion]]\ntitle = \"a\"\n", 1, "points"),
+            ("[[criterion]]\ntitle = 'a\u{a0}b'\npoints\u{a0}= 1\n", 3, "column 7 has a no-break space"),
             ("\n[[criterion]]\ntitle = \"a\"\npoints = \"many\"\n", 2, "points"),
             ("[[criterion]]\ntitle = \"a\"\npoints = \"1\"\nscoring = \"guess\"\n", 1, "none of one, add, deduct"),
             (

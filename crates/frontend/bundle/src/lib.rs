@@ -2,6 +2,7 @@
 //! are zipped first.
 
 pub mod classroom;
+pub mod discovery;
 pub mod preparation;
 pub mod protection;
 pub mod test_files;
@@ -17,6 +18,7 @@ use lectern_files::line_ends;
 use lectern_files::scratch::Scratch;
 use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_grading::points::POINT;
+use lectern_grading::test_names;
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckerSettings, TotalSource};
 use lectern_session::{Error, Result, Session};
@@ -25,8 +27,9 @@ use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
 use crate::classroom::declared_total;
+use crate::discovery::{Framework, UnitTests, advice_for_c, test_name};
 use crate::protection::{Judge, Protection};
-use crate::test_files::{Layout, TestFiles};
+use crate::test_files::{Layout, TestFiles, file_name};
 use crate::test_rules::Rules;
 
 /// The files that identify a Gradescope, Autolab or GitHub Classroom test bundle.
@@ -45,6 +48,8 @@ const AUTOLAB: usize = 1;
 const FIRST_COMMAND_LIST: usize = 2;
 /// The script that installs the tests' dependencies.
 const SETUP: &str = "setup.sh";
+/// The file that hides tests from students.
+pub const VISIBILITY_FILE: &str = "visibility.toml";
 /// Only files up to this size are searched for commands.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
 /// The maximum number of files in a bundle.
@@ -70,8 +75,12 @@ pub struct Bundle {
     _packed: Option<Scratch>,
     /// A copy of GitHub Classroom's tests that names the current [`Rules`], with the directory that holds it.
     marked: Option<(PathBuf, Scratch)>,
-    /// Whether the bundle has a `setup.sh` that installs dependencies. An administrator has to approve the script.
+    /// Whether a `setup.sh` or Maven installs the tests' dependencies. An administrator has to approve that.
     pub has_setup: bool,
+    /// The tests, if the bundle is a folder of unit tests.
+    unit_tests: UnitTests,
+    /// True if Maven downloads the tests' libraries.
+    uses_maven: bool,
     /// The best protection that the bundle's files allow. Only a runner reads the tests, so only it may claim any.
     best_protection: Protection,
     /// True if the tests seem to read the submission's git history.
@@ -85,6 +94,8 @@ pub struct Bundle {
     has_leaderboard: bool,
     /// The score for passing every test, if the files declare it.
     pub declared_total: Option<i64>,
+    /// The text of [`VISIBILITY_FILE`], or an empty string if there is none. It hasn't been validated.
+    pub visibility: String,
     /// Notes on which files replace a student's copies.
     file_notes: Vec<String>,
 }
@@ -187,10 +198,15 @@ impl Bundle {
     /// Returns warnings for the instructor about unprotected tests, an unapproved setup script, or a missing git history.
     pub fn warnings(&self, settings: &CheckerSettings) -> Vec<String> {
         let mut warnings = Vec::new();
-        if self.has_setup && !settings.setup_approved {
+        if self.uses_maven && !settings.setup_approved {
             warnings.push(
-                "The tests have a setup.sh, which runs with network. Nothing is checked until an administrator \
-                 reads it with `test review COURSE/ASSIGNMENT`, and approves it with --allow-setup.",
+                "Maven must download the tests' libraries. Nothing is tested until an administrator reads the tests \
+                 with `test review COURSE/ASSIGNMENT`, and approves them with `test approve`.",
+            );
+        } else if self.has_setup && !settings.setup_approved {
+            warnings.push(
+                "The tests have a setup.sh, which runs with network. Nothing is tested until an administrator \
+                 reads it with `test review COURSE/ASSIGNMENT`, and approves it with `test approve`.",
             );
         }
         if self.reads_history && !settings.history {
@@ -207,6 +223,23 @@ impl Bundle {
             .into_iter()
             .chain(warnings.into_iter().map(str::to_owned))
             .chain(self.file_notes.iter().cloned())
+            .chain(settings.criteria.iter().flat_map(|criterion| self.unmatched(criterion)))
+            .collect()
+    }
+
+    /// Warns about each of a criterion's patterns that matches no unit test. A trial run checks other kinds of tests.
+    fn unmatched(&self, criterion: &v1::CriterionTests) -> Vec<String> {
+        let is_matched = |pattern: &str| {
+            let mut tests = self.unit_tests.iter().flat_map(|(file, ids)| ids.iter().map(move |id| (file, id)));
+            tests.any(|(file, id)| test_names::selects(pattern, &test_name(id), [file_name(file)]))
+        };
+
+        let known =
+            criterion.tests.iter().filter(|it| !self.unit_tests.is_empty() && !it.contains('[') && *it != "compiles");
+        let key = &criterion.criterion;
+        known
+            .filter(|it| !is_matched(it))
+            .map(|it| format!("`{it}` matches no test, so `{key}` gets no score."))
             .collect()
     }
 
@@ -235,7 +268,7 @@ impl Bundle {
             }
             let text = String::from_utf8_lossy(&content);
             files.add(&name, &text);
-            if ENTRY_POINTS.contains(&name.as_str()) {
+            if ENTRY_POINTS.contains(&name.as_str()) || name == VISIBILITY_FILE {
                 texts.insert(name.clone(), text.into_owned());
             }
             names.push(name);
@@ -243,21 +276,29 @@ impl Bundle {
         let has = |name: &str| names.iter().any(|entry_name| entry_name == name);
         // Autolab accepts a makefile of any name, so some labs call theirs `Makefile`.
         let autolab = (has("autograde.tar") && has("Makefile")).then_some(AUTOLAB);
-        let (judge, layout, declared_total) = match ENTRY_POINTS.iter().position(|name| has(name)).or(autolab) {
+        let entry_point = ENTRY_POINTS.iter().position(|name| has(name)).or(autolab);
+        let (framework, unit_tests) =
+            if entry_point.is_none() { files.discovery.tests().unzip() } else { (None, None) };
+        let unit_tests = unit_tests.unwrap_or_default();
+        let uses_maven = framework == Some(Framework::Junit);
+
+        let (judge, layout, declared_total) = match entry_point {
             Some(..FIRST_COMMAND_LIST) => (Judge::Sandbox, None, None),
             Some(_) => {
                 let (layout, total) = read_classroom(&texts);
                 (Judge::Runner, Some(layout), total)
             }
-            None if files.pytest_functions.is_empty() => {
+            None if unit_tests.is_empty() => {
                 return Err(unusable(format!(
-                    "it has no pytest tests, and none of the files {}. To make tests from a solution, run `test new`",
-                    ENTRY_POINTS[..4].join(", ")
+                    "it has no unit tests in Python, Java or C, and none of the files {}{}. To make tests from a \
+                     solution and inputs, run `test new`",
+                    ENTRY_POINTS[..4].join(", "),
+                    advice_for_c(&names)
                 )));
             }
             None => {
-                let total = files.pytest_functions.values().map(|count| i64::from(*count) * POINT).sum();
-                (Judge::Sandbox, Some(Layout::Pytest), Some(total))
+                let total = unit_tests.values().flatten().map(|_| POINT).sum();
+                (Judge::Sandbox, Some(Layout::UnitTests), Some(total))
             }
         };
         if layout.is_some() {
@@ -268,13 +309,16 @@ impl Bundle {
         Ok(Self {
             setup_digest,
             declared_total,
+            visibility: texts.remove(VISIBILITY_FILE).unwrap_or_default(),
             file_notes: layout.map(|layout| files.describe(layout)).unwrap_or_default(),
             marked: (judge == Judge::Runner).then(|| marked_copy(&zip)).transpose()?,
             zip,
             _packed: packed,
             reads_metadata,
             has_leaderboard,
-            has_setup: has(SETUP),
+            has_setup: has(SETUP) || uses_maven,
+            unit_tests,
+            uses_maven,
             best_protection: Protection::of(judge, &names),
             reads_history,
         })
@@ -405,6 +449,17 @@ mod tests {
     }
 
     #[test]
+    fn accepts_maven_project() {
+        let test = "package a; class ATest { @Test void one() {} @Test void two() {} }";
+        let bundle = Bundle::open(folder(&[("pom.xml", ""), ("src/test/java/a/ATest.java", test)]).path()).unwrap();
+        assert_eq!((bundle.declared_total, bundle.has_setup), (Some(2 * POINT), true));
+
+        let tests = ["ATest::*", "ATest.java", "one", "three"].map(String::from).into();
+        let warnings = bundle.unmatched(&v1::CriterionTests { criterion: "right".into(), tests });
+        assert_eq!(warnings, ["`three` matches no test, so `right` gets no score."]);
+    }
+
+    #[test]
     fn warns_if_tests_lack_git_history() {
         let tests = folder(&[("autograding.json", r#"{"tests": [{"run": "git log | grep -q Merge"}]}"#)]);
         let bundle = Bundle::open(tests.path()).unwrap();
@@ -456,5 +511,17 @@ mod tests {
         assert!(error.to_string().contains("run_autograder"), "{error}");
         let file = folder(&[("a.zip", "no zip")]);
         assert!(Bundle::open(&file.path().join("a.zip")).unwrap_err().to_string().contains("cannot be used"));
+    }
+
+    /// Without a test's name, a program with a `main` could be the starter code.
+    #[test]
+    fn refusal_names_the_rule_for_c_tests() {
+        let open = |name| Bundle::open(folder(&[(name, "int main() { assert(f()); }")]).path());
+        let is_explained = |name| open(name).unwrap_err().to_string().contains("a name such as test_list.c");
+        assert!(is_explained("tests/good.c") && is_explained("good.c") && !is_explained("notes.txt"));
+
+        for name in ["tests/test_good.c", "tests/good_test.c"] {
+            assert_eq!(open(name).unwrap().declared_total, Some(POINT), "{name}");
+        }
     }
 }

@@ -1,11 +1,12 @@
 //! Tells the test files of a bundle from its starter code. The instructor's test files replace a student's copies, but
 //! starter code must never replace the student's solution. Runners and `checker set` both use these rules.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_session::{Error, Result};
 use lectern_text as text;
 
+use crate::discovery::{Discovery, UnitTests};
 use crate::protection::WITHHELD_FILES;
 
 /// An optional list of a bundle's test files and folders, one on each line. It replaces the guess from their names.
@@ -15,6 +16,8 @@ const TEST_FOLDERS: [&str; 4] = ["test", "tests", "__tests__", "spec"];
 const CHECKS: [&str; 8] = ["assert", "expect", "pytest", "unittest", "@test", "test_case", "diff ", "t.error"];
 /// Words that ask students to complete a file.
 const BLANKS: [&str; 4] = ["your code here", "write your", "add your", "your tests"];
+/// The files of C test libraries that projects keep a copy of.
+pub const C_LIBRARIES: [&str; 6] = ["acutest.h", "minunit.h", "unity.c", "unity.h", "unity_internals.h", "utest.h"];
 const MAX_NAMED: usize = 12;
 
 /// The files of a bundle, with what their names and contents say about them.
@@ -22,10 +25,12 @@ const MAX_NAMED: usize = 12;
 pub struct TestFiles {
     /// Each file's path, and whether it looks like a test file.
     files: BTreeMap<String, bool>,
+    /// The files in a folder such as `cache_tests/` that students aren't asked to complete.
+    helpers: BTreeSet<String>,
     /// The lines of [`LIST_FILE`].
     listed: Option<Vec<String>>,
-    /// The number of test functions in each file that pytest would collect.
-    pub pytest_functions: BTreeMap<String, u32>,
+    /// The unit tests in the files.
+    pub discovery: Discovery,
 }
 
 impl TestFiles {
@@ -43,9 +48,11 @@ impl TestFiles {
         }
         let is_own = !path.split('/').any(is_foreign);
         self.files.insert(path.into(), is_own && looks_like_test(path, text));
-        if is_own && is_pytest_file(path) {
-            let count = count_pytest_functions(text);
-            self.pytest_functions.extend((count > 0).then(|| (path.to_owned(), count)));
+        if is_own && named_test_folder(path).is_some() && !has_blanks(text) {
+            self.helpers.insert(path.into());
+        }
+        if is_own {
+            self.discovery.add(path, text);
         }
     }
 
@@ -72,12 +79,26 @@ impl TestFiles {
 
     /// Returns the paths of the files that replace a student's copies.
     pub fn replacing(&self, layout: Layout) -> Vec<&str> {
+        let tests = self.unit_tests(layout);
+        let folders: BTreeSet<&str> = tests.keys().filter_map(|path| named_test_folder(path)).collect();
+        let is_helper =
+            |path: &str| self.helpers.contains(path) && named_test_folder(path).is_some_and(|it| folders.contains(it));
+
         let replaces = |path: &&str| match &self.listed {
-            _ if layout == Layout::Pytest && self.pytest_functions.contains_key(*path) => true,
+            _ if tests.contains_key(*path) => true,
+            None if layout == Layout::UnitTests && C_LIBRARIES.contains(&file_name(path)) => true,
             Some(lines) => lines.iter().any(|line| is_within(path, line)),
-            None => layout == Layout::OnlyTests || self.files[*path],
+            None => layout == Layout::OnlyTests || self.files[*path] || is_helper(path),
         };
         self.paths().filter(replaces).collect()
+    }
+
+    fn unit_tests(&self, layout: Layout) -> UnitTests {
+        if layout == Layout::UnitTests {
+            self.discovery.tests().map(|(_, tests)| tests).unwrap_or_default()
+        } else {
+            UnitTests::new()
+        }
     }
 
     /// Tells the instructor which files replace a student's copies, and which don't.
@@ -97,6 +118,19 @@ impl TestFiles {
                 name_some(&kept)
             ));
         }
+
+        for path in self.paths() {
+            if let Some(name) = intended_settings(path) {
+                let path = text::clean(path);
+                notes.push(format!("{path} has no effect. Lectern reads only {name} in the top folder of the tests."));
+            }
+        }
+
+        let left_out = self.discovery.left_out(&self.unit_tests(layout));
+        if layout == Layout::UnitTests && !left_out.is_empty() {
+            let names = name_some(&left_out.iter().map(String::as_str).collect::<Vec<_>>());
+            notes.push(format!("These look like tests, but are not run: {names}. See \"Unit tests\" in the manual."));
+        }
         notes
     }
 }
@@ -108,8 +142,8 @@ pub enum Layout {
     OnlyTests,
     /// A template repository, with starter code.
     Repository,
-    /// A plain pytest folder, which may have starter code too.
-    Pytest,
+    /// A folder with unit tests, which may have starter code too.
+    UnitTests,
 }
 
 fn name_some(paths: &[&str]) -> String {
@@ -121,31 +155,34 @@ fn is_within(path: &str, parent: &str) -> bool {
     path.strip_prefix(parent).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-fn is_pytest_file(path: &str) -> bool {
-    let stem = path.rsplit('/').next().and_then(|name| name.strip_suffix(".py"));
-    stem.is_some_and(|stem| stem.starts_with("test_") || stem.ends_with("_test"))
+/// Returns the last part of a path in a bundle.
+pub fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
 }
 
-/// Counts the test functions in a file, without fixtures and tests that are always skipped.
-fn count_pytest_functions(text: &str) -> u32 {
-    let (mut count, mut is_left_out, mut outer_indent) = (0_u32, false, None);
-    for line in text.lines() {
-        let code = line.trim_start();
-        let indent = line.len() - code.len();
-        if let Some(decorator) = code.strip_prefix('@') {
-            let name = decorator.split(['(', ' ']).next().and_then(|name| name.rsplit('.').next());
-            is_left_out |= matches!(name, Some("skip" | "fixture"));
-        } else if ["class ", "def ", "async def "].iter().any(|start| code.starts_with(start)) {
-            outer_indent = outer_indent.filter(|outer| indent > *outer);
-            if is_left_out {
-                outer_indent = outer_indent.or(Some(indent));
-            } else if outer_indent.is_none() && code.trim_start_matches("async ").starts_with("def test") {
-                count = count.saturating_add(1);
-            }
-            is_left_out = false;
-        }
+/// Returns the file of settings that a misspelled or misplaced file was probably meant to be.
+fn intended_settings(path: &str) -> Option<&'static str> {
+    let name = file_name(path).to_lowercase();
+    let (stem, extension) = name.split_once('.')?;
+    match extension {
+        "toml" | "toml.txt" if stem.starts_with("visi") || stem == "hidden" => Some("visibility.toml"),
+        "toml" | "toml.txt" if stem.starts_with("hint") => Some("hints.toml"),
+        "txt" if matches!(stem, "test-files" | "test_files" | "testfiles") => Some(LIST_FILE),
+        _ => None,
     }
-    count
+}
+
+/// Returns the outermost folder of a path that has a name such as `cache_tests` or `UnitTests`. The singular isn't
+/// enough, because `primality_test` may be the task.
+fn named_test_folder(path: &str) -> Option<&str> {
+    let mut folders = path.match_indices('/').map(|(end, _)| &path[..end]);
+    folders.find(|folder| ["_tests", "-tests", "Tests", "unittests"].iter().any(|ending| folder.ends_with(ending)))
+}
+
+/// Returns true if a file asks students to complete it.
+fn has_blanks(text: &str) -> bool {
+    let lower = text.to_lowercase();
+    text.contains("TODO") || BLANKS.iter().any(|words| lower.contains(words))
 }
 
 fn looks_like_test(path: &str, text: &str) -> bool {
@@ -159,7 +196,7 @@ fn looks_like_test(path: &str, text: &str) -> bool {
     let is_test = matches!(name, "conftest.py" | "pytest.ini")
         || folders.split('/').any(|folder| TEST_FOLDERS.contains(&folder))
         || (is_named && !matches!(extension, "md" | "txt") && mentions(&CHECKS));
-    is_test && !text.contains("TODO") && !mentions(&BLANKS)
+    is_test && !has_blanks(text)
 }
 
 #[cfg(test)]
@@ -182,12 +219,33 @@ mod tests {
         }
     }
 
+    /// A student could otherwise pass by editing the function that compares the results.
     #[test]
-    fn fixtures_and_skipped_tests_have_no_points() {
-        let text = "@pytest.fixture\ndef test_data(): pass\n@unittest.skip(\n  'later')\nclass A:\n  def test_a(s): pass\n\
-                    class B:\n  @pytest.mark.skip\n  def test_b(s): pass\n  @pytest.mark.skipif(x)\n  def test_c(s): pass\n\
-                    async def test_d(): pass";
-        assert_eq!(count_pytest_functions(text), 2);
+    fn unit_tests_keep_their_helpers() {
+        let mut files = TestFiles::default();
+        files.add("cache_tests/cache_tests.c", "int main() { assert(same(f(), 1)); }");
+        files.add("cache_tests/mine.h", "// TODO");
+        for path in ["cache.c", "cache_tests/utils.h", "prime_tests/fermat.c"] {
+            files.add(path, "");
+        }
+
+        assert_eq!(files.replacing(Layout::UnitTests), ["cache_tests/cache_tests.c", "cache_tests/utils.h"]);
+        assert_eq!(files.replacing(Layout::Repository), ["cache_tests/cache_tests.c"]);
+    }
+
+    /// Students would otherwise see the tests that were meant to be hidden.
+    #[test]
+    fn unit_tests_name_ignored_settings() {
+        for (path, is_ignored) in
+            [("visiblity.toml", true), ("tests/visibility.toml", true), ("visibility.toml", false), ("a.toml", false)]
+        {
+            let mut files = TestFiles::default();
+            files.add(path, "");
+
+            let note =
+                format!("{path} has no effect. Lectern reads only visibility.toml in the top folder of the tests.");
+            assert_eq!(files.describe(Layout::UnitTests).contains(&note), is_ignored, "{path}");
+        }
     }
 
     #[test]

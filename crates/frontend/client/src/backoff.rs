@@ -22,8 +22,13 @@ impl Backoff {
     pub(crate) fn next_pause(&mut self) -> Duration {
         let cap = self.cap;
         self.cap = (cap * 2).min(self.max);
-        cap.mul_f64(uniform())
+        jitter(cap)
     }
+}
+
+/// Returns a random time below `max`.
+pub(crate) fn jitter(max: Duration) -> Duration {
+    max.mul_f64(uniform())
 }
 
 /// Returns a random number in `[0, 1)`, or 0.5 if the system has no source of randomness.

@@ -2,9 +2,13 @@
 //!
 //! Each failed attempt is classified as a `FailureKind`. A write that may have been applied is retried with the same
 //! idempotency key. A write that creates a secret has no key, so it is only retried if it definitely wasn't applied.
+//!
+//! An overloaded node sheds calls, and says when to repeat them. That is no failure: the call keeps its node and its
+//! connection.
 
 use std::error::Error;
 use std::io;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -16,8 +20,9 @@ use prost::DecodeError;
 use tokio::time::Instant;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, ConnectError, Request, Status};
+use tonic_types::StatusExt as _;
 
-use crate::backoff::Backoff;
+use crate::backoff::{Backoff, jitter};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, UNKNOWN_CALL, classify_failure, final_error, server_reason};
 use crate::issuer::{TokenDecision, other_cluster_status};
@@ -36,6 +41,10 @@ const MIN_ATTEMPT_TIME: Duration = Duration::from_millis(50);
 const MAX_TOKEN_BYTES: usize = 1024;
 /// The number of node failures (`FailureKind::NodeFailed`) after which a call gives up.
 const MAX_FAILURES: u32 = 4;
+/// The longest wait that a node can ask for.
+const MAX_RETRY_AFTER: Duration = Duration::from_secs(10);
+/// A request of this size that timed out may still be clogging its connection.
+const LARGE_REQUEST_BYTES: usize = 128 << 10;
 
 /// A failed attempt.
 struct AttemptError {
@@ -95,6 +104,15 @@ impl AttemptError {
         }
     }
 
+    /// Returns how long to wait, if the node shed the call.
+    fn retry_after(&self) -> Option<Duration> {
+        let status = self.status.as_ref()?;
+        if !status.get_details_error_info()?.metadata.contains_key(lectern_rpc::SHED_KEY) {
+            return None;
+        }
+        Some(status.get_details_retry_info()?.retry_delay?.min(MAX_RETRY_AFTER))
+    }
+
     /// Returns true if the error's `reason` came from a node, which shows that the connection works.
     fn has_server_reason(&self) -> bool {
         self.reason != Reason::Unreachable.as_str() && self.reason != Reason::Untrusted.as_str()
@@ -111,6 +129,8 @@ struct RetryState {
     failures: u32,
     /// True if an earlier attempt may have applied the write.
     maybe_applied: bool,
+    /// True if an attempt failed only after a long silence.
+    was_kept_waiting: bool,
 }
 
 /// An encoded request with its idempotency key.
@@ -145,6 +165,10 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
         return Err(ClientError::refused(Code::InvalidArgument, Reason::TooLarge, message));
     }
     client.discover();
+    if raw.kind == Kind::Read {
+        client.wait_for_reader().await;
+    }
+
     let options = client.options();
     let key_value = raw.key.as_deref().map(metadata_value).transpose()?;
     let started = Instant::now();
@@ -155,21 +179,31 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
         attempt: 0,
         failures: 0,
         maybe_applied: false,
+        was_kept_waiting: false,
     };
     let mut busy = None;
     loop {
         let node = client.nodes().pick(raw.kind != Kind::Read, &state.avoid);
         client.nodes().resolve(&node, state.deadline.saturating_duration_since(Instant::now())).await;
         let time_limit = next_attempt_timeout(client, raw, &state);
+        let attempt_began = Instant::now();
         let failure = match attempt(client, &node, raw, key_value.as_ref(), time_limit).await {
             Ok(response) => return Ok(response),
             Err(failure) => failure,
         };
         tracing::debug!(method = raw.path, node = node.address, message = failure.message, "an attempt failed");
+        if let Some(retry_after) = failure.retry_after()
+            && wait_for_turn(client, retry_after, &mut state).await
+        {
+            busy = Some(failure);
+            continue;
+        }
+
         if let Some(error) = fatal_error(&mut state, &failure, raw) {
             return Err(error);
         }
         record_failure(client, &node, &failure, &mut state);
+        state.was_kept_waiting |= attempt_began.elapsed() >= options.attempt_timeout;
         let deadline = if addresses_may_be_wrong(client, &state) {
             started + first_contact_timeout(client)
         } else {
@@ -188,8 +222,28 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
     }
 }
 
+/// Waits until a shed call may be repeated. Returns false at once if its deadline comes first.
+async fn wait_for_turn(client: &Client, retry_after: Duration, state: &mut RetryState) -> bool {
+    let turn = Instant::now() + retry_after + jitter(retry_after / 2);
+    if client.stays_open() {
+        // The screen says that the server is busy. An error would only make the user ask again.
+        state.deadline = turn + client.options().call_deadline;
+    } else if turn + MIN_ATTEMPT_TIME >= state.deadline {
+        return false;
+    }
+
+    client.update_link(|link| link.busy(std::time::Instant::now()));
+    tokio::time::sleep_until(turn).await;
+    true
+}
+
 /// Returns true if every address has been tried and no node has ever responded, which suggests a wrong address.
 fn addresses_may_be_wrong(client: &Client, state: &RetryState) -> bool {
+    // When a class opens the app at once, a node accepts connections long before it gets to their handshakes.
+    if client.stays_open() && state.was_kept_waiting && client.nodes().has_found_listener() {
+        return false;
+    }
+
     !client.nodes().ever_answered() && state.attempt as usize >= client.nodes().addresses().len()
 }
 
@@ -267,10 +321,12 @@ fn fatal_error(
 /// Records a failed attempt, so that the next attempt goes to another node. If the node was merely busy, it may be
 /// tried again.
 fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &mut RetryState) {
-    client.update_link(|link| link.retrying(std::time::Instant::now(), &failure.message));
     if failure.reason == Reason::Busy.as_str() {
+        client.update_link(|link| link.busy(std::time::Instant::now()));
         return;
     }
+
+    client.update_link(|link| link.retrying(std::time::Instant::now(), &failure.message));
     client.nodes().forget_leader(&node.address);
     client.nodes().forget_reader(&node.address);
     // Once every node has failed, start a new round.
@@ -302,7 +358,7 @@ fn outcome_unknown_error(failure: &AttemptError, key: Option<String>) -> ClientE
 
 async fn attempt(
     client: &Client,
-    node: &Node,
+    node: &Arc<Node>,
     raw: &RawRequest,
     key: Option<&MetadataValue<Ascii>>,
     time_limit: Duration,
@@ -317,12 +373,13 @@ async fn attempt(
     };
     let token = match tokio::time::timeout(time_limit, client.token_for(node, connection_id, &channel)).await {
         Ok(Ok(token)) => token,
-        result => {
+        Ok(Err(status)) => {
             node.drop_connection(connection_id).await;
-            return Err(match result {
-                Ok(Err(status)) => AttemptError::cluster_check_failed(&node.address, &status),
-                _ => AttemptError::connect_timed_out(&node.address),
-            });
+            return Err(AttemptError::cluster_check_failed(&node.address, &status));
+        }
+        Err(_) => {
+            node.drop_connection_if_dead(connection_id, channel.clone(), client.options().attempt_timeout * 2);
+            return Err(AttemptError::connect_timed_out(&node.address));
         }
     };
     let is_withheld = matches!(token, TokenDecision::Withheld);
@@ -350,7 +407,7 @@ async fn attempt(
     if let Some(known) = contract::header(raw.path).and_then(|known| MetadataValue::try_from(known).ok()) {
         call.metadata_mut().insert(contract::HEADER, known);
     }
-    let mut grpc = tonic::client::Grpc::new(channel).max_decoding_message_size(MAX_RESPONSE_BYTES);
+    let mut grpc = tonic::client::Grpc::new(channel.clone()).max_decoding_message_size(MAX_RESPONSE_BYTES);
     let sent = async {
         grpc.ready().await.map_err(|error| AttemptError::connect_failed(&node.address, &error))?;
         let result = grpc.unary(call, PathAndQuery::from_static(raw.path), BytesCodec).await;
@@ -361,9 +418,14 @@ async fn attempt(
             _ => AttemptError::from_status(status, &node.address),
         })
     };
-    let result = tokio::time::timeout(time_limit, sent).await.unwrap_or_else(|_| {
-        Err(AttemptError::no_response(format!("{}: {}", node.address, timeout_message(time_limit))))
-    });
+    let Ok(result) = tokio::time::timeout(time_limit, sent).await else {
+        if raw.request.len() < LARGE_REQUEST_BYTES {
+            node.drop_connection_if_dead(connection_id, channel, client.options().attempt_timeout * 2);
+        } else {
+            node.drop_connection(connection_id).await;
+        }
+        return Err(AttemptError::no_response(format!("{}: {}", node.address, timeout_message(time_limit))));
+    };
     match result {
         Ok(response) => {
             if let Some(leader) = leader_hint(response.metadata()) {
@@ -400,7 +462,7 @@ pub(crate) fn attach_token(metadata: &mut MetadataMap, token: Option<&Secret>) -
         return Err(Status::unauthenticated("this token is too long to be valid; sign in again"));
     }
     let mut value = MetadataValue::try_from(format!("Bearer {}", token.expose()))
-        .map_err(|_| Status::unauthenticated("the token contains characters that no token has; sign in again"))?;
+        .map_err(|_| Status::unauthenticated("the token contains invalid characters; sign in again"))?;
     value.set_sensitive(true);
     metadata.insert("authorization", value);
     Ok(())

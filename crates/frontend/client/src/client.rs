@@ -9,9 +9,10 @@ use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
 use lectern_rpc::{Call, Kind};
 use lectern_tls::Trust;
 use tokio::sync::watch;
+use tokio::time::Instant;
 
 use crate::nodes::{Node, Nodes};
-use crate::watch::{EventStream, Placement, StatusStream};
+use crate::watch::{EventStream, MOVE_TIME, Placement, StatusStream};
 use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call};
 
 /// A connection to a cluster, through any of its nodes.
@@ -30,6 +31,16 @@ pub(crate) struct Shared {
     /// The token sent with each call, and the cluster that issued it.
     credentials: RwLock<(Option<Secret>, Issuer)>,
     link: watch::Sender<Link>,
+    spread: watch::Sender<Spread>,
+}
+
+/// The progress of [`Client::watch_and_spread`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Spread {
+    Off,
+    /// Reads wait for their node, at most until this time.
+    Choosing(Instant),
+    Chosen,
 }
 
 impl fmt::Debug for Client {
@@ -75,7 +86,9 @@ impl Client {
 
     fn from_parts(options: ClientOptions, nodes: Arc<Nodes>) -> Self {
         let credentials = RwLock::new((options.token.clone(), options.issuer.clone()));
-        Self { shared: Arc::new(Shared { options, nodes, credentials, link: watch::Sender::new(Link::Connecting) }) }
+        let link = watch::Sender::new(Link::Connecting);
+        let spread = watch::Sender::new(Spread::Off);
+        Self { shared: Arc::new(Shared { options, nodes, credentials, link, spread }) }
     }
 
     /// Makes a unary call. If the request is a write that takes an idempotency key, generates a new key and uses it for
@@ -113,10 +126,32 @@ impl Client {
     /// Streams the new events of all the account's courses, and moves the stream and this client's reads to a random
     /// member. Programs that stay open use this, so that a class doesn't read from a single node.
     ///
-    /// The move happens in the background, at the start and after each failure. Members that don't answer promptly are
-    /// skipped.
+    /// Reads wait for the move for up to a second. Members that don't answer promptly are skipped. From now on, a call
+    /// that an overloaded node sheds waits for as long as the node asks it to.
     pub fn watch_and_spread(&self) -> EventStream {
+        self.shared.nodes.slow_down_pings();
+        self.shared.spread.send_replace(Spread::Choosing(Instant::now() + MOVE_TIME));
         EventStream::start(self.clone(), 0, Vec::new(), Placement::Spread)
+    }
+
+    /// Returns true if the client belongs to a program that stays open.
+    pub(crate) fn stays_open(&self) -> bool {
+        *self.shared.spread.borrow() != Spread::Off
+    }
+
+    /// Waits while the node for reads is being chosen. A class is given one address, and that node would otherwise
+    /// serve everybody's first screen.
+    pub(crate) async fn wait_for_reader(&self) {
+        let Spread::Choosing(limit) = *self.shared.spread.borrow() else { return };
+        let mut spread = self.shared.spread.subscribe();
+        let _ = tokio::time::timeout_at(limit, spread.wait_for(|spread| *spread == Spread::Chosen)).await;
+    }
+
+    /// Lets waiting reads go on, because their node is chosen or the watch has failed.
+    pub(crate) fn release_reads(&self) {
+        if self.stays_open() {
+            self.shared.spread.send_replace(Spread::Chosen);
+        }
     }
 
     /// Fetches the cluster status, trying each node in turn until one responds.

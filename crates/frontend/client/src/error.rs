@@ -388,7 +388,7 @@ fn refusal_advice(reason: &str) -> &'static str {
 fn unreachable_advice(reason: &str) -> &'static str {
     match Reason::named(reason) {
         Some(Reason::NoQuorum) => "try again later, and tell the operator; what was saved is safe",
-        Some(Reason::NoLeader) => "the cluster is choosing a leader; try again in a moment",
+        Some(Reason::NoLeader) => "the server is electing a leader; try again in a moment",
         Some(Reason::NotYet) => "it continues automatically; `lectern-monitor members` shows the progress",
         Some(Reason::NotKnown) => "ask again in a moment; nodes of older releases never say",
         Some(Reason::Busy) => "the server is busy; try again in a moment",

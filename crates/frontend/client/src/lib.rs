@@ -57,6 +57,7 @@ mod save;
 mod saved_members;
 mod secret;
 mod small_files;
+mod small_work;
 mod status_probe;
 mod submit;
 mod tutor;

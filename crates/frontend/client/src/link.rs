@@ -14,6 +14,11 @@ pub enum Link {
         /// The leader's address, if known.
         leader: Option<String>,
     },
+    /// A node responded that it is busy. Calls wait for their turn, and work can still be submitted.
+    Busy {
+        /// When the waiting began.
+        since: Instant,
+    },
     /// Calls are failing and being retried.
     Retrying {
         /// When the failures began.
@@ -37,6 +42,14 @@ impl Link {
             return false;
         }
         *self = Self::Up { node: node.into(), leader: leader.map(Into::into) };
+        true
+    }
+
+    pub(crate) fn busy(&mut self, now: Instant) -> bool {
+        if matches!(self, Self::Busy { .. }) {
+            return false;
+        }
+        *self = Self::Busy { since: now };
         true
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, RandomState};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -13,12 +14,16 @@ use tonic::transport::{Channel, Endpoint};
 
 use crate::address::{normalise_endpoint, resolve_trust};
 use crate::connect::TimedConnector;
+use crate::error::server_reason;
 use crate::{ClientError, ClientOptions, ClusterAddress};
 
 /// How often the list of members is refreshed.
 const REDISCOVER_AFTER: Duration = Duration::from_secs(30);
 /// A lookup that takes longer than this suggests a silent name server.
 const SLOW_LOOKUP: Duration = Duration::from_millis(200);
+/// An open app pings a silent node after this many times the timeout of an attempt, and waits as long for the answer.
+/// Quicker pings would be most of a class's traffic, and would break the connections to a node that is merely busy.
+const OPEN_APP_PING_FACTOR: u32 = 3;
 
 /// A cluster node, with a connection that is opened on first use.
 #[derive(Debug)]
@@ -31,18 +36,39 @@ pub(crate) struct Node {
     channel: Arc<tokio::sync::Mutex<(u64, Option<Channel>)>>,
     /// The cluster ids that the node reported, cached with the id of the connection they arrived on.
     cluster_ids: tokio::sync::Mutex<(u64, Vec<String>)>,
+    /// True while a probe tests the connection.
+    is_probing: AtomicBool,
+    attempt_timeout: Duration,
+    /// True if the client belongs to an open app. Shared by all nodes.
+    stays_open: Arc<AtomicBool>,
 }
 
 impl Node {
-    fn new(address: &str, connector: TimedConnector, options: &ClientOptions) -> Result<Arc<Self>, ClientError> {
+    fn new(address: &str, state: &NodesState, options: &ClientOptions) -> Result<Arc<Self>, ClientError> {
         let endpoint = Endpoint::from_shared(format!("http://{address}"))
             .and_then(|endpoint| endpoint.user_agent(options.user_agent.clone()))
-            .map_err(|error| ClientError::usage(format!("{address:?} is not an address: {error}")))?
-            // A stopped or partitioned node doesn't answer keep-alive pings, so calls to it fail instead of hanging.
-            .http2_keep_alive_interval(options.attempt_timeout)
-            .keep_alive_timeout(options.attempt_timeout.max(std::time::Duration::from_secs(1)));
-        let (channel, cluster_ids) = Default::default();
-        Ok(Arc::new(Self { address: address.into(), endpoint, connector, channel, cluster_ids }))
+            .map_err(|error| ClientError::usage(format!("{address:?} is not an address: {error}")))?;
+
+        Ok(Arc::new(Self {
+            address: address.into(),
+            endpoint,
+            connector: state.connector.clone(),
+            channel: Arc::default(),
+            cluster_ids: tokio::sync::Mutex::default(),
+            is_probing: AtomicBool::new(false),
+            attempt_timeout: options.attempt_timeout,
+            stays_open: Arc::clone(&state.stays_open),
+        }))
+    }
+
+    /// A stopped or partitioned node doesn't answer keep-alive pings, so streams from it fail instead of hanging.
+    fn endpoint_with_pings(&self) -> Endpoint {
+        let factor = if self.stays_open.load(Ordering::Relaxed) { OPEN_APP_PING_FACTOR } else { 1 };
+        let interval = self.attempt_timeout * factor;
+        self.endpoint
+            .clone()
+            .http2_keep_alive_interval(interval)
+            .keep_alive_timeout(interval.max(Duration::from_secs(1)))
     }
 
     /// Waits for the first lookup of the node's name.
@@ -61,7 +87,7 @@ impl Node {
         }
 
         // Keep connecting if this caller gives up, so that the next attempt doesn't start from the beginning.
-        let endpoint = self.endpoint.clone();
+        let endpoint = self.endpoint_with_pings();
         let connector = self.connector.clone();
         let connecting = tokio::spawn(async move {
             let channel = endpoint.connect_with_connector(connector).await?;
@@ -93,6 +119,28 @@ impl Node {
         self.channel.try_lock().is_ok_and(|slot| slot.1.is_some())
     }
 
+    /// Probes a connection in the background after a call timed out, and drops it unless the node answers in time.
+    /// Reconnecting to a node that is merely slow would add a handshake to its load.
+    pub(crate) fn drop_connection_if_dead(self: &Arc<Self>, connection_id: u64, channel: Channel, limit: Duration) {
+        if self.is_probing.swap(true, Ordering::Relaxed) {
+            return;
+        }
+
+        let node = Arc::clone(self);
+        tokio::spawn(async move {
+            let mut cluster = ClusterServiceClient::new(channel);
+            let is_alive = match tokio::time::timeout(limit, cluster.get_status(v1::GetStatusRequest {})).await {
+                Ok(Ok(_)) => true,
+                Ok(Err(status)) => server_reason(&status).is_some(),
+                Err(_) => false,
+            };
+            if !is_alive {
+                node.drop_connection(connection_id).await;
+            }
+            node.is_probing.store(false, Ordering::Relaxed);
+        });
+    }
+
     /// Drops a failed connection, unless a newer connection has already replaced it.
     pub(crate) async fn drop_connection(&self, connection_id: u64) {
         let mut slot = self.channel.lock().await;
@@ -115,6 +163,8 @@ struct NodesState {
     order: Vec<String>,
     /// The members' addresses, as last reported by a node that had a leader.
     members: Vec<String>,
+    /// Decides the order of [`Nodes::shuffled_members`].
+    shuffle: RandomState,
     leader: Option<String>,
     /// The epoch of the last status that named a leader, and when it arrived.
     epoch: Option<(u64, Instant)>,
@@ -126,6 +176,8 @@ struct NodesState {
     answered: bool,
     /// When the list of members was last requested.
     last_discovery: Option<Instant>,
+    /// True if the client belongs to an open app.
+    stays_open: Arc<AtomicBool>,
 }
 
 /// The known nodes, shared by all clones of a client.
@@ -147,12 +199,14 @@ impl Nodes {
             nodes: BTreeMap::new(),
             order: Vec::new(),
             members: Vec::new(),
+            shuffle: RandomState::new(),
             leader: None,
             epoch: None,
             reader: None,
             current: 0,
             answered: false,
             last_discovery: None,
+            stays_open: Arc::default(),
         };
         for text in &options.endpoints {
             for endpoint in text.trim().parse::<ClusterAddress>()?.endpoints() {
@@ -180,6 +234,16 @@ impl Nodes {
     /// Returns the members' addresses, as last reported by a node that had a leader.
     pub(crate) fn members(&self) -> Vec<String> {
         self.state().members.clone()
+    }
+
+    /// Makes new connections ping less often, as suits an open app.
+    pub(crate) fn slow_down_pings(&self) {
+        self.state().stays_open.store(true, Ordering::Relaxed);
+    }
+
+    /// Returns true if any address has accepted a TCP connection.
+    pub(crate) fn has_found_listener(&self) -> bool {
+        self.state().connector.inner.has_found_listener()
     }
 
     /// Replaces all known nodes and trust settings with those of `others`.
@@ -267,12 +331,12 @@ impl Nodes {
         self.state().reader.take_if(|reader| reader == address);
     }
 
-    /// Returns the members in random order.
+    /// Returns the members in this client's own random order. If the order were drawn again after each failed move,
+    /// more and more clients would draw the node that they already have.
     pub(crate) fn shuffled_members(&self) -> Vec<Arc<Node>> {
         let state = self.state();
         let mut members: Vec<_> = state.members.iter().map(|address| state.nodes[address].clone()).collect();
-        let random = RandomState::new();
-        members.sort_by_key(|node| random.hash_one(&node.address));
+        members.sort_by_key(|node| state.shuffle.hash_one(&node.address));
         members
     }
 
@@ -352,7 +416,8 @@ impl NodesState {
     fn learn(&mut self, address: &str, options: &ClientOptions) -> Result<String, ClientError> {
         let address = normalise_endpoint(address, &self.trust)?;
         if !self.nodes.contains_key(&address) {
-            self.nodes.insert(address.clone(), Node::new(&address, self.connector.clone(), options)?);
+            let node = Node::new(&address, self, options)?;
+            self.nodes.insert(address.clone(), node);
             self.order.push(address.clone());
         }
         Ok(address)

@@ -42,7 +42,8 @@ impl OperatorKey {
             ))
         })?;
         let invalid_name = || {
-            let message = format!("an operator cannot be called `{name}`; use small letters, digits, dots and dashes");
+            let message =
+                format!("an operator cannot be called `{name}`; use lowercase letters, digits, dots and dashes");
             ClientError::usage(message)
         };
         let name_header =

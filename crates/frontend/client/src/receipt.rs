@@ -41,8 +41,7 @@ pub async fn pin_keys(
     Ok(response)
 }
 
-/// Fetches and verifies the receipt for an attempt. If the receipt is signed with an unknown key, fetches the cluster's
-/// keys again first.
+/// Fetches and verifies the receipt for an attempt.
 pub async fn fetch(
     client: &Client,
     profiles: &Profiles,
@@ -50,6 +49,16 @@ pub async fn fetch(
     request: v1::GetReceiptRequest,
 ) -> Result<SignedReceipt, ClientError> {
     let text = client.call(request).await?.receipt;
+    verify(client, profiles, profile, text).await
+}
+
+/// Verifies a receipt that the cluster sent. If it is signed with an unknown key, fetches the cluster's keys again first.
+pub async fn verify(
+    client: &Client,
+    profiles: &Profiles,
+    profile: &str,
+    text: String,
+) -> Result<SignedReceipt, ClientError> {
     let receipt = Receipt::read(text.as_bytes()).map_err(|error| to_client_error(&error))?;
     let mut keys = profiles.receipt_keys(profile)?;
     if matches!(receipt.verify(&keys), Err(ReceiptError::UnknownKey(_))) {

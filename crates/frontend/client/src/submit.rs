@@ -1,5 +1,6 @@
 //! Submits work in three steps: pledge, upload and submit. The pledge declares the file digests and sets the submission
-//! time. If the command is interrupted, running it again resumes the submission.
+//! time. If the command is interrupted, running it again resumes the submission. Small work travels inside the pledge,
+//! which is then the only step (`small_work.rs`).
 //!
 //! Before anything is sent, the idempotency keys for the pledge and the submission are written to a journal file. The
 //! file is named after a hash of the work. A rerun finds the journal and repeats the pledge with the same key, which
@@ -23,7 +24,7 @@ use crate::client::new_key;
 use crate::local::{LocalFile, declare};
 use crate::outbox::{Queued, conflicts};
 use crate::upload::{Progress, malformed, upload};
-use crate::{Client, ClientError, Dirs, Reason, private_file};
+use crate::{Client, ClientError, Dirs, Reason, private_file, small_work};
 
 /// How long to keep a journal. Servers forget idempotency keys after seven days, so an older journal is useless.
 pub(crate) const MAX_JOURNAL_AGE: Duration = Duration::from_hours(7 * 24);
@@ -203,9 +204,15 @@ pub(crate) async fn submit_with_journal(
         Some(journal) => (journal, true),
         None => (Journal::begin(&path, key_seed, &declarations, on_stage), false),
     };
+    // Queued work is checked for conflicts between the steps. A seed's keys may be repeated by a program of an older
+    // release, which expects all three steps.
+    let allows_one_step = !work.files.is_empty() && queued.is_none() && key_seed.is_none();
+    let content = if allows_one_step { small_work::read(work, &declarations).await } else { None };
+
     let mut started_over = false;
     loop {
-        let outcome = try_submit(client, &mut journal, work, &declarations, queued, on_stage).await;
+        let outcome =
+            Box::pin(try_submit(client, &mut journal, work, &declarations, content.clone(), queued, on_stage)).await;
         match outcome {
             Ok(response) => {
                 let v1::SubmitResponse { submission, extension_request, counted } = response;
@@ -272,12 +279,18 @@ async fn try_submit(
     journal: &mut Journal,
     work: &NewSubmission,
     declarations: &[v1::FileDeclaration],
+    content: Option<v1::PledgedContent>,
     queued: Option<&Queued>,
     on_stage: OnStage<'_>,
 ) -> Result<v1::SubmitResponse, ClientError> {
     if !work.files.is_empty() {
-        let pledge = pledge(client, &journal.keys, work, declarations).await?;
+        let response = pledge(client, &journal.keys, work, declarations, content).await?;
+        let pledge = response.pledge.ok_or_else(|| malformed("the upload"))?;
         on_stage(Stage::Pledged(&pledge));
+        if let Some(submitted) = response.submitted {
+            return Ok(small_work::with_texts(submitted, work));
+        }
+
         journal.keys.pledge_id.clone_from(&pledge.pledge_id);
         journal.save(on_stage);
         let session = pledge.upload.ok_or_else(|| malformed("the upload"))?;
@@ -298,8 +311,8 @@ async fn try_submit(
                 // Retrying with the same key would only return the same refusal, so use a new key.
                 journal.keys.submit_key = new_key();
                 journal.save(on_stage);
-                let again = pledge(client, &journal.keys, work, declarations).await?;
-                let session = again.upload.ok_or_else(|| malformed("the upload"))?;
+                let again = pledge(client, &journal.keys, work, declarations, None).await?;
+                let session = again.pledge.and_then(|it| it.upload).ok_or_else(|| malformed("the upload"))?;
                 upload_missing(client, session.upload_id, work, on_stage).await?;
             }
             result => return result,
@@ -313,7 +326,8 @@ async fn pledge(
     keys: &Keys,
     work: &NewSubmission,
     declarations: &[v1::FileDeclaration],
-) -> Result<v1::Pledge, ClientError> {
+    content: Option<v1::PledgedContent>,
+) -> Result<v1::PledgeResponse, ClientError> {
     let pack = declare(work.pack().cloned().as_slice(), &|_| {}).await?.pop();
     let push = work.push.clone().map(|NewPush { commit, follows, base_attempt, master, .. }| v1::GitPush {
         commit,
@@ -324,6 +338,7 @@ async fn pledge(
     });
     let request = v1::PledgeRequest {
         push,
+        content,
         course: work.course.clone(),
         assignment: work.assignment.clone(),
         files: declarations.to_vec(),
@@ -331,7 +346,7 @@ async fn pledge(
         text_digest: digest(&work.text),
         comment_digest: digest(&work.comment),
     };
-    client.call_with_key(&keys.pledge_key, request).await?.pledge.ok_or_else(|| malformed("the upload"))
+    small_work::send(client, &keys.pledge_key, request).await
 }
 
 /// Returns the BLAKE3 digest of `text`, or an empty vector if `text` is empty.

@@ -13,7 +13,7 @@ use tokio_stream::Stream;
 use tonic::transport::Channel;
 use tonic::{Request, Status, Streaming};
 
-use crate::backoff::Backoff;
+use crate::backoff::{Backoff, jitter};
 use crate::call::root_cause;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::nodes::Node;
@@ -23,6 +23,11 @@ use crate::{Client, ClientError, Link, Reason};
 const IDLE_TIMEOUT: Duration = Duration::from_secs(35);
 /// The number of items to buffer for a slow reader. When the buffer is full, backpressure makes the node wait.
 const CHANNEL_CAPACITY: usize = 256;
+/// How long reads and events wait for the stream to move to a random member.
+pub(crate) const MOVE_TIME: Duration = Duration::from_secs(1);
+/// How often a stream tries to reach its member, once after each heartbeat. While a class arrives, members answer too
+/// slowly, and a single try would leave most clients on the node whose address they were given.
+const MOVE_TRIES: u32 = 8;
 
 /// An item yielded by an `EventStream`.
 #[derive(Clone, Debug, PartialEq)]
@@ -161,11 +166,14 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
     // True if the previous node responded with BUSY. That response shows that the cluster is reachable, even if the
     // next node fails.
     let mut previous_node_was_busy = false;
+    let mut random_member: Option<Arc<Node>> = None;
     loop {
         client.discover();
-        let mut node = client.nodes().pick(false, &avoid);
+        let has_chosen = random_member.is_some();
+        let mut node = random_member.take().unwrap_or_else(|| client.nodes().pick(false, &avoid));
         let mut delivered = false;
-        let ended = read_from(&client, &mut node, &mut subscription, &mut delivered).await;
+        let ended = read_from(&client, &mut node, &mut subscription, has_chosen, &mut delivered).await;
+        client.release_reads();
         client.nodes().forget_reader(&node.address);
         let Err(status) = ended else { return };
         if classify_failure(&status) == FailureKind::Final {
@@ -173,6 +181,13 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
             return;
         }
         subscription.on_disconnect();
+        if delivered && client.stays_open() {
+            // All of the node's clients have lost it at this moment. Spread them over time and over the other members.
+            tokio::time::sleep(jitter(client.options().max_backoff)).await;
+            random_member = client.nodes().shuffled_members().into_iter().find(|it| it.address != node.address);
+            avoid.clear();
+        }
+
         if server_reason(&status).as_deref() == Some(Reason::Busy.as_str()) {
             // The node has reached its limit of watches but still serves calls, so report the link as up.
             let leader = client.leader();
@@ -198,6 +213,7 @@ async fn read_from<F: Subscription>(
     client: &Client,
     node: &mut Arc<Node>,
     subscription: &mut F,
+    mut has_chosen: bool,
     delivered: &mut bool,
 ) -> Result<(), Status> {
     client.nodes().resolve(node, client.options().call_deadline).await;
@@ -206,24 +222,31 @@ async fn read_from<F: Subscription>(
     client.nodes().record_response_from(&node.address);
     let leader = client.leader();
     client.update_link(|link| link.up(&node.address, leader.as_deref()));
-    let mut has_chosen = false;
+
+    let mut tries_left = if has_chosen { 0 } else { MOVE_TRIES };
+    let mut has_just_tried = false;
     loop {
+        let is_moving = tries_left > 0 && !has_just_tried && subscription.can_spread();
         let message = tokio::select! {
             biased;
-            // A message cancels the move, which starts again after the next heartbeat.
-            message = within(IDLE_TIMEOUT, node, stream.message()) => message?,
-            moved = open_on_random_member(client, node, subscription), if !has_chosen && subscription.can_spread() => {
-                has_chosen = true;
+            // A message cancels a slow move, which starts again after the next heartbeat.
+            message = within(IDLE_TIMEOUT, node, next_message(&mut stream, is_moving)) => message?,
+            moved = open_on_random_member(client, node, subscription), if is_moving => {
                 if let Some(moved) = moved {
                     (*node, stream) = moved;
                 }
+                has_chosen = true;
+                has_just_tried = true;
+                tries_left = if is_first_choice(client, node) { 0 } else { tries_left - 1 };
                 client.nodes().set_reader(&node.address);
+                client.release_reads();
                 continue;
             }
         };
         let message =
             message.ok_or_else(|| Status::unavailable(format!("{}: the node ended the stream", node.address)))?;
         *delivered = true;
+        has_just_tried = false;
         if !subscription.on_message(message).await {
             return Ok(());
         }
@@ -232,6 +255,18 @@ async fn read_from<F: Subscription>(
             client.nodes().set_reader(&node.address);
         }
     }
+}
+
+fn is_first_choice(client: &Client, node: &Node) -> bool {
+    client.nodes().shuffled_members().first().is_some_and(|member| member.address == node.address)
+}
+
+/// Reads a message, after giving a move time to finish. The new stream repeats what is left unread here.
+async fn next_message<M>(stream: &mut Streaming<M>, is_moving: bool) -> Result<Option<M>, Status> {
+    if is_moving {
+        tokio::time::sleep(MOVE_TIME).await;
+    }
+    stream.message().await
 }
 
 /// Tries the members in random order, and returns the first that continues the stream. Returns `None` if `current`

@@ -292,6 +292,23 @@ async fn wrong_address_fails_fast() {
     assert!(error.to_string().contains("refused"), "{error}");
 }
 
+/// An overloaded node accepts a connection long before it answers.
+#[tokio::test(flavor = "multi_thread")]
+async fn open_app_waits_for_a_slow_first_answer() {
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let mut options = ClientOptions::new([silent.local_addr().unwrap().to_string()]);
+    options.attempt_timeout = Duration::from_millis(100);
+    options.max_backoff = Duration::from_millis(100);
+    options.first_contact_deadline = Duration::ZERO;
+    options.call_deadline = Duration::from_mins(10);
+    let client = Client::connect(options).unwrap();
+    let _events = client.watch_and_spread();
+
+    let result = tokio::time::timeout(Duration::from_secs(2), client.call(revoke())).await;
+
+    assert!(result.is_err(), "the call gave up: {result:?}");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn first_call_skips_unresponsive_addresses() {
     let cluster = Cluster::start(1);
@@ -330,4 +347,30 @@ async fn recognises_unknown_call() {
     let error = cluster.client(&[0]).call(v1::GetHistoryRequest::default()).await.unwrap_err();
     assert!(error.is_unknown_call(), "{error:?}");
     assert!(!ClientError::unavailable(Reason::NoLeader, "there is no leader").is_unknown_call());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn slow_call_keeps_its_connection() {
+    let cluster = Cluster::start(1);
+    cluster.fail::<v1::WhoAmIRequest>([Fault::Hang]);
+
+    Client::connect(cluster.short_attempt_options(&[0])).unwrap().call(v1::WhoAmIRequest {}).await.unwrap();
+
+    let calls = cluster.received::<v1::WhoAmIRequest>();
+    assert_eq!(calls[0].from, calls[1].from);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn open_program_waits_for_its_turn_beyond_deadline() {
+    let cluster = Cluster::start(1);
+    cluster.world().sends_heartbeat = true;
+    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
+    let _events = client.watch_and_spread();
+    let wait = client.options().call_deadline;
+    cluster.fail::<v1::WhoAmIRequest>([Fault::Shed(wait)]);
+
+    let began = std::time::Instant::now();
+    client.call(v1::WhoAmIRequest {}).await.unwrap();
+
+    assert!(began.elapsed() >= wait);
 }

@@ -101,6 +101,19 @@ async fn unusable_member_is_skipped_silently() {
     }
 }
 
+/// While a class arrives, a member can be too slow to open a watch.
+#[tokio::test(flavor = "multi_thread")]
+async fn slow_member_gets_its_share_later() {
+    let cluster = cluster();
+    cluster.world().behind = Some(2);
+    let programs = open_programs(&cluster);
+    await_readers(&cluster, &programs, &[0, 1]).await;
+
+    cluster.world().behind = None;
+    send(&cluster, 5, v1::EventKind::Heartbeat);
+    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn failed_reader_is_left_until_its_next_heartbeat() {
     let cluster = cluster();

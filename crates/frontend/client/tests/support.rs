@@ -33,6 +33,8 @@ pub enum Fault {
     LoseReply,
     /// The node never responds.
     Hang,
+    /// The node sheds the call, and asks for a retry after this time.
+    Shed(Duration),
 }
 
 /// A call that a node received.
@@ -43,6 +45,8 @@ pub struct ReceivedCall {
     pub key: Option<String>,
     /// True if the call carried a token.
     pub signed_in: bool,
+    /// The client's end of the connection.
+    pub from: std::net::SocketAddr,
 }
 
 /// The state that all nodes share.
@@ -59,6 +63,8 @@ pub struct World {
     pub applied: Vec<&'static str>,
     responses_by_key: BTreeMap<String, Vec<u8>>,
     faults: VecDeque<(&'static str, Fault)>,
+    /// False if the nodes ignore the content of a pledge, as older releases do.
+    pub accepts_content: bool,
     pub declared: Vec<v1::FileDeclaration>,
     pub chunks: BTreeMap<(u32, u32), Vec<u8>>,
     /// True once a submission has consumed the upload.
@@ -178,10 +184,15 @@ impl Handler for v1::DeleteAnnouncementRequest {
 }
 impl Handler for v1::PledgeRequest {
     fn handle(self, world: &mut World) -> Result<v1::PledgeResponse, Status> {
+        if world.accepts_content && self.content.is_some() {
+            let submission = Some(v1::Submission { attempt: 1, ..Default::default() });
+            let submitted = Some(v1::SubmitResponse { submission, ..Default::default() });
+            return Ok(v1::PledgeResponse { pledge: Some(v1::Pledge::default()), submitted });
+        }
         world.declared = self.files;
         world.upload_consumed = false;
         let pledge = v1::Pledge { pledge_id: "P1".into(), upload: Some(world.upload()), ..Default::default() };
-        Ok(v1::PledgeResponse { pledge: Some(pledge) })
+        Ok(v1::PledgeResponse { pledge: Some(pledge), submitted: None })
     }
 }
 impl Handler for v1::SubmitRequest {
@@ -251,12 +262,19 @@ impl Node {
         let fault = {
             let mut world = self.world();
             let signed_in = request.metadata().contains_key("authorization");
-            world.received.push(ReceivedCall { node: self.number, path: Q::PATH, key: key.clone(), signed_in });
+            let from = request.remote_addr().unwrap();
+            world.received.push(ReceivedCall { node: self.number, path: Q::PATH, key: key.clone(), signed_in, from });
             let due = world.faults.front().is_some_and(|(path, _)| *path == Q::PATH);
             if due { world.faults.pop_front().map(|(_, fault)| fault) } else { None }
         };
         match fault {
             Some(Fault::Refuse(code, reason)) => return Err(status(code, reason)),
+            Some(Fault::Shed(retry_after)) => {
+                let shed = [(lectern_rpc::SHED_KEY.to_owned(), "true".to_owned())];
+                let mut details = ErrorDetails::with_error_info("BUSY", "lectern", shed);
+                details.set_retry_info(Some(retry_after));
+                return Err(Status::with_error_details(Code::ResourceExhausted, "busy", details));
+            }
             Some(Fault::Hang) => std::future::pending().await,
             Some(Fault::LoseReply) => {
                 self.execute(request.into_inner(), key)?;

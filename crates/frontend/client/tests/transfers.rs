@@ -673,3 +673,34 @@ async fn older_server_is_asked_for_small_files_once() {
     assert_eq!(not_packed(&cluster, &small_files(300)).await.len(), 300);
     assert_eq!(cluster.received::<v1::ReadFilesRequest>().len(), 1);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn small_work_is_one_write_even_if_reply_is_lost() {
+    let cluster = Cluster::start(1);
+    cluster.world().accepts_content = true;
+    cluster.fail::<v1::PledgeRequest>([Fault::LoseReply]);
+    let fixture = Fixture::new();
+    let work = homework(vec![fixture.file("a.py", b"pass")]);
+
+    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+
+    assert_eq!(outcome.submission.unwrap().text, work.text);
+    assert_eq!(cluster.world().applied.len(), 1);
+    assert_eq!(fixture.journals(), 0);
+}
+
+/// The pledge sets the submission time, so it must not wait for content that a slow link holds up.
+#[tokio::test(flavor = "multi_thread")]
+async fn bare_pledge_overtakes_slow_content() {
+    let cluster = Cluster::start(1);
+    cluster.fail::<v1::PledgeRequest>([Fault::Hang]);
+    let fixture = Fixture::new();
+    let work = homework(vec![fixture.file("a.py", &bytes(20_000))]);
+
+    submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+
+    let pledges = cluster.received::<v1::PledgeRequest>();
+    assert_eq!(pledges[0].key, pledges[1].key);
+    assert_eq!(stored(&cluster, 0), bytes(20_000));
+    assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 1);
+}

@@ -4,7 +4,7 @@
 use lectern_grading::Percent;
 use lectern_proto::v1;
 use lectern_questions::scoring_name;
-use lectern_text::format::{hex, points, regrade_state, rfc3339};
+use lectern_text::format::{hex, points, rfc3339};
 use serde_json::{Value, json};
 
 /// Converts Unix milliseconds to an RFC 3339 string, or `None` to `null`.
@@ -183,7 +183,7 @@ pub fn submission_types(settings: &v1::AssignmentSettings) -> Vec<String> {
 /// Converts an assignment to JSON, with its settings flattened into the same object.
 pub fn assignment(assignment: &v1::Assignment) -> Value {
     let settings = assignment.settings.clone().unwrap_or_default();
-    json!({
+    let mut value = json!({
         "id": assignment.assignment_id, "course": assignment.course_slug, "slug": assignment.slug,
         "title": settings.title, "description": settings.description, "points_possible": points(settings.points_possible),
         "unlock_at": time(settings.unlock_at_ms), "due_at": time(settings.due_at_ms), "lock_at": time(settings.lock_at_ms),
@@ -207,7 +207,13 @@ pub fn assignment(assignment: &v1::Assignment) -> Value {
             "students": counts.students, "submitted": counts.submitted, "graded": counts.graded,
             "posted": counts.posted, "needs_grading": counts.needs_grading,
         })),
-    })
+    });
+
+    // These keys are added apart, to stay below the recursion limit of `json!`.
+    value["time_limit_seconds"] = Some(settings.time_limit_seconds).filter(|seconds| *seconds > 0).into();
+    value["access_code"] = json!(string_or_null(&settings.access_code));
+    value["exam"] = settings.exam.into();
+    value
 }
 
 fn my_state(mine: &v1::MySubmissionState) -> Value {
@@ -218,6 +224,7 @@ fn my_state(mine: &v1::MySubmissionState) -> Value {
         "uploading": mine.uploading, "excused": mine.excused, "allowed_attempts": mine.allowed_attempts,
         "late_policy": mine.late_policy.map(late_policy), "late_days_left": mine.late_days_left,
         "under_way": mine.under_way, "late_work_waits": mine.late_work_waits,
+        "clock": mine.clock.map(crate::coursework::timed::to_json),
         "tests": crate::checks::check::summary_json(mine.tests),
     })
 }
@@ -636,7 +643,7 @@ pub fn marks(marks: &[v1::CriterionMark]) -> Value {
 /// Converts a regrade request to JSON.
 pub fn regrade(regrade: &v1::Regrade) -> Value {
     json!({
-        "state": enum_name(regrade.state().as_str_name(), "REGRADE_STATE"), "outcome": regrade_state(regrade),
+        "state": enum_name(regrade.state().as_str_name(), "REGRADE_STATE"), "outcome": regrade_outcome(regrade),
         "criterion": regrade.criterion, "routed_to": person(regrade.routed_to.as_ref()), "mine": regrade.mine,
         "score_before": regrade.score_before.map(points), "score_after": regrade.score_after.map(points),
         "points_possible": points(regrade.points_possible), "entered_score": regrade.entered_score.map(points),
@@ -644,4 +651,13 @@ pub fn regrade(regrade: &v1::Regrade) -> Value {
         "team": regrade.team.iter().map(|member| person(Some(member))).collect::<Vec<_>>(),
         "decided_by": person(regrade.decided_by.as_ref()), "decided_at": regrade.decided_at_ms.map(rfc3339),
     })
+}
+
+fn regrade_outcome(regrade: &v1::Regrade) -> &'static str {
+    match regrade.outcome() {
+        v1::RegradeOutcome::Unspecified => "open",
+        v1::RegradeOutcome::Granted => "granted",
+        v1::RegradeOutcome::Denied => "denied",
+        v1::RegradeOutcome::Withdrawn => "withdrawn",
+    }
 }

@@ -14,6 +14,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const WIDTH: usize = 92;
 /// How many characters of a failed test's output are shown.
 const MAX_DETAIL_CHARS: usize = 80;
+/// If more tests pass, they are counted instead of named.
+const MAX_NAMED_PASSES: usize = 10;
 
 /// Waits for a submission's tests to finish and returns a summary. Returns `None` if the submission has no tests or the
 /// request fails.
@@ -48,24 +50,36 @@ fn describe(check: &v1::Check) -> String {
     }
     match check.state() {
         CheckState::Checked => format_report(check),
+        CheckState::Failed if !check.compiler_errors.is_empty() => {
+            format!("Your work doesn't compile, so it has no score.\n{}", text::clean_body(&check.compiler_errors))
+        }
         CheckState::Failed => {
-            "The tests could not be run. That says nothing about your work. Your instructor was notified.".into()
+            "The tests could not be run. This doesn't mean that your work is wrong. Your instructor was notified."
+                .into()
         }
         _ => {
-            let before = match check.before {
-                0 => String::new(),
-                count => format!(" after {}", text::count(count, "other submission", "other submissions")),
+            let progress = match check.before {
+                0 => "Tests are running".into(),
+                count => format!("The tests run after {}", text::count(count, "other submission", "other submissions")),
             };
-            format!("The tests run{before}. Push again to see the results: nothing is submitted twice.")
+            format!("{progress}. Push again to see the results: nothing is submitted twice.")
         }
     }
 }
 
 fn format_report(check: &v1::Check) -> String {
     let report = check.report.clone().unwrap_or_default();
-    let mut lines = pack_lines(report.tests.iter().map(test));
+    let passed = report.tests.iter().filter(|it| it.passed).count();
+    let mut lines = Vec::new();
+    if passed > MAX_NAMED_PASSES {
+        lines.push(format!("✓ {passed} tests passed"));
+        lines.extend(pack_lines(report.tests.iter().filter(|it| !it.passed).map(test)));
+    } else {
+        lines.extend(pack_lines(report.tests.iter().map(test)));
+    }
+
     if check.hidden_tests > 0 {
-        lines.push(format!("{} not shown now", text::count(check.hidden_tests, "test is", "tests are")));
+        lines.push(format!("{} hidden for now", text::count(check.hidden_tests, "test is", "tests are")));
     }
     if !report.limit.is_empty() {
         lines.push(format!("Stopped: {}", text::clean(&report.limit)));
@@ -128,9 +142,9 @@ mod tests {
         check.set_state(CheckState::Checked);
         assert_eq!(describe(&check), "✓ hours  ✓ days  ✗ zero minutes: expected \"0 min\", got \"\"\n4 of 5 points");
         check.hidden_tests = 2;
-        assert!(describe(&check).contains("2 tests are not shown now"));
+        assert!(describe(&check).contains("2 tests are hidden for now"));
         check.set_state(CheckState::Failed);
-        assert!(describe(&check).contains("says nothing about your work"));
+        assert!(describe(&check).contains("doesn't mean that your work is wrong"));
         check.set_state(CheckState::Waiting);
         check.before = 1;
         assert!(describe(&check).starts_with("The tests run after 1 other submission."));
@@ -144,5 +158,17 @@ mod tests {
         let lines = pack_lines(names);
         assert!(lines.len() > 2 && lines.iter().all(|line| line.chars().count() <= WIDTH), "{lines:?}");
         assert!(test(&result("long", &"x".repeat(500))).ends_with("x…"));
+    }
+
+    #[test]
+    fn long_report_names_the_failures_only() {
+        let report = |passes: usize| {
+            let mut tests = vec![result("a", ""); passes];
+            tests.push(result("b", "wrong"));
+            let report = v1::CheckReport { tests, ..Default::default() };
+            format_report(&v1::Check { report: Some(report), ..Default::default() })
+        };
+        assert_eq!(report(11), "✓ 11 tests passed\n✗ b: wrong");
+        assert_eq!(report(10), "✓ a  ".repeat(10) + "✗ b: wrong");
     }
 }

@@ -2,7 +2,7 @@
 
 use lectern_client::Reason;
 use lectern_features::coursework::assignment::accepts;
-use lectern_features::coursework::{assignment, transfer};
+use lectern_features::coursework::{assignment, timed, transfer};
 use lectern_proto::v1::{self, SubmissionType};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
@@ -35,8 +35,14 @@ impl History {
             Err(error) => return Err(error),
         };
         if loaded.starters.is_empty() {
-            let mine = assignment::get(assignment, session).await?.mine;
-            let opens = text::optional_time(mine.and_then(|mine| mine.unlock_at_ms));
+            let found = assignment::get(assignment, session).await?;
+            if timed::awaits_start(&found) {
+                let program = if lectern_session::guest::is_on() { "ssh -t me@HOST" } else { "lectern-student" };
+                let message = format!("{assignment} has a time limit; start it first: {program} start {assignment}");
+                return Err(Error::rejected(Reason::NotUnlocked, message));
+            }
+
+            let opens = text::optional_time(found.mine.and_then(|mine| mine.unlock_at_ms));
             return Err(Error::rejected(
                 Reason::NotUnlocked,
                 format!("{assignment} is not open yet; it opens at {opens}"),

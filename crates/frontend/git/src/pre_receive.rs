@@ -101,7 +101,7 @@ pub async fn run(session: &Session) -> Result<()> {
     tokio::spawn(async move {
         waiting::until_stalled(&client).await;
         let timeout = text::span(client.options().call_deadline.as_secs());
-        output::note(&format!("No answer yet. Still trying, for {timeout} at most."));
+        output::note(&format!("No response yet. Still trying for up to {timeout}."));
     });
     submit(session).await.map_err(not_submitted)
 }

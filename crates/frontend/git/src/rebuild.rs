@@ -309,4 +309,21 @@ mod tests {
         let (_, listed) = commit(&repository, &first, &[".git/a.py", "b/.GIT/a.py", "docs/a.py"], "", &["py"]);
         assert_eq!(listed, ["644 docs/a.py"]);
     }
+
+    /// A generated commit drops each file that could have been submitted. That recipe is frozen, so we only advise.
+    #[test]
+    fn advice_names_the_lost_starter_files() {
+        let repository = Repository::create("sha1").unwrap();
+        let (given, _) = commit(&repository, &root(&repository), &["Makefile", "cache.c", "cache.h"], "", &[]);
+        let (first, _) = commit(&repository, &given, &["cache.c", "notes.txt"], "", &[]);
+        let (tip, _) = commit(&repository, &first, &["cache.c"], "", &[]);
+        let (updated, _) = commit(&repository, &given, &["Makefile", "cache.c", "cache.h", "new.h"], "", &[]);
+        assert!(starter::lost_files(&repository, &given, &given).unwrap().is_empty());
+
+        let lost = starter::lost_files(&repository, &updated, &tip).unwrap();
+        assert_eq!(lost, ["Makefile", "cache.h"]);
+        let advice = starter::restore_advice(&lost, "origin/starter");
+        assert!(advice.ends_with("\n  git checkout origin/starter -- Makefile cache.h"), "{advice}");
+        assert!(starter::restore_advice(&["a b.h".into()], "origin/starter").ends_with("| git apply --index"));
+    }
 }

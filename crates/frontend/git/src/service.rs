@@ -13,7 +13,7 @@ use crate::pre_receive::{self, Connection};
 use crate::rebuild::Rebuild;
 use crate::repository::{Repository, run};
 use crate::team_change::{self, TeamChange};
-use crate::{commit, submission};
+use crate::{commit, starter, submission};
 
 /// A server-side git program that handles a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -139,8 +139,25 @@ async fn serve_fetch(
             ));
         }
     }
+    if let Some(advice) = advice_for_lost_files(repository, starter, tip, caller) {
+        output::note(&advice);
+    }
     ready();
     repository.serve("upload-pack")
+}
+
+/// Says how to restore the starter files that a submission without git has removed from the branch.
+fn advice_for_lost_files(repository: &Repository, starter: &str, tip: &str, caller: &Caller) -> Option<String> {
+    // The advice is optional, so an error must not fail the fetch.
+    let lost = starter::lost_files(repository, starter, tip).ok()?;
+    // A student who already has this commit may have restored and edited the files.
+    if lost.is_empty() || (caller.local.is_some() && local::has_merged(tip)) {
+        return None;
+    }
+
+    // A remote that is given by its address has no tracking branches.
+    let source = if caller.remote.contains(':') { starter.to_owned() } else { format!("{}/starter", caller.remote) };
+    Some(starter::restore_advice(&lost, &source))
 }
 
 async fn serve_push(

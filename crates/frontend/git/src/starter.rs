@@ -4,6 +4,7 @@
 //! The root commit must keep the id that release 0.2.0 gave it, because students' clones descend from it. Its files
 //! (including `.lectern.toml`), modes, author, date and message must therefore never change.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -12,8 +13,13 @@ use lectern_features::coursework::transfer::Download;
 use lectern_proto::v1::{self, SubmissionType};
 use lectern_session::args::{AssignmentRef, ForceArg};
 use lectern_session::{Error, Result, Session};
+use lectern_text as text;
 
+use crate::commit::summarize;
 use crate::repository::{EMAIL, Repository, inherited_git, open, run};
+
+/// The maximum number of files that a suggested command names.
+const MAX_NAMED_FILES: usize = 10;
 
 /// Commits each version of the starter files, and returns the commit of each. An unchanged version has the same commit
 /// as the version before it.
@@ -120,6 +126,40 @@ pub fn is_unchanged(commit: &str) -> Result<bool> {
     let newest = ["log", "-1", "--format=%T", "--regexp-ignore-case", "--grep=starter files", &committer, commit, "--"];
     let tree = run(&mut inherited_git(&["rev-parse", &format!("{commit}^{{tree}}")]))?;
     Ok(run(&mut inherited_git(&newest))? == tree)
+}
+
+/// Returns the files of the commit `starter` that `tip` lacks because an attempt was submitted without them. Returns
+/// none if `tip` was pushed, since the student has then chosen its files.
+pub fn lost_files(repository: &Repository, starter: &str, tip: &str) -> Result<Vec<String>> {
+    if run(&mut repository.git(&["log", "-1", "--format=%ce", tip, "--"]))? != EMAIL {
+        return Ok(Vec::new());
+    }
+
+    let deleted_in = |args: &[&str]| -> Result<BTreeSet<String>> {
+        let options = ["-r", "-z", "--name-only", "--no-renames", "--diff-filter=D"];
+        let names = run(repository.git(args).args(options))?;
+        Ok(names.split_terminator('\0').map(str::to_owned).collect())
+    };
+    let missing = deleted_in(&["diff-tree", starter, tip])?;
+    let unsubmitted = deleted_in(&["log", "--format=", &format!("--committer=<{EMAIL}>"), tip])?;
+    Ok(missing.intersection(&unsubmitted).cloned().collect())
+}
+
+/// Tells the student how to restore `files` from `source`, which names a starter commit in their repository.
+pub fn restore_advice(files: &[String], source: &str) -> String {
+    // Shells differ in their quoting, so the command names only files that need none.
+    let is_plain = |name: &String| name.chars().all(|c| c.is_ascii_alphanumeric() || "._-/".contains(c));
+    let command = if files.len() <= MAX_NAMED_FILES && files.iter().all(is_plain) {
+        format!("git checkout {source} -- {}", files.join(" "))
+    } else {
+        format!("git diff-tree -p --binary --diff-filter=A HEAD {source} | git apply --index")
+    };
+
+    let names = text::clean(&summarize(files, ", "));
+    format!(
+        "These starter files were not in your latest submission, so your branch lacks them: {names}.\n\
+         To get them back, run this in the repository's top folder:\n  {command}"
+    )
 }
 
 #[cfg(test)]

@@ -1,11 +1,11 @@
 //! Submits a pushed commit and reports the outcome to the user.
 
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use lectern_client::{LocalFile, NewPush, NewSubmission, Reason, STARTER_FILE, Stage, submit_work_once};
 use lectern_features::coursework::assignment::{accepted, accepts, accepts_file};
-use lectern_features::coursework::{receipt, starter, submission};
+use lectern_features::coursework::{receipt, starter, submission, timed};
 use lectern_features::deadlines::lateness;
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{self, SubmissionType};
@@ -42,6 +42,7 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
     let Push { commit, assignment, late, .. } = push;
     let AssignmentRef { course, assignment: slug } = assignment.clone();
     let response = session.call(v1::GetAssignmentRequest { course: course.clone(), assignment: slug.clone() }).await?;
+    let read_at = Instant::now();
     let found = response.assignment.clone().unwrap_or_default();
     if let Some(warning) = late_warning(assignment, &response).filter(|_| !late) {
         return Err(Error::rejected(Reason::WrongState, format!("{warning} To submit it late: git push -o late")));
@@ -71,6 +72,11 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
     match (outcome.submission, outcome.extension_request) {
         (Some(submission), _) => {
             report(&submission, outcome.counted, "✓ submitted", session).await;
+            let now_ms = response.now_ms + i64::try_from(read_at.elapsed().as_millis()).unwrap_or(0);
+            if let Some(time_left) = timed::describe_time(&found, now_ms) {
+                output::note(&time_left);
+            }
+            report_tests(&submission, session).await;
             Ok(())
         }
         (None, Some(request)) => Err(Error::PastLockDate {
@@ -106,7 +112,7 @@ fn export_files(
         let (names, allowed) = (commit::summarize(&left_out, ", "), settings.allowed_extensions.join(", ."));
         output::note(&format!("left out: {names} ({assignment} accepts only .{allowed})"));
     }
-    let (files, directory) = starter::select_files_to_submit(assignment, found, earlier_starters, files)?;
+    let (files, directory) = starter::select_files_to_submit(assignment, found, earlier_starters, files);
     if files.is_empty() {
         return Err(Error::local_file("this commit has no files of yours"));
     }
@@ -144,6 +150,7 @@ pub async fn report_latest(assignment: &AssignmentRef, connection: &Connection, 
     match submission::latest(assignment, session).await? {
         Some(latest) if latest.submission_id == connection.follows => {
             report(&latest, None, &format!("Attempt {} was submitted already", latest.attempt), session).await;
+            report_tests(&latest, session).await;
         }
         Some(latest) if latest.attempt > connection.attempt => {}
         _ => output::note(&format!(
@@ -164,7 +171,7 @@ fn late_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentResponse
     late_work.or_else(|| lateness::penalty_warning(assignment, response))
 }
 
-/// Prints the submission's status, receipt and test results. In some cases, prints how to get the receipt instead of
+/// Prints the submission's status and receipt. In some cases, prints how to get the receipt instead of
 /// the receipt itself. Uses standard error, because the remote helper's standard output belongs to git.
 async fn report(submission: &v1::Submission, counted: Option<v1::Counted>, headline: &str, session: &Session) {
     let (when, replicas) =
@@ -186,6 +193,10 @@ async fn report(submission: &v1::Submission, counted: Option<v1::Counted>, headl
         ),
     };
     output::note(receipt.trim_end());
+}
+
+/// Waits for the submission's test results and prints them.
+async fn report_tests(submission: &v1::Submission, session: &Session) {
     if let Some(results) = checks::wait_for_results(submission, session).await {
         output::note(results.trim_end());
     }

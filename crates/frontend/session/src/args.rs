@@ -18,7 +18,7 @@ pub struct GlobalArgs {
     /// Print JSON for scripts.
     #[arg(long, global = true)]
     pub json: bool,
-    /// Address of a node, HOST:PORT. Repeat the option or separate several with commas.
+    /// Address of the server, HOST:PORT. Repeat the option or separate several with commas.
     #[arg(long = "endpoint", global = true, value_name = "HOST:PORT", value_delimiter = ',')]
     pub endpoints: Vec<String>,
     /// The saved connection to use.
@@ -78,7 +78,7 @@ pub struct PagesArg {
 
 /// Parses a duration such as `500ms`, `10s`, `2m`, `1h` or `7d`. A bare number means seconds.
 pub fn duration(text: &str) -> Result<Duration, String> {
-    let problem = || format!("`{text}` is not a length of time; write 500ms, 10s, 2m or 1h");
+    let problem = || format!("`{text}` is not a duration; write 500ms, 10s, 2m or 1h");
     let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     let number: u64 = text[..digits].parse().map_err(|_| problem())?;
     let seconds = |unit_seconds: u64| number.checked_mul(unit_seconds).map(Duration::from_secs).ok_or_else(problem);

@@ -25,7 +25,7 @@ pub fn read_text(path: &Path) -> Result<String> {
         let not_text_error =
             || Error::local_file(format!("{name} is not text; submit it as a file, or save it as UTF-8"));
         let decoded = lectern_extract::decode(error.as_bytes()).ok_or_else(not_text_error)?;
-        output::note(&format!("{name} is read as {}. If letters are wrong, save it as UTF-8.", decoded.encoding));
+        output::note(&format!("{name} is read as {}. If characters look wrong, save it as UTF-8.", decoded.encoding));
         Ok(decoded.text)
     })
 }
@@ -78,7 +78,7 @@ pub fn new_password(prompt: &str, from_stdin: bool) -> Result<String> {
     if secret(&format!("{prompt} again"), false)? == password {
         Ok(password)
     } else {
-        Err(Error::invalid_input("the two passwords differ; nothing was changed"))
+        Err(Error::invalid_input("the passwords don't match; nothing was changed"))
     }
 }
 
@@ -113,7 +113,7 @@ pub fn ask(question: &str, prompt: &str) -> Result<String> {
     if !io::stdin().is_terminal() {
         let question = question.replace('\n', " ");
         return Err(Error::usage(format!(
-            "a person has to confirm this, so nothing was changed; --yes confirms it. The question is: {question}"
+            "this needs confirmation, so nothing was changed; --yes confirms it. The question is: {question}"
         )));
     }
     output::prompt(&format!("{}\n{prompt} ", text::wrapped(question, output::stderr_width())));

@@ -248,7 +248,7 @@ impl Session {
             if !self.as_json {
                 let from = text::time(from_ms);
                 output::note(&format!(
-                    "This continued your attempt from {from}, which had no answer. To do the same once more, run the \
+                    "This continued your attempt from {from}, which had no answer. To repeat it, run the \
                      command again."
                 ));
             }

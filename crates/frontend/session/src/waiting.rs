@@ -14,7 +14,9 @@ const NOTICE_DELAY: Duration = Duration::from_secs(3);
 pub(crate) async fn notify_when_stalled(client: Client) {
     until_stalled(&client).await;
     let timeout = text::span(client.options().call_deadline.as_secs());
-    output::note(&format!("No answer yet. Still trying, for {timeout} at most (--timeout changes that)."));
+    let is_busy = matches!(*client.link().borrow(), Link::Busy { .. });
+    let state = if is_busy { "The server is busy" } else { "No response yet" };
+    output::note(&format!("{state}. Still trying for up to {timeout} (--timeout changes that)."));
 }
 
 /// Waits until calls have been failing for longer than a leader election takes.
@@ -34,7 +36,7 @@ pub async fn until_stalled(client: &Client) {
 /// Returns the time left until the notice is due, or `None` if calls are not failing.
 fn time_until_notice(link: &Link) -> Option<Duration> {
     match link {
-        Link::Retrying { since, .. } => Some(NOTICE_DELAY.saturating_sub(since.elapsed())),
+        Link::Retrying { since, .. } | Link::Busy { since } => Some(NOTICE_DELAY.saturating_sub(since.elapsed())),
         _ => None,
     }
 }

@@ -40,9 +40,9 @@ pub fn parse_percent(text: &str) -> Result<i64, String> {
     }
 }
 
-/// Formats hundredths of a percent, such as `87.5 %`. `None` becomes a dash.
+/// Formats hundredths of a percent, such as `87.5%`. `None` becomes a dash.
 pub fn percent(hundredths: Option<i64>) -> String {
-    hundredths.map_or_else(|| "–".into(), |hundredths| format!("{} %", percent_number(hundredths)))
+    hundredths.map_or_else(|| "–".into(), |hundredths| format!("{}%", percent_number(hundredths)))
 }
 
 /// Formats hundredths of a percent without the `%` sign, such as `60` or `87.5`. This is the inverse of
@@ -54,9 +54,9 @@ pub fn percent_number(hundredths: i64) -> String {
 /// Returns the label for a regrade request's state.
 pub fn regrade_state(regrade: &v1::Regrade) -> &'static str {
     match regrade.outcome() {
-        v1::RegradeOutcome::Unspecified => "open",
+        v1::RegradeOutcome::Unspecified => "pending",
         v1::RegradeOutcome::Granted => "granted",
-        v1::RegradeOutcome::Denied => "denied",
+        v1::RegradeOutcome::Denied => "declined",
         v1::RegradeOutcome::Withdrawn => "withdrawn",
     }
 }
@@ -79,7 +79,7 @@ mod tests {
 
     #[test]
     fn percentages_omit_trailing_zeros() {
-        assert_eq!([6_000, 8_750, 6_667, 0].map(|it| percent(Some(it))), ["60 %", "87.5 %", "66.67 %", "0 %"]);
+        assert_eq!([6_000, 8_750, 6_667, 0].map(|it| percent(Some(it))), ["60%", "87.5%", "66.67%", "0%"]);
         assert_eq!((percent(None), parse_percent("87.5 %")), ("–".into(), Ok(8_750)));
     }
 

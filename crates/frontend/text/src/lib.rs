@@ -3,6 +3,7 @@
 mod clean;
 pub mod dates;
 pub mod format;
+pub mod screen_time;
 pub mod table;
 pub mod zone;
 
@@ -25,8 +26,12 @@ pub fn wrapped(text: &str, max_width: Option<usize>) -> String {
     lines.join("\n")
 }
 
-/// Formats a time in the user's time zone: `2026-10-01 23:59 CEST`.
+/// Formats a time in the user's time zone: `2026-10-01 23:59 CEST`. Full-screen apps get their
+/// [own format](screen_time).
 pub fn time(ms: i64) -> String {
+    if screen_time::is_enabled() {
+        return screen_time::with_zone(ms, now_ms(), &zone::current());
+    }
     in_zone(ms, "%Y-%m-%d %H:%M %Z", zone::current())
 }
 

@@ -16,6 +16,11 @@ pub fn current() -> TimeZone {
     account_zone.unwrap_or_else(TimeZone::system)
 }
 
+/// Returns the IANA name of the user's time zone, or an empty string if it has none.
+pub fn name() -> String {
+    current().iana_name().unwrap_or_default().to_owned()
+}
+
 /// Sets the account's time zone by name. An empty or unknown name clears the setting.
 pub fn set(name: &str) {
     *ACCOUNT_ZONE.write().unwrap_or_else(PoisonError::into_inner) = TimeZone::get(name).ok();

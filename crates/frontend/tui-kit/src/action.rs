@@ -107,7 +107,7 @@ pub const REFRESH: Action = Action::new("refresh", &["ctrl-r", "f5"], "refresh",
 pub const REDRAW: Action = Action::new("redraw", &["ctrl-l"], "redraw", "Redraw the screen.");
 /// Suspends the program and returns to the shell.
 pub const SUSPEND: Action =
-    Action::new("suspend", &["ctrl-z"], "suspend", "Suspend the program. `fg` resumes it.").in_text();
+    Action::new("suspend", &["ctrl-z"], "suspend", "Suspend the app. `fg` resumes it.").in_text();
 /// Exits once pending changes are saved.
 pub const QUIT: Action = Action::new("quit", &["q", "ctrl-c"], "quit", "Quit once everything is saved.");
 

@@ -7,12 +7,14 @@
 //! down = ["j", "down", "ctrl-n"]
 //! ```
 
+use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap};
 
 use lectern_platform::System;
 
 use crate::action::{Action, SUSPEND, Scope, UNDO};
 use crate::chord::Chord;
+use crate::multiplexer;
 
 /// An error in the key bindings.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -65,25 +67,23 @@ impl Keymap {
         let mut keymap = Self { bound: HashMap::new(), keys: HashMap::new() };
         for scope in scopes {
             keymap.bind(scope, &overrides)?;
+            keymap.bind_second_keys(scope, &overrides);
         }
         Ok(keymap)
     }
 
     fn bind(&mut self, scope: &'static Scope, overrides: &Overrides) -> Result<(), KeymapError> {
         let mut owners: HashMap<Chord, String> = HashMap::new();
-        let is_overridden = |group: &str, action: &Action| {
-            overrides.get(group).is_some_and(|actions| actions.contains_key(action.name))
-        };
         let mut chosen = Vec::new();
         for group in scope.all_groups() {
-            for action in group.actions.iter().filter(|action| is_overridden(group.name, action)) {
+            for action in group.actions.iter().filter(|action| is_overridden(group.name, action, overrides)) {
                 chosen.extend(chords(group.name, action, overrides)?);
             }
         }
         for group in scope.all_groups() {
             for action in group.actions {
                 let mut chords = chords(group.name, action, overrides)?;
-                if !is_overridden(group.name, action) {
+                if !is_overridden(group.name, action, overrides) {
                     chords.retain(|chord| !chosen.contains(chord));
                 }
                 let owner = format!("{}.{}", group.name, action.name);
@@ -98,6 +98,26 @@ impl Keymap {
             }
         }
         Ok(())
+    }
+
+    /// Adds a second key to each default key that a multiplexer takes, unless the screen uses it for something else.
+    fn bind_second_keys(&mut self, scope: &'static Scope, overrides: &Overrides) {
+        for group in scope.all_groups() {
+            for action in group.actions.iter().filter(|action| !is_overridden(group.name, action, overrides)) {
+                let Some(chord) = action.keys.iter().copied().find_map(multiplexer::second_key) else { continue };
+                if let Entry::Vacant(free) = self.bound.entry((scope.name, chord)) {
+                    free.insert(action);
+                    self.keys.entry((scope.name, action.name)).or_default().push(chord);
+                }
+            }
+        }
+    }
+
+    /// Displays keys that Zellij passes on, in place of those that it takes.
+    pub(crate) fn avoid_zellij_keys(&mut self) {
+        for chords in self.keys.values_mut() {
+            chords.sort_by_key(|chord| multiplexer::is_taken(*chord));
+        }
     }
 
     /// Returns the action that a key is bound to on the given screen.
@@ -121,6 +141,10 @@ impl Keymap {
         let mut keys = self.keys(scope, action).iter().filter(|_| action.in_text);
         keys.find(|chord| !chord.edits_text()).map(ToString::to_string).unwrap_or_default()
     }
+}
+
+fn is_overridden(group: &str, action: &Action, overrides: &Overrides) -> bool {
+    overrides.get(group).is_some_and(|actions| actions.contains_key(action.name))
 }
 
 fn check_names(scopes: &'static [Scope], overrides: &Overrides) -> Result<(), KeymapError> {
@@ -192,6 +216,22 @@ mod tests {
         let keymap = Keymap::new(SCOPES, "[list]\ndown = ['ctrl-n']").unwrap();
         assert_eq!(keymap.action(&SCOPES[0], chord("j")), None);
         assert_eq!(keymap.action(&SCOPES[0], chord("ctrl-n")), Some(&DOWN));
+    }
+
+    #[test]
+    fn second_key_always_works_and_is_displayed_in_zellij() {
+        let mut keymap = Keymap::new(SCOPES, "").unwrap();
+        assert_eq!(keymap.action(&SCOPES[1], chord("alt-s")), Some(&SEND));
+        assert_eq!(keymap.display_key(&SCOPES[1], &SEND), "ctrl-s");
+
+        keymap.avoid_zellij_keys();
+        assert_eq!(keymap.display_key_in_text(&SCOPES[1], &SEND), "alt-s");
+    }
+
+    #[test]
+    fn user_key_wins_over_second_key() {
+        let keymap = Keymap::new(SCOPES, "[global]\nquit = ['alt-s']").unwrap();
+        assert_eq!(keymap.action(&SCOPES[1], chord("alt-s")), Some(&QUIT));
     }
 
     #[test]

@@ -9,6 +9,7 @@ use lectern_session::{Error, Session, output};
 use tracing_subscriber::EnvFilter;
 
 use crate::app::App;
+use crate::demo::{DemoApp, Launcher};
 use crate::program::{Feed, Incoming, Program};
 use crate::runtime::{self, ExitReason, Setup};
 use crate::screen::{Issued, Screen, Tone};
@@ -40,6 +41,8 @@ where
     if let Err(message) = Terminal::check() {
         return output::fail(&Error::usage(message), false);
     }
+    lectern_text::screen_time::enable();
+
     let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
         Err(error) => return output::fail(&Error::usage(format!("the program cannot start: {error}")), false),
@@ -49,6 +52,10 @@ where
     runtime.shutdown_background();
     match ended {
         Ok(ExitReason::Quit) => ExitCode::SUCCESS,
+        Ok(ExitReason::Switch(app)) => match Launcher::find().map(|launcher| launcher.switch_to(app)) {
+            Some(Err(error)) => output::fail(&Error::io("lectern-demo", error), false),
+            _ => ExitCode::SUCCESS,
+        },
         Ok(ExitReason::Signal(signal)) => ExitCode::from(signal.exit_code()),
         Err(error) => output::fail(&error, false),
     }
@@ -77,11 +84,21 @@ where
         tokio::spawn(cluster::poll::run(client.clone(), is_configured, is_panel_open, feed.clone()));
         tokio::spawn(follow_link(client, feed.clone()));
     }
+
+    let launcher = Launcher::find();
+    let demo_app = launcher.as_ref().and(DemoApp::of(P::NAME));
+    if let Some(launcher) = launcher.clone() {
+        tokio::spawn(launcher.await_monitor(feed.clone()));
+    }
+
     let edit_dir = external_programs::edit_dir(&dirs);
     let leftover_notice = external_programs::check_leftover_edits(&edit_dir, |text| P::has_saved_draft(&dirs, text));
-    let setup = Setup { env: initial.env, feed, incoming, edit_dir, mouse, theme, panel_open };
+    let setup = Setup { env: initial.env, feed, incoming, edit_dir, mouse, theme, panel_open, launcher };
     let make_app = |now_ms| -> (App<P>, Vec<Issued<P>>) {
         let (mut app, issued) = App::new(initial.model, initial.first, keymap, ctx, now_ms);
+        if let Some(demo_app) = demo_app {
+            app.start_demo(demo_app);
+        }
         if let Some(notice) = leftover_notice {
             app.show_toast_from(None, Tone::Bad, notice);
         }

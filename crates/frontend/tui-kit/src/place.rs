@@ -5,6 +5,11 @@ use crate::action::Action;
 use crate::program::Program;
 use crate::screen::Cx;
 
+/// The kind of a thread. The finder lists threads last, so that a title that a student wrote never displaces a task.
+pub const THREAD: &str = "thread";
+/// The kind of a course's pages: its built-in screens in the instructor app, and its materials in the student app.
+pub const PAGE: &str = "page";
+
 /// A destination listed in the finder.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Place {

@@ -14,6 +14,7 @@ use lectern_session::{Observer, Session};
 use tokio::sync::mpsc;
 
 use crate::action::{Action, Scope};
+use crate::demo::DemoEvent;
 use crate::files::Listing;
 use crate::operation::Answer;
 use crate::place::{Place, Task};
@@ -43,6 +44,8 @@ pub trait Program: Debug + Sized + 'static {
     const GATHERS_CHANGES: bool = false;
     /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
+    /// The home screen's actions that the demo suggests, each with a few words that say why.
+    const DEMO_TIPS: &'static [(Action, &'static str)] = &[];
 
     /// Returns the screen that can be docked beside any other, if one is available now.
     fn dock(_model: &Self::Model) -> Option<Dockable<Self>> {
@@ -159,6 +162,8 @@ pub enum Incoming<P: Program> {
     Link(Link),
     /// The cluster's status was polled. `None` means that no node answered.
     Cluster(Option<Box<StatusSample>>),
+    /// The demo's launcher has something to report.
+    Demo(DemoEvent),
 }
 
 /// The results of the kit's own effects.

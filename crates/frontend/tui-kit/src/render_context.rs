@@ -11,7 +11,9 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, BorderType, Widget};
 
+use crate::action::{Action, Scope};
 use crate::graphics::Graphics;
+use crate::keymap::Keymap;
 use crate::text;
 use crate::theme::{Theme, ThemeName};
 
@@ -109,6 +111,8 @@ pub struct RenderContext {
     pub graphics: Graphics,
     /// Whether to mark web links for the terminal.
     pub hyperlinks: bool,
+    /// Whether the program runs in Zellij, which takes keys such as ctrl-s.
+    pub in_zellij: bool,
     /// The user's time zone.
     pub zone: TimeZone,
     /// The cluster time of this frame, in Unix milliseconds. Views use this instead of reading a clock.
@@ -120,10 +124,24 @@ impl RenderContext {
     pub fn new(theme: ThemeName, plain: bool) -> Self {
         let glyphs = if plain { Glyphs::ASCII } else { Glyphs::UNICODE };
         let graphics = if plain { Graphics::Off } else { Graphics::Blocks };
-        Self { theme: Theme::named(theme), glyphs, plain, graphics, hyperlinks: false, zone: TimeZone::UTC, now_ms: 0 }
+        Self {
+            theme: Theme::named(theme),
+            glyphs,
+            plain,
+            graphics,
+            hyperlinks: false,
+            in_zellij: false,
+            zone: TimeZone::UTC,
+            now_ms: 0,
+        }
     }
 
-    /// Formats a time in the user's zone, such as `Tue 1 Dec 23:59`. Adds the year if it isn't the current one.
+    /// Returns a message such as `Press ctrl-s`, with keys that work in this terminal.
+    pub fn key_hint(&self, message: &str) -> String {
+        if self.in_zellij { crate::multiplexer::with_second_keys(message) } else { message.to_owned() }
+    }
+
+    /// Formats a time in the user's zone, such as `Tue 1 Dec 23:59`. Distant dates show their year.
     pub fn time(&self, ms: i64) -> String {
         text::time(ms, self.now_ms, &self.zone)
     }
@@ -207,12 +225,22 @@ pub struct Canvas<'a> {
     pub cursor: Option<Position>,
     /// Whether the screen being drawn has the keyboard. If not, none of its panes is highlighted.
     pub(crate) has_focus: bool,
+    /// The user's key bindings. `None` stands for the default keys.
+    pub(crate) keymap: Option<&'a Keymap>,
 }
 
 impl<'a> Canvas<'a> {
     /// Creates a canvas that draws into `buf`, with the cursor hidden.
     pub fn new(buf: &'a mut Buffer, ctx: &'a RenderContext) -> Self {
-        Self { buf, ctx, cursor: None, has_focus: true }
+        Self { buf, ctx, cursor: None, has_focus: true, keymap: None }
+    }
+
+    /// Returns the key that triggers an action while the user is typing, or an empty string if none does.
+    pub fn key_in_text(&self, scope: &Scope, action: &Action) -> String {
+        match self.keymap {
+            Some(keymap) => keymap.display_key_in_text(scope, action),
+            None => action.keys.first().copied().unwrap_or_default().to_owned(),
+        }
     }
 
     /// Draws a widget, clamped to the frame.

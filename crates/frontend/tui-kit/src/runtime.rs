@@ -14,6 +14,7 @@ use tokio::sync::{mpsc, watch};
 
 use crate::app::{App, Input};
 use crate::contrast::{Rgb, TerminalColours};
+use crate::demo::{DemoApp, Launcher};
 use crate::program::{Feed, Incoming, KitAnswer, Program};
 use crate::screen::{Issued, KitWork, Work};
 use crate::tasks::Tasks;
@@ -58,6 +59,8 @@ impl Clock {
 pub enum ExitReason {
     /// The user quit.
     Quit,
+    /// The demo's visitor switched to another app.
+    Switch(DemoApp),
     /// The program received this signal.
     Signal(Signal),
 }
@@ -78,6 +81,8 @@ pub struct Setup<P: Program> {
     pub theme: Option<ThemeName>,
     /// Tells the task that polls the cluster's status whether the cluster panel is open.
     pub panel_open: watch::Sender<bool>,
+    /// The demo's launcher, if it started the program.
+    pub launcher: Option<Launcher>,
 }
 
 /// Creates the app by calling `make_app` with the local time in Unix milliseconds, then runs the event loop until the
@@ -95,6 +100,8 @@ pub async fn run<P: Program>(
         input: Some(TerminalInput::new()),
         theme: setup.theme,
         text_colour: None,
+        launcher: setup.launcher,
+        feed: setup.feed.clone(),
         tasks: Tasks::new(setup.env, setup.feed, setup.edit_dir),
         incoming: setup.incoming,
         panel_open: setup.panel_open,
@@ -115,6 +122,8 @@ struct EventLoop<P: Program> {
     theme: Option<ThemeName>,
     /// The terminal's default text colour, once the terminal has reported it.
     text_colour: Option<Rgb>,
+    launcher: Option<Launcher>,
+    feed: Feed<P>,
     tasks: Tasks<P>,
     incoming: mpsc::Receiver<Incoming<P>>,
     panel_open: watch::Sender<bool>,
@@ -137,7 +146,7 @@ impl<P: Program> EventLoop<P> {
         let mut signals = Signals::catch(&[Signal::Terminate, Signal::HangUp, Signal::Continue, Signal::Interrupt])?;
         loop {
             if self.app.has_ended() {
-                return Ok(ExitReason::Quit);
+                return Ok(self.app.next_app().map_or(ExitReason::Quit, ExitReason::Switch));
             }
             self.draw_if_due()?;
             let frame_at = self.last_drawn.map_or_else(Instant::now, |drawn| drawn + FRAME_INTERVAL);
@@ -220,6 +229,11 @@ impl<P: Program> EventLoop<P> {
         self.dirty = true;
         self.start_work(issued)?;
         self.tasks.cancel(self.app.take_closed());
+        if self.app.take_failover_request()
+            && let Some(launcher) = self.launcher.clone()
+        {
+            tokio::spawn(launcher.fail_over(self.feed.clone()));
+        }
         let is_open = self.app.is_panel_open();
         self.panel_open.send_if_modified(|was_open| std::mem::replace(was_open, is_open) != is_open);
         let terminal_request = self.app.take_terminal_request();

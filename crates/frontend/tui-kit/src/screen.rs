@@ -44,6 +44,11 @@ pub trait Screen<P: Program> {
         None
     }
 
+    /// Returns the label of `action` in the key bar, which may depend on the screen's state.
+    fn bar_label(&self, action: &Action) -> &'static str {
+        action.label
+    }
+
     /// Returns the data that the screen shows. The event loop loads it, and keeps it up to date.
     fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
         Vec::new()

@@ -64,7 +64,7 @@ impl Settings {
         let file: SettingsFile =
             toml::from_str(&read_or_empty(&path)?).map_err(|error| format!("{}: {error}", path.display()))?;
         let keys = dirs.config.join("keys.toml");
-        let keymap =
+        let mut keymap =
             Keymap::new(scopes, &read_or_empty(&keys)?).map_err(|error| format!("{}: {error}", keys.display()))?;
         let plain = args.plain || file.plain;
         let no_colour = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
@@ -78,6 +78,10 @@ impl Settings {
         ctx.graphics = Graphics::detect(variable, has_colours)?;
         // Disable hyperlinks on the Linux console, which prints parts of their escape sequence as text.
         ctx.hyperlinks = !plain && !variable("TERM").starts_with("linux");
+        ctx.in_zellij = !variable("ZELLIJ").is_empty();
+        if ctx.in_zellij {
+            keymap.avoid_zellij_keys();
+        }
         Ok(Self { ctx, theme, keymap, mouse: file.mouse.unwrap_or(true) })
     }
 }

@@ -30,7 +30,7 @@ impl Terminal {
     /// Returns an error message if stdin or stdout isn't a terminal, or if the terminal can't move its cursor.
     pub fn check() -> Result<(), String> {
         if !io::stdin().is_terminal() || !io::stdout().is_terminal() {
-            return Err("the full-screen program needs a terminal; see --help for subcommands, which do not".into());
+            return Err("the full-screen app needs a terminal; see --help for subcommands, which do not".into());
         }
         if std::env::var("TERM").is_ok_and(|term| term == "dumb") {
             return Err("this terminal cannot move its cursor (TERM=dumb); see --help for subcommands".into());

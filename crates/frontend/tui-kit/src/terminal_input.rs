@@ -14,6 +14,7 @@ use tokio_stream::{Stream, StreamExt as _};
 
 use crate::console_keys::ConsoleKeys;
 use crate::contrast::Rgb;
+use crate::escape_sequences::{ESCAPE_TIMEOUT, EscapeSequences};
 
 /// Queries the terminal's foreground and background colours. Terminals that don't support the query don't reply.
 pub(crate) const COLOUR_QUERY: &str = "\x1b]10;?\x07\x1b]11;?\x07";
@@ -37,6 +38,9 @@ pub(crate) enum Received {
 /// A stream of terminal events that recognizes colour reports.
 pub(crate) struct TerminalInput<S = EventStream> {
     events: S,
+    sequences: EscapeSequences,
+    /// Events that `sequences` has passed on, and that may still belong to a colour report.
+    rejoined: VecDeque<Event>,
     /// Buffered keys that may be the start of a colour report.
     held: Vec<KeyEvent>,
     /// Buffered events that turned out not to be part of a colour report. They are queued here until `next` returns
@@ -44,7 +48,7 @@ pub(crate) struct TerminalInput<S = EventStream> {
     released: VecDeque<Event>,
     /// Converts the events of a Windows console, which sends no colour reports. `None` on other systems.
     console: Option<ConsoleKeys>,
-    /// When the last event arrived from the console.
+    /// When the last event arrived.
     last_event_at: Instant,
 }
 
@@ -58,7 +62,15 @@ impl TerminalInput {
 impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
     fn from_stream(events: S, system: System) -> Self {
         let console = (system == System::Windows).then(ConsoleKeys::default);
-        Self { events, held: Vec::new(), released: VecDeque::new(), console, last_event_at: Instant::now() }
+        Self {
+            events,
+            sequences: EscapeSequences::default(),
+            rejoined: VecDeque::new(),
+            held: Vec::new(),
+            released: VecDeque::new(),
+            console,
+            last_event_at: Instant::now(),
+        }
     }
 
     /// Returns the next event or colour report, or `None` if the terminal is closed. This method is cancel safe.
@@ -81,23 +93,36 @@ impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
                 self.last_event_at = Instant::now();
                 continue;
             }
-            let event = if self.held.is_empty() {
-                self.events.next().await
-            } else {
-                let Ok(event) = tokio::time::timeout(REPORT_CHAR_TIMEOUT, self.events.next()).await else {
-                    self.release();
-                    continue;
-                };
-                event
-            };
-            let event = match event? {
-                Ok(event) => event,
-                Err(error) => return Some(Err(error)),
-            };
-            if let Some(report) = self.process(event) {
-                return Some(Ok(report));
+            if let Some(event) = self.rejoined.pop_front() {
+                if let Some(report) = self.process(event) {
+                    return Some(Ok(report));
+                }
+                continue;
             }
+
+            let event = match self.timeout() {
+                Some(timeout) => tokio::time::timeout_at(self.last_event_at + timeout, self.events.next()).await,
+                None => Ok(self.events.next().await),
+            };
+            match event {
+                Ok(Some(Ok(event))) => self.sequences.push(event, &mut self.rejoined),
+                Ok(Some(Err(error))) => return Some(Err(error)),
+                Ok(None) => return None,
+                Err(_) => {
+                    self.release();
+                    self.sequences.flush(&mut self.rejoined);
+                }
+            }
+            self.last_event_at = Instant::now();
         }
+    }
+
+    /// Returns how long to wait for the next event, if some keys are being held back.
+    fn timeout(&self) -> Option<Duration> {
+        if self.sequences.is_waiting() {
+            return Some(ESCAPE_TIMEOUT);
+        }
+        (!self.held.is_empty()).then_some(REPORT_CHAR_TIMEOUT)
     }
 
     /// Processes one event. Returns a colour report if this event completes one.
@@ -226,6 +251,21 @@ mod tests {
         let keys = tokio_stream::iter(typed("quit").into_iter().map(Ok)).chain(tokio_stream::pending());
         let mut input = TerminalInput::from_stream(keys, System::Windows);
         assert!(matches!(input.next().await, Some(Ok(Received::Event(Event::Paste(text)))) if text == "quit"));
+    }
+
+    #[tokio::test]
+    async fn split_sequences_are_rejoined() {
+        let esc = || vec![Event::Key(KeyCode::Esc.into())];
+        let events = [esc(), typed("[C"), esc(), typed("]11;rgb:00/00/00\x07")].concat();
+        assert_eq!(received(events).await, ["Right", "Background(Rgb(0, 0, 0))"]);
+    }
+
+    #[tokio::test]
+    async fn lone_esc_is_released_after_timeout() {
+        let esc = Event::Key(KeyCode::Esc.into());
+        let keys = tokio_stream::iter([Ok(esc.clone())]).chain(tokio_stream::pending());
+        let mut input = TerminalInput::from_stream(keys, System::Linux);
+        assert!(matches!(input.next().await, Some(Ok(Received::Event(event))) if event == esc));
     }
 
     #[tokio::test]

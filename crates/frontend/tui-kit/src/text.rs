@@ -3,6 +3,7 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+pub use lectern_text::screen_time::format as time;
 pub use lectern_text::{clean, clean_body, points, size, span};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
@@ -180,17 +181,6 @@ fn break_long(line: &mut String, max_width: usize, lines: &mut Vec<String>) {
     line.drain(..start);
 }
 
-/// Formats a Unix time in milliseconds, such as `Tue 1 Dec 23:59`. For a date outside the current year, shows the year
-/// instead of the weekday.
-pub fn time(ms: i64, now_ms: i64, zone: &TimeZone) -> String {
-    let (Ok(time), Ok(now)) = (Timestamp::from_millisecond(ms), Timestamp::from_millisecond(now_ms)) else {
-        return "–".into();
-    };
-    let (time, now) = (time.to_zoned_datetime(zone.clone()), now.to_zoned_datetime(zone.clone()));
-    let form = if time.year() == now.year() { "%a %-d %b %H:%M" } else { "%-d %b %Y %H:%M" };
-    time.strftime(form).to_string()
-}
-
 /// Returns the time zone's abbreviation at the given time, such as `CET`.
 pub fn zone_name(ms: i64, zone: &TimeZone) -> String {
     Timestamp::from_millisecond(ms)
@@ -317,7 +307,8 @@ mod tests {
     fn times_and_counts_are_formatted() {
         let now = 1_764_633_540_000; // 2025-12-01T23:59Z
         assert_eq!(time(now, now, &TimeZone::UTC), "Mon 1 Dec 23:59");
-        assert_eq!(time(now + 31 * 86_400_000, now, &TimeZone::UTC), "1 Jan 2026 23:59");
+        assert_eq!(time(now + 31 * 86_400_000, now, &TimeZone::UTC), "Thu 1 Jan 23:59");
+        assert_eq!(time(now + 365 * 86_400_000, now, &TimeZone::UTC), "1 Dec 2026 23:59");
         assert_eq!(count(1_u32, "answer"), "1 answer");
         assert_eq!(count(2_u32, "answer"), "2 answers");
     }

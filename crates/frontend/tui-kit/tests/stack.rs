@@ -8,6 +8,7 @@ use lectern_client::{Link, WatchItem};
 use lectern_session::Session;
 use lectern_tui_kit::action::{Action, BACK, Group, LIST, OPEN, REFRESH, Scope};
 use lectern_tui_kit::app::Input;
+use lectern_tui_kit::demo::{DemoApp, DemoEvent};
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
@@ -348,7 +349,7 @@ fn top_screen_stays_open_when_screen_below_closes() {
 fn title_line_shows_cluster_health() {
     let mut app = harness();
     app.cluster(Some(cluster_status(3, 1, &[])));
-    app.assert_shows("0 saved  ●●● 3 servers up · C");
+    app.assert_shows("0 saved  ●●● 3 servers up · C dashboard");
     app.cluster(Some(cluster_status(3, 1, &[2])));
     app.assert_shows("●○● 2 of 3 servers · C");
     app.cluster(None);
@@ -377,6 +378,77 @@ fn typing_does_not_trigger_cluster_shortcut() {
     app.keys("C");
     app.assert_shows("> CC");
     assert!(app.app().is_panel_open());
+}
+
+#[test]
+fn demo_keys_need_the_demo() {
+    let mut app = harness();
+    app.keys("K > < ?");
+
+    app.assert_hides("the leader");
+    assert!(!app.take_failover_request() && !app.app().has_ended());
+}
+
+#[test]
+fn demo_runs_one_failover_at_a_time() {
+    let mut app = harness();
+    app.start_demo(DemoApp::Student);
+    app.keys("K");
+    assert!(app.take_failover_request() && app.app().is_panel_open());
+
+    app.demo_event(DemoEvent::FailoverProgress("Killed server 1.".into()));
+    app.keys("K");
+    app.assert_shows("Killed server 1.");
+    assert!(!app.take_failover_request());
+
+    app.demo_event(DemoEvent::FailoverEnded(Ok("0 lost".into())));
+    app.advance_time(60_000);
+    app.assert_shows("0 lost");
+    app.keys("down");
+    app.assert_shows("K kill the leader");
+}
+
+#[test]
+fn demo_switches_apps_only_after_the_failover() {
+    for (changes_mind, next_app) in [(false, Some(DemoApp::Instructor)), (true, None)] {
+        let mut app = harness();
+        app.start_demo(DemoApp::Student);
+        app.keys("K");
+        assert!(app.take_failover_request());
+
+        app.keys(">");
+        app.assert_shows("Switching when the failover has finished.");
+        assert_eq!(app.app().next_app(), None);
+
+        if changes_mind {
+            app.keys("C");
+        }
+        app.demo_event(DemoEvent::FailoverEnded(Ok("0 lost".into())));
+        assert_eq!(app.app().next_app(), next_app);
+    }
+}
+
+#[test]
+fn demo_keys_are_text_while_typing() {
+    let mut app = harness();
+    app.start_demo(DemoApp::Student);
+    app.keys("enter K > <");
+
+    app.assert_shows("> K><");
+    assert!(!app.take_failover_request());
+}
+
+#[test]
+fn demo_switches_to_the_monitor_once_it_is_built() {
+    let mut app = harness();
+    app.start_demo(DemoApp::Instructor);
+    app.keys(">");
+    app.assert_shows("still being built");
+
+    app.demo_event(DemoEvent::MonitorBuilt);
+    app.keys(">");
+    assert!(app.app().has_ended());
+    assert_eq!(app.app().next_app(), Some(DemoApp::Monitor));
 }
 
 #[test]

@@ -6,6 +6,7 @@ use std::io;
 use std::net::IpAddr;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -34,6 +35,8 @@ pub struct Connector {
     configure: Option<ConfigProvider>,
     uses_proxy: bool,
     source: Option<IpAddr>,
+    /// Shared by all clones.
+    found_listener: Arc<AtomicBool>,
 }
 
 impl fmt::Debug for Connector {
@@ -42,6 +45,7 @@ impl fmt::Debug for Connector {
             .field("tls", &self.configure.is_some())
             .field("uses_proxy", &self.uses_proxy)
             .field("source", &self.source)
+            .field("found_listener", &self.found_listener)
             .finish()
     }
 }
@@ -49,13 +53,13 @@ impl fmt::Debug for Connector {
 impl Connector {
     /// Creates a connector that doesn't use TLS.
     pub fn plaintext() -> Self {
-        Self { configure: None, uses_proxy: false, source: None }
+        Self { configure: None, uses_proxy: false, source: None, found_listener: Arc::default() }
     }
 
     /// Creates a TLS connector. It calls `configure` for each connection, so renewed certificates take effect
     /// immediately.
     pub fn tls(configure: impl Fn() -> Arc<ClientConfig> + Send + Sync + 'static) -> Self {
-        Self { configure: Some(Arc::new(configure)), uses_proxy: true, source: None }
+        Self { configure: Some(Arc::new(configure)), uses_proxy: true, source: None, found_listener: Arc::default() }
     }
 
     /// Ignores the proxy in the environment, which a TLS connector otherwise uses.
@@ -78,6 +82,11 @@ impl Connector {
         resolver::SYSTEM.prepare(proxy.as_ref().map_or(host_of(&uri), Proxy::host)).await;
     }
 
+    /// Returns true once a TCP connection was accepted, even if its TLS handshake never finished.
+    pub fn has_found_listener(&self) -> bool {
+        self.found_listener.load(Ordering::Relaxed)
+    }
+
     fn proxy(&self, host: &str, port: u16) -> Option<Proxy> {
         if self.uses_proxy { Proxy::find(host, port) } else { None }
     }
@@ -97,6 +106,8 @@ impl Connector {
             Some(proxy) => proxy.connect().await?,
             None => connect_tcp(&host, port, self.source).await?,
         };
+        self.found_listener.store(true, Ordering::Relaxed);
+
         let Some(configure) = &self.configure else { return Ok(ClientStream::new(tcp, false)) };
         let name = ServerName::try_from(host)
             .unwrap_or_else(|_| ServerName::try_from(FALLBACK_SERVER_NAME).expect("the fallback server name is valid"));

@@ -11,11 +11,13 @@ use std::time::{Duration, Instant};
 
 use fancy_regex::Regex;
 use lectern_session::Result;
+use serde::Deserialize;
 use serde_json::Value;
 
 use super::expression::Context;
 use super::run::{Invocation, JobRun, variables};
-use crate::check::describe_failure;
+use crate::check::{describe_failure, has_crashed};
+use crate::contracts::formats::without_trailing_spaces;
 use crate::contracts::{Parsed, reports};
 use crate::process::ProgramResult;
 use crate::{Status, Test, parse_points};
@@ -54,6 +56,20 @@ pub struct Grader {
     pub points: i64,
     /// False if the workflow's `autograding-grading-reporter` step, which adds up the score, leaves this test out.
     pub is_reported: bool,
+    pub options: Options,
+}
+
+/// Lectern's own fields of a test in `autograding.json`. Without them, a test runs as on GitHub.
+#[derive(Clone, Debug, Default, Deserialize, PartialEq)]
+#[serde(default)]
+pub struct Options {
+    /// If this test fails, the later ones fail with its output, and don't run.
+    pub required: bool,
+    ignore_trailing_spaces: bool,
+    /// A failure shows the command, because its arguments are a part of the input.
+    show_command: bool,
+    exit_code: i32,
+    error_output: Option<String>,
 }
 
 /// The condition for a test to pass.
@@ -76,7 +92,12 @@ impl Grader {
     pub fn of_list(json: &str) -> Parsed<Vec<Self>> {
         let list: Value = serde_json::from_str(json).map_err(|error| error.to_string())?;
         let tests = list.get("tests").and_then(Value::as_array).ok_or("it has no `tests`")?;
-        tests.iter().map(|test| Ok(Self { shares_timeout: true, ..Self::read(test, FIELDS, 1)? })).collect()
+        let read = |test: &Value| -> Parsed<Self> {
+            let grader = Self::read(test, FIELDS, 1)?;
+            let options = Options::deserialize(test).map_err(|error| format!("test `{}`: {error}", grader.name))?;
+            Ok(Self { shares_timeout: true, options, ..grader })
+        };
+        tests.iter().map(read).collect()
     }
 
     /// Parses a test from the `with:` inputs of a workflow step that uses one of GitHub's grader actions.
@@ -140,6 +161,7 @@ impl Grader {
             shares_timeout: false,
             points,
             is_reported: true,
+            options: Options::default(),
         })
     }
 
@@ -202,11 +224,11 @@ impl Grader {
             }
         }
         let timeout = if self.shares_timeout { self.timeout.saturating_sub(began.elapsed()) } else { self.timeout };
-        let merge_stderr = self.condition == PassCondition::Succeeds;
+        let merge_stderr = self.condition == PassCondition::Succeeds && self.options.error_output.is_none();
         let input = self.input.clone();
         let ended = job.run(Invocation { input, merge_stderr, timeout: Some(timeout), ..shell(&self.run) })?;
         let stdout = ended.output.text();
-        let Some(problem) = describe_failure(&ended).or_else(|| self.mismatch(&stdout)) else {
+        let Some(problem) = self.problem(&ended) else {
             return Ok(vec![Test::new(&*self.name, self.points, Status::Passed, "")]);
         };
         let errors = ended.errors.text();
@@ -214,12 +236,36 @@ impl Grader {
         if !errors.trim().is_empty() {
             output = format!("{}\n", errors.trim_end());
         }
+        if self.options.show_command {
+            output = format!("{output}Command: {}\n", self.run);
+        }
         if merge_stderr {
             output = format!("{}\n", stdout.trim_end());
         } else if !self.input.is_empty() {
             output = format!("{output}Input:\n{}\n", self.input.trim_end());
         }
         Ok(self.failed(output + &problem))
+    }
+
+    /// Says why a run fails the test. Returns `None` if it passes.
+    fn problem(&self, ended: &ProgramResult) -> Option<String> {
+        let wanted = self.options.exit_code;
+        if has_crashed(ended) || (wanted == 0 && ended.code != 0) {
+            return describe_failure(ended);
+        }
+        if ended.code != wanted {
+            return Some(format!("The exit code must be {wanted}, but it was {}.", ended.code));
+        }
+
+        self.mismatch(&ended.output.text()).or_else(|| {
+            let expected = self.normalize(self.options.error_output.as_ref()?);
+            (expected != self.normalize(&ended.errors.text())).then(|| format!("Standard error must be:\n{expected}"))
+        })
+    }
+
+    fn normalize(&self, text: &str) -> String {
+        let text = text.trim();
+        if self.options.ignore_trailing_spaces { without_trailing_spaces(text) } else { text.replace("\r\n", "\n") }
     }
 
     fn read_pytest_report(&self, job: &JobRun, ended: &ProgramResult) -> Result<Vec<Test>> {
@@ -248,8 +294,8 @@ impl Grader {
 
     /// Compares `output` with the expected output. Returns a failure message if they don't match.
     fn mismatch(&self, output: &str) -> Option<String> {
-        let normalize = |text: &str| text.replace("\r\n", "\n").trim().to_owned();
-        let (actual, expected) = (normalize(output), normalize(&self.expected));
+        let actual = self.normalize(output);
+        let expected = self.normalize(&self.expected);
         let is_match = match self.condition {
             PassCondition::Succeeds | PassCondition::Pytest => true,
             PassCondition::Prints => actual == expected,
@@ -343,6 +389,16 @@ mod tests {
         assert_eq!(mismatch("included", "b", "a b c"), None);
         assert_eq!(mismatch("regex", r"^\d+(?= min)", "12 min"), None);
         assert_eq!(mismatch("exact", "0 min", "0 min 1").unwrap(), "Expected:\n0 min\nActual:\n0 min 1");
+    }
+
+    #[test]
+    fn trailing_spaces_count_unless_ignored() {
+        let mut grader = comparing("exact", "*\n* *").unwrap();
+        assert!(grader.mismatch("* \n* * \n").is_some());
+
+        grader.options.ignore_trailing_spaces = true;
+        assert_eq!(grader.mismatch("* \n* * \n"), None);
+        assert!(grader.mismatch("*\n * *").is_some());
     }
 
     #[test]

@@ -93,12 +93,20 @@ impl<'a, 'w> JobRun<'a, 'w> {
             if is_allowed {
                 failure = self.run_script(step, &own, &mut context)?;
             }
+            let mut blocked_by = (!is_allowed).then(|| why_skipped.clone());
             for grader in step.graders() {
                 let is_action = matches!(step.action, Action::Grader(_));
                 let expanded = grader.expand(&own).ok().filter(|_| is_action);
                 let mut grader: Grader = expanded.unwrap_or_else(|| grader.clone());
                 grader.points = self.points.pop().unwrap_or_default();
-                let tests = if is_allowed { grader.check(self, &own)? } else { grader.failed(why_skipped.clone()) };
+                let tests = match &blocked_by {
+                    Some(output) => grader.failed(output.clone()),
+                    None => grader.check(self, &own)?,
+                };
+                if grader.options.required {
+                    blocked_by =
+                        tests.iter().find(|test| test.status == Status::Failed).map(|test| test.output.clone());
+                }
                 if is_allowed && !is_action && tests.iter().any(|test| test.status == Status::Failed) {
                     failure = Some(format!("`{}` failed, so this test did not run.", grader.name));
                 }

@@ -110,7 +110,7 @@ impl LdapSettings {
         }
         check_timeout("sign_in.ldap.timeout_seconds", self.timeout_seconds)?;
         if self.wrong_passwords < 2 || self.wrong_password_minutes == 0 {
-            let problem = "2 are the fewest, within at least a minute: people mistype their own password, too";
+            let problem = "allow at least 2 within at least a minute, because people mistype their own password, too";
             return Err(invalid_setting("sign_in.ldap.wrong_passwords", problem));
         }
         Ok(())
@@ -128,7 +128,7 @@ impl LdapSettings {
             "ldaps" => {}
             "ldap" if self.start_tls || is_loopback(&url) => {}
             "ldap" => {
-                let problem = "passwords would travel in the clear; write ldaps://, or add start_tls = true";
+                let problem = "passwords would be sent unencrypted; write ldaps://, or add start_tls = true";
                 return Err(invalid_setting("sign_in.ldap.url", problem));
             }
             _ => {
@@ -196,10 +196,10 @@ mod tests {
         const SEARCH: &str = "search_base = 'dc=uni'\nfilter = '(uid={username})'";
         let local = "url = 'ldaps://localhost'";
         for (text, key) in [
-            (format!("url = 'ldap://ldap.uni.example'\n{PATTERN}"), "ldap.url: passwords would travel in the clear"),
+            (format!("url = 'ldap://ldap.uni.example'\n{PATTERN}"), "ldap.url: passwords would be sent unencrypted"),
             (format!("url = 'https://ldap.uni.example'\n{PATTERN}"), "ldap.url"),
             (format!("url = 'ldap.uni.example'\n{PATTERN}"), "ldap.url"),
-            (format!("url = ['ldaps://a.example', 'ldap://b.example']\n{PATTERN}"), "in the clear"),
+            (format!("url = ['ldaps://a.example', 'ldap://b.example']\n{PATTERN}"), "unencrypted"),
             (format!("url = []\n{PATTERN}"), "ldap.url"),
             (format!("url = 'ldaps://'\n{PATTERN}"), "ldap.url"),
             (format!("{local}\nstart_tls = true\n{PATTERN}"), "ldap.start_tls"),

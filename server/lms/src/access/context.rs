@@ -94,6 +94,8 @@ pub struct Tx<'o, 'b> {
     pub actor: Actor,
     /// The client's idempotency key, or empty if it sent none.
     pub idempotency_key: String,
+    /// The access to the request's course, if the check of the caller's role has already read it.
+    pub(crate) opened_course: Option<CourseAccess>,
     /// Generates ids for new records.
     pub ids: IdSource,
     /// The events emitted so far.
@@ -124,6 +126,14 @@ impl Tx<'_, '_> {
         }
         access.require_open()?;
         Ok(access)
+    }
+
+    /// Opens the course that the request names. Frequent writes call this first, to avoid reading the course twice.
+    pub(crate) fn request_course(&mut self, course: &str) -> Result<CourseAccess> {
+        match self.opened_course.take() {
+            Some(access) if access.course.slug == course || access.course.course_id == course => Ok(access),
+            _ => CourseAccess::open(&*self.store, &self.actor, course),
+        }
     }
 
     /// Encodes and stores a record.

@@ -6,6 +6,7 @@ use lectern_proto::internal::{
     v1::{Command, Outcome, command::Body, outcome},
 };
 use prost::Message;
+use prost::bytes::Buf;
 
 use crate::access::actor::Actor;
 use crate::access::context::{Context, Event, Tx};
@@ -82,8 +83,27 @@ pub fn apply(
     command: &[u8],
     store: &mut Overlay<'_>,
 ) -> std::result::Result<Applied, ApplyError> {
+    apply_buffer(index, term, command, store)
+}
+
+/// Like [`apply`], for any buffer. If the buffer is a `Bytes`, file chunks are decoded without being copied.
+pub fn apply_buffer(
+    index: u64,
+    term: u64,
+    command: impl Buf,
+    store: &mut Overlay<'_>,
+) -> std::result::Result<Applied, ApplyError> {
     let command =
         Command::decode(command).map_err(|problem| ApplyError::Undecodable { index, problem: problem.to_string() })?;
+    apply_decoded(index, term, &command, store)
+}
+
+fn apply_decoded(
+    index: u64,
+    term: u64,
+    command: &Command,
+    store: &mut Overlay<'_>,
+) -> std::result::Result<Applied, ApplyError> {
     let (Some(body), COMMAND_VERSION) = (&command.body, command.version) else {
         return Err(ApplyError::UnknownCommand { index, version: command.version });
     };
@@ -101,7 +121,7 @@ pub fn apply(
         unconfirmed_at_ms: is_time_unconfirmed.then_some(command.unconfirmed_at_ms),
         feature_level: level,
     };
-    let (outcome, events) = match run(&context, &command, body, store) {
+    let (outcome, events) = match run(&context, command, body, store) {
         Ok(done) => done,
         Err(Failure::Store(error)) => return Err(error.into()),
         Err(Failure::Refused(refusal)) => {
@@ -139,6 +159,7 @@ fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_
         gate: command.gate.clone(),
         unknown_fields: command.unknown_fields.clone(),
         recalculations: Vec::new(),
+        opened_course: None,
         store: &mut *store,
     };
     let caught_up = catch_up::before_command(&mut tx, body);

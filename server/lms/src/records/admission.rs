@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{Admission, ConditionState};
 
 use crate::records::course_totals::Ledger;
-use crate::records::{extension, grade};
+use crate::records::{extension, grade, timed};
 use crate::store::Store;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -62,6 +62,12 @@ impl<'a> Admissions<'a> {
 /// Checks the calling student against an assignment's prerequisite. Returns `None` if it has none.
 pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> Result<Option<Admission>> {
     Admissions::open(store, assignment)?.map(|mut admissions| admissions.own(store, user_id)).transpose()
+}
+
+/// Checks the prerequisite for a submission. A timed assignment checks it only at the start, so that a changed grade
+/// can't lock a student out of a running exam.
+pub(crate) fn require_to_submit(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> Result<()> {
+    if timed::is_timed(assignment) { Ok(()) } else { require(store, assignment, user_id) }
 }
 
 /// Refuses unless the student meets the assignment's prerequisite, or staff have waived it. In a team, only the student

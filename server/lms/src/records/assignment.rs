@@ -101,13 +101,13 @@ pub(crate) fn is_visible(store: &dyn Store, access: &CourseAccess, assignment: &
 }
 
 /// Returns true if the caller may read the assignment's description and attachments. Staff always may. Others must wait
-/// until the assignment opens for them.
+/// until the assignment opens for them, and must have started it if it is timed.
 pub(crate) fn is_open_to(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> StoreResult<bool> {
     if access.is_staff() {
         return Ok(true);
     }
     let dates = dates::effective(view.store, &access.course, assignment, view.actor.user_id())?;
-    Ok(is_visible(view.store, access, assignment)? && dates.is_unlocked(view.now_ms))
+    Ok(is_visible(view.store, access, assignment)? && dates.shows_content(view.now_ms))
 }
 
 /// Returns true if any assignment in the course has student work or grades.

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use lectern_grading::timed;
 use lectern_proto::internal::v1::Words;
 use lectern_proto::v1::{AssignmentSettings, SubmissionType, TutorCeiling};
 
 use crate::records::dates;
 use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::refusal::{Result, refuse};
-use crate::store::{limits, validate};
+use crate::store::{levels, limits, validate};
 
 /// The maximum number of file extensions that an assignment can allow.
 const MAX_EXTENSIONS: usize = 50;
@@ -25,6 +26,8 @@ pub(crate) fn check_settings(settings: Option<&AssignmentSettings>) -> Result<As
     validate::body("description", &settings.description, limits::BODY_BYTES)?;
     validate::body("tutor_notes", &settings.tutor_notes, limits::TUTOR_NOTES_BYTES)?;
     validate::points("points_possible", settings.points_possible)?;
+    settings.access_code = validate::optional_line("access_code", &settings.access_code)?;
+    check_time_limit(&settings)?;
     check_dates(&settings)?;
     check_types(&settings)?;
     settings.allowed_extensions = check_extensions(&settings)?;
@@ -60,11 +63,29 @@ pub(crate) fn accepts_type(settings: &AssignmentSettings, kind: SubmissionType) 
     settings.submission_types().any(|taken| taken == kind)
 }
 
+/// Returns true if the assignment takes files, which may be in folders. Always false before release 0.5, when only
+/// the type `Directory` decided that.
+pub(crate) fn takes_folders(settings: &AssignmentSettings, feature_level: u32) -> bool {
+    feature_level >= levels::V0_5
+        && (accepts_type(settings, SubmissionType::Files) || accepts_type(settings, SubmissionType::Directory))
+}
+
 /// Formats the assignment's dates for the audit log, e.g. `unlock none, due 2026-09-08T21:59:59Z, lock none`.
 pub(crate) fn format_dates(settings: &AssignmentSettings) -> Words {
     let date = |date: Option<i64>| date.map_or_else(audit_messages::no_date, |date| dates::rfc3339(date).to_words());
     let AssignmentSettings { unlock_at_ms, due_at_ms, lock_at_ms, .. } = settings;
     audit_messages::dates(&date(*unlock_at_ms), &date(*due_at_ms), &date(*lock_at_ms))
+}
+
+fn check_time_limit(settings: &AssignmentSettings) -> Result<()> {
+    if settings.time_limit_seconds > timed::MAX_SECONDS {
+        return refuse(because::time_limit_too_long());
+    }
+    match timed::check(settings) {
+        Ok(()) => Ok(()),
+        Err(conflict) if timed::is_timed(settings) => refuse(because::conflicts_with_time_limit(&conflict.setting)),
+        Err(_) => refuse(because::needs_time_limit()),
+    }
 }
 
 fn check_dates(settings: &AssignmentSettings) -> Result<()> {

@@ -20,6 +20,12 @@ pub(crate) fn raw_score(grade: &GradeRecord) -> i64 {
     grade.entered_score - added_points(grade)
 }
 
+/// Returns the least that the grade scores with a late penalty of `deducted`. A late rule's floor may leave more.
+pub(crate) fn min_score_after(grade: &GradeRecord, deducted: i64) -> i64 {
+    let uncurved = raw_score(grade) - deducted;
+    to_apply(grade.curved.as_ref()).iter().fold(uncurved, |score, curve| curve.apply(score))
+}
+
 /// Returns `grade` with a raw score and curves that are yet to be applied to it.
 pub(crate) fn with_raw_score(grade: GradeRecord, raw_score: i64, curved: Option<CurvedRecord>) -> GradeRecord {
     let curved = curved.map(|curved| CurvedRecord { points: 0, ..curved });

@@ -5,13 +5,14 @@
 //!   work is never missing.
 //! * An extension for the student or their section (`extension.rs`) replaces the assignment's own dates.
 //! * Without a closing date, the late rule can close the assignment some time after the student's due date.
+//! * In a timed assignment, a student's own end is their due and closing date, without a grace period (`timed.rs`).
 //! * Students aren't penalised for outages, such as a leader election. A due or closing date that falls in an outage
 //!   moves to the end of the outage plus [`OUTAGE_CREDIT_MS`]. Opening dates never move.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, OutageRecord};
 use lectern_proto::v1::{AssignmentSettings, OverriddenDate, OverrideSettings, SubmissionType};
 
-use crate::records::{extension, late_rules, retention};
+use crate::records::{extension, late_rules, retention, timed};
 use crate::store::phrases::{Value, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -44,6 +45,8 @@ pub struct EffectiveDates {
     pub excused: bool,
     /// Whether the course's student work has been deleted. If so, nothing counts as missing.
     pub work_is_deleted: bool,
+    /// Whether the assignment is timed, and the student hasn't started it.
+    pub awaits_start: bool,
 }
 
 impl EffectiveDates {
@@ -70,6 +73,11 @@ impl EffectiveDates {
         self.unlock_at_ms.is_none_or(|unlock| unlock <= at_ms)
     }
 
+    /// Returns whether the student may read the assignment's content at `at_ms`. Every route to the content asks here.
+    pub fn shows_content(&self, at_ms: i64) -> bool {
+        self.is_unlocked(at_ms) && !self.awaits_start
+    }
+
     /// Returns whether the assignment has closed by `at_ms`.
     pub fn is_past_lock(&self, at_ms: i64) -> bool {
         self.lock_at_ms.is_some_and(|lock| at_ms > lock)
@@ -83,11 +91,17 @@ pub fn effective(
     assignment: &AssignmentRecord,
     user_id: &UserId,
 ) -> StoreResult<EffectiveDates> {
-    with_override(store, course, assignment, &extension::in_effect(store, assignment, user_id)?)
+    let dates = with_override(store, course, assignment, &extension::in_effect(store, assignment, user_id)?)?;
+    timed::own_dates(store, course, assignment, user_id, dates)
+}
+
+/// Returns the grace period after an assignment's due date.
+pub(crate) fn grace_seconds(course: &CourseRecord, assignment: &AssignmentRecord) -> u32 {
+    if timed::is_timed(assignment) { 0 } else { course.grace_seconds }
 }
 
 /// Returns an assignment's dates with the given extension applied, adjusted for outages. Pass
-/// `OverrideSettings::default()` for no extension.
+/// `OverrideSettings::default()` for no extension. For a timed assignment, these are the dates before a start.
 pub(crate) fn with_override(
     store: &dyn Store,
     course: &CourseRecord,
@@ -95,7 +109,7 @@ pub(crate) fn with_override(
     overrides: &OverrideSettings,
 ) -> StoreResult<EffectiveDates> {
     let (due, lock) = configured_due_and_lock(assignment, overrides);
-    let grace_ms = i64::from(course.grace_seconds) * 1000;
+    let grace_ms = i64::from(grace_seconds(course, assignment)) * 1000;
     let lock = match (due, lock, overrides.lock) {
         // The late rule never closes an assignment during the grace period.
         (Some(due), None, None) => {
@@ -116,6 +130,7 @@ pub(crate) fn with_override(
         extra_attempts: overrides.extra_attempts,
         excused: overrides.excused,
         work_is_deleted: retention::is_deleted(course),
+        awaits_start: timed::is_timed(assignment),
     })
 }
 

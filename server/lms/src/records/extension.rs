@@ -43,10 +43,10 @@ fn combine_extra(store: &dyn Store, first: u32, second: u32) -> StoreResult<u32>
     Ok(first.max(second))
 }
 
-/// Returns the extra seconds that a student gets in this quiz, based on the extra-time percentage in the student's
-/// enrolment.
+/// Returns the extra seconds that a student gets in a quiz or timed assignment, based on the extra-time percentage in
+/// the student's enrolment.
 fn enrollment_extra_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<u32> {
-    if !quiz::is_quiz(assignment) {
+    if !quiz::has_clock(assignment) {
         return Ok(0);
     }
     let enrollment = store.get(tables::Enrollments, (assignment.course_id(), user_id))?;
@@ -54,8 +54,7 @@ fn enrollment_extra_seconds(store: &dyn Store, assignment: &AssignmentRecord, us
     if percent == 0 {
         return Ok(0);
     }
-    let settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings);
-    let limit = settings.map_or(0, |settings| settings.time_limit_seconds);
+    let limit = quiz::time_limit_seconds(store, assignment)?.unwrap_or(0);
     Ok(u32::try_from((u64::from(limit) * u64::from(percent)).div_ceil(100)).unwrap_or(u32::MAX))
 }
 

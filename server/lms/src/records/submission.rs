@@ -107,6 +107,7 @@ pub fn to_proto(
         None => None,
     };
     Ok(v1::Submission {
+        receipt: String::new(),
         // Staff could compare the late days with the students' balances.
         late_days: if is_anonymous && view.store.is_at_least(levels::V0_4)? {
             0

@@ -148,7 +148,7 @@ impl Terms {
         let mut rule = late_rules::settings(view.store, &self.policy, record)?;
         let mut terms = v1::LateTerms {
             time_zone: course.time_zone.clone(),
-            grace_seconds: course.grace_seconds,
+            grace_seconds: dates::grace_seconds(course, record),
             ..v1::LateTerms::default()
         };
 

@@ -18,15 +18,22 @@ use crate::store::{StoreExt, StoreResult, levels, tables};
 pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     let level = tx.context.feature_level;
     let changed: BTreeSet<(String, String)> = tx.events.iter().filter_map(|event| subject(event, level)).collect();
-    if changed.is_empty() || mail::since_ms(&*tx.store)?.is_none() {
+    for (course_id, subject) in changed {
+        mark_subject(tx, CourseId::new(&course_id), &subject)?;
+    }
+    Ok(())
+}
+
+/// Marks one subject, such as `grade-<id>`, if the cluster sends email.
+pub(crate) fn mark_subject(tx: &mut Tx<'_, '_>, course_id: &CourseId, subject: &str) -> StoreResult<()> {
+    if mail::since_ms(&*tx.store)?.is_none() {
         return Ok(());
     }
-    for (course_id, subject) in changed {
-        let key = (CourseId::new(&course_id), &*subject);
-        let before = tx.store.get(tables::MailMarks, key)?;
-        let first_at_ms = before.map_or(tx.now_ms(), |before| before.first_at_ms);
-        tx.put(tables::MailMarks, key, &MailMarkRecord { first_at_ms, last_index: tx.context.index });
-    }
+
+    let key = (course_id, subject);
+    let before = tx.store.get(tables::MailMarks, key)?;
+    let first_at_ms = before.map_or(tx.now_ms(), |before| before.first_at_ms);
+    tx.put(tables::MailMarks, key, &MailMarkRecord { first_at_ms, last_index: tx.context.index });
     Ok(())
 }
 

@@ -30,6 +30,7 @@ pub(crate) fn run<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> R
     let Some(ids) = IdSource::new(&seed) else { unreachable!("the seed is a ULID") };
 
     command(&mut Tx {
+        opened_course: None,
         context,
         actor: view.actor.clone(),
         idempotency_key: String::new(),

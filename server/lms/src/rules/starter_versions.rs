@@ -79,7 +79,7 @@ fn delete_rows(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> StoreResult
 }
 
 /// Returns true if the assignment has opened for any student.
-fn is_open(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) -> StoreResult<bool> {
+pub(crate) fn is_open(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) -> StoreResult<bool> {
     let has_passed = |at_ms: Option<i64>| at_ms.is_none_or(|at_ms| at_ms <= now_ms);
     if !assignment::is_published(assignment) {
         return Ok(false);

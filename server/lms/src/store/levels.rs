@@ -163,7 +163,9 @@ pub fn required_level(body: &Body) -> u32 {
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::ChangeGrades(request) if request.raw_scores || matches!(request.what, Some(What::Clear(_))) => V0_5,
+        Body::Pledge(request) if request.content.is_some() => V0_5,
         _ if has_tutor_notes_or_topic(body) => V0_5,
+        _ if uses_time_limit(body) => V0_5,
         Body::UpdateGradingPolicy(request)
             if request.policy.iter().flat_map(|it| &it.results).any(|row| row.passes.is_some()) =>
         {
@@ -312,7 +314,21 @@ fn has_tutor_notes_or_topic(body: &Body) -> bool {
         Body::UpdateCourse(request) => request.tutor_notes.is_some(),
         Body::CreateAssignment(request) => request.settings.as_ref().is_some_and(has_notes),
         Body::UpdateAssignment(request) => request.settings.as_ref().is_some_and(has_notes),
-        Body::AnswerAsTutor(request) => request.answer.as_ref().is_some_and(|it| !it.topic.is_empty()),
+        Body::AnswerAsTutor(request) => request
+            .answer
+            .as_ref()
+            .is_some_and(|it| !it.topic.is_empty() || it.citations.iter().any(|cited| !cited.heading.is_empty())),
+        _ => false,
+    }
+}
+
+/// Returns true if the command sets up or starts a timed assignment.
+fn uses_time_limit(body: &Body) -> bool {
+    let is_used = |it: &AssignmentSettings| it.time_limit_seconds > 0 || !it.access_code.is_empty() || it.exam;
+    match body {
+        Body::CreateAssignment(request) => request.settings.as_ref().is_some_and(is_used),
+        Body::UpdateAssignment(request) => request.settings.as_ref().is_some_and(is_used),
+        Body::StartQuizAttempt(request) => request.timed_assignment,
         _ => false,
     }
 }

@@ -2,3 +2,4 @@
 
 mod class_size;
 mod leaks;
+mod timed;

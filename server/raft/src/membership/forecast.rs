@@ -120,7 +120,7 @@ fn describe_learner(view: &View, node: NodeId) -> String {
         return format!("{silent}removed at {}", format_duration(view.settings.forget_ms));
     }
     match view.ready_at(node) {
-        None => "is behind and catches up".to_owned(),
+        None => "is catching up".to_owned(),
         Some(at) if at > view.now => format!("ready to vote {}", format_eta(at - view.now)),
         Some(_) if view.observations.voters().len() < view.settings.target_voters && view.spares().len() < 2 => {
             "ready to vote: waits for a second one, because voters come in pairs".to_owned()
@@ -143,7 +143,7 @@ fn describe_voter(view: &View, node: NodeId) -> String {
     if !silent.is_empty() {
         return format!("{silent}replaced after {} if a spare is healthy", format_duration(view.settings.replace_ms));
     }
-    if view.healthy(node) { String::new() } else { "is behind and catches up".to_owned() }
+    if view.healthy(node) { String::new() } else { "is catching up".to_owned() }
 }
 
 /// Describes what a pending change is waiting for: another change to finish, or a healthy majority.

@@ -332,7 +332,7 @@ fn forecast_describes_next_step_for_each_node() {
         ("v1* v2 v3 l4 l5:new", 5, "becomes a voter in 5 s"),
         ("v1* v2 v3 l4 l5:new", 4, "becomes a voter in 5 s"),
         ("v1* v2 v3 l4:new", 4, "ready to vote in 5 s"),
-        ("v1* v2 v3 l4:behind", 4, "is behind and catches up"),
+        ("v1* v2 v3 l4:behind", 4, "is catching up"),
         ("v1* v2 v3 l4", 4, "ready to vote: waits for a second one, because voters come in pairs"),
         ("v1* v2 v3 v4 v5 l6", 6, "ready to vote in the place of one that goes offline"),
         ("v1* v2 v3 v4 v5 l6:drained", 6, "stays without a vote while it is drained"),
@@ -350,7 +350,7 @@ fn forecast_describes_next_step_for_each_node() {
         ("v1*:drained v2 v3", 1, "hands leadership to node 2 now"),
         ("v1*:drained v2 v3", 2, "leads now"),
         ("v1*:drained v2:behind v3:behind", 1, "leads on, because no other healthy voter is to stay"),
-        ("v1* v2:behind v3", 2, "is behind and catches up"),
+        ("v1* v2:behind v3", 2, "is catching up"),
         ("v1* v2 v3", 1, ""),
         ("v1* v2 v3", 2, ""),
     ];

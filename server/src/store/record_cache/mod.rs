@@ -24,8 +24,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use foldhash::fast::RandomState;
 use lectern_lms::{Change, Order, Rows, Table};
 
-/// The approximate size of the cache.
-const CAPACITY_BYTES: usize = 8 << 20;
+/// The approximate size of the cache. One generation holds the records that a few thousand open apps keep reading.
+const CAPACITY_BYTES: usize = 32 << 20;
 /// Values larger than this aren't cached, because a few long texts would evict everything else.
 const MAX_VALUE_BYTES: usize = 4 << 10;
 /// Tables that aren't cached, because each of their keys is read only once, just before that key is written.

@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use tokio::sync::watch;
 use tokio::task::LocalSet;
 
+use super::record::SharedRecord;
 use super::student::{Plan, Setting, play};
 use crate::BenchResult;
 
-/// The time between two students opening their programs.
-pub const ARRIVAL_INTERVAL: Duration = Duration::from_millis(10);
+const LAG_PROBE_INTERVAL: Duration = Duration::from_millis(20);
 
 /// A class whose programs are open. Dropping it closes them.
 pub struct Crowd {
@@ -32,10 +32,11 @@ impl Crowd {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
             crowd.threads.push(std::thread::spawn(move || {
                 let students = LocalSet::new();
+                students.spawn_local(measure_lag(setting.record.clone()));
                 for plan in plans {
                     let setting = setting.clone();
                     students.spawn_local(async move {
-                        tokio::time::sleep_until((began + ARRIVAL_INTERVAL * plan.number).into()).await;
+                        tokio::time::sleep_until((began + setting.arrival_interval * plan.number).into()).await;
                         play(plan, setting).await;
                     });
                 }
@@ -43,6 +44,16 @@ impl Crowd {
             }));
         }
         Ok(crowd)
+    }
+}
+
+async fn measure_lag(record: SharedRecord) {
+    loop {
+        let due = Instant::now() + LAG_PROBE_INTERVAL;
+        tokio::time::sleep_until(due.into()).await;
+
+        let mut record = record.lock();
+        record.slowest.lag = record.slowest.lag.max(due.elapsed());
     }
 }
 

@@ -4,44 +4,85 @@
 //! home. Everybody submits 20 files within five minutes, somebody posts every ten seconds, and the leader is killed
 //! halfway. Afterwards all acknowledged work is read back.
 //!
-//! `rush` runs one class, `student` is what each student does, and `record` collects what they saw.
+//! `rush` runs one class on a `site`, and `student` is what each student does. `record` collects what they saw, and
+//! `timeline` what happened in each second.
 
 mod crowd;
-mod old_program;
-mod program;
 mod read_back;
 mod record;
 mod report;
 mod rush;
+mod site;
+mod step;
 mod student;
+mod timeline;
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
+use lectern_client::Secret;
 use serde_json::json;
 use tokio::runtime::Runtime;
 
 use self::report::Outcome;
+use self::site::Site;
 use crate::release::Release;
 use crate::{BenchResult, machine, print_line};
 
 /// Play the last minutes before a deadline. Exits with 1 if acknowledged work is lost.
 #[derive(Args)]
 pub struct Deadline {
-    /// The sizes of the classes. After a class that is too slow, the larger ones are skipped.
+    /// The sizes of the classes. After a class whose receipts take a second or whose screens take three,
+    /// the larger ones are skipped.
     #[arg(long, value_name = "N,M", value_delimiter = ',', default_value = "250,1000,2500")]
     #[arg(value_parser = clap::value_parser!(u32).range(30..=6_000))]
     classes: Vec<u32>,
-    /// How much of the five minutes to play. The rates stay the same, so fewer students submit in a shorter run.
-    #[arg(long, default_value_t = 300, value_parser = clap::value_parser!(u32).range(20..=300))]
-    seconds: u32,
-    /// Also replay the calls of release 0.3.0 against its lectern-server, which is in this folder.
+    #[command(flatten)]
+    scenario: Scenario,
+    /// Also measure the lectern-server of release 0.4.0, which is in this folder. The clients stay those of this build.
     #[arg(long, value_name = "DIR")]
     old: Option<PathBuf>,
+    /// Use your own test cluster. Each class adds a course and its accounts, which stay there.
+    #[arg(long, value_name = "ADDRESS", requires = "token_file", conflicts_with = "old")]
+    endpoint: Option<String>,
+    /// A file with the token of that cluster's administrator.
+    #[arg(long, value_name = "FILE", requires = "endpoint")]
+    token_file: Option<PathBuf>,
+    /// Print CPU time, new connections and the clients' own lag for each second. The JSON always has them.
+    #[arg(long)]
+    timeline: bool,
     /// Print the results as JSON on the last line.
     #[arg(long)]
     json: bool,
+}
+
+/// What each class does.
+#[derive(Args, Clone, Copy)]
+struct Scenario {
+    /// How much of the five minutes to play. The rates stay the same, so fewer students submit in a shorter run.
+    #[arg(long, default_value_t = 300, value_parser = clap::value_parser!(u32).range(20..=300))]
+    seconds: u32,
+    /// How many students open the app each second.
+    #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..))]
+    arrivals: u32,
+    /// The size of each submission, whose 20 files are equally large.
+    #[arg(long, value_name = "KIB", default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..=50_000))]
+    size: u32,
+    /// Start with empty caches. The memory per client then includes their growth.
+    #[arg(long)]
+    cold: bool,
+}
+
+impl Scenario {
+    fn length(self) -> Duration {
+        Duration::from_secs(self.seconds.into())
+    }
+
+    fn arrival_interval(self) -> Duration {
+        Duration::from_secs(1) / self.arrivals
+    }
 }
 
 impl Deadline {
@@ -51,23 +92,66 @@ impl Deadline {
         classes.sort_unstable();
         // A program has a connection to each node at most.
         machine::allow_open_files(u64::from(classes.last().copied().unwrap_or_default()) * 3 + 500)?;
+
         let mut outcomes = Vec::new();
+        let mut failure = None;
         for release in Release::list(self.old.as_deref(), &["lectern-server"])? {
             for students in &classes {
-                let outcome = rush::run(runtime, &release, *students, Duration::from_secs(self.seconds.into()))?;
-                print_line(&outcome.summary());
-                let is_fast = outcome.is_fast();
+                let outcome = match self.run_class(runtime, &release, *students) {
+                    Ok(outcome) => outcome,
+                    Err(error) => {
+                        print_line(&format!("    not measured: {error}"));
+                        failure = Some(error);
+                        break;
+                    }
+                };
+
+                let is_usable = outcome.is_usable();
                 outcomes.push(outcome);
-                if !is_fast {
+                if !is_usable {
                     break;
                 }
             }
         }
-        print_line(&report::table(&outcomes));
-        if self.json {
-            let classes: Vec<_> = outcomes.iter().map(Outcome::to_json).collect();
-            print_line(&json!({ "deadline": { "seconds": self.seconds, "classes": classes } }).to_string());
+
+        if outcomes.len() > 1 {
+            print_line(&report::table(&outcomes));
         }
-        Ok(outcomes.iter().all(|outcome| outcome.lost.is_empty()))
+        if self.json {
+            let Scenario { seconds, arrivals, size, cold } = self.scenario;
+            let classes: Vec<_> = outcomes.iter().map(Outcome::to_json).collect();
+            let results = json!({
+                "seconds": seconds, "arrivals": arrivals, "size_kib": size, "cold": cold, "classes": classes,
+            });
+            print_line(&json!({ "deadline": results }).to_string());
+        }
+
+        if outcomes.iter().any(|outcome| !outcome.lost.is_empty()) {
+            return Ok(false);
+        }
+        failure.map_or(Ok(true), Err)
+    }
+
+    /// Runs one class and prints its results.
+    fn run_class(&self, runtime: &Runtime, release: &Release, students: u32) -> BenchResult<Outcome> {
+        let play = || rush::run(runtime, self.site(runtime, release, students)?, self.scenario);
+        // The test harness panics if a node has stopped.
+        let outcome = catch_unwind(AssertUnwindSafe(play)).map_err(|_| "the cluster failed")??;
+
+        if self.timeline {
+            print_line(&timeline::table(&outcome.timeline));
+        }
+        print_line(&outcome.summary());
+        print_line(&report::table(std::slice::from_ref(&outcome)));
+        Ok(outcome)
+    }
+
+    fn site(&self, runtime: &Runtime, release: &Release, students: u32) -> BenchResult<Site> {
+        let (Some(endpoint), Some(token_file)) = (&self.endpoint, &self.token_file) else {
+            return Site::local(release, students);
+        };
+        let token =
+            std::fs::read_to_string(token_file).map_err(|error| format!("{}: {error}", token_file.display()))?;
+        runtime.block_on(Site::remote(endpoint, &Secret::new(token.trim()), students))
     }
 }

@@ -2,47 +2,60 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 use lectern_client::{Client, download, v1};
 use tokio::task::JoinSet;
 
 use super::record::Record;
+use super::site::Site;
 use super::student::{FILES, Plan};
 use crate::BenchResult;
 use crate::history::Term;
 
 const CONCURRENT_STUDENTS: usize = 16;
+/// Reads that fail after this long have timed out, and so would all the others.
+const SILENCE: Duration = Duration::from_secs(20);
 
 /// Returns a message for each student whose work is missing or differs. Files are downloaded below `scratch`.
-pub async fn read_back(client: &Client, plans: &[Plan], record: &Record, scratch: &Path) -> BenchResult<Vec<String>> {
-    fs::create_dir_all(scratch)?;
+pub async fn read_back(site: &Site, plans: &[Plan], record: &Record, scratch: &Path) -> Vec<String> {
+    let term = site.term;
     let mut lost = Vec::new();
     for plans in plans.chunks(CONCURRENT_STUDENTS) {
+        let began = Instant::now();
         let mut checks = JoinSet::new();
         for plan in plans {
             let number = plan.number;
-            let student = client.on_behalf_of(plan.token.clone());
+            let student = site.admin.on_behalf_of(plan.token.clone());
             let (submission, draft) = (record.submissions.get(&number).cloned(), record.drafts.get(&number).cloned());
             let (work, copy) = (plan.work(), scratch.join(number.to_string()));
             checks.spawn(async move {
-                let checked =
-                    tokio::try_join!(check_submission(&student, submission, work, copy), check_draft(&student, draft));
+                let checked = tokio::try_join!(
+                    check_submission(&student, term, submission, work, copy),
+                    check_draft(&student, term, draft)
+                );
                 checked.err().map(|problem| format!("student {number}: {problem}"))
             });
         }
         lost.extend(checks.join_all().await.into_iter().flatten());
+
+        if !lost.is_empty() && began.elapsed() > SILENCE {
+            eprintln!("The cluster doesn't answer, so the remaining work is not checked.");
+            break;
+        }
     }
-    Ok(lost)
+    lost
 }
 
 async fn check_submission(
     student: &Client,
+    term: Term,
     acknowledged: Option<v1::Submission>,
     work: PathBuf,
     copy: PathBuf,
 ) -> BenchResult<()> {
     let Some(acknowledged) = acknowledged else { return Ok(()) };
-    let (course, assignment) = Term::WEEK_12.due_next();
+    let (course, assignment) = term.due_next();
     let stored = student.call(v1::GetSubmissionRequest { course, assignment, ..Default::default() }).await?;
     let submission = stored.submission.unwrap_or_default();
     if submission.submission_id != acknowledged.submission_id || stored.attempts != 1 || submission.files.len() != FILES
@@ -55,12 +68,12 @@ async fn check_submission(
             return Err(format!("{} differs", file.name).into());
         }
     }
-    Ok(())
+    Ok(fs::remove_file(copy)?)
 }
 
-async fn check_draft(student: &Client, acknowledged: Option<String>) -> BenchResult<()> {
+async fn check_draft(student: &Client, term: Term, acknowledged: Option<String>) -> BenchResult<()> {
     let Some(acknowledged) = acknowledged else { return Ok(()) };
-    let (course, assignment) = Term::WEEK_12.due_next();
+    let (course, assignment) = term.due_next();
     let stored = student.call(v1::GetDraftRequest { course, assignment, ..Default::default() }).await?;
     let text = stored.draft.unwrap_or_default().text;
     // Drafts only grow, and a class that ended early may have had a later save in flight.

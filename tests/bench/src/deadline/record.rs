@@ -22,6 +22,9 @@ pub struct Record {
     pub killed_at: Option<Instant>,
     /// The time from the kill until a write that was sent after it was acknowledged.
     pub pause: Option<Duration>,
+    /// The time from opening the program to its home.
+    pub first_screens: Stats,
+    pub slowest: Slowest,
     pub screens: Stats,
     pub receipts: Stats,
     /// The time from a key to the acknowledgement of its save.
@@ -34,6 +37,15 @@ pub struct Record {
     pub submissions: BTreeMap<u32, v1::Submission>,
     /// The last acknowledged draft, by the student's number.
     pub drafts: BTreeMap<u32, String>,
+}
+
+/// The longest times since the timeline's last sample.
+#[derive(Default)]
+pub struct Slowest {
+    pub screen: Duration,
+    pub receipt: Duration,
+    /// How late a timer fired on the clients' threads. This wait is part of every latency, but isn't the server's.
+    pub lag: Duration,
 }
 
 /// A record that all students write to.

@@ -3,12 +3,16 @@
 use serde_json::{Value, json};
 
 use super::record::Record;
-use super::student::AUTOSAVE_INTERVAL;
+use super::timeline::{Second, opening_time, recovery_time};
 use crate::report::{columns, rounded};
 use crate::stats::Stats;
 
 /// The limit for the p99 of receipts and screens, and for the delay of autosave.
-pub const MAX_WAIT_MS: f64 = 1_000.0;
+const MAX_WAIT_MS: f64 = 1_000.0;
+/// The limit for the p99 of screens in a class that is slow but usable.
+pub const MAX_SLOW_SCREEN_MS: f64 = 3_000.0;
+/// The interval of autosave while the leader is busy.
+const MAX_AUTOSAVE_MS: f64 = 5_000.0;
 const MAX_POST_MS: f64 = 5_000.0;
 const MAX_ERRORS_SHOWN: usize = 5;
 
@@ -16,7 +20,7 @@ const MAX_ERRORS_SHOWN: usize = 5;
 pub struct Load {
     /// The busiest node's share of the homes that were loaded. A program loads its home from the node that it uses.
     pub busiest_percent: Option<u64>,
-    pub node_cores: f64,
+    pub node_cores: Option<f64>,
     pub program_cores: f64,
 }
 
@@ -29,9 +33,10 @@ pub struct Outcome {
     pub record: Record,
     pub load: Load,
     /// The growth of all nodes' memory, divided by the open programs.
-    pub bytes_per_program: u64,
+    pub bytes_per_program: Option<u64>,
     /// A message for each student whose acknowledged work could not be read back.
     pub lost: Vec<String>,
+    pub timeline: Vec<Second>,
 }
 
 fn p99(stats: &Stats) -> Option<f64> {
@@ -53,16 +58,29 @@ fn whole(number: Option<f64>) -> String {
 impl Outcome {
     /// Returns true if nobody saw an error, and the p99 of receipts and of screens is under a second.
     pub fn is_fast(&self) -> bool {
+        self.is_usable() && is_within(&self.record.screens, MAX_WAIT_MS)
+    }
+
+    /// Like [`Self::is_fast`], but screens may take three seconds.
+    pub fn is_usable(&self) -> bool {
         let Record { receipts, screens, errors, .. } = &self.record;
-        self.is_whole && errors.is_empty() && is_within(receipts, MAX_WAIT_MS) && is_within(screens, MAX_WAIT_MS)
+        self.is_whole && errors.is_empty() && is_within(receipts, MAX_WAIT_MS) && is_within(screens, MAX_SLOW_SCREEN_MS)
     }
 
     fn kept_interval(&self) -> bool {
-        is_within(&self.record.autosaves, AUTOSAVE_INTERVAL.as_secs_f64() * 1_000.0 + MAX_WAIT_MS)
+        is_within(&self.record.autosaves, MAX_AUTOSAVE_MS + MAX_WAIT_MS)
     }
 
     fn showed_posts(&self) -> bool {
         is_within(&self.record.posts, MAX_POST_MS)
+    }
+
+    fn opening_seconds(&self) -> Option<f64> {
+        Some(opening_time(&self.timeline, self.students)?.as_secs_f64())
+    }
+
+    fn recovery_seconds(&self) -> Option<f64> {
+        Some(recovery_time(&self.timeline, self.students)?.as_secs_f64())
     }
 
     fn pause_ms(&self) -> Option<f64> {
@@ -74,6 +92,7 @@ impl Outcome {
         let Record { receipts, screens, autosaves, errors, .. } = &self.record;
         let verdict = match (self.is_fast(), self.is_whole) {
             (true, _) => "fast",
+            (false, true) if self.is_usable() => "slow screens",
             (false, true) => "too slow",
             (false, false) => "too slow, ended early",
         };
@@ -93,10 +112,16 @@ impl Outcome {
     fn rows(&self) -> Vec<(&'static str, String)> {
         let Record { receipts, screens, autosaves, posts, errors, .. } = &self.record;
         let both = |stats: &Stats| format!("{} / {}", whole(stats.percentile_ms(50.0)), whole(p99(stats)));
+        let node_cores = self.load.node_cores.map_or("-".into(), |cores| format!("{cores:.2}"));
+        let lag = self.timeline.iter().map(|second| second.slowest.lag).max().unwrap_or_default();
         vec![
             ("", self.release.into()),
             ("students", self.students.to_string()),
             ("both p99 under a second", yes_or_no(self.is_fast())),
+            ("or screens under three", yes_or_no(self.is_usable())),
+            ("first screen, p50 / p99 in ms", both(&self.record.first_screens)),
+            ("seconds until all are open", whole(self.opening_seconds())),
+            ("seconds more until screens are fast", whole(self.recovery_seconds())),
             ("receipt, p50 / p99 in ms", both(receipts)),
             ("screen, p50 / p99 in ms", both(screens)),
             ("key until saved, p50 / p99 in ms", both(autosaves)),
@@ -105,8 +130,10 @@ impl Outcome {
             ("posts within five seconds", yes_or_no(self.showed_posts())),
             ("pause after the kill in ms", whole(self.pause_ms())),
             ("busiest node's share in %", self.load.busiest_percent.map_or("-".into(), |share| share.to_string())),
-            ("memory per open program in KB", (self.bytes_per_program / 1_000).to_string()),
-            ("cores used by nodes / programs", format!("{:.2} / {:.2}", self.load.node_cores, self.load.program_cores)),
+            ("memory per open program in KB", self.bytes_per_program.map_or("-".into(), |it| (it / 1_000).to_string())),
+            ("cores used by nodes / programs", format!("{node_cores} / {:.2}", self.load.program_cores)),
+            ("new connections", self.timeline.iter().map(|second| second.new_connections).sum::<u64>().to_string()),
+            ("programs' longest lag in ms", lag.as_millis().to_string()),
             ("errors shown", errors.values().sum::<u32>().to_string()),
             ("students with lost work", self.lost.len().to_string()),
         ]
@@ -122,8 +149,12 @@ impl Outcome {
             "autosave_p99_ms": ms(autosaves), "kept_interval": self.kept_interval(),
             "post_p99_ms": ms(posts), "showed_posts": self.showed_posts(), "pause_ms": self.pause_ms().map(rounded),
             "busiest_percent": self.load.busiest_percent, "bytes_per_program": self.bytes_per_program,
-            "node_cores": rounded(self.load.node_cores), "program_cores": rounded(self.load.program_cores),
-            "errors": errors, "lost": self.lost,
+            "node_cores": self.load.node_cores.map(rounded), "program_cores": rounded(self.load.program_cores),
+            "errors": errors, "lost": self.lost, "usable": self.is_usable(),
+            "first_screen_p99_ms": p99(&self.record.first_screens).map(rounded),
+            "opening_seconds": self.opening_seconds().map(rounded),
+            "recovery_seconds": self.recovery_seconds().map(rounded),
+            "timeline": self.timeline.iter().map(Second::to_json).collect::<Vec<_>>(),
         })
     }
 }
@@ -143,9 +174,17 @@ mod tests {
         let mut record = Record::default();
         record.receipts.record_latency(Duration::from_millis(900));
         record.screens.record_latency(Duration::from_millis(900));
-        let load = Load { busiest_percent: None, node_cores: 0.0, program_cores: 0.0 };
-        let mut outcome =
-            Outcome { release: "", students: 1, is_whole: true, record, load, bytes_per_program: 0, lost: Vec::new() };
+        let load = Load { busiest_percent: None, node_cores: None, program_cores: 0.0 };
+        let mut outcome = Outcome {
+            release: "",
+            students: 1,
+            is_whole: true,
+            record,
+            load,
+            bytes_per_program: None,
+            lost: Vec::new(),
+            timeline: Vec::new(),
+        };
         change(&mut outcome);
         outcome.is_fast()
     }

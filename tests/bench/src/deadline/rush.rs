@@ -1,110 +1,140 @@
-//! Runs one class: seeds its term, opens the programs, posts, kills the leader, and reads the work back.
+//! Runs one class: opens the programs, posts, kills the leader, and reads the work back.
 
 use std::time::{Duration, Instant};
 
-use lectern_client::{Client, Secret, v1};
-use lectern_tests::{Class, Cluster};
+use lectern_client::{Client, v1};
+use lectern_tests::Cluster;
 use tokio::runtime::Runtime;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-use super::crowd::{ARRIVAL_INTERVAL, Crowd};
+use super::Scenario;
+use super::crowd::Crowd;
 use super::read_back::read_back;
 use super::record::{Record, SharedRecord};
-use super::report::{Load, MAX_WAIT_MS, Outcome};
+use super::report::{Load, MAX_SLOW_SCREEN_MS, Outcome};
+use super::site::Site;
 use super::student::{Plan, Setting};
+use super::timeline::Sampler;
 use crate::history::{Term, question};
-use crate::release::{Release, client};
-use crate::seeder::{Person, Seeder, actor};
+use crate::release::client;
 use crate::system::NODES;
 use crate::{BenchResult, machine, print_line};
 
 const POST_INTERVAL: Duration = Duration::from_secs(10);
 /// With this offset, the leader is killed while a class of a whole minute is reading a post.
 const FIRST_POST_AFTER: Duration = Duration::from_secs(8);
-/// How long students may take to open their programs, and to finish what they began.
+/// How long students may take to finish what they began.
 const GRACE: Duration = Duration::from_secs(25);
+/// A class ends early unless all programs are open this long after the last arrival.
+const OPENING_GRACE: Duration = Duration::from_mins(1);
 /// The time for open programs to move to their nodes, before memory is measured.
 const SETTLING_TIME: Duration = Duration::from_secs(2);
-/// A class ends early if a tenth of its screens are slow after this time.
+/// A class ends early if half of its screens are slow after this time.
 const MIN_TRIAL: Duration = Duration::from_secs(15);
 /// After seeding, the nodes count as idle once they use less than this share of a core.
 const IDLE_CORES: f64 = 0.2;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-const CONCURRENT_READS: usize = 32;
+/// A node never sheds so few reads.
+const CONCURRENT_READS: usize = 16;
 /// The students' files are in memory, so that they don't compete for the nodes' disk.
 const STUDENTS_DISK: &str = "/dev/shm";
+/// If the class has more than this, its files go to the temporary folder instead.
+const MAX_KIB_IN_MEMORY: u32 = 200 << 10;
 
-/// Runs a class of `students` for this `length`.
-pub fn run(runtime: &Runtime, release: &Release, students: u32, length: Duration) -> BenchResult<Outcome> {
-    let began = Instant::now();
-    let (Class { mut cluster, .. }, admin, people) = set_up(release, students)?;
-    let folder = tempfile::tempdir_in(STUDENTS_DISK)?;
-    let plan = |(number, person): (u32, Person)| Plan::new(number, students, person.token, folder.path(), length);
-    let plans: Vec<Plan> = (0..).zip(people).map(plan).collect::<BenchResult<_>>()?;
-    runtime.block_on(warm_caches(&cluster, &plans))?;
-    await_idle(&cluster);
-    print_line(&format!("{}, {students} students: set up in {} s", release.name, began.elapsed().as_secs()));
+/// Runs the site's class.
+pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> BenchResult<Outcome> {
+    let students = u32::try_from(site.tokens.len())?;
+    let length = scenario.length();
+    let fits_in_memory = students * scenario.size <= MAX_KIB_IN_MEMORY;
+    let folder = if fits_in_memory { tempfile::tempdir_in(STUDENTS_DISK) } else { tempfile::tempdir() }?;
+    let plan = |(number, token)| Plan::new(number, students, token, folder.path(), scenario);
+    let plans: Vec<Plan> = (0..).zip(site.tokens.clone()).map(plan).collect::<BenchResult<_>>()?;
+    if !scenario.cold {
+        runtime.block_on(warm_caches(&site.endpoints, &plans))?;
+    }
+    await_idle(&site);
 
-    let admin = client(&cluster.endpoint(1), &admin)?;
     let record = SharedRecord::default();
     let (start, started) = watch::channel(None);
     let setting = Setting {
-        endpoint: cluster.endpoint(1),
-        is_old: release.is_old,
+        endpoint: site.endpoints[0].clone(),
+        is_local: site.cluster.is_some(),
+        arrival_interval: scenario.arrival_interval(),
         length,
         start: started,
         record: record.clone(),
     };
-    let memory_before = memory(&cluster);
+    print_line("    The students arrive.");
+    let memory_before = memory(&site);
+    let sampler = Sampler::start(site.processes(), record.clone());
     let crowd = Crowd::open(&plans, &setting)?;
-    let are_open = wait_for(&record, ARRIVAL_INTERVAL * students + GRACE, |record| record.opened == students);
+    let opening_limit = setting.arrival_interval * students + OPENING_GRACE;
+    let are_open = wait_for(&record, opening_limit, |record| record.opened == students);
     std::thread::sleep(SETTLING_TIME);
-    let bytes_per_program = memory(&cluster).saturating_sub(memory_before) / u64::from(students);
+    let bytes_per_program = memory(&site).saturating_sub(memory_before) / u64::from(students);
 
     let began = Instant::now();
-    let before = Usage::read(&cluster);
-    let is_fast_until = |end: Instant| {
+    let before = Usage::read(&site);
+    let keeps_up_until = |end: Instant| {
         let is_hopeless = |record: &Record| {
-            began.elapsed() > MIN_TRIAL && record.screens.percentile_ms(90.0).is_none_or(|ms| ms > MAX_WAIT_MS)
+            began.elapsed() > MIN_TRIAL && record.screens.percentile_ms(50.0).is_none_or(|ms| ms > MAX_SLOW_SCREEN_MS)
         };
         are_open && !wait_for(&record, end.saturating_duration_since(Instant::now()), is_hopeless)
     };
     start.send_replace(Some(began));
-    let poster = runtime.spawn(post(admin.clone(), record.clone(), began, length));
-    let mut is_whole = is_fast_until(began + length / 2);
-    let load = Usage::read(&cluster).since(&before);
+    let poster = runtime.spawn(post(site.admin.clone(), site.term, record.clone(), began, length));
+    let mut is_whole = keeps_up_until(began + length / 2);
+    let load = Usage::read(&site).since(&before);
+
     if is_whole {
-        let leader = cluster.await_leader();
-        record.lock().killed_at = Some(Instant::now());
-        cluster.kill(leader);
-        is_whole = is_fast_until(began + length) && wait_for(&record, GRACE, |record| record.finished == students);
+        is_whole = kill_leader(runtime, &mut site, &record)
+            && keeps_up_until(began + length)
+            && wait_for(&record, GRACE, |record| record.finished == students);
     }
     poster.abort();
+    let timeline = sampler.finish();
     drop(crowd);
 
     let record = std::mem::take(&mut *record.lock());
-    let lost = runtime.block_on(read_back(&admin, &plans, &record, &folder.path().join("downloads")))?;
-    Ok(Outcome { release: release.name, students, is_whole, record, load, bytes_per_program, lost })
+    let downloads = tempfile::tempdir_in(STUDENTS_DISK)?;
+    let lost = runtime.block_on(read_back(&site, &plans, &record, downloads.path()));
+    let bytes_per_program = site.cluster.is_some().then_some(bytes_per_program);
+    Ok(Outcome { release: site.name, students, is_whole, record, load, bytes_per_program, lost, timeline })
 }
 
-/// Starts a cluster with TLS in week 12. Also returns the administrator's token and the students.
-fn set_up(release: &Release, students: u32) -> BenchResult<(Class, Secret, Vec<Person>)> {
-    let mut class = release.start(release.cluster(true));
-    let admin = Secret::new(class.admin.token("bench"));
-    let mut seeder = Seeder::open(&mut class.cluster)?;
-    let people = Term::WEEK_12.write(&mut seeder, &actor(&admin)?, students as usize)?;
-    seeder.close(&class.cluster)?;
-    class.cluster.start_all();
-    class.cluster.await_caught_up();
-    Ok((class, admin, people))
+/// Returns false if no node names a leader.
+fn kill_leader(runtime: &Runtime, site: &mut Site, record: &SharedRecord) -> bool {
+    let Some(cluster) = &mut site.cluster else {
+        print_line("    Halfway. To include a failover, kill the leader now.");
+        return true;
+    };
+    let Some(leader) = runtime.block_on(find_leader(&site.admin)) else { return false };
+
+    record.lock().killed_at = Some(Instant::now());
+    cluster.kill(leader);
+    true
+}
+
+/// Asks the nodes for their leader, and gives up after `GRACE`.
+async fn find_leader(admin: &Client) -> Option<u32> {
+    let began = Instant::now();
+    while began.elapsed() < GRACE {
+        if let Ok(status) = admin.status().await
+            && status.leader_id != 0
+        {
+            return u32::try_from(status.leader_id).ok();
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    None
 }
 
 /// Loads every home on every node, so that growing caches don't count as the memory of open programs.
-async fn warm_caches(cluster: &Cluster, plans: &[Plan]) -> BenchResult<()> {
+async fn warm_caches(endpoints: &[String], plans: &[Plan]) -> BenchResult<()> {
     let mut reads = JoinSet::new();
-    for node in 1..=NODES {
-        let connection = client(&cluster.endpoint(node), &plans[0].token)?;
+    for endpoint in endpoints {
+        let connection = client(endpoint, &plans[0].token)?;
         for plan in plans {
             if reads.len() == CONCURRENT_READS {
                 reads.join_next().await.transpose()?.transpose()?;
@@ -117,20 +147,20 @@ async fn warm_caches(cluster: &Cluster, plans: &[Plan]) -> BenchResult<()> {
 }
 
 /// Waits until the nodes have indexed and compacted the seeded term, or gives up after `GRACE`.
-fn await_idle(cluster: &Cluster) {
+fn await_idle(site: &Site) {
     let began = Instant::now();
     while began.elapsed() < GRACE {
-        let before = Usage::read(cluster);
+        let before = Usage::read(site);
         std::thread::sleep(SETTLING_TIME);
-        if Usage::read(cluster).since(&before).node_cores < IDLE_CORES {
+        if Usage::read(site).since(&before).node_cores.is_none_or(|cores| cores < IDLE_CORES) {
             return;
         }
     }
 }
 
 /// Posts to the forum at regular times.
-async fn post(author: Client, record: SharedRecord, start: Instant, length: Duration) {
-    let (course, _) = Term::WEEK_12.due_next();
+async fn post(author: Client, term: Term, record: SharedRecord, start: Instant, length: Duration) {
+    let (course, _) = term.due_next();
     for after in (0..).map(|number| FIRST_POST_AFTER + POST_INTERVAL * number).take_while(|after| *after < length) {
         tokio::time::sleep_until((start + after).into()).await;
         let title = record.lock().begin_post();
@@ -153,8 +183,8 @@ fn wait_for(record: &SharedRecord, limit: Duration, is_reached: impl Fn(&Record)
 }
 
 /// Returns the memory that all nodes together have allocated.
-fn memory(cluster: &Cluster) -> u64 {
-    (1..=NODES).filter_map(|node| cluster.pid(node)).map(machine::anonymous_bytes).sum()
+fn memory(site: &Site) -> u64 {
+    site.processes().into_iter().map(machine::anonymous_bytes).sum()
 }
 
 /// The counters of the nodes and of this process.
@@ -166,16 +196,16 @@ struct Usage {
 }
 
 impl Usage {
-    fn read(cluster: &Cluster) -> Self {
-        let homes = |node| {
+    fn read(site: &Site) -> Self {
+        let homes = |cluster: &Cluster, node: u32| -> u64 {
             let count = |line: &str| line.rsplit(' ').next()?.parse::<u64>().ok();
             let is_home = |line: &&str| line.starts_with("lectern_rpc_requests_total{") && line.contains("GetHome\"");
             cluster.metrics(node).lines().filter(is_home).filter_map(count).sum()
         };
         Self {
             at: Instant::now(),
-            homes_by_node: (1..=NODES).map(homes).collect(),
-            nodes_seconds: (1..=NODES).filter_map(|node| cluster.pid(node)).map(machine::cpu_seconds).sum(),
+            homes_by_node: (1..=NODES).filter_map(|node| Some(homes(site.cluster.as_ref()?, node))).collect(),
+            nodes_seconds: site.processes().into_iter().map(machine::cpu_seconds).sum(),
             programs_seconds: machine::cpu_seconds(std::process::id()),
         }
     }
@@ -185,7 +215,8 @@ impl Usage {
         let seconds = (self.at - before.at).as_secs_f64();
         Load {
             busiest_percent: (100 * homes.clone().max().unwrap_or_default()).checked_div(homes.sum()),
-            node_cores: (self.nodes_seconds - before.nodes_seconds) / seconds,
+            node_cores: (!self.homes_by_node.is_empty())
+                .then_some((self.nodes_seconds - before.nodes_seconds) / seconds),
             program_cores: (self.programs_seconds - before.programs_seconds) / seconds,
         }
     }

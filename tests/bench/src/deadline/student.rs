@@ -7,19 +7,19 @@ use std::time::{Duration, Instant};
 
 use lectern_client::{Client, Dirs, Overrides, Profiles, Secret};
 use lectern_session::Session;
-use lectern_student::simulation::Observation;
+use lectern_student::simulation::{Observation, Simulation};
 use tokio::sync::watch;
 
-use super::program::{Program, Step};
+use super::Scenario;
 use super::record::SharedRecord;
+use super::step::Step;
 use crate::BenchResult;
 use crate::history::prose;
 
 /// The time that the program waits after a key before it saves the draft.
-pub const AUTOSAVE_INTERVAL: Duration = Duration::from_millis(1_500);
+const AUTOSAVE_INTERVAL: Duration = Duration::from_millis(1_500);
 /// The number of files in a submission.
 pub const FILES: usize = 20;
-const FILE_BYTES: usize = 1_024;
 /// The length of a draft when the benchmark starts, and what is typed between two saves.
 const DRAFT_BYTES: usize = 2_048;
 const TYPED: &str = "word ";
@@ -28,7 +28,7 @@ const WINDOW: Duration = Duration::from_mins(5);
 /// The time that a student looks at a screen before the next key.
 const GLANCE: Duration = Duration::from_millis(300);
 /// A student who has waited this long gives up.
-const PATIENCE: Duration = Duration::from_secs(20);
+const PATIENCE: Duration = Duration::from_mins(2);
 /// The number of addresses that the class connects from.
 const ADDRESSES: u32 = 8;
 
@@ -44,16 +44,22 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Creates the files of a student in a class of `students` below `folder`, for a run of this `length`.
-    pub fn new(number: u32, students: u32, token: Secret, folder: &Path, length: Duration) -> BenchResult<Self> {
-        let submits_after = Some(WINDOW * number / students).filter(|after| *after < length);
+    /// Creates the files of a student in a class of `students` below `folder`.
+    pub(super) fn new(
+        number: u32,
+        students: u32,
+        token: Secret,
+        folder: &Path,
+        scenario: Scenario,
+    ) -> BenchResult<Self> {
+        let submits_after = Some(WINDOW * number / students).filter(|after| *after < scenario.length());
         let plan = Self { number, token, home: folder.join(number.to_string()), submits_after };
         fs::create_dir_all(plan.work())?;
         fs::write(plan.home.join("token"), plan.token.expose())?;
         for file in (0..FILES).filter(|_| submits_after.is_some()) {
-            let mut noise = [0; FILE_BYTES / 2];
+            let mut noise = vec![0; scenario.size as usize * 1_024 / FILES];
             blake3::Hasher::new().update(format!("{number}/{file}").as_bytes()).finalize_xof().fill(&mut noise);
-            fs::write(plan.work().join(format!("part{file}.py")), lectern_client::to_hex(noise))?;
+            fs::write(plan.work().join(format!("part{file}.py")), noise)?;
         }
         Ok(plan)
     }
@@ -67,13 +73,18 @@ impl Plan {
         self.number.is_multiple_of(3)
     }
 
-    fn session(&self, endpoint: &str) -> BenchResult<Session> {
+    fn session(&self, setting: &Setting) -> BenchResult<Session> {
         let profiles = Profiles::new(Dirs { config: self.home.join("config"), state: self.home.join("state") });
         let token_file = Some(self.home.join("token"));
-        let identity =
-            profiles.resolve(&Overrides { endpoints: vec![endpoint.into()], token_file, ..Default::default() })?;
+        let identity = profiles.resolve(&Overrides {
+            endpoints: vec![setting.endpoint.clone()],
+            token_file,
+            ..Default::default()
+        })?;
         let mut options = identity.options();
-        options.source_address = Some(Ipv4Addr::new(127, 0, 1, u8::try_from(1 + self.number % ADDRESSES)?).into());
+        if setting.is_local {
+            options.source_address = Some(Ipv4Addr::new(127, 0, 1, u8::try_from(1 + self.number % ADDRESSES)?).into());
+        }
         Ok(Session::new(Client::connect(options)?, profiles, identity, false))
     }
 }
@@ -83,7 +94,10 @@ impl Plan {
 pub struct Setting {
     /// The one address that the instructor gave them.
     pub endpoint: String,
-    pub is_old: bool,
+    /// True if the nodes listen on loopback, where the class can connect from several addresses.
+    pub is_local: bool,
+    /// The time between two students opening their programs.
+    pub arrival_interval: Duration,
     pub length: Duration,
     /// The start of the measurement, once all programs are open.
     pub start: watch::Receiver<Option<Instant>>,
@@ -93,7 +107,7 @@ pub struct Setting {
 struct Student {
     plan: Plan,
     setting: Setting,
-    program: Program,
+    program: Box<Simulation>,
     /// The number of screens above the home.
     depth: u32,
     /// Since when the top screen is shown.
@@ -106,8 +120,8 @@ struct Student {
 
 /// Plays a student. The program stays open until the future is dropped.
 pub async fn play(plan: Plan, setting: Setting) {
-    let program = match plan.session(&setting.endpoint) {
-        Ok(session) => Program::open(session, setting.is_old),
+    let program = match plan.session(&setting) {
+        Ok(session) => Box::new(Simulation::open(session)),
         Err(error) => return setting.record.lock().fail(error.to_string()),
     };
     let shown_at = Instant::now();
@@ -128,6 +142,7 @@ pub async fn play(plan: Plan, setting: Setting) {
 impl Student {
     async fn follow_plan(&mut self) -> BenchResult<()> {
         self.until("the home", |it| !it.program.is_loading()).await?;
+        self.setting.record.lock().first_screens.record_latency(self.shown_at.elapsed());
         if self.plan.types() {
             self.take(Step::OpenAssignment).await?;
             self.take(Step::OpenDraft).await?;
@@ -160,7 +175,7 @@ impl Student {
 
     async fn type_text(&mut self, text: &str) -> BenchResult<()> {
         self.typed_at = Some(Instant::now());
-        self.program.act(Step::Type(text));
+        self.program.paste(text);
         self.until("a save", |it| it.typed_at.is_none()).await
     }
 
@@ -179,7 +194,7 @@ impl Student {
     async fn take(&mut self, step: Step<'_>) -> BenchResult<()> {
         self.rest_until(Instant::now() + GLANCE).await;
         self.until("a screen", |it| !it.program.is_loading()).await?;
-        self.program.act(step);
+        step.press_keys(&mut self.program);
         self.depth = match step {
             Step::OpenAssignment | Step::OpenDraft | Step::OpenFilePicker => self.depth + 1,
             Step::CloseDraft | Step::Back => self.depth - 1,
@@ -220,11 +235,16 @@ impl Student {
         let Some(observation) = observation else { return };
         let mut record = self.setting.record.lock();
         match observation {
-            Observation::Loaded(took) if self.setting.start.borrow().is_some() => record.screens.record_latency(took),
+            Observation::Loaded(took) => {
+                record.slowest.screen = record.slowest.screen.max(took);
+                if self.setting.start.borrow().is_some() {
+                    record.screens.record_latency(took);
+                }
+            }
             Observation::Unread(unread) if self.depth == 0 => {
                 self.posts_seen = record.see_posts(&unread, self.posts_seen, self.shown_at);
             }
-            Observation::Loaded(_) | Observation::Unread(_) => {}
+            Observation::Unread(_) => {}
             Observation::DraftSaved { text, sent_at } => {
                 if let Some(typed_at) = self.typed_at.take() {
                     record.autosaves.record_latency(typed_at.elapsed());
@@ -234,6 +254,7 @@ impl Student {
             }
             Observation::Submitted { submission, took } => {
                 self.has_receipt = true;
+                record.slowest.receipt = record.slowest.receipt.max(took);
                 record.receipts.record_latency(took);
                 record.submissions.insert(self.plan.number, *submission);
             }

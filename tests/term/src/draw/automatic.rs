@@ -38,7 +38,7 @@ impl Author {
 
     pub(super) fn edit_quiz(&mut self, term: &Term) -> Option<()> {
         let is_taken = |cell| !term.records_of::<QuizAttemptRecord>(Table::QuizAttempts, cell).is_empty();
-        let Cell { assignment, user } = self.cell(term, is_taken)?;
+        let Cell { assignment, user } = self.cell(term, |it| it.assignment == "quiz" && is_taken(it))?;
         let item = 1 + self.dice.below(2);
         let has_essay = read!(term, INSTRUCTOR, get_marking { assignment, user })
             .and_then(|it| it.marking)

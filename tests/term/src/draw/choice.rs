@@ -43,7 +43,7 @@ choices! {
         CreateTeamSet UpdateTeamSet DeleteTeamSet CreateSection DeleteSection HoldGrading AssignGraders
         UpdateCourseBase SaveComment DeleteComment NoteAccesses Practise AnswerPractice ReleaseItems
         SetExplanationStyle TrustCheckers SetMailSettings ResetRefusedAddresses NoteMail AddSshKey RemoveSshKey
-        AddGate RemoveGate SignInWithSshKey EndGateConnection SignInWithClaims
+        AddGate RemoveGate SignInWithSshKey EndGateConnection SignInWithClaims RemindStudents
     }
     Tried {
         RaiseFeatureLevel FoundCluster CorrectTime SignOut SetPassword RevokeToken UpdateUser SignOutAccounts

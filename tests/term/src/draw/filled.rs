@@ -98,6 +98,7 @@ impl Author {
         let last_id = |table| last_key(table).map(|key| json::bytes(&key[key.len() - ID_BYTES..]));
         Some(match (field.name(), field.kind()) {
             ("course", _) if field.parent_message().name() == "SetCodes" => return None,
+            ("section", _) if field.parent_message().name() == "RemindStudentsRequest" => return None,
             ("username", _) if field.parent_message().name() == "IssueAdminCodeRequest" => json!(ADMIN),
             ("subject" | "announcement_id", _) if self.dice.chance(40) => return None,
             ("asked_of", _) => json!(AskedOf::Tutor as i32),

@@ -10,6 +10,7 @@ mod grading;
 mod people;
 mod rules;
 pub(crate) mod syllabus;
+pub(crate) mod timed;
 mod work;
 
 use std::collections::VecDeque;
@@ -115,6 +116,10 @@ impl Author {
             is_hurried: false,
         };
         author.set_up();
+        // Separate dice decide this, so that the other terms keep their stories.
+        if Dice(seed).split("timed exam").chance(20) {
+            author.set_up_exam();
+        }
         author.is_hurried = author.dice.chance(30);
         author
     }

@@ -64,7 +64,7 @@ const LATE_STEPS: [&str; 8] = [
 ];
 
 pub(crate) fn slug(name: &str) -> Option<Name> {
-    WORK.iter().map(|(slug, ..)| *slug).find(|slug| *slug == name)
+    WORK.iter().map(|(slug, ..)| *slug).chain([super::timed::EXAM]).find(|slug| *slug == name)
 }
 
 pub(crate) fn levels(levels: &[(&str, i64)]) -> Vec<v1::GradingLevel> {

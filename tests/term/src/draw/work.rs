@@ -47,6 +47,12 @@ impl Author {
                     _ => self.send(user, command!(Submit { assignment, pledge_id: LATEST })),
                 }
             }
+            4 | 5 => {
+                let digest = *blake3::hash(text.as_bytes()).as_bytes();
+                let file = message!(FileDeclaration { name: "work.txt", size: text.len() as u64, digest });
+                let content = v1::PledgedContent { files: vec![text.into()], ..Default::default() };
+                self.send(user, command!(Pledge { assignment, files: [file], content }))
+            }
             _ => self.send(user, command!(Submit { assignment, text })),
         }
     }

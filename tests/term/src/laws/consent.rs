@@ -36,7 +36,12 @@ fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             let earlier = unscaled.filter(|it| it.points_possible == new.possible && old.possible != new.possible);
             // Nothing scales a score after a change of the rubric, so it must keep its share at once.
             let awaits_scaling = earlier.is_some() || !matches!(event.step.body, Body::SetRubric(_));
-            (awaits_scaling && new.score >= earlier.map_or(old.score, |it| old.entered - it.points_deducted))
+            // What a curve adds follows that deduction. The law of repetition checks the amount.
+            let is_curved_anew = new.curved != old.curved
+                && new.raw() == old.raw()
+                && earlier.is_some_and(|it| new.entered - new.score <= it.points_deducted);
+            is_curved_anew
+                || (awaits_scaling && new.score >= earlier.map_or(old.score, |it| old.entered - it.points_deducted))
                 || new.possible == 0
         });
         let is_allowed = has_consent(event, judge, change)
@@ -88,7 +93,7 @@ fn joins_consent(event: &Event<'_>, change: Difference) -> bool {
     let running = event.unsettled.records::<RecalculationRecord>(Table::Recalculations, &[&event.before.ids.course]);
     let id = event.before.book().assignments.get(change.cell.assignment).map(|it| &it.assignment_id);
     let covers = |ids: &[String]| ids.is_empty() || id.is_some_and(|id| ids.contains(id));
-    matches!(event.step.body, Body::Submit(_))
+    matches!(event.step.body, Body::Submit(_) | Body::Pledge(_))
         && running.iter().any(|it| it.lower && covers(&it.assignment_ids))
         && !falls(event.unsettled.grade(change.cell), event.applied.grade(change.cell))
         && event.applied.grade(change.cell).is_some_and(|it| it.frozen)

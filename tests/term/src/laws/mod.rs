@@ -21,6 +21,7 @@ mod round_trip;
 mod score_detours;
 mod secrecy;
 mod teams;
+mod timed;
 
 use std::fmt::{self, Debug};
 use std::rc::Rc;
@@ -167,6 +168,7 @@ pub(crate) fn checks() -> impl Iterator<Item = (Law, &'static Check)> {
     Law::value_variants()
         .iter()
         .flat_map(|&law| law.checks().iter().map(move |check| (law, check)))
+        .chain(timed::CHECKS.iter().map(|(law, check)| (*law, check)))
         .chain(teams::CHECKS.iter().map(|(law, check)| (*law, check)))
         .chain(detours::CHECKS.iter().map(|(law, check)| (*law, check)))
         .chain(quiz_detours::CHECKS.iter().chain(score_detours::CHECKS).map(|(law, check)| (*law, check)))

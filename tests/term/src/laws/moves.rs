@@ -67,12 +67,29 @@ impl Term {
             self.later(1)
                 .after(user, command!(StartQuizAttempt { assignment }))?
                 .after(user, command!(FinishQuizAttempt { assignment }))?
+        } else if assignment == crate::draw::timed::EXAM {
+            self.later(1)
+                .after(user, command!(StartQuizAttempt { assignment, timed_assignment: true }))?
+                .with_file(cell)?
         } else if self.takes(assignment, SubmissionType::Text) {
             self.later(1).after(user, command!(Submit { assignment, text: "work" }))?
         } else {
             return Some(self.clone());
         };
         (!after.attempts(cell).is_empty()).then_some(after)
+    }
+
+    /// Uploads and submits a file.
+    pub(super) fn with_file(&self, cell: Cell) -> Option<Self> {
+        let Cell { assignment, user } = cell;
+        let data = self.now_ms.to_string().into_bytes();
+        let digest = *blake3::hash(&data).as_bytes();
+        let files = [message!(FileDeclaration { name: "main.py", size: data.len() as u64, digest })];
+        let chunk = lectern_proto::internal::v1::command::Body::PutChunk(message!(PutChunkRequest { data, digest }));
+
+        self.after(user, command!(Pledge { assignment, files }))?
+            .after(user, chunk)?
+            .after(user, command!(Submit { assignment, pledge_id: crate::client::LATEST }))
     }
 
     /// Gives one student a share of the points, and posts the score.

@@ -9,7 +9,7 @@ use crate::book::Cell;
 use crate::class::{INSTRUCTOR, LIMITED_TA, Name, OUTSIDERS, STUDENTS, TA};
 use crate::client;
 use crate::draw::{Choice, choice};
-use crate::pages::Page;
+use crate::pages::{Page, TermPair};
 use crate::term::{Term, username};
 
 pub(super) const CHECKS: &[Check] = &[
@@ -24,12 +24,18 @@ pub(super) const CHECKS: &[Check] = &[
 ];
 
 /// Compares all reads of `who` between two terms that differ only in a secret.
-fn compare(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, terms: [&Term; 2], keep: impl Fn(&str) -> bool) {
+pub(super) fn compare(
+    event: &Event<'_>,
+    judge: &mut Judge<'_>,
+    who: Name,
+    terms: [&Term; 2],
+    keep: impl Fn(&str) -> bool,
+) {
     let assignment = event.step.assignment().or(event.assignment(judge)).unwrap_or("final");
     let user = event.step.students().pop().unwrap_or(STUDENTS[0]);
     let pages = Page::all(terms[0], assignment, user);
-    let mut leaks =
-        pages.iter().filter(|page| keep(page.name())).flat_map(|page| page.differences(who, terms[0], terms[1]));
+    let pair = TermPair::new(terms[0], terms[1]);
+    let mut leaks = pages.iter().filter(|page| keep(page.name())).flat_map(|page| pair.differences(page, who));
 
     let leak = leaks.find(|(path, _)| !is_excepted(judge, path));
     judge.expect(leak.is_none(), leak.as_ref().map_or("", |(path, _)| path), (who, event.step.name(), &leak));
@@ -232,7 +238,12 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         event.step.assignment().filter(|it| event.before.is_anonymous(it) && event.after.is_anonymous(it))?;
     matches!(
         event.step.body,
-        Body::Submit(_) | Body::SetGrade(_) | Body::SetMarks(_) | Body::GiveFeedback(_) | Body::ChooseAttempt(_)
+        Body::Submit(_)
+            | Body::Pledge(_)
+            | Body::SetGrade(_)
+            | Body::SetMarks(_)
+            | Body::GiveFeedback(_)
+            | Body::ChooseAttempt(_)
     )
     .then_some(())?;
     let late_days = |term: &Term| -> Vec<u32> {

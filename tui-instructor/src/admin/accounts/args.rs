@@ -25,16 +25,16 @@ pub enum AccountCommand {
         /// Username or id.
         user: String,
     },
-    /// Change an account.
+    /// Edit an account.
     #[command(name = "edit", alias = "update")]
     Update(UpdateAccountArgs),
     /// Import accounts from a `users.csv` in Canvas's SIS format.
     ///
-    /// Rows with mistakes are listed, and the other rows are imported.
+    /// Rows with errors are listed, and the other rows are imported.
     Import {
         /// The file; `-` for standard input.
         file: PathBuf,
-        /// Import nothing if a row has a mistake.
+        /// Import nothing if a row has an error.
         #[arg(long)]
         all_or_nothing: bool,
         /// Only show what would happen.
@@ -53,18 +53,18 @@ pub enum AccountCommand {
     Suspend {
         /// Username or id.
         user: String,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Delete an account permanently.
     ///
-    /// A pseudonym replaces the person's name, even in the audit trail. Grades are kept. Work is kept unless you pass
+    /// A pseudonym replaces the person's name, even in the audit log. Grades are kept. Work is kept unless you pass
     /// `--with-work`.
     Erase {
         /// Username or id.
         user: String,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[arg(long, required_unless_present = "preview")]
         reason: Option<String>,
         /// Also delete the person's submissions, threads, messages and answers. Grades and team submissions are kept.
@@ -102,13 +102,13 @@ pub enum AccountCommand {
         /// Don't ask for confirmation.
         #[arg(long)]
         yes: bool,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// List the accounts whose email address the mail server refuses.
     Refused,
-    /// Send mail to refused addresses again.
+    /// Send email to refused addresses again.
     ResetMail {
         /// Username or id; by default all refused addresses.
         #[arg(value_parser = clap::builder::NonEmptyStringValueParser::new())]
@@ -118,7 +118,7 @@ pub enum AccountCommand {
     Reactivate {
         /// Username or id.
         user: String,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -154,7 +154,7 @@ pub struct CreateAccountArgs {
     /// An account for the tutor. It can do nothing else.
     #[arg(long, conflicts_with_all = ["admin", "course_creator"])]
     pub tutor: bool,
-    /// An account for a runner. It can only check students' programs.
+    /// An account for a runner. It can only run the autograder.
     #[arg(long, conflicts_with_all = ["admin", "course_creator", "tutor"])]
     pub runner: bool,
 }
@@ -188,7 +188,7 @@ pub struct UpdateAccountArgs {
     /// Whether the person can create courses.
     #[arg(long)]
     pub course_creator: Option<bool>,
-    /// The reason, for the audit trail.
+    /// The reason, for the audit log.
     #[command(flatten)]
     pub reason: ReasonArg,
 }

@@ -69,7 +69,7 @@ async fn erase(user: String, reason: String, with_work: bool, yes: bool, session
         "Grades and work stay".to_owned()
     };
     let question = format!(
-        "Delete {} ({}) for good?\nThis erases name, address and SIS id, also in the audit trail. {consequences}, under a pseudonym.",
+        "Delete {} ({}) permanently?\nThis erases the name, email and SIS id, also in the audit log. {consequences}, under a pseudonym.",
         text::clean(&found.name),
         found.username
     );
@@ -78,7 +78,7 @@ async fn erase(user: String, reason: String, with_work: bool, yes: bool, session
     }
     let erased = session.call(super::erase(&found.user_id, reason, with_work)).await?.user.unwrap_or_default();
     session.show(json!({"erased": true, "user": json::user(&erased)}), || {
-        format!("Deleted {}. The audit trail and the gradebooks now show {}.", found.username, erased.username)
+        format!("Deleted {}. The audit log and the gradebooks now show {}.", found.username, erased.username)
     })
 }
 
@@ -96,7 +96,7 @@ async fn list_refused_addresses(session: &Session) -> Result<()> {
             vec![username.to_owned(), it.address.clone(), it.refusal.clone(), text::time(it.refused_at_ms)]
         });
         let columns = [keep("username"), keep("address"), cut("answer"), spare("when")];
-        text::table(&columns, rows, "The mail server refuses no address.")
+        text::table(&columns, rows, "The mail server has not refused any address.")
     })
 }
 
@@ -104,8 +104,8 @@ async fn reset_mail(user: Option<String>, session: &Session) -> Result<()> {
     let count = session.call(v1::ResetRefusedAddressesRequest { user: user.unwrap_or_default() }).await?.count;
     session.show(json!({ "reset": count }), || match count {
         0 => "There was no refused address to reset.".into(),
-        1 => "Reset 1 address. It gets new mail again.".into(),
-        _ => format!("Reset {count} addresses. They get new mail again."),
+        1 => "Reset 1 address. It gets email again.".into(),
+        _ => format!("Reset {count} addresses. They get email again."),
     })
 }
 

@@ -15,7 +15,7 @@ pub(super) fn create() -> FormScreen {
     let mut fields = vec![
         Field::text("username", "Username").required(),
         Field::text("name", "Name").required(),
-        Field::text("email", "E-mail"),
+        Field::text("email", "Email"),
         sis_field(""),
     ];
     fields.extend(rights_fields(v1::AccountRights::default()));
@@ -39,7 +39,7 @@ pub(super) fn create() -> FormScreen {
 pub(super) fn edit(user: &v1::User) -> FormScreen {
     let mut fields = vec![
         Field::text("name", "Name").required().value(&user.name),
-        Field::text("email", "E-mail").value(&user.email),
+        Field::text("email", "Email").value(&user.email),
         sis_field(&user.sis_user_id),
         Field::text("zone", "Time zone").value(&user.time_zone).hint("such as Europe/Berlin"),
         Field::text("username", "Username").required().value(&user.username),
@@ -99,7 +99,8 @@ pub(super) fn erase(user: &v1::User) -> FormScreen {
             cx.toast(Tone::Good, format!("Account deleted. Its work is kept under {pseudonym}."));
         }))
     })
-    .note("This erases name, address and SIS id, also in the audit trail. Grades and work stay, under a pseudonym.")
+    .verb("delete")
+    .note("This erases the name, email and SIS id, also in the audit log. Grades and work stay, under a pseudonym.")
 }
 
 fn rights_fields(current: v1::AccountRights) -> [Field; 2] {

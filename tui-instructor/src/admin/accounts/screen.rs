@@ -100,7 +100,7 @@ fn columns() -> Vec<Column<v1::User>> {
             Line::styled(user.sis_user_id.clone(), ctx.theme.dim)
         })
         .drop_order(3),
-        Column::new("e-mail", Width::Fill(2), |user: &Row, ctx| Line::styled(user.email.clone(), ctx.theme.dim))
+        Column::new("email", Width::Fill(2), |user: &Row, ctx| Line::styled(user.email.clone(), ctx.theme.dim))
             .drop_order(2),
     ]
 }

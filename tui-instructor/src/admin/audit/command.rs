@@ -93,7 +93,7 @@ fn to_csv(entries: &[v1::AuditEntry]) -> Result<Vec<u8>> {
         }
         csv.into_inner().map_err(csv::IntoInnerError::into_error)
     };
-    write_csv().map_err(|error| Error::io("the audit trail", error))
+    write_csv().map_err(|error| Error::io("the audit log", error))
 }
 
 async fn list_accesses(

@@ -38,7 +38,7 @@ impl Listing<Instructor> for List {
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |entry: &v1::AuditEntry| entry.audit_id.clone(), Self::NO_SELECTION_MESSAGE);
         let filter = v1::ListAuditRequest { course: self.course.clone(), ..Default::default() };
-        LiveTable::new(AuditTrail { filter, limit: MAX_SHOWN }, table, "the audit trail")
+        LiveTable::new(AuditTrail { filter, limit: MAX_SHOWN }, table, "the audit log")
     }
 
     fn title(&self) -> String {
@@ -46,7 +46,7 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        if self.course.is_empty() { "Audit trail of all courses" } else { "Audit" }.into()
+        if self.course.is_empty() { "Audit log of all courses" } else { "Audit" }.into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

@@ -118,7 +118,7 @@ fn columns() -> Vec<Column<v1::IssuedCode>> {
         Column::new("one-time code", Width::Fixed(19), |code: &Row, ctx| {
             Line::styled(code.code.clone(), ctx.theme.accent)
         }),
-        Column::new("works until", Width::Fixed(17), |code: &Row, ctx| Line::raw(ctx.time(code.expires_at_ms)))
+        Column::new("expires", Width::Fixed(17), |code: &Row, ctx| Line::raw(ctx.time(code.expires_at_ms)))
             .drop_order(1),
     ]
 }

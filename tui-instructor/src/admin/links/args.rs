@@ -28,7 +28,7 @@ pub struct LinkArgs {
     /// Don't ask for confirmation.
     #[arg(long)]
     pub yes: bool,
-    /// The reason, for the audit trail.
+    /// The reason, for the audit log.
     #[command(flatten)]
     pub reason: ReasonArg,
 }
@@ -48,7 +48,7 @@ pub struct UnlinkArgs {
     /// Don't ask for confirmation.
     #[arg(long)]
     pub yes: bool,
-    /// The reason, for the audit trail.
+    /// The reason, for the audit log.
     #[command(flatten)]
     pub reason: ReasonArg,
 }

@@ -78,7 +78,7 @@ pub async fn unlink(args: UnlinkArgs, session: &Session) -> Result<()> {
         let people: Vec<_> = response.removed.iter().map(person_at_provider).collect();
         let or_none = |value: &str| if value.is_empty() { "none".into() } else { text::clean(value) };
         format!(
-            "Unlinked {name} from {}.\nCheck that its SIS id ({}) and e-mail address ({}) are the owner's.\n\
+            "Unlinked {name} from {}.\nCheck that its SIS id ({}) and email address ({}) are the owner's.\n\
              To let the owner in: account link {name} --username NAME, or account code {name}",
             people.join(" and "),
             or_none(&user.sis_user_id),

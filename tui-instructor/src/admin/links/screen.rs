@@ -63,7 +63,7 @@ impl Listing<Instructor> for List {
                     yes: "unlink".into(),
                 };
                 let job = Job::save(unlink_account(account(link), &link.provider, ""));
-                cx.start(job.confirm(question).saying("Unlinked. Check the account's SIS id and e-mail address."));
+                cx.start(job.confirm(question).saying("Unlinked. Check the account's SIS id and email address."));
             }
             _ => return false,
         }

@@ -28,7 +28,7 @@ pub enum ReceiptCommand {
     ///
     /// Earlier receipts stay valid.
     RotateKey {
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },

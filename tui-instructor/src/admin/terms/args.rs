@@ -15,7 +15,7 @@ pub enum TermCommand {
         #[command(flatten)]
         dates: TermDates,
     },
-    /// Change a term (administrators).
+    /// Edit a term (administrators).
     ///
     /// The term keeps its courses.
     #[command(name = "edit", alias = "update")]

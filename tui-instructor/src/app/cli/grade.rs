@@ -54,11 +54,11 @@ pub enum GradeCommand {
         /// Take a number as a label, such as the grade 1.3.
         #[arg(long)]
         label: bool,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Explain how a student's scores and course grade came about.
+    /// Explain how a student's scores and course grade are calculated.
     Explain {
         /// A course or an assignment.
         scope: ScopeArg,
@@ -80,7 +80,7 @@ pub enum GradeCommand {
         /// Whether to preview the change, and whether posted grades may fall.
         #[command(flatten)]
         consent: ConsentArgs,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -93,6 +93,9 @@ pub enum GradeCommand {
         /// Post the grades of all of the course's assignments.
         #[arg(long, conflicts_with = "users")]
         all: bool,
+        /// Don't ask for confirmation if students are still working on a timed assignment.
+        #[arg(long)]
+        yes: bool,
     },
     /// Hide posted grades.
     Hide {
@@ -123,16 +126,16 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
             )
             .await
         }
-        GradeCommand::Post { assignment: ScopeArg { course, assignment }, users, all } => {
+        GradeCommand::Post { assignment: ScopeArg { course, assignment }, users, all, yes } => {
             match (assignment.is_empty(), all) {
-                (true, true) => final_grades::command::post_all(&course, session).await,
+                (true, true) => final_grades::command::post_all(&course, yes, session).await,
                 (true, false) => Err(Error::usage(format!(
                     "name an assignment, such as {course}/hw1, or add --all to post all grades of the course"
                 ))),
-                (false, _) => grades::command::post(&AssignmentRef { course, assignment }, users, false, session).await,
+                (false, _) => grades::command::post(&AssignmentRef { course, assignment }, users, yes, session).await,
             }
         }
-        GradeCommand::Hide { assignment, users } => grades::command::post(&assignment, users, true, session).await,
+        GradeCommand::Hide { assignment, users } => grades::command::hide(&assignment, users, session).await,
     }
 }
 

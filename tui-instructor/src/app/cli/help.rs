@@ -20,6 +20,30 @@ pub const HELP: Help = Help {
         ("Administrator", &["account", "term", "gate"]),
         ("Shell", &["watch", "keys", "completions", "man"]),
     ],
+    everyday: &[
+        "next",
+        "submission",
+        "grade",
+        "thread",
+        "announcement",
+        "extend",
+        "late-work",
+        "regrade",
+        "attendance",
+        "course",
+        "assignment",
+        "rubric",
+        "test",
+        "quiz",
+        "material",
+        "roster",
+        "gradebook",
+        "similar",
+        "late",
+        "connect",
+        "activate",
+        "sign-in",
+    ],
     aliases: &[
         ("course", &["courses"]),
         ("assignment", &["assignments"]),
@@ -50,6 +74,19 @@ mod tests {
     #[test]
     fn help_is_complete_and_examples_parse() {
         check_help(Cli::command(), &super::HELP);
+    }
+
+    #[test]
+    fn only_help_all_lists_every_command() {
+        let short = Cli::command().render_help().to_string();
+        let full = super::HELP.full_page(Cli::command, &["help".into(), "--all".into()]).unwrap();
+        assert!(short.contains("help --all") && !short.contains("Administrator commands"), "{short}");
+
+        for name in super::HELP.groups.iter().flat_map(|(_, names)| *names) {
+            let entry = format!("\n  {name}  ");
+            assert!(full.contains(&entry), "{name}");
+            assert_eq!(short.contains(&entry), super::HELP.everyday.contains(name), "{name}");
+        }
     }
 
     #[test]

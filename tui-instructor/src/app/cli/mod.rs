@@ -2,7 +2,7 @@
 //! `status` are single words.
 
 pub mod grade;
-mod help;
+pub mod help;
 pub mod quiz;
 
 use clap::{Args, Parser, Subcommand};
@@ -82,7 +82,7 @@ pub enum Command {
     /// List dates, or export them to your calendar.
     #[command(subcommand)]
     Calendar(calendar::CalendarCommand),
-    /// Choose which kinds of mail you get.
+    /// Choose which emails you get.
     #[command(subcommand)]
     Mail(lectern_features::account::mail::MailCommand),
     /// Search materials, assignments, threads and announcements.
@@ -105,7 +105,7 @@ pub enum Command {
     /// Divide a course into sections, such as lab groups.
     #[command(subcommand)]
     Section(SectionCommand),
-    /// Create codes with which students enrol themselves.
+    /// Create codes that students use to join a course.
     #[command(subcommand)]
     JoinCode(JoinCodeCommand),
     /// Form teams of students who submit together.
@@ -123,7 +123,7 @@ pub enum Command {
     /// Create assignments, and edit their tasks and dates.
     #[command(subcommand)]
     Assignment(AssignmentCommand),
-    /// Test students' programs automatically, and see the results.
+    /// Set up the autograder and see its results.
     #[command(subcommand, name = "test", alias = "checker")]
     Checker(CheckerCommand),
     /// Write and import questions for quizzes and practice.
@@ -141,7 +141,7 @@ pub enum Command {
     /// List, read, compare and download students' work.
     #[command(subcommand)]
     Submission(SubmissionCommand),
-    /// Find similar passages in students' work, with JPlag.
+    /// Check for plagiarism with JPlag.
     #[command(subcommand)]
     Similar(SimilarCommand),
     /// Verify the signed receipt of a submission.
@@ -150,10 +150,10 @@ pub enum Command {
     /// List, set, import, curve and post grades.
     #[command(subcommand)]
     Grade(grade::GradeCommand),
-    /// Write the criteria by which work is graded.
+    /// Create and edit grading rubrics.
     #[command(subcommand)]
     Rubric(RubricCommand),
-    /// Share out the grading, and follow its progress.
+    /// Assign graders and track their progress.
     #[command(subcommand)]
     Grader(GraderCommand),
     /// Comment on lines of students' work, and reuse comments.
@@ -180,28 +180,28 @@ pub enum Command {
     /// See who meets the prerequisite of an assignment.
     #[command(subcommand)]
     Admission(AdmissionCommand),
-    /// Decide what late work costs.
+    /// Set late penalties and other late rules.
     #[command(subcommand)]
     Late(LateCommand),
     /// Give students late days, retakes and other allowances.
     #[command(subcommand)]
     Allowance(AllowanceCommand),
-    /// Give more time or attempts, or excuse work.
+    /// Give extensions or extra attempts, or excuse work.
     #[command(subcommand, name = "extend", alias = "override")]
     Extension(ExtensionCommand),
-    /// Extend the dates that an outage of the server affected.
+    /// Extend deadlines after a server outage.
     #[command(subcommand)]
     Outage(OutageCommand),
     /// Grant or decline work that was sent after closing.
     #[command(subcommand, name = "late-work", alias = "extension")]
     LateWork(LateWorkCommand),
-    /// Grant or decline requests for a regrade.
+    /// Grant or decline regrade requests.
     #[command(subcommand)]
     Regrade(RegradeCommand),
     /// Answer students' questions, and review the tutor's answers.
     #[command(subcommand)]
     Thread(ThreadCommand),
-    /// Tell a course or a section something, even during an exam.
+    /// Post announcements to a course or a section.
     #[command(subcommand)]
     Announcement(AnnouncementCommand),
     /// See who changed what, when and why.
@@ -214,7 +214,7 @@ pub enum Command {
 /// The `--reason` option, shared by commands whose changes appear in the audit trail.
 #[derive(Args, Debug, Default)]
 pub struct ReasonArg {
-    /// The reason, for the audit trail.
+    /// The reason, for the audit log.
     #[arg(long, default_value = "")]
     pub reason: String,
 }

@@ -54,7 +54,7 @@ pub enum QuizCommand {
         /// The file; `-` for standard input.
         #[arg(long)]
         file: Option<PathBuf>,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -92,7 +92,7 @@ pub enum QuizCommand {
     },
     /// Regrade a question in all attempts, past and future.
     ///
-    /// The audit trail lists every change.
+    /// The audit log lists every change.
     Regrade {
         /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
@@ -101,7 +101,7 @@ pub enum QuizCommand {
         /// How to regrade the question.
         #[command(flatten)]
         rule: RegradeArgs,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[arg(long)]
         reason: String,
         /// Whether to preview the change, and whether posted grades may fall.

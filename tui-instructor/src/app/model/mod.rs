@@ -47,6 +47,8 @@ pub struct Cache {
     pub people: BTreeMap<String, Vec<v1::Enrollment>>,
     /// Each course's materials, for the finder.
     pub materials: BTreeMap<String, Vec<v1::Material>>,
+    /// Each course's latest threads, for the finder.
+    pub threads: BTreeMap<String, Vec<v1::Thread>>,
     /// For each assignment, a summary of the attempt that counts for each student.
     pub submissions: BTreeMap<AssignmentRef, Vec<v1::SubmissionSummary>>,
     /// Each course's assignment groups and grading policy.

@@ -34,7 +34,7 @@ pub enum AssignmentCommand {
         #[arg(long = "attach")]
         attachments: Vec<PathBuf>,
     },
-    /// Change an assignment.
+    /// Edit an assignment.
     #[command(name = "edit", alias = "update")]
     Update {
         /// The assignment, such as `cs101/hw3`.
@@ -53,7 +53,7 @@ pub enum AssignmentCommand {
         /// them.
         #[arg(long)]
         forget_starters: bool,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// If the points change, scale the scores that graders typed.
@@ -88,12 +88,20 @@ pub enum AssignmentCommand {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
+    /// Remind the students who haven't submitted, with a notification and an email.
+    Remind {
+        /// The assignment, such as `cs101/hw3`.
+        assignment: AssignmentRef,
+        /// Only the students in this section.
+        #[arg(long, value_name = "NAME")]
+        section: Option<String>,
+    },
     /// Delete an assignment that has no submissions.
     #[command(name = "delete", alias = "remove")]
     Remove {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -14,6 +14,7 @@ use super::{
     Assignments, Attachments, Create, Update, activity, course_zone, default_settings, delete, due_at_ms, update,
 };
 use crate::deadlines::extensions;
+use crate::messages::reminders;
 use crate::results::groups;
 use crate::ui::dates;
 
@@ -69,9 +70,12 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
             session.show(value, || duplicate::describe(&created, published))
         }
         AssignmentCommand::Activity { assignment } => activity::show(&assignment, session).await,
+        AssignmentCommand::Remind { assignment, section } => {
+            reminders::command::run(&assignment, section.as_deref(), session).await
+        }
         AssignmentCommand::Remove { assignment, reason } => {
             session.call(delete(&assignment, reason.reason)).await?;
-            session.show(json!({ "removed": assignment.to_string() }), || format!("Removed {assignment}."))
+            session.show(json!({ "removed": assignment.to_string() }), || format!("Deleted {assignment}."))
         }
         AssignmentCommand::Read(command) => assignment::read(&command, session).await,
     }

@@ -7,6 +7,7 @@ use jiff::Span;
 use jiff::tz::TimeZone;
 use lectern_client::{Destination, LocalFile};
 use lectern_course_folder::settings::dates;
+use lectern_course_folder::{MAX_SLUG_CHARS, MAX_TITLE_BYTES};
 use lectern_features::coursework::assignment;
 use lectern_features::grading::rubric;
 use lectern_features::quizzes::quiz;
@@ -123,7 +124,15 @@ fn raise(text: &str, range: Option<Range<usize>>, steps: u32, separator: char) -
 }
 
 fn next_slug(slug: &str, steps: u32) -> String {
-    raise(slug, numbers(slug).pop(), steps, '-')
+    fit(raise(slug, numbers(slug).pop(), steps, '-'), MAX_SLUG_CHARS)
+}
+
+/// Shortens a name that its number has made too long. The digits stay, because they tell the copies apart.
+fn fit(mut name: String, max_bytes: usize) -> String {
+    while name.len() > max_bytes {
+        name.remove(name.rfind(char::is_alphabetic).unwrap_or(0));
+    }
+    name
 }
 
 /// Increments the number in a title by `steps`. Uses the first number that doesn't directly follow a letter, such as
@@ -131,7 +140,7 @@ fn next_slug(slug: &str, steps: u32) -> String {
 fn next_title(title: &str, steps: u32) -> String {
     let numbers = numbers(title);
     let starts_word = |range: &&Range<usize>| !title[..range.start].ends_with(char::is_alphabetic);
-    raise(title, numbers.iter().find(starts_word).or(numbers.last()).cloned(), steps, ' ')
+    fit(raise(title, numbers.iter().find(starts_word).or(numbers.last()).cloned(), steps, ' '), MAX_TITLE_BYTES)
 }
 
 /// Returns a message that lists the new copies, and mentions if they are unpublished.
@@ -325,6 +334,7 @@ mod tests {
 
     #[test]
     fn numbers_in_slugs_and_titles_are_incremented() {
+        assert_eq!(next_slug(&"a".repeat(40), 1), format!("{}-2", "a".repeat(38)));
         assert_eq!(
             ["hw9", "lab01", "w2-q1", "essay"].map(|slug| next_slug(slug, 1)),
             ["hw10", "lab02", "w2-q2", "essay-2"]

@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, SubmissionType};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use super::{Assignment, Attachments, Create, Update, default_settings, reference, update};
+use super::{Assignment, Attachments, Create, Update, default_settings, is_published, reference, update};
 use crate::app::model::AssignmentRef;
 use crate::app::{Job, Model, open};
 use crate::assignments::rehearsal::page;
@@ -30,10 +30,10 @@ const SUBMISSION_TYPES: [(&str, &str); 6] = [
 const MAIN_FIELDS: [&str; 9] =
     ["title", "due", "points", "group", "types", "published", "slug", "description", "reason"];
 
-/// Creates an assignment.
+/// Creates an assignment. It starts as a draft, because it has no rubric or tests yet.
 pub fn create(course: &str, model: &Model) -> FormScreen {
-    create_from(course, default_settings(""), model)
-        .note("Rubric and tests come next. For a quiz, press Q in the list instead.")
+    let defaults = v1::AssignmentSettings { published: false, ..default_settings("") };
+    create_from(course, defaults, model).note("Rubric and tests come next. For a quiz, press Q in the list instead.")
 }
 
 /// Creates a quiz. It stays unpublished, because it has no questions yet.
@@ -62,7 +62,8 @@ fn create_from(course: &str, defaults: v1::AssignmentSettings, model: &Model) ->
             attachments: attachments(form)?,
         };
         Ok(Job::change(create, |assignment, cx| {
-            cx.toast(Tone::Good, format!("Created {}.", assignment.slug));
+            let next = if is_published(&assignment) { "" } else { " as a draft. Press p when students should see it" };
+            cx.toast(Tone::Good, format!("Created {}{next}.", assignment.slug));
             open::builder_at_new_question(&reference(&assignment), cx);
         }))
     })
@@ -96,7 +97,16 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
     let due_at_ms = before.due_at_ms;
     let current = assignment.clone();
     let title = format!("Settings of {}", assignment.slug);
-    FormScreen::new(title, "the changed settings", Form::with_more(fields, main), move |form| {
+
+    // The closing date moves with the due date, which must not happen out of sight.
+    let mut shown = main.to_vec();
+    if before.lock_at_ms.is_some()
+        && let Some(due) = main.iter().position(|name| *name == "due")
+    {
+        shown.insert(due + 1, "closes");
+    }
+
+    FormScreen::new(title, "the changed settings", Form::with_more(fields, &shown), move |form| {
         let settings = fields::read(form, &before)?;
         let request = v1::UpdateAssignmentRequest {
             forget_starters: has_files && form.toggle("forget"),
@@ -144,8 +154,9 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
     let is_quiz = is_quiz(settings);
     let is_new = settings.title.is_empty();
     fields::build(settings, &zone_of(course, model), &["teams", "topics"], |name, field| match name {
-        "points" | "points_for_submitting" => field.shown_if(move |_| !is_quiz),
+        "points" | "points_for_submitting" | "time_limit" | "access_code" | "exam" => field.shown_if(move |_| !is_quiz),
         "types" => types_field(settings).shown_if(move |_| !is_quiz),
+        "closes" => field.moves_with("due"),
         "group" => group_field(&settings.group, model, course),
         "published" if is_new => field.hint("if yes, students see it as soon as you save").shown_if(move |_| !is_quiz),
         _ => field,

@@ -85,6 +85,7 @@ pub fn delete_form(assignment: &v1::Assignment) -> FormScreen {
     FormScreen::new(format!("Delete {}", slug_and_title(assignment)), "this", form, move |form| {
         Ok(Job::save(delete(&hw, form.text("reason"))).saying(format!("{} deleted.", hw.assignment)))
     })
+    .verb("delete")
     .note("An assignment with submissions or grades cannot be deleted.")
 }
 
@@ -128,9 +129,11 @@ impl Listing<Instructor> for Assignments {
         if *action == ADMISSIONS && settings.is_some_and(|it| it.prerequisite.is_empty()) {
             return Some("This assignment has no prerequisite. Press e to add one.".into());
         }
+        if *action == LIVE_QUIZ && rows.selected().is_some_and(|it| !lectern_features::quizzes::quiz::has_clock(it)) {
+            return Some("This assignment is not a quiz, and has no time limit.".into());
+        }
         let is_not_quiz = |it: &v1::Assignment| !lectern_features::quizzes::quiz::is_quiz(it);
-        ([QUIZ, LIVE_QUIZ].contains(action) && rows.selected().is_some_and(is_not_quiz))
-            .then(|| "This assignment is not a quiz.".into())
+        (*action == QUIZ && rows.selected().is_some_and(is_not_quiz)).then(|| "This assignment is not a quiz.".into())
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

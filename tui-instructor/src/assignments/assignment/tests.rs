@@ -89,8 +89,8 @@ fn immediate_second_save_still_shows_conflict() {
     }
     program.answer_change::<Update>(Err(stale()));
     reload_theirs(&mut program, &mut fake);
-    program.assert_shows("Others also changed Title.");
-    program.assert_shows("Others made it \"Minutes\".");
+    program.assert_shows("Someone also changed Title.");
+    program.assert_shows("Someone changed it to \"Minutes\".");
 }
 
 #[test]
@@ -99,8 +99,8 @@ fn conflict_notice_survives_second_reload() {
     save_with_conflict(&mut program);
     save_with_conflict(&mut program);
     reload_theirs(&mut program, &mut fake);
-    program.assert_shows("Others also changed Title.");
-    program.assert_shows("Others made it \"Minutes\".");
+    program.assert_shows("Someone also changed Title.");
+    program.assert_shows("Someone changed it to \"Minutes\".");
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn form_merges_concurrent_changes() {
     let (mut program, mut fake) = edit_title();
     save_with_conflict(&mut program);
     reload_theirs(&mut program, &mut fake);
-    program.assert_shows("Others also changed Title.");
+    program.assert_shows("Someone also changed Title.");
     program.assert_hides("somebody else changed it");
     keys(&mut program, &mut fake, "ctrl-s");
     let request = program.last::<Update>().request;
@@ -133,4 +133,20 @@ fn dates_are_kept_when_time_zone_is_changed_concurrently() {
 fn form_chooses_among_common_types() {
     let (program, _) = start_and_press("enter a H tab tab tab tab right right ctrl-s");
     assert_eq!(program.last::<Create>().settings.submission_types, [v1::SubmissionType::Directory as i32]);
+}
+
+#[test]
+fn closing_date_moves_with_due_date() {
+    let mut assignment = assignments().remove(0);
+    let settings = assignment.settings.get_or_insert_default();
+    settings.lock_at_ms = settings.due_at_ms.map(|due| due + 3_600_000);
+    let model = crate::tests::signed_in();
+    let form = super::form::edit(&assignment, &model);
+    let mut program = Harness::<Instructor>::new(model, form, NOW);
+
+    program.type_text("\n2026-12-10 12:00");
+    program.assert_shows("2026-12-10 13:00");
+    program.keys("ctrl-s");
+    let saved = program.last::<Update>().request.settings.unwrap();
+    assert_eq!(saved.lock_at_ms, saved.due_at_ms.map(|due| due + 3_600_000));
 }

@@ -14,7 +14,7 @@ pub const ABSENT: Action =
 pub const UNMARK: Action = Action::new("unmark", &["u"], "unmark", "Undo the student's mark.");
 /// Checks in a student by username.
 pub const ADD_GUEST: Action =
-    Action::new("guest", &["a"], "add guest", "Add a student from another section, or give part of the points.");
+    Action::new("guest", &["a"], "add guest", "Add a student from another section, or give partial credit.");
 /// Creates a room code, which students enter to check in.
 pub const ROOM_CODE: Action =
     Action::new("room-code", &["K"], "room code", "Show a new code that students enter to check in.").in_bar();

@@ -2,6 +2,7 @@
 
 use lectern_features::grading::rubric::to_markdown;
 use lectern_proto::v1::{self, Scoring};
+use lectern_questions::key_from;
 use lectern_text::format::points;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::markdown;
@@ -40,7 +41,7 @@ pub fn form(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
                 if let Some(at) = index {
                     criteria[at] = criterion;
                 } else {
-                    criterion.key = new_key(&criterion.title, |key| criteria.iter().any(|it| it.key == key));
+                    criterion.key = key_from(&criterion.title, "part", |key| criteria.iter().any(|it| it.key == key));
                     criteria.push(criterion);
                 }
             });
@@ -100,7 +101,7 @@ fn read(form: &Form, before: &v1::Criterion) -> v1::Criterion {
     for row in slots.filled(form) {
         let title = slots.text(form, row, "");
         let is_taken = |key: &str| before.levels.iter().chain(&levels).any(|it| it.key == key);
-        let key = before.levels.get(row).map_or_else(|| new_key(&title, is_taken), |it| it.key.clone());
+        let key = before.levels.get(row).map_or_else(|| key_from(&title, "level", is_taken), |it| it.key.clone());
         let points = form.points(&slots.field(row, "points")).unwrap_or(0);
         levels.push(v1::RatingLevel { key, title, description: slots.text(form, row, "about"), points });
     }
@@ -114,16 +115,4 @@ fn read(form: &Form, before: &v1::Criterion) -> v1::Criterion {
         levels,
         extra: form.toggle("extra"),
     }
-}
-
-/// Makes an unused key from a title in any script.
-fn new_key(title: &str, is_taken: impl Fn(&str) -> bool) -> String {
-    let start: String = title.chars().take(32).collect();
-    let stem = if start.contains(|c: char| c.is_ascii_alphanumeric()) {
-        crate::courses::materials::slug_of(&start)
-    } else {
-        "part".into()
-    };
-    let numbered = (2..u32::MAX).map(|number| format!("{stem}-{number}"));
-    std::iter::once(stem.clone()).chain(numbered).find(|key| !is_taken(key)).unwrap_or_default()
 }

@@ -64,7 +64,7 @@ impl Change for AddQuestion {
         }
         settings.entries.push(v1::QuizEntry { item, ..Default::default() });
         let added = session.call(quizzes::quiz::set(&self.hw, settings, stored.revision, String::new())).await;
-        half_done(added, &format!("Question {item} is in the bank, but not in the quiz"))
+        half_done(added, &format!("Question {item} is in the question bank, but not in the quiz"))
     }
 }
 

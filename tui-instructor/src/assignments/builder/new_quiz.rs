@@ -51,7 +51,7 @@ fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen
         Field::toggle("shuffle-questions", "Shuffle questions"),
         Field::toggle("exam", "Exam"),
         Field::text("code", "Access code").hint("read out in the room; empty: none"),
-        Field::toggle("published", "Published").value("true"),
+        Field::toggle("published", "Published").hint("if yes, students see it as soon as you save"),
     ]);
     let (course, zone) = (course.to_owned(), zone_of(course, model));
     let selected = SelectedQuestions::clone(selected);
@@ -59,11 +59,12 @@ fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen
     FormScreen::new("New quiz", "the new quiz", form, move |form| {
         let hw = AssignmentRef::new(&course, &form.text("slug"));
         let create = Create { hw, assignment: assignment_settings(form)?, quiz: quiz_settings(form)? };
+        let next = if create.assignment.published { "" } else { " Publish it with p in the list of assignments." };
         let is_uncounted = is_weighted && create.assignment.group.is_empty();
         let selected = SelectedQuestions::clone(&selected);
         Ok(Job::change(create, move |set, cx| {
             selected.borrow_mut().clear();
-            let message = format!("Quiz created, for {}.", lectern_text::with_points(set.points_possible));
+            let message = format!("Quiz created, for {}.{next}", lectern_text::with_points(set.points_possible));
             if is_uncounted {
                 let why = "It does not count towards the course grade until you put it in a group.";
                 return cx.toast(Tone::Bad, format!("{message} {why}"));

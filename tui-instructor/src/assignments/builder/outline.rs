@@ -106,7 +106,7 @@ impl Part {
             Self::Criterion(_) => (blueprint.rubric.criteria[at].title.clone(), blueprint.rubric.criteria[at].points),
             Self::Question(number) => (first_line(&blueprint.content(*number)?.prompt), blueprint.entries()[at].points),
             Self::Pool(_, pool) => {
-                let source = if pool.topic.is_empty() { "the bank" } else { &pool.topic };
+                let source = if pool.topic.is_empty() { "the question bank" } else { &pool.topic };
                 (
                     format!("{} at random from {source}", pool.draw),
                     blueprint.entries()[at].points * i64::from(pool.draw),

@@ -77,9 +77,11 @@ fn new_criterion_joins_a_colleagues_change() {
     program.serve(&mut fake);
     keys(&mut program, &mut fake, "ctrl-s");
     let saved = saved_rubric(&program);
-    assert_eq!((saved.base_revision, &*saved.criteria[2].key), (2, "style-2"));
+    assert_eq!(saved.base_revision, 2);
+    assert!(saved.criteria[2].key.starts_with("style-"));
     let levels: Vec<_> = saved.criteria[2].levels.iter().map(|it| (&*it.key, it.points)).collect();
-    assert_eq!(levels, [("part", 4 * POINT), ("part-2", 25_000)]);
+    assert_eq!([levels[0].1, levels[1].1], [4 * POINT, 25_000]);
+    assert!(levels[0].0.starts_with("level-") && levels[0].0 != levels[1].0, "{levels:?}");
 }
 
 #[test]

@@ -19,10 +19,10 @@ pub enum CourseCommand {
     ///
     /// Students see it after `course publish`.
     Create(CreateCourseArgs),
-    /// Change a course.
+    /// Edit a course.
     #[command(name = "edit", alias = "update")]
     Update(UpdateCourseArgs),
-    /// Show a course to its students.
+    /// Publish a course, so that its students can see it.
     Publish {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -85,7 +85,7 @@ pub enum CourseCommand {
         /// The repository, or a new folder. Its name becomes the course's short name.
         dir: PathBuf,
     },
-    /// Check a course folder for mistakes, without a server.
+    /// Check a course folder for errors, without a server.
     Check {
         /// The folder.
         #[arg(default_value = ".")]

@@ -119,7 +119,7 @@ struct DeleteOptions {
 async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -> Result<()> {
     let found = course::get(course, session).await?;
     let (slug, title) = (found.slug, text::clean(&found.title));
-    let mut question = format!("Delete {slug} ({title}) for good, with its materials, assignments and threads?");
+    let mut question = format!("Delete {slug} ({title}) permanently, with its materials, assignments and threads?");
     if options.preview || options.with_work {
         let preview = session.call(v1::PreviewDeletionRequest { course: slug.clone(), ..Default::default() }).await?;
         let work = retention::describe_course_work(&preview);
@@ -127,7 +127,7 @@ async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -
             let value = deleted_work::preview_json(&preview);
             return session.show(value, || format!("{slug} has {work}, and grades.\n{}", deleted_work::BACKUPS_NOTICE));
         }
-        question = format!("Delete {slug} ({title}) for good, with {work}, and all grades?");
+        question = format!("Delete {slug} ({title}) permanently, with {work}, and all grades?");
     }
     if !options.yes && !input::confirm_name(&question, &slug)? {
         return session.show(json!({"deleted": false}), || "Nothing was changed.".into());

@@ -142,6 +142,7 @@ pub fn deletion(slug: &str, title: &str) -> FormScreen {
     FormScreen::new(format!("Delete {slug} ({title})"), "this", form, move |_| {
         Ok(Job::save(delete.clone()).saying(format!("{} deleted.", delete.course)))
     })
+    .verb("delete")
     .note("This deletes the course with its materials, assignments and threads. It cannot be undone.")
     .note("A course with submissions or grades cannot be deleted. Complete it instead.")
 }

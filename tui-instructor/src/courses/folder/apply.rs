@@ -5,14 +5,14 @@ use std::path::Path;
 
 use lectern_client::{Code, Reason};
 use lectern_course_folder::merge::{Detail, Difference, Side};
-use lectern_course_folder::{Base, Kind, Parts, Rename, Uncommitted};
+use lectern_course_folder::{Base, Course, Kind, Parts, Rename, Uncommitted};
 use lectern_proto::v1::rule_change::Request;
 use lectern_session::{Error, Result, Session, input, output};
 use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::copies::SyncFile;
-use super::directory::{Directory, Pulled};
+use super::directory::{Directory, Pulled, warn};
 use super::engine::{self, Comparison, Plan, Wanted};
 use super::files::Files;
 use super::git::{AppliedCommit, Checkout, Missing};
@@ -30,7 +30,11 @@ const ALL: &str = "all";
 
 /// Runs `course check`, which validates a course folder without contacting a server.
 pub async fn check(dir: &Path, session: &Session) -> Result<()> {
-    let directory = Directory::open(dir)?;
+    let mut directory = Directory::open(dir)?;
+    directory.require_acceptable(dir, |_| true)?;
+    let drafts = directory.folder.draft_warnings(&Course::default());
+    directory.folder.warnings.extend(drafts);
+
     let course = &directory.folder.course;
     let slugs: BTreeSet<String> = course.checkers.iter().map(|checker| checker.assignment.clone()).collect();
     engine::check_tests(course, &slugs, &mut directory.files()?, session).await?;
@@ -48,7 +52,8 @@ pub async fn plan(args: &PlanCourseArgs, session: &Session) -> Result<()> {
     directory.warn(session);
     let mut files = directory.files()?;
     let review = Box::pin(Review::new(args, &mut directory, &mut files, session)).await?;
-    session.show(review.to_json(args, false), || review.describe(args))
+    warn(&review.warnings, session);
+    session.show(review.to_json(args, false), || review.describe(args, Extent::Full))
 }
 
 /// Runs `course apply`. Shows the planned changes, asks for confirmation, and makes them on the server.
@@ -58,18 +63,22 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     directory.warn(session);
     let mut files = directory.files()?;
     let mut review = Box::pin(Review::new(&args.plan, &mut directory, &mut files, session)).await?;
-    let (shown, slug) = (review.describe(&args.plan), review.wanted.course.about.slug.clone());
+    let is_first = review.comparison.base == Base::default();
+    let shown = review.describe(&args.plan, if is_first { Extent::Summary } else { Extent::Full });
+    let slug = review.wanted.course.about.slug.clone();
     let (mut value, has_changes) = (review.to_json(&args.plan, true), review.has_changes());
     if !session.is_json() && (has_changes || review.has_conflicts(folder)) {
         output::verbatim(&format!("{shown}\n"));
     }
+    warn(&review.warnings, session);
+
     require_no_undo(&review.sorted(folder).conflicts, &review.made_elsewhere, &folder.dir)?;
     require_no_conflicts(&review.sorted(folder).conflicts)?;
     if let Some(reason) = review.outdated.as_ref().filter(|_| has_changes && !args.force) {
         let message = format!("{reason}, so it may undo newer edits. Get them with git, or apply anyway with --force");
         return Err(Error::refused(Code::FailedPrecondition, Reason::OldCheckout, message));
     }
-    require_no_renames(&review.renames(&review.sorted(folder)), args)?;
+    require_no_renames(&review.renames(&review.sorted(folder)), &review.comparison.live, args)?;
     // Without `--lower`, the server normally keeps a posted grade at its old value instead of lowering it. It can't do
     // so if the assignment's points change, so refuse such a plan here.
     if let Some(impact) = review.impact.as_ref().filter(|impact| impact.posted_down > 0 && !args.plan.lower) {
@@ -138,9 +147,15 @@ fn require_no_undo(conflicts: &[&Difference], made_elsewhere: &BTreeSet<String>,
 }
 
 /// Fails if the plan would create a second copy of a part whose key has changed.
-fn require_no_renames(renames: &[Rename], args: &ApplyCourseArgs) -> Result<()> {
-    // A group holds nothing that the folder doesn't, so replacing it is a rename.
-    let is_replaced = |it: &Rename| it.new.kind == Kind::Group && args.plan.folder.delete;
+fn require_no_renames(renames: &[Rename], live: &Live, args: &ApplyCourseArgs) -> Result<()> {
+    // `--delete` replaces a part that holds nothing but what the folder had. An edit on the server is a conflict, and
+    // the server refuses to delete an assignment with work.
+    let is_replaceable = |it: &Rename| match it.new.kind {
+        Kind::Group | Kind::Module | Kind::Material => true,
+        Kind::Assignment => !live.with_student_extensions.contains(&it.old),
+        _ => false,
+    };
+    let is_replaced = |it: &Rename| args.plan.folder.delete && is_replaceable(it);
     let is_new = |it: &Rename| args.new.iter().any(|key| key == ALL || it.new.is_named(key));
     let Some(rename) = renames.iter().find(|it| it.was_in_folder && !is_replaced(it) && !is_new(it)) else {
         return Ok(());
@@ -225,6 +240,13 @@ fn sort<'a>(differences: &'a [Difference], args: &FolderArgs) -> Sorted<'a> {
     sorted
 }
 
+/// Whether a description lists the new parts, or counts them.
+#[derive(Clone, Copy)]
+enum Extent {
+    Full,
+    Summary,
+}
+
 /// The changes that `course apply` would make and their effect on grades, for the user to review.
 struct Review {
     wanted: Wanted,
@@ -243,6 +265,8 @@ struct Review {
     impact: Option<Impact>,
     /// The effect on grades if the user added `--lower`. Only set if some grades are kept from falling without it.
     lowered: Option<Impact>,
+    /// The warnings about drafts and solutions.
+    warnings: Vec<String>,
 }
 
 impl Review {
@@ -262,6 +286,7 @@ impl Review {
             Box::pin(Live::read(&slug, &wanted.course, true, session)).await?
         };
         directory.follow(&live);
+        let warnings = directory.release_warnings(&live.course);
         let pulled = Pulled::new(&args.folder.dir, &live.course_id, session);
         let wanted = Wanted { pulled: pulled.read()?, ..directory.wanted(Some(&slug)) };
         let base = live.base.clone().unwrap_or_default();
@@ -278,6 +303,7 @@ impl Review {
         // If there are conflicts, plan nothing, since `apply` will stop anyway. Planning only the other changes could
         // produce misleading errors, which would disappear once the conflicts are resolved.
         let chosen = if sorted.conflicts.is_empty() { sorted.changes } else { Vec::new() };
+        directory.require_acceptable(&args.folder.dir, |part| is_new || chosen.iter().any(|it| it.part == *part))?;
         let plan = comparison.plan(&wanted, &chosen, options)?;
         engine::check_tests(&wanted.course, &plan.uploaded_tests(), files, session).await?;
 
@@ -304,7 +330,19 @@ impl Review {
             outdated = checkout.staleness(&applied, &foreign_files)?;
         }
 
-        Ok(Self { wanted, comparison, plan, is_new, is_too_long, checkout, outdated, made_elsewhere, impact, lowered })
+        Ok(Self {
+            wanted,
+            comparison,
+            plan,
+            is_new,
+            is_too_long,
+            checkout,
+            outdated,
+            made_elsewhere,
+            impact,
+            lowered,
+            warnings,
+        })
     }
 
     fn sorted(&self, args: &FolderArgs) -> Sorted<'_> {
@@ -323,7 +361,7 @@ impl Review {
         let (about, sorted) = (&self.wanted.course.about, self.sorted(&args.folder));
         let reporter = Reporter::new(&about.time_zone);
         json!({
-            "course": about.slug, "new_course": self.is_new, "applied": applied,
+            "course": about.slug, "new_course": self.is_new, "applied": applied, "warnings": self.warnings,
             "changes": reporter.to_json(&sorted.changes, Direction::FromFolder),
             "not_deleted": reporter.to_json(&sorted.undeleted, Direction::FromFolder),
             "changed_on_server": reporter.to_json(&sorted.kept, Direction::FromServer),
@@ -333,7 +371,7 @@ impl Review {
         })
     }
 
-    fn describe(&self, args: &PlanCourseArgs) -> String {
+    fn describe(&self, args: &PlanCourseArgs, extent: Extent) -> String {
         let (about, sorted) = (&self.wanted.course.about, self.sorted(&args.folder));
         let (slug, dir, reporter) = (&about.slug, args.folder.dir.display(), Reporter::new(&about.time_zone));
         let heading = if self.is_new { format!("{slug} is a new course:") } else { format!("Changes to {slug}:") };
@@ -344,8 +382,12 @@ impl Review {
         };
         let kept = format!("Changed on the server, and kept. To get these: course pull {dir}");
         let undeleted = "Removed from the folder, and kept. To do these, add --delete:";
+        let changes = match extent {
+            Extent::Full => reporter.section(&heading, &sorted.changes, Direction::FromFolder),
+            Extent::Summary => reporter.summary(&heading, &sorted.changes),
+        };
         let sections = [
-            reporter.section(&heading, &sorted.changes, Direction::FromFolder).or(nothing),
+            changes.or(nothing),
             reporter.section(undeleted, &sorted.undeleted, Direction::FromFolder),
             reporter.section(&kept, &sorted.kept, Direction::FromServer),
             reporter.section("Conflicts. Decide each with --overwrite KEY:", &sorted.conflicts, Direction::Undecided),
@@ -374,7 +416,7 @@ impl Review {
         if self.has_changes() {
             hints.extend(self.outdated.as_ref().map(|reason| format!("Careful: {reason}.")));
             if base.commit().is_some() && self.checkout.is_none() {
-                hints.push("Careful: the course was applied from git, and this folder is no checkout.".into());
+                hints.push("Careful: the course was applied from git, and this folder is not a git checkout.".into());
             }
         }
         hints

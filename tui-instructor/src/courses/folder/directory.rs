@@ -5,8 +5,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use lectern_client::{private_file, read_regular};
-use lectern_course_folder::Problem;
 use lectern_course_folder::folder::{self, COURSE_FILE, Folder, Source, Today};
+use lectern_course_folder::{Course, PartId};
 use lectern_files::line_ends::{converted_files, to_lf};
 use lectern_platform::System;
 use lectern_platform::fs::is_executable;
@@ -141,12 +141,13 @@ impl Directory {
         };
         let today = Today { now_ms: text::now_ms(), zone: zone::current() };
         let mut folder = folder::read(&mut paths, &today).map_err(|problems| invalid_folder(dir, &problems))?;
+        folder.hide_drafts(&mut paths, &today).map_err(|problems| invalid_folder(dir, &problems))?;
         folder.warnings.extend(paths.crlf_scripts.iter().map(|name| {
-            format!("{name} has Windows line ends, so Linux can't run it. Save it with LF, and add `* -text` to .gitattributes")
+            format!("{name} has Windows line endings, so Linux can't run it. Save it with LF, and add `* -text` to .gitattributes")
         }));
         if let Some(name) = paths.kept_crlf.iter().find(|name| name.contains("tests/")) {
             folder.warnings.push(format!(
-                "tests such as {name} have Windows line ends on the server, which can fail correct work. To replace \
+                "tests such as {name} have Windows line endings on the server, which can fail correct work. To replace \
                  them, apply a clone made with `git clone -c core.autocrlf=false`"
             ));
         }
@@ -159,11 +160,23 @@ impl Directory {
         Ok(Self { folder, paths, needs_server, follows_git })
     }
 
+    /// Fails if the server would refuse one of the parts that are to be written.
+    pub fn require_acceptable(&self, dir: &Path, is_written: impl Fn(&PartId) -> bool) -> Result<()> {
+        let refusals = self.folder.refusals.iter().filter(|(part, _)| is_written(part));
+        let messages: Vec<&String> = refusals.map(|(_, message)| message).collect();
+        if messages.is_empty() { Ok(()) } else { Err(invalid_folder(dir, &messages)) }
+    }
+
     /// Prints the folder's warnings, unless the output is JSON.
     pub fn warn(&self, session: &Session) {
-        for warning in self.folder.warnings.iter().filter(|_| !session.is_json()) {
-            output::note(&format!("warning: {warning}"));
-        }
+        warn(&self.folder.warnings, session);
+    }
+
+    /// Returns the warnings about drafts and solutions, given the course that the server has.
+    pub fn release_warnings(&self, live: &Course) -> Vec<String> {
+        let mut warnings = self.folder.draft_warnings(live);
+        warnings.extend(self.folder.solution_warning(live));
+        warnings
     }
 
     /// Returns true if this file was found when the folder was read. Files that git ignores don't count.
@@ -190,6 +203,15 @@ impl Directory {
             slug.clone_into(&mut course.about.slug);
         }
         Wanted { course, relative_dates, ..Wanted::default() }
+    }
+}
+
+/// Prints warnings, unless the output is JSON.
+pub fn warn(warnings: &[String], session: &Session) {
+    if !session.is_json() {
+        for warning in warnings {
+            output::note(&format!("warning: {warning}"));
+        }
     }
 }
 
@@ -230,7 +252,7 @@ fn is_crlf_script(bytes: &[u8]) -> bool {
     bytes.starts_with(b"#!") && bytes.split(|byte| *byte == b'\n').next().is_some_and(|line| line.ends_with(b"\r"))
 }
 
-fn invalid_folder(dir: &Path, problems: &[Problem]) -> Error {
+fn invalid_folder(dir: &Path, problems: &[impl ToString]) -> Error {
     let mut lines = vec![format!("{} has {}:", dir.display(), text::count(problems.len(), "mistake", "mistakes"))];
     lines.extend(problems.iter().take(MAX_PROBLEMS).map(ToString::to_string));
     Error::local_file(lines.join("\n"))

@@ -108,6 +108,6 @@ impl Files {
         bundles::pack(&contents, path).map_err(|error| Error::io(path, error))?;
         // The temporary path would mean nothing to the user.
         let shown = path.display().to_string();
-        Bundle::open(path).map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))
+        bundles::open(path).map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))
     }
 }

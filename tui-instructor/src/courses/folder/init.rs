@@ -5,7 +5,7 @@ use std::path::Path;
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 use lectern_course_folder::folder::{self, COURSE_FILE, Content, Suggestion};
-use lectern_course_folder::slugify;
+use lectern_course_folder::{slugify, title_from};
 use lectern_session::{Error, Result, Session};
 use lectern_text::{self as text, zone};
 use serde_json::json;
@@ -62,8 +62,8 @@ pub fn run(dir: &Path, session: &Session) -> Result<()> {
 
 /// Adds a `course.toml` to a repository, and changes nothing else.
 fn adopt(dir: &Path, slug: &str, suggestion: &Suggestion, session: &Session) -> Result<()> {
-    let readme = std::fs::read_to_string(dir.join("README.md")).unwrap_or_default();
-    let title = lectern_markdown::title(&readme, lectern_markdown::Format::Page).unwrap_or_else(|| slug.into());
+    let readme = lectern_questions::read_text(&std::fs::read(dir.join("README.md")).unwrap_or_default());
+    let title = lectern_markdown::title(&readme, lectern_markdown::Format::Page).unwrap_or_default();
     // A JSON string is also a TOML string.
     let quoted = |text: &str| json!(text).to_string();
     let content: Vec<String> = suggestion.content.iter().map(|entry| quoted(entry)).collect();
@@ -71,7 +71,7 @@ fn adopt(dir: &Path, slug: &str, suggestion: &Suggestion, session: &Session) -> 
         "format = 2\nslug = {}\ntitle = {}\ntime_zone = {}\n\
          # What students get. Each matching directory is a module, and \"!name\" leaves something out.\ncontent = [{}]\n",
         quoted(slug),
-        quoted(&text::clean(&title)),
+        quoted(&title_from(&title, slug)),
         quoted(zone::current().iana_name().unwrap_or("UTC")),
         content.join(", ")
     );

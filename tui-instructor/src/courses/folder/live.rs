@@ -13,7 +13,7 @@ use lectern_features::courses::course;
 use lectern_features::quizzes::quiz;
 use lectern_files::scratch::Scratch;
 use lectern_files::zip_file::is_zip;
-use lectern_proto::{PUBLIC_TESTS, v1};
+use lectern_proto::{DEFAULT_SECTION, PUBLIC_TESTS, v1};
 use lectern_session::args::CourseArg;
 use lectern_session::{Error, Result, Session};
 
@@ -54,6 +54,8 @@ pub struct Live {
     pub released_by_hand: BTreeSet<PartId>,
     /// The texts that use each picture, by the material's slug.
     pub used_by: BTreeMap<String, Vec<String>>,
+    /// The slugs of the assignments in which a student has an extension, which no folder holds.
+    pub with_student_extensions: BTreeSet<String>,
 }
 
 struct Lists {
@@ -120,6 +122,7 @@ impl Live {
             });
         }
 
+        live.add_named_sections();
         normalize(&mut live.course);
         if wanted.about.slug.is_empty() {
             Box::pin(live.keep_measured_totals(session)).await?;
@@ -222,6 +225,20 @@ impl Live {
         }
     }
 
+    /// Adds the sections that other parts refer to. A limited TA's list has only their own sections.
+    fn add_named_sections(&mut self) {
+        let Course { sections, assignments, announcements, overrides, .. } = &mut self.course;
+        let mut named: BTreeSet<&String> = overrides.iter().map(|it| &it.section).collect();
+        named.extend(assignments.iter().flat_map(|it| &it.sections));
+        named.extend(announcements.iter().flat_map(|it| &it.sections));
+
+        for name in named {
+            if name != DEFAULT_SECTION && sections.iter().all(|it| it.name != *name) {
+                sections.push(Section { name: name.clone() });
+            }
+        }
+    }
+
     fn add_coursework(&mut self, Coursework { policy, assignments, details }: Coursework) -> Result<()> {
         self.course.policy = Policy::new(&policy.policy.clone().unwrap_or_default());
         self.revisions.insert(PartId::single(Kind::Policy), policy.revision);
@@ -254,6 +271,9 @@ impl Live {
         if let Some(quiz) = details.quiz.filter(|quiz| quiz.revision > 0) {
             self.identify(PartId::new(Kind::Quiz, slug), id, quiz.revision);
             self.course.quizzes.push(Quiz::new(slug, &quiz.settings.unwrap_or_default())?);
+        }
+        if details.overrides.iter().any(|it| it.student.is_some()) {
+            self.with_student_extensions.insert(slug.clone());
         }
         for it in details.overrides.iter().filter(|it| it.student.is_none()) {
             self.identify(PartId::of_override(slug, &it.section), id, it.revision);
@@ -417,5 +437,21 @@ pub async fn find(slug: &str, session: &Session) -> Result<Option<v1::Course>> {
         Ok(response) => Ok(response.course),
         Err(error) if error.is_refused_for(Reason::NotFound) => Ok(None),
         Err(error) => Err(error),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn limited_ta_gets_the_sections_that_assignments_name() {
+        let mut live = Live::default();
+        live.course.sections.push(Section { name: "A".into() });
+        let sections = ["A", "B", DEFAULT_SECTION].map(String::from).into();
+        live.course.assignments.push(Assignment { sections, ..Assignment::default() });
+
+        live.add_named_sections();
+        assert_eq!(live.course.sections, ["A", "B"].map(|name| Section { name: name.into() }));
     }
 }

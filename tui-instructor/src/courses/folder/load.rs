@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::path::{Component, Path};
 
+use lectern_course_folder::Course;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 use serde_json::json;
 
 use super::create::{self, CreateOptions, IfExisting};
-use super::directory::Directory;
+use super::directory::{Directory, warn};
 use super::engine;
 use super::journal::{ExistingCourse, Journal};
 use super::live::{self, Live};
@@ -21,14 +22,20 @@ use crate::ui::import_rows;
 pub async fn run(dir: &Path, session: &Session) -> Result<()> {
     let mut directory = Directory::open_for(dir, None, session).await?;
     let course = &directory.folder.course;
+    let mut on_server = Course::default();
     // Only staff can read a course. Other users are refused below, with a better message.
     if live::find(&course.about.slug, session).await?.is_some() {
         match Box::pin(Live::read(&course.about.slug, course, true, session)).await {
             Err(error) if error.is_permanent_refusal() => {}
-            live => directory.follow(&live?),
+            live => {
+                let live = live?;
+                directory.follow(&live);
+                on_server = live.course;
+            }
         }
     }
     directory.warn(session);
+    warn(&directory.release_warnings(&on_server), session);
     let (wanted, people, mut files) = (directory.wanted(None), &directory.folder.people, directory.files()?);
     let slug = wanted.course.about.slug.clone();
     let with_tests: BTreeSet<String> =

@@ -73,6 +73,19 @@ impl Reporter {
         (lines.len() > 1).then(|| lines.join("\n"))
     }
 
+    /// Formats the folder's changes like [`Self::section`], but counts the new parts instead of listing them.
+    pub fn summary(&self, heading: &str, changes: &[&Difference]) -> Option<String> {
+        let (new, others): (Vec<&Difference>, Vec<&Difference>) =
+            changes.iter().copied().partition(|it| it.detail == Detail::OnlyInFolder);
+        let counts = count(&new.iter().map(|it| it.part.kind).collect::<Vec<_>>());
+        if counts.is_empty() {
+            return self.section(heading, changes, Direction::FromFolder);
+        }
+
+        let listed = self.section(heading, &others, Direction::FromFolder).unwrap_or_else(|| heading.into());
+        Some(format!("{listed}\n  create  {}", counts.join(", ")))
+    }
+
     fn detail(&self, difference: &Difference, direction: Direction) -> Option<String> {
         let (field, folder, server) = match &difference.detail {
             Detail::Field { name, folder, server } => (name.as_str(), folder, server),
@@ -186,6 +199,13 @@ mod tests {
     fn field(name: &str, folder: Value, server: Value) -> Difference {
         let detail = Detail::Field { name: name.into(), folder, server };
         Difference { part: PartId::new(Kind::Assignment, "hw1"), detail, side: Side::Folder }
+    }
+
+    #[test]
+    fn summary_counts_new_parts() {
+        let part = PartId::new(Kind::Material, "notes");
+        let new = Difference { part, detail: Detail::OnlyInFolder, side: Side::Folder };
+        assert_eq!(Reporter::new("UTC").summary("New:", &[&new; 300]).unwrap(), "New:\n  create  300 materials");
     }
 
     #[test]

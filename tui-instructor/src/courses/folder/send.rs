@@ -10,6 +10,7 @@ use lectern_client::{Code, LocalFile, Reason, upload_declared};
 use lectern_course_folder::{Kind, StoredFile};
 use lectern_files::scratch::Scratch;
 use lectern_proto::{PUBLIC_TESTS, v1};
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
 use tokio::sync::{Mutex, SetOnce};
 
@@ -18,7 +19,7 @@ use super::files::Files;
 use super::live::Live;
 use super::order::{self, Waits};
 use super::steps::{Step, Write};
-use crate::autograding::bundles;
+use crate::autograding::{self, bundles};
 
 /// Runs the steps, and returns the error of the first that fails. All steps before that one are completed.
 ///
@@ -150,6 +151,16 @@ impl Sender<'_> {
                          {number} --new-key --reason TEXT",
                         self.course
                     ));
+                }
+            }
+            Write::SetChecker(request) if request.base_version > 0 => {
+                let target = AssignmentRef::new(&request.course, &request.assignment);
+                let before = autograding::get(&target, session).await?.checker.unwrap_or_default();
+                let about_rerun = autograding::rerun_note(&before, request.settings.as_ref());
+
+                Write::SetChecker(request).send(session).await?;
+                if let Some(text) = about_rerun {
+                    note(&text);
                 }
             }
             Write::SetQuotas(request) => match session.call(request).await {

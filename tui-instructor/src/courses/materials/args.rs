@@ -33,7 +33,7 @@ pub enum MaterialCommand {
         #[arg(long)]
         release: Option<String>,
     },
-    /// Change a material, or replace its file.
+    /// Edit a material, or replace its file.
     #[command(name = "edit", alias = "update")]
     Update {
         /// The material, such as `cs101/notes`.

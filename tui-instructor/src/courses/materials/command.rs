@@ -67,8 +67,8 @@ pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
 
 pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
     match command {
-        MaterialCommand::Read(material::ReadCommand::List { course }) => {
-            material::list(&course, material::Viewer::Staff, session).await
+        MaterialCommand::Read(material::ReadCommand::List { course, all }) => {
+            material::list(&course, material::Viewer::Staff, all, session).await
         }
         MaterialCommand::Read(command) => material::read(command, session).await,
         MaterialCommand::Add { course, file, slug, title, module, release } => {
@@ -109,7 +109,7 @@ pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
         MaterialCommand::Opened { material, section } => list_openings(&material, &section, session).await,
         MaterialCommand::Remove { material } => {
             session.call(delete(&material.course, &material.assignment)).await?;
-            session.show(json!({ "removed": material.to_string() }), || format!("Removed {material}."))
+            session.show(json!({ "removed": material.to_string() }), || format!("Deleted {material}."))
         }
     }
 }

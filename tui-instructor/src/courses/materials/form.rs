@@ -19,18 +19,13 @@ fn module_field(modules: &[v1::Module]) -> Field {
     Field::choice("module", "Module", std::iter::once(none).chain(options))
 }
 
-/// Builds the form for adding a material, with `preselected` as the initial choice of module.
-pub(super) fn add(
-    course: &str,
-    modules: &[v1::Module],
-    preselected: Option<&v1::Module>,
-    zone: TimeZone,
-) -> FormScreen {
+/// Builds the form for adding a material.
+pub(super) fn add(course: &str, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
     let form = Form::new([
         Field::paths("file", "File").required().hint("PDF, text, Markdown, or anything else"),
         Field::text("title", "Title").hint("its first heading or its name, when left empty"),
         Field::text("slug", "Short name").hint("made from the file's name, when left empty").check(check_slug),
-        module_field(modules).value(preselected.map_or("", |module| &module.module_id)),
+        module_field(modules),
         Field::start_date("release", "Released"),
     ]);
     let course = course.to_owned();

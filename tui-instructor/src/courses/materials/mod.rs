@@ -12,9 +12,11 @@ pub mod tests;
 
 use std::path::{Path, PathBuf};
 
-use lectern_features::courses::material::replacement;
+use lectern_course_folder::title_from;
+use lectern_features::courses::material::{path_of, replacement};
 use lectern_features::coursework::transfer;
 use lectern_proto::v1::{self, EventKind};
+use lectern_questions::{key_from, read_text};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query, Result, Session};
 
@@ -86,7 +88,7 @@ impl Change for Add {
             )));
         }
         if request.slug.is_empty() {
-            request.slug = slug_of(&file_stem(&file));
+            request.slug = new_slug(&request.course, &file, session).await?;
         }
         if request.title.is_empty() {
             request.title = title_of(&file);
@@ -127,18 +129,31 @@ fn delete_module(course: &str, module_id: &str) -> v1::DeleteModuleRequest {
 }
 
 fn file_stem(file: &Path) -> String {
-    file.file_stem().unwrap_or_default().to_string_lossy().into_owned()
+    title_from(&file.file_stem().unwrap_or_default().to_string_lossy(), "")
+}
+
+/// Derives a new material's slug. Names in other scripts lose their letters, so different files can clash.
+async fn new_slug(course: &str, file: &Path, session: &Session) -> Result<String> {
+    let stem = file_stem(file);
+    let slug = slug_of(&stem);
+    if stem.is_ascii() {
+        return Ok(slug);
+    }
+
+    let materials = session.list(v1::ListMaterialsRequest { course: course.into(), ..Default::default() }).await?;
+    let is_taken = |key: &str| materials.iter().any(|it| it.slug == key && file_stem(Path::new(path_of(it))) != stem);
+    Ok(if is_taken(&slug) { key_from(&stem, "material", is_taken) } else { slug })
 }
 
 /// Returns the first heading of a page or notebook, or else the file's name without its extension.
 pub fn title_of(file: &Path) -> String {
     let heading = lectern_markdown::Format::of(&file.to_string_lossy())
-        .and_then(|format| lectern_markdown::title(&std::fs::read_to_string(file).ok()?, format))
+        .and_then(|format| lectern_markdown::title(&read_text(&std::fs::read(file).ok()?), format))
         .filter(|heading| (1..=MAX_HEADING_CHARS).contains(&heading.chars().count()));
-    heading.unwrap_or_else(|| file_stem(file))
+    title_from(&heading.unwrap_or_default(), &file_stem(file))
 }
 
-/// A longer heading is a sentence, and may exceed the server's limit for titles.
+/// A longer heading is a sentence rather than a title.
 const MAX_HEADING_CHARS: usize = 100;
 
 /// Derives a slug of at most 40 characters from `stem`, which is a file name without its extension.

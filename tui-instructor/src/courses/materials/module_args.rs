@@ -21,7 +21,7 @@ pub enum ModuleCommand {
         /// The course, such as `cs101`.
         course: CourseArg,
     },
-    /// Change a module.
+    /// Edit a module.
     #[command(name = "edit", alias = "update")]
     Update {
         /// The course, such as `cs101`.

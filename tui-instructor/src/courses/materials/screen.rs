@@ -1,6 +1,7 @@
 //! The list of a course's modules and materials.
 
 use lectern_features::courses::material::Materials;
+use lectern_features::courses::material_rows::{Entry, Folds};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
@@ -19,20 +20,35 @@ use crate::ui::course_fields::zone_of;
 use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::labels;
 
-/// A row of the list, which is either a material or an empty module.
+/// A row of the list, which is a material, a directory or an empty module.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Row {
     module: Option<v1::Module>,
-    material: Option<v1::Material>,
+    entry: Option<Entry>,
+}
+
+impl Row {
+    fn material(&self) -> Option<&v1::Material> {
+        self.entry.as_ref()?.material()
+    }
+
+    fn directory(&self) -> Option<&Entry> {
+        self.entry.as_ref().filter(|entry| entry.material().is_none())
+    }
+
+    fn files(&self) -> &[v1::Material] {
+        self.entry.as_ref().map(Entry::files).unwrap_or_default()
+    }
 }
 
 /// Returns the screen that lists the materials of the course with this slug, grouped by module.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
-    ListScreen::new(List { course: course.to_owned() })
+    ListScreen::new(List { course: course.to_owned(), folds: Folds::default() })
 }
 
 struct List {
     course: String,
+    folds: Folds,
 }
 
 impl Listing<Instructor> for List {
@@ -47,13 +63,18 @@ impl Listing<Instructor> for List {
     }
 
     fn list(&self) -> Rows<Self> {
-        let key = |row: &Row| match (&row.material, &row.module) {
-            (Some(material), _) => material.material_id.clone(),
+        let key = |row: &Row| match (&row.entry, &row.module) {
+            (Some(entry), _) => entry.key(),
             (None, Some(module)) => module.module_id.clone(),
             (None, None) => String::new(),
         };
         let table = Table::new(columns(), key, "No materials yet. Press a to add one.");
-        LiveTable::with_rows(Materials { course: self.course.clone() }, table, "the materials", rows)
+        LiveTable::with_rows(
+            Materials { course: self.course.clone() },
+            table,
+            "the materials",
+            |it: &material::Library| arrange(it, &Folds::default()),
+        )
     }
 
     fn title(&self) -> String {
@@ -67,7 +88,10 @@ impl Listing<Instructor> for List {
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         let row = rows.selected();
         match *action {
-            OPEN | EDIT | WHO_OPENED if row.is_some_and(|row| row.material.is_none()) => {
+            EDIT | DELETE | WHO_OPENED if row.and_then(Row::directory).is_some() => {
+                Some("This is a folder. Press enter to list its files.".into())
+            }
+            OPEN | EDIT | WHO_OPENED if row.is_some_and(|row| row.entry.is_none()) => {
                 Some(Self::NO_SELECTION_MESSAGE.into())
             }
             EDIT_MODULE if row.is_none_or(|row| row.module.is_none()) => Some("This material is in no module.".into()),
@@ -77,12 +101,21 @@ impl Listing<Instructor> for List {
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        if *action == OPEN
+            && let Some(directory) = rows.selected().and_then(Row::directory)
+        {
+            self.folds.toggle(directory);
+            let folds = self.folds.clone();
+            rows.rearrange(move |it: &material::Library| arrange(it, &folds));
+            return true;
+        }
+
         let course = &self.course;
         let zone = zone_of(course, cx.model);
         let modules = rows.value().map(|library| &*library.modules).unwrap_or_default();
         let module = rows.selected().and_then(|row| row.module.as_ref());
-        match (*action, rows.selected().and_then(|row| row.material.as_ref()), module) {
-            (ADD, ..) => cx.push(form::add(course, modules, module, zone)),
+        match (*action, rows.selected().and_then(Row::material), module) {
+            (ADD, ..) => cx.push(form::add(course, modules, zone)),
             (OPEN, Some(material), _) => cx.push(ReaderScreen::new(course, material.clone())),
             (EDIT, Some(material), _) => cx.push(form::edit(course, material, modules, zone)),
             (WHO_OPENED, Some(material), _) => cx.push(openings::list(course, material)),
@@ -117,18 +150,18 @@ fn module_deletion(course: &str, module: &v1::Module) -> Job {
 }
 
 /// Builds the rows in module order. An empty module gets a row of its own, and materials without a module come last.
-fn rows(library: &material::Library) -> Vec<Row> {
+fn arrange(library: &material::Library, folds: &Folds) -> Vec<Row> {
     let mut rows: Vec<Row> = Vec::new();
     let module_rows = |module: Option<&v1::Module>| -> Vec<Row> {
         let id = module.map(|module| module.module_id.as_str()).unwrap_or_default();
-        let inside = library.materials.iter().filter(|material| material.module_id == id);
-        inside.map(|material| Row { module: module.cloned(), material: Some(material.clone()) }).collect()
+        let inside: Vec<_> = library.materials.iter().filter(|material| material.module_id == id).collect();
+        folds.entries(&inside).into_iter().map(|entry| Row { module: module.cloned(), entry: Some(entry) }).collect()
     };
     for module in &library.modules {
         let before = rows.len();
         rows.extend(module_rows(Some(module)));
         if rows.len() == before {
-            rows.push(Row { module: Some(module.clone()), material: None });
+            rows.push(Row { module: Some(module.clone()), entry: None });
         }
     }
     rows.extend(module_rows(None));
@@ -136,9 +169,13 @@ fn rows(library: &material::Library) -> Vec<Row> {
 }
 
 fn release_cell(row: &Row, ctx: &RenderContext) -> Line<'static> {
+    if row.files().windows(2).any(|pair| pair[0].release_at_ms != pair[1].release_at_ms) {
+        return Line::styled("varies", ctx.theme.warn);
+    }
+
     let at = release_time(row);
     if at.is_none_or(|at| at <= ctx.now_ms)
-        && let Some(texts) = row.material.as_ref().and_then(lectern_features::courses::material::shown_with)
+        && let Some(texts) = row.material().and_then(lectern_features::courses::material::shown_with)
     {
         return Line::styled(texts, ctx.theme.dim);
     }
@@ -154,35 +191,33 @@ fn release_cell(row: &Row, ctx: &RenderContext) -> Line<'static> {
 /// whichever is later.
 fn release_time(row: &Row) -> Option<i64> {
     let module = row.module.as_ref().and_then(|module| module.release_at_ms);
-    let material = row.material.as_ref().and_then(|material| material.release_at_ms);
+    let material = row.files().first().and_then(|material| material.release_at_ms);
     module.max(material)
 }
 
 fn columns() -> Vec<Column<Row>> {
-    let material_text =
-        |row: &Row, get_text: fn(&v1::Material) -> String| row.material.as_ref().map(get_text).unwrap_or_default();
     vec![
         Column::new("module", Width::Fill(1), |row: &Row, ctx| {
             let name = row.module.as_ref().map(|module| module.name.clone());
             Line::styled(name.unwrap_or_else(|| ctx.glyphs.dash.into()), ctx.theme.dim)
         })
         .min_width(14),
-        Column::new("material", Width::Fill(2), move |row: &Row, ctx| match &row.material {
-            Some(material) => Line::raw(material.title.clone()),
+        Column::new("material", Width::Fill(2), |row: &Row, ctx| match &row.entry {
+            Some(entry) => Line::raw(entry.title()),
             None => Line::styled("(empty module)", ctx.theme.dim),
         })
         .min_width(26),
-        Column::new("kind", Width::Fixed(8), move |row: &Row, _| {
-            Line::raw(material_text(row, |it| material::kind(it).into()))
+        Column::new("kind", Width::Fixed(8), |row: &Row, _| {
+            Line::raw(row.entry.as_ref().map_or("", |entry| entry.material().map_or("folder", material::kind)))
         })
         .drop_order(3),
-        Column::new("size", Width::Fixed(9), move |row: &Row, _| {
-            Line::raw(material_text(row, |it| it.file.as_ref().map(|file| text::size(file.size)).unwrap_or_default()))
+        Column::new("size", Width::Fixed(9), |row: &Row, _| {
+            Line::raw(row.entry.as_ref().map(|entry| text::size(entry.size())).unwrap_or_default())
         })
         .right()
         .drop_order(4),
         Column::new("visible", Width::Fixed(22), release_cell).drop_order(1),
-        Column::new("opened", Width::Fixed(6), |row: &Row, ctx| match &row.material {
+        Column::new("opened", Width::Fixed(6), |row: &Row, ctx| match row.material() {
             Some(material) => labels::count(material.opened_count, ctx),
             None => Line::default(),
         })

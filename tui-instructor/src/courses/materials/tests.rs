@@ -19,10 +19,13 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 }
 
 #[test]
-fn adds_material_to_selected_module() {
+fn material_gets_only_a_chosen_module() {
     let (mut program, mut fake) = start_and_press("enter 3 a");
     program.type_text("notes.md");
     keys(&mut program, &mut fake, "ctrl-s");
+    assert_eq!(program.last::<Add>().request.module_id, "");
+
+    keys(&mut program, &mut fake, "a n tab tab tab right ctrl-s");
     assert_eq!(program.last::<Add>().request.module_id, "m1");
 }
 

@@ -43,7 +43,7 @@ pub struct ExtensionArgs {
     /// Extra attempts.
     #[arg(long)]
     pub extra_attempts: Option<u32>,
-    /// Extra time in a quiz, such as 15m; 0s for none. Replaces the extension's current extra time. Time from
+    /// Extra time in timed work, such as 15m; 0s for none. Replaces the extension's current extra time. Time from
     /// `roster extra-time` is added on top.
     #[arg(long, value_parser = lectern_session::args::duration)]
     pub extra_time: Option<std::time::Duration>,
@@ -91,14 +91,14 @@ pub enum ExtensionCommand {
         /// The settings of the extension.
         #[command(flatten)]
         settings: ExtensionArgs,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
         #[command(flatten)]
         consent: ConsentArgs,
     },
-    /// List students' requests for an extension.
+    /// List students' extension requests.
     Requests {
         /// The course, such as `cs101`, or an assignment, such as `cs101/hw3`.
         scope: ScopeArg,
@@ -109,7 +109,7 @@ pub enum ExtensionCommand {
         #[command(flatten)]
         section: SectionArg,
     },
-    /// Grant a student's request for an extension.
+    /// Grant a student's extension request.
     Grant {
         /// The request.
         #[command(flatten)]
@@ -121,7 +121,7 @@ pub enum ExtensionCommand {
         #[command(flatten)]
         preview: PreviewArgs,
     },
-    /// Decline a student's request for an extension.
+    /// Decline a student's extension request.
     Decline(TimeRequestArgs),
     /// Delete an extension, so that the assignment's own dates apply.
     #[command(name = "delete", alias = "end")]
@@ -131,7 +131,7 @@ pub enum ExtensionCommand {
         /// The student or section whose extension ends.
         #[command(flatten)]
         whom: ExtensionTargetArgs,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.

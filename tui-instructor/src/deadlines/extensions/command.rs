@@ -184,7 +184,7 @@ fn in_words(settings: &v1::OverrideSettings) -> String {
         parts.push(text::count(settings.extra_attempts, "extra attempt", "extra attempts"));
     }
     if settings.extra_seconds > 0 {
-        parts.push(format!("{} extra in a quiz", text::span(settings.extra_seconds.into())));
+        parts.push(format!("{} of extra time", text::span(settings.extra_seconds.into())));
     }
     if settings.excused {
         parts.push("excused".into());

@@ -9,6 +9,7 @@ use lectern_grading::late_text::parse_length;
 use lectern_proto::v1;
 use lectern_questions::{format_span, parse_span};
 use lectern_session::args::AssignmentRef;
+use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -58,7 +59,13 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     let (rebuild_hw, before) = (hw.clone(), extension.clone());
     let (hw, extension) = (hw.clone(), extension.clone());
     let rebuild_students = Rc::clone(&students);
-    FormScreen::new(title, "this", Form::new(fields), move |form| {
+
+    let mut form = Form::with_more(fields, &main_fields(&own, &defaults));
+    if is_new(&extension) {
+        form.focus("name");
+    }
+
+    FormScreen::new(title, "this extension", form, move |form| {
         let target = target(&extension, form, &students);
         let settings = settings(form)?;
         if let Ok(seconds) = parse_length(&form.text("by")) {
@@ -70,6 +77,9 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
             }
             let request = target.postpone(&hw.course, vec![hw.assignment.clone()], seconds, form.text("reason"));
             return Ok(Job::save(Reviewed(request)).saying("Extension saved."));
+        }
+        if settings == own && own == v1::OverrideSettings::default() {
+            return Err(FieldError { field: "by", message: "Type how much more time, such as 2 days.".into() });
         }
         let request = target.set(&hw, settings, extension.revision, form.text("reason"));
         Ok(Job::change(Reviewed(request), |set, cx| {
@@ -84,8 +94,37 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
         Some(edit(&rebuild_hw, &v1::Override { student, ..latest }, model))
     })
     .zone(zone)
-    .note("Excused work does not count. Leave everything empty to apply the assignment's own dates.")
+    .note("For an exact date, more attempts or to excuse the work, open More settings.")
     .confirm_if(move |form| earlier_date(form, "due", due).or_else(|| earlier_date(form, "lock", closes)))
+}
+
+/// Returns the fields that aren't folded away: the usual ones, and whatever the extension already changes.
+fn main_fields(own: &v1::OverrideSettings, defaults: &v1::AssignmentSettings) -> Vec<&'static str> {
+    let is_quiz = defaults.submission_types().any(|kind| kind == v1::SubmissionType::Quiz);
+    let mut names = vec!["kind", "name", "section", "by"];
+
+    let dates = [(own.due, "due", "no-due"), (own.lock, "lock", "no-lock"), (own.unlock, "unlock", "no-unlock")];
+    for (date, name, never) in dates {
+        names.extend(date.map(|date| if date.at_ms.is_some() { name } else { never }));
+    }
+    names.extend((is_quiz || defaults.time_limit_seconds > 0 || own.extra_seconds > 0).then_some("time"));
+    names.extend((is_quiz || own.extra_attempts > 0).then_some("attempts"));
+    names.extend(own.excused.then_some("excused"));
+    names.extend(own.admitted.then_some("admitted"));
+
+    names.push("reason");
+    names
+}
+
+/// Says how `typed` moves each of the named dates, with a line for each.
+fn describe_move(typed: &str, dates: [(&str, Option<i64>); 2], ctx: &RenderContext) -> Option<String> {
+    let seconds = parse_length(typed).ok()?;
+    let describe = |(name, before): (&str, Option<i64>)| {
+        let span = Span::new().days(seconds / 86_400).seconds(seconds % 86_400);
+        let after = lectern_text::dates::shift(before?, span, &ctx.zone)?;
+        Some(format!("{name} {} → {}", ctx.time(before?), ctx.time_and_zone(after)))
+    };
+    dates.into_iter().filter_map(describe).reduce(|due, closes| format!("{due}\n{closes}"))
 }
 
 fn describe_saved(extension: &v1::Override) -> String {
@@ -153,30 +192,23 @@ fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSet
             .hint(format!("+3d counts from now; empty: {default_label}"))
     };
     let due = settings.due.map_or(defaults.due_at_ms, |date| date.at_ms);
+    let closes = settings.lock.map_or(defaults.lock_at_ms, |date| date.at_ms);
     let never = |date: Option<v1::OverriddenDate>| date.is_some_and(|date| date.at_ms.is_none());
     let time = Some(settings.extra_seconds).filter(|seconds| *seconds > 0).map(format_span).unwrap_or_default();
     [
         Field::text("by", "More time")
             .hint("such as a week or 2d; moves the due and closing dates")
             .check(|typed| parse_length(typed).map(|_| ()))
-            .explain(move |typed, ctx| {
-                let seconds = parse_length(typed).ok()?;
-                let after = lectern_text::dates::shift(
-                    due?,
-                    Span::new().days(seconds / 86_400).seconds(seconds % 86_400),
-                    &ctx.zone,
-                )?;
-                Some(format!("{} becomes {}", ctx.time(due?), ctx.time_and_zone(after)))
-            }),
-        date(Field::date("due", "Or due on"), settings.due, defaults.due_at_ms),
-        toggle("excused", "Excused", settings.excused),
+            .explain(move |typed, ctx| describe_move(typed, [("due", due), ("closes", closes)], ctx)),
+        date(Field::date("due", "Due"), settings.due, defaults.due_at_ms),
+        toggle("excused", "Excused", settings.excused).hint("excused work doesn't count"),
         toggle("no-due", "No due date at all", never(settings.due)),
         date(Field::date("lock", "Closes"), settings.lock, defaults.lock_at_ms),
         toggle("no-lock", "Never closes", never(settings.lock)),
         date(Field::start_date("unlock", "Opens"), settings.unlock, defaults.unlock_at_ms),
         toggle("no-unlock", "Open immediately", never(settings.unlock)),
         Field::text("attempts", "More attempts").value(&settings.extra_attempts.to_string()).check(check_number),
-        Field::text("time", "More quiz time")
+        Field::text("time", "Add to time limit")
             .value(&time)
             .hint("such as 15m; extends a running attempt, too")
             .check(|typed| parse_span(typed).map(|_| ())),

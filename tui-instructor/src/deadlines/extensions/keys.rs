@@ -16,12 +16,12 @@ pub const GRANT_TIME: Action =
 pub const DECLINE_TIME: Action = Action::new("decline", &["x"], "decline", "Decline the extension.").in_bar();
 const TIME_REQUESTS_GROUP: Group = Group {
     name: "extension-requests",
-    title: "Requests for an extension",
+    title: "Extension requests",
     actions: &[GRANT_TIME, DECLINE_TIME, PENDING_ONLY],
 };
 /// Key bindings for the list of requests for an extension.
 pub const TIME_REQUESTS_SCOPE: Scope = Scope {
     name: "extension-requests",
-    title: "Requests for an extension",
+    title: "Extension requests",
     groups: &[&TIME_REQUESTS_GROUP, &BY_SECTION, &LIST],
 };

@@ -58,7 +58,7 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        self.section.heading(&format!("Requests for an extension in {}", self.course))
+        self.section.heading(&format!("Extension requests in {}", self.course))
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
@@ -73,7 +73,10 @@ impl Listing<Instructor> for List {
             (PENDING_ONLY, _) => {
                 self.pending_only = !self.pending_only;
                 let only = self.pending_only;
-                rows.keep_only(move |it| !only || is_pending(it), if only { "No open requests." } else { NO_REQUESTS });
+                rows.keep_only(
+                    move |it| !only || is_pending(it),
+                    if only { "No pending requests." } else { NO_REQUESTS },
+                );
             }
             _ => return self.section.act(action, rows.table_mut(), cx),
         }
@@ -90,7 +93,7 @@ fn decision_form(request: &v1::TimeRequest, grant: bool) -> FormScreen {
     let answer = Field::text("answer", "Answer").hint("for the student");
     let fields = grant.then_some(length).into_iter().chain([answer]);
     let (who, verb) = (labels::name(request.student.as_ref()), if grant { "Grant" } else { "Decline" });
-    let title = format!("{verb}: {} of {who}", request.assignment_slug);
+    let title = format!("{verb}: {} for {who}", request.assignment_slug);
     let note = format!("{who} asks for {} more: {}", span(request.seconds.into()), request.reason);
     let request = request.clone();
     FormScreen::new(title, "this", Form::new(fields), move |form| {

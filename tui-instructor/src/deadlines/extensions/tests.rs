@@ -27,9 +27,9 @@ fn instructor_can_grant_shorter_extension_than_requested() {
 
 #[test]
 fn extension_form_accepts_duration_in_words() {
-    let (mut program, mut fake) = start_and_press("enter enter o shift-tab");
-    program.type_text("ill");
-    program.keys("tab");
+    let (mut program, mut fake) = start_and_press("enter enter o tab i l l ctrl-s");
+    program.assert_hides("Never closes");
+    program.assert_shows("Type how much more time");
     program.type_text("a week");
     keys(&mut program, &mut fake, "ctrl-s");
     let Reviewed(request) = program.last::<Reviewed<v1::PostponeDatesRequest>>();

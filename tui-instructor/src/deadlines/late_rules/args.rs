@@ -113,7 +113,7 @@ pub enum LateCommand {
         /// The options to change.
         #[command(flatten)]
         rule: Box<LateRuleArgs>,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -126,7 +126,7 @@ pub enum LateCommand {
         /// Whose rule to remove.
         #[command(flatten)]
         owner: RuleOwnerArgs,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -146,7 +146,7 @@ pub enum LateCommand {
         /// The days of the weekend, such as fri,sat.
         #[arg(long)]
         weekend: Option<String>,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -176,7 +176,7 @@ pub enum AllowanceCommand {
         name: String,
         /// The units for each student.
         units: u32,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -190,7 +190,7 @@ pub enum AllowanceCommand {
         course: CourseArg,
         /// The allowance's name.
         name: String,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -209,7 +209,7 @@ pub enum AllowanceCommand {
         /// The allowance's name.
         #[arg(long, default_value = LATE_DAYS)]
         allowance: String,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change.
@@ -225,7 +225,7 @@ pub enum AllowanceCommand {
         /// The units that it costs.
         #[arg(long, default_value_t = 1)]
         units: u32,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.

@@ -259,7 +259,7 @@ fn given_message(student: &v1::StudentAllowances) -> String {
     let name = student.student.as_ref().map_or_else(String::new, |student| text::clean(&student.username));
     match &*student.allowances {
         [] => format!("{name} has no allowances."),
-        all => format!("{name} has left: {}.", lectern_features::deadlines::late_rule::balances(all)),
+        all => format!("{name} has {} left.", lectern_features::deadlines::late_rule::balances(all)),
     }
 }
 

@@ -101,7 +101,7 @@ impl Listing<Instructor> for List {
 
 fn remove(rules: &LateRules, owner: &Owner) -> Job {
     let consequence = match owner {
-        Owner::Course => "Nothing is deducted, unless a group or assignment has its own rule.",
+        Owner::Course => "There is no late penalty, unless a group or assignment has its own rule.",
         Owner::Group(_) => "The course's rule applies again.",
         Owner::Assignment(_) => "The rule of its group or of the course applies again.",
     };

@@ -47,7 +47,7 @@ fn retake_allowance_can_be_added_to_grading_policy() {
 #[test]
 fn instructor_can_give_student_more_late_days() {
     let (mut program, mut fake) = start_and_press("enter L w");
-    program.assert_shows("late-days 1 of 3");
+    program.assert_shows("1 of 3 late days");
     keys(&mut program, &mut fake, "a 2 ctrl-s");
     let Reviewed(request) = program.last::<Reviewed<v1::GiveUnitsRequest>>();
     assert_eq!((&*request.allowance, request.units), ("late-days", 2));

@@ -12,7 +12,7 @@ pub enum LateWorkCommand {
     List {
         /// A course or an assignment.
         scope: ScopeArg,
-        /// Only undecided requests.
+        /// Only pending requests.
         #[arg(long)]
         pending: bool,
         /// The section to show.

@@ -6,7 +6,7 @@ use crate::ui::keys::{BY_SECTION, COURSE, PENDING_ONLY, REGRADES};
 
 /// Opens the course's requests for an extension.
 pub const TIME_REQUESTS: Action =
-    Action::new("extension-requests", &["E"], "extensions", "Show students' requests for an extension.").in_bar();
+    Action::new("extension-requests", &["E"], "extensions", "Show students' extension requests.").in_bar();
 /// Grants a late-work request, which turns the work into a submission.
 pub const ACCEPT: Action = Action::new(
     "accept",

@@ -45,9 +45,9 @@ fn accepted_message(attempt: u32, owner_suffix: &str, counted: Option<v1::Counte
     match counted.map(|counted| counted.attempt).filter(|counts| *counts != attempt) {
         Some(counts) => {
             format!(
-                "Accepted. Attempt {counts}{owner_suffix} still counts. `submission choose` makes attempt {attempt} count."
+                "Granted. Attempt {counts}{owner_suffix} still counts. `submission choose` makes attempt {attempt} count."
             )
         }
-        None => format!("Accepted as attempt {attempt}{owner_suffix}."),
+        None => format!("Granted as attempt {attempt}{owner_suffix}."),
     }
 }

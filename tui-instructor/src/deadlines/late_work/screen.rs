@@ -1,5 +1,6 @@
 //! The list of late-work requests, where staff accept or decline work sent after an assignment closed.
 
+use lectern_features::deadlines::late_work::state;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
@@ -75,7 +76,7 @@ impl Listing<Instructor> for List {
             (PENDING_ONLY, _) => {
                 self.pending_only = !self.pending_only;
                 let only = self.pending_only;
-                let empty = if only { "No late-work request waits for a decision." } else { NO_REQUESTS };
+                let empty = if only { "No pending late-work requests." } else { NO_REQUESTS };
                 rows.keep_only(move |request| !only || is_pending(request), empty);
             }
             (TIME_REQUESTS, _) => cx.push(extensions::requests::list(&self.course)),
@@ -118,7 +119,7 @@ fn details(request: &LateWork) -> DetailScreen {
 /// is given.
 fn decision_form(request: &LateWork, accept: bool) -> FormScreen {
     let (verb, consequence) = if accept {
-        ("Accept", "It becomes a submission, at the time it was sent.")
+        ("Grant", "It becomes a submission, at the time it was sent.")
     } else {
         ("Decline", "It is kept and does not count.")
     };
@@ -128,30 +129,26 @@ fn decision_form(request: &LateWork, accept: bool) -> FormScreen {
         reason = reason.required();
     }
     let (course, id) = (request.course_slug.clone(), request.request_id.clone());
-    FormScreen::new(format!("{verb} {} of {who}", request.assignment_slug), "this", Form::new([reason]), move |form| {
-        let who = who.clone();
-        Ok(Job::change(decide(&course, &id, accept, form.text("reason")), move |decided, cx| {
-            let message = match &decided.submission {
-                Some(submission) => accepted_message(submission.attempt, &format!(" of {who}"), decided.counted),
-                None => format!("Declined. The work of {who} is kept."),
-            };
-            cx.toast(Tone::Good, message);
-        }))
-    })
+    FormScreen::new(
+        format!("{verb}: {} for {who}", request.assignment_slug),
+        "this",
+        Form::new([reason]),
+        move |form| {
+            let who = who.clone();
+            Ok(Job::change(decide(&course, &id, accept, form.text("reason")), move |decided, cx| {
+                let message = match &decided.submission {
+                    Some(submission) => accepted_message(submission.attempt, &format!(" of {who}"), decided.counted),
+                    None => format!("Declined. The work of {who} is kept."),
+                };
+                cx.toast(Tone::Good, message);
+            }))
+        },
+    )
     .note(consequence)
 }
 
 fn is_pending(request: &LateWork) -> bool {
     request.state() == v1::ExtensionState::Pending
-}
-
-fn state(request: &LateWork) -> &'static str {
-    match request.state() {
-        v1::ExtensionState::Pending => "waits",
-        v1::ExtensionState::Accepted => "accepted",
-        v1::ExtensionState::Declined => "declined",
-        v1::ExtensionState::Unspecified => "",
-    }
 }
 
 fn columns() -> Vec<Column<LateWork>> {

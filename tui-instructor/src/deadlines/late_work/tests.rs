@@ -11,6 +11,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 #[test]
 fn message_says_when_earlier_attempt_still_counts() {
     let message = |attempt| accepted_message(2, " of Ada", Some(v1::Counted { attempt, ..v1::Counted::default() }));
-    assert_eq!(message(1), "Accepted. Attempt 1 of Ada still counts. `submission choose` makes attempt 2 count.");
-    assert_eq!(message(2), "Accepted as attempt 2 of Ada.");
+    assert_eq!(message(1), "Granted. Attempt 1 of Ada still counts. `submission choose` makes attempt 2 count.");
+    assert_eq!(message(2), "Granted as attempt 2 of Ada.");
 }

@@ -42,7 +42,7 @@ pub enum OutageCommand {
         /// Don't ask for confirmation.
         #[arg(long)]
         yes: bool,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -70,7 +70,7 @@ impl Listing<Instructor> for List {
 
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
         let hint =
-            format!("Press enter to extend the dates in {} that fell into an outage or soon after it.", self.course);
+            format!("Press enter to extend the dates in {} that fell during an outage or soon after it.", self.course);
         let below = canvas.header(area, text::wrapped(&hint, area.width, canvas.ctx.theme.dim));
         rows.view(below, canvas);
     }
@@ -124,7 +124,7 @@ impl ExtendScreen {
             yes: "extend".into(),
         };
         let job = Job::change(Reviewed(extend(&self.extension, plan, String::new())), |done, cx| {
-            cx.toast(Tone::Good, format!("{}; the audit trail says which.", describe_moved(done.moved.len())));
+            cx.toast(Tone::Good, format!("{}; the audit log says which.", describe_moved(done.moved.len())));
         });
         self.change = cx.start(job.confirm(question).closing());
     }
@@ -153,7 +153,7 @@ impl Screen<Instructor> for ExtendScreen {
             },
             LESS_TIME if self.extension.extra_seconds <= HOUR => Some("One hour is the minimum.".into()),
             MORE_TIME if self.extension.extra_seconds + HOUR > MAX_EXTRA_SECONDS => {
-                Some("Four weeks are the maximum.".into())
+                Some("Four weeks is the maximum.".into())
             }
             FEWER_DATES if self.extension.reach_seconds == 0 => Some("Only dates in the outage are left.".into()),
             _ => None,

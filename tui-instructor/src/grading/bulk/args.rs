@@ -14,7 +14,7 @@ pub enum BulkCommand {
     /// Import grades from a CSV file or a workbook.
     ///
     /// The file can be a gradebook from Lectern, Canvas, Moodle, Gradescope or nbgrader, or any file with a student
-    /// column and a score column. Cells with mistakes are listed, and the other cells are imported.
+    /// column and a score column. Cells with errors are listed, and the other cells are imported.
     ///
     /// For one assignment, columns that are named after the rubric's criteria score those criteria.
     Import {
@@ -22,7 +22,7 @@ pub enum BulkCommand {
         scope: ScopeArg,
         /// The file; `-` for standard input.
         file: PathBuf,
-        /// Import nothing if a cell has a mistake.
+        /// Import nothing if a cell has an error.
         #[arg(long)]
         all_or_nothing: bool,
         /// The file has raw scores, so apply the late penalty to them. By default, imported scores are final.
@@ -35,7 +35,7 @@ pub enum BulkCommand {
     /// Export an assignment's scores by criterion or question.
     ///
     /// You can edit the file and read it with `grade import`. Columns that are marked `(read only)` are ignored. The
-    /// scores are before late deductions, and the column `late deduction` tells the import so.
+    /// scores are before late penalties, and the column `late deduction` tells the import so.
     Export {
         /// The assignment, such as `cs101/midterm`.
         assignment: AssignmentRef,
@@ -96,7 +96,7 @@ pub struct BulkChangeArgs {
     /// Only show what would change.
     #[arg(long)]
     pub preview: bool,
-    /// The reason, for the audit trail.
+    /// The reason, for the audit log.
     #[command(flatten)]
     pub reason: ReasonArg,
 }

@@ -63,7 +63,7 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         read_grades(file, &info.course, info.named.as_ref()).map_err(import_rows::bad_file)?;
     if before_deductions && !session.has_feature_level(BEFORE_DEDUCTIONS_LEVEL).await? {
         return Err(Error::usage(format!(
-            "the file's scores are before late deductions, which needs a server of version 0.4; to import them as \
+            "the file's scores are before late penalties, which needs a server of version 0.4; to import them as \
              final scores, delete the column `{DEDUCTION_COLUMN}`"
         )));
     }

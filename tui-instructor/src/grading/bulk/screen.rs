@@ -72,7 +72,7 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
         reason().required(),
     ]);
     let hw = hw.clone();
-    FormScreen::new(format!("Change all scores of {}", hw.assignment), "this", Form::new(fields), move |form| {
+    FormScreen::new(format!("Curve the scores of {}", hw.assignment), "this", Form::new(fields), move |form| {
         let refusal = |field, why: &str| FieldError { field, message: why.into() };
         let mut filled = RULES.iter().filter(|(name, ..)| !form.text(name).is_empty());
         let (Some((name, _, _, make_rule)), None) = (filled.next(), filled.next()) else {

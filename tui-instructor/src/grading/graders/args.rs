@@ -30,7 +30,7 @@ pub enum GraderCommand {
         /// Reassign all students. If you name no graders, unassign all students.
         #[arg(long)]
         anew: bool,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -15,7 +15,7 @@ pub struct SetGradeArgs {
     pub assignment: AssignmentRef,
     /// Username or id.
     pub user: String,
-    /// The score before any late deduction, such as 87.5.
+    /// The score before any late penalty, such as 87.5.
     #[arg(value_parser = format::parse_points)]
     pub score: i64,
     /// A comment for the student (Markdown); `-` for standard input.
@@ -27,7 +27,7 @@ pub struct SetGradeArgs {
     /// The attempt that you graded. Needed only if there are several.
     #[arg(long)]
     pub attempt: Option<u32>,
-    /// Whether to waive the late deduction; by default unchanged.
+    /// Whether to waive the late penalty; by default unchanged.
     #[arg(long)]
     pub waive_late: Option<bool>,
     /// For teams: whether the grade applies only to this student; by default unchanged. An individual grade is kept
@@ -37,7 +37,7 @@ pub struct SetGradeArgs {
     /// The grade revision that your change is based on; by default the latest.
     #[arg(long)]
     pub base: Option<u64>,
-    /// The reason, for the audit trail.
+    /// The reason, for the audit log.
     #[command(flatten)]
     pub reason: ReasonArg,
 }
@@ -65,7 +65,7 @@ pub struct MarkArgs {
     /// The attempt that you graded. Needed only if there are several.
     #[arg(long)]
     pub attempt: Option<u32>,
-    /// The reason, for the audit trail.
+    /// The reason, for the audit log.
     #[command(flatten)]
     pub reason: ReasonArg,
 }

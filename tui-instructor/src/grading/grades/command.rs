@@ -11,6 +11,7 @@ use lectern_text as text;
 use serde_json::json;
 
 use super::args::SetGradeArgs;
+use super::running_exams::StillWorking;
 use super::{CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, set_score};
 use crate::grading::score_notes;
 use crate::people::teams::latecomers;
@@ -68,7 +69,7 @@ fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> 
             }
             Some(&score) => {
                 let deducted = text::points(grade.entered_score - score);
-                others.push(format!(" {username}: {}, with {deducted} deducted for lateness.", text::points(score)));
+                others.push(format!(" {username}: {}, after a late penalty of {deducted}.", text::points(score)));
             }
         }
     }
@@ -112,7 +113,7 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     let late = match grade.points_deducted {
         0 => String::new(),
         points => {
-            format!(": {} given, {} deducted for lateness", text::points(grade.entered_score), text::points(points))
+            format!(": raw score {}, late penalty {}", text::points(grade.entered_score), text::points(points))
         }
     };
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
@@ -121,8 +122,30 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     format!("{user}: {score} of {possible}{late} ({shown}){above}.{frozen}{automatic}{}", excused_warning(grade))
 }
 
-/// Runs `grade post` for one assignment, or `grade hide`.
-pub async fn post(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {
+/// Runs `grade post` for one assignment.
+pub async fn post(assignment: &AssignmentRef, users: Vec<String>, yes: bool, session: &Session) -> Result<()> {
+    if !yes && !may_post(&assignment.course, vec![assignment.assignment.clone()], session).await? {
+        return session.show(json!({ "changed": 0 }), || "Nothing was changed.".into());
+    }
+
+    post_or_hide(assignment, users, false, session).await
+}
+
+/// Runs `grade hide`.
+pub async fn hide(assignment: &AssignmentRef, users: Vec<String>, session: &Session) -> Result<()> {
+    post_or_hide(assignment, users, true, session).await
+}
+
+/// Asks for confirmation if students are still working on a timed assignment. Returns false if the user declines.
+pub async fn may_post(course: &str, assignments: Vec<String>, session: &Session) -> Result<bool> {
+    let warning = StillWorking { course: course.into(), assignments }.run(session).await?;
+    match warning {
+        Some(warning) => input::confirm(&format!("Post grades during the exam?\n{warning}")),
+        None => Ok(true),
+    }
+}
+
+async fn post_or_hide(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {
     let changed = super::post(assignment, users, hide).apply(session).await?.changed;
     session.show(json!({ "changed": changed }), || {
         format!("Grades of {assignment} {}: {changed}.", if hide { "hidden" } else { "posted" })
@@ -152,7 +175,7 @@ mod tests {
     #[test]
     fn names_each_teammates_deduction() {
         let grade = v1::Grade { score: 800_000, entered_score: 800_000, ..v1::Grade::default() };
-        let expected = " Same grade for bob. olga: 60, with 20 deducted for lateness.";
+        let expected = " Same grade for bob. olga: 60, after a late penalty of 20.";
         assert_eq!(describe_teammates(&grade, &["olga", "bob"], &[600_000, 800_000]), expected);
         assert_eq!(describe_teammates(&grade, &["olga"], &[]), " Same grade for olga.");
     }

@@ -19,7 +19,7 @@ pub async fn run(args: MarkArgs, session: &Session) -> Result<()> {
     let found = rubrics::marking(&assignment, &user, attempt.unwrap_or(0), session).await?;
     let current = found.marking.clone().ok_or_else(|| {
         Error::usage(format!(
-            "{assignment} has no rubric, and no written answer of {user} to mark; `grade set` sets a score"
+            "{assignment} has no rubric, and no written answer by {user} to grade; `grade set` sets a score"
         ))
     })?;
     let key = |name: &str| criterion_key(&current, name);

@@ -3,6 +3,8 @@
 pub mod args;
 pub mod command;
 pub mod mark;
+pub mod running_exams;
+pub mod screen;
 #[cfg(test)]
 pub mod tests;
 

@@ -1,13 +1,20 @@
 use lectern_proto::v1;
+use lectern_tui_kit::testkit::Harness;
 
+use super::running_exams::{StillWorking, warning};
 use super::{CourseGrade, Marks, Scores, set_score};
+use crate::app::Instructor;
 use crate::app::model::AssignmentRef;
+use crate::grading::marking::queue::QueueScreen;
+use crate::grading::submissions::Submissions;
 use crate::tests::fake::formulas::course_grade;
-use crate::tests::fake::{Call, Fake};
+use crate::tests::fake::{Call, Fake, NOW, Scenario, classroom, data, unreachable_failure};
+use crate::tests::signed_in;
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|query: &CourseGrade| *course_grade(query.posted_only));
     call.query(|_: &Scores| Vec::new());
+    call.query(|_: &StillWorking| None);
     call.query(|query: &Marks| v1::GetMarkingResponse {
         marking: fake.rubric.marking(&query.work_ref.user),
         grade: None,
@@ -28,4 +35,54 @@ fn new_score_keeps_the_waiver_only_for_the_same_attempt() {
     let set = |attempt| set_score(&AssignmentRef::new("cs101", "hw1"), "ada", 7, attempt, Some(current.clone()));
     assert!(set(1).waive_late && !set(2).waive_late);
     assert_eq!((set(2).base_revision, &*set(2).feedback, set(2).only_this_student), (4, "Good.", true));
+}
+
+/// Opens the grading queue of hw1 with the given time limit, and presses the key that posts its grades.
+fn press_post(time_limit_seconds: u32) -> Harness<Instructor> {
+    let mut assignment = data::assignments().remove(0);
+    assignment.settings.as_mut().unwrap().time_limit_seconds = time_limit_seconds;
+
+    let mut program: Harness<Instructor> = Harness::new(signed_in(), QueueScreen::new(assignment), NOW);
+    program.answer_query::<Submissions>(Ok(Fake::new(Scenario::Busy).submissions()));
+    program.keys("P");
+    program
+}
+
+#[test]
+fn posting_during_an_exam_warns_and_asks() {
+    for (key, requests) in [("y", 1), ("n", 0)] {
+        let mut program = press_post(3_600);
+        program.answer_query::<StillWorking>(Ok(warning(&[("hw1", classroom::examinees(true).examinees)])));
+        program.assert_shows("1 student is still working on hw1.");
+        program.assert_shows("post anyway");
+
+        program.keys(key);
+        assert_eq!(program.sent::<v1::PostGradesRequest>().len(), requests, "{key}");
+    }
+}
+
+#[test]
+fn posting_after_an_exam_has_no_warning() {
+    let mut examinees = classroom::examinees(true).examinees;
+    examinees[0].set_state(v1::ExamineeState::TimedOut);
+
+    let mut program = press_post(3_600);
+    program.answer_query::<StillWorking>(Ok(warning(&[("hw1", examinees)])));
+    program.assert_shows("Post the grades of hw1");
+    program.assert_hides("post anyway");
+}
+
+#[test]
+fn posting_stops_if_the_clocks_cannot_be_read() {
+    let mut program = press_post(3_600);
+    program.answer_query::<StillWorking>(Err(unreachable_failure()));
+    program.assert_shows("Nothing was posted");
+    assert!(program.sent::<v1::PostGradesRequest>().is_empty());
+}
+
+#[test]
+fn posting_untimed_work_reads_no_clocks() {
+    let program = press_post(0);
+    program.assert_shows("Post the grades of hw1");
+    assert!(program.sent::<StillWorking>().is_empty());
 }

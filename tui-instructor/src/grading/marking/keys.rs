@@ -2,13 +2,13 @@
 
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, Scope};
 
-use crate::ui::keys::{BUILD, BY_SECTION, OVERRIDE, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::keys::{BUILD, BY_SECTION, LIVE_QUIZ, OVERRIDE, SELECT_ROW, STUDENT_PAGE};
 
 /// Opens the form that compares an assignment's submissions.
-pub const SIMILAR: Action = Action::new("similar", &["%"], "similar", "Find passages that submissions share.");
+pub const SIMILAR: Action = Action::new("similar", &["%"], "plagiarism", "Check the submissions for plagiarism.");
 /// Submits work for the selected student.
 pub const SUBMIT_FOR_STUDENT: Action =
-    Action::new("submit-for", &["U"], "submit for …", "Submit work for the student, such as work that they mailed.");
+    Action::new("submit-for", &["U"], "submit for …", "Submit work for the student, such as work that they emailed.");
 /// Saves everybody's work to a folder.
 pub const FETCH_WORK: Action =
     Action::new("fetch", &["E"], "download", "Download all submissions to a folder, with a sheet for grades.");
@@ -31,14 +31,16 @@ pub const EDIT_ASSIGNMENT: Action =
 pub const RUBRIC: Action =
     Action::new("rubric", &["R"], "rubric", "Show the rubric: its criteria, points and levels.").in_bar();
 /// Opens the assignment's automatic tests.
-pub const TESTS: Action =
-    Action::new("tests", &["T"], "tests", "Show the automatic tests: their settings, the queue, and how to set them.");
+pub const TESTS: Action = Action::new("tests", &["T"], "tests", "Show the autograder's tests, settings and queue.");
 /// Hides the assignment's grades from students.
 pub const HIDE: Action =
     Action::new("hide", &["X"], "hide", "Hide the grades of this assignment from students.").in_bar();
 /// Posts or hides the selected student's grade.
 pub const POST_ONE: Action =
     Action::new("post-one", &["p"], "post selected", "Post or hide the grades of the selected students.");
+/// Reminds the students who haven't submitted.
+pub const REMIND: Action =
+    Action::new("remind", &["r"], "remind", "Remind the students who haven't submitted.").in_bar();
 const QUEUE: Group = Group {
     name: "queue",
     title: "Submissions",
@@ -50,6 +52,8 @@ const QUEUE: Group = Group {
         POST_ONE,
         OVERRIDE,
         EDIT_ASSIGNMENT,
+        REMIND,
+        LIVE_QUIZ,
         BUILD,
         RUBRIC,
         TESTS,
@@ -99,7 +103,7 @@ pub const NEXT_CRITERION: Action = Action::new(
     "next-criterion",
     &["c", "]"],
     "criterion",
-    "Select the next criterion of the rubric. Digits select its levels, 0 selects none, and # starts a score in points.",
+    "Select the next criterion of the rubric. A digit selects a level and moves on, 0 selects none, and # types points.",
 )
 .in_bar();
 /// Selects the previous rubric criterion.
@@ -138,8 +142,7 @@ pub const GRADE_BY_CRITERION: Action = Action::new(
 pub const GRADE_INDIVIDUALLY: Action =
     Action::new("alone", &["t"], "individual score", "Give the score to this student only, or to the whole team.");
 /// Waives or reapplies the late penalty.
-pub const WAIVE: Action =
-    Action::new("waive", &["w"], "waive lateness", "Deduct nothing for lateness, or apply the late policy again.");
+pub const WAIVE: Action = Action::new("waive", &["w"], "waive penalty", "Waive the late penalty, or apply it again.");
 /// Opens the feedback in an external editor.
 pub const EDIT_FEEDBACK: Action =
     Action::new("editor", &["e"], "editor", "Write the feedback in your own editor ($VISUAL, $EDITOR).");
@@ -190,11 +193,11 @@ const GRADING: Group = Group {
     title: "Grading",
     actions: &[
         NEXT,
+        SAVE,
         PREVIOUS,
         FULL_POINTS_FOR_REST,
         NEXT_CRITERION,
         GRADE_BY_CRITERION,
-        SAVE,
         FEEDBACK,
         NEXT_PART,
         OPEN_IN_VIEWER,

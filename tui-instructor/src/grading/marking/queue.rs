@@ -7,6 +7,8 @@ use std::rc::Rc;
 use lectern_client::WatchItem;
 use lectern_features::courses::section::InSection as _;
 use lectern_features::coursework::submission::attempts_label;
+use lectern_features::coursework::timed;
+use lectern_features::quizzes::quiz::has_clock;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::list_screen::ListScreen;
@@ -23,7 +25,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::keys::{
-    EDIT_ASSIGNMENT, FETCH_WORK, GRADERS, HIDE, MY_STUDENTS_ONLY, POST, POST_ONE, QUEUE_SCOPE, RUBRIC, SIMILAR,
+    EDIT_ASSIGNMENT, FETCH_WORK, GRADERS, HIDE, MY_STUDENTS_ONLY, POST, POST_ONE, QUEUE_SCOPE, REMIND, RUBRIC, SIMILAR,
     SUBMIT_FOR_STUDENT, TESTS, UNGRADED,
 };
 use super::screen::{GradingScreen, Preview};
@@ -34,12 +36,14 @@ use crate::app::{Job, open};
 use crate::autograding::screen::CheckerScreen;
 use crate::deadlines::extensions;
 use crate::grading::graders::screen::Graders;
+use crate::grading::grades::running_exams::StillWorking;
 use crate::grading::rubrics::screen::RubricScreen;
 use crate::grading::submissions::Submissions;
 use crate::grading::{grades, submissions};
+use crate::messages::reminders;
 use crate::results::policy;
 use crate::ui::course_fields::zone_of;
-use crate::ui::keys::{BUILD, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::keys::{BUILD, LIVE_QUIZ, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, names, records};
 
@@ -224,7 +228,14 @@ impl QueueScreen {
             let done = if hide { "hidden" } else { "posted" };
             cx.toast(Tone::Good, format!("{} {done}.", text::count(response.changed, "grade")));
         });
-        self.posting = cx.start(post.confirm(confirm));
+
+        // An assignment that is still loading may have a time limit too.
+        let settings = self.assignment.value().and_then(|it| it.settings.as_ref());
+        let needs_check = !hide && settings.is_none_or(lectern_grading::timed::is_timed);
+        let assignments = if needs_check { vec![self.hw.assignment.clone()] } else { Vec::new() };
+
+        let exams = StillWorking { course: self.hw.course.clone(), assignments };
+        self.posting = grades::screen::confirm_posting(post, confirm, exams, cx);
     }
 
     /// Opens the extension form for the selected students.
@@ -253,6 +264,9 @@ impl QueueScreen {
                 }
             }
             None => facts.push("no due date".into()),
+        }
+        if let Some(limit) = self.assignment.value().and_then(timed::describe_limit) {
+            facts.push(format!("{limit} (Z proctor)"));
         }
         facts.push(if settings.published { "published" } else { "not published" }.into());
         if self.names_hidden() {
@@ -292,8 +306,12 @@ impl QueueScreen {
         let bar = ctx.glyphs.full.repeat(filled) + &ctx.glyphs.empty.repeat(PROGRESS_BAR_WIDTH - filled) + " ";
         let progress = if all == 0 { "nothing graded".to_owned() } else { format!("{graded} of {all} graded") };
         let bar = if ctx.plain || all == 0 { String::new() } else { bar };
-        let submitted =
-            if self.is_on_paper() { count_students(students) } else { format!("{submitted} of {students} submitted") };
+        let remind = if submitted < students && self.settings().published { " (r remind)" } else { "" };
+        let submitted = if self.is_on_paper() {
+            count_students(students)
+        } else {
+            format!("{submitted} of {students} submitted{remind}")
+        };
         vec![
             Span::styled(format!("{bar}{progress}"), if waiting > 0 { theme.text } else { theme.good }),
             Span::styled(format!("{waiting} to grade"), if waiting > 0 { theme.accent } else { theme.good }),
@@ -329,6 +347,10 @@ impl Screen<Instructor> for QueueScreen {
             OPEN | EDIT_ASSIGNMENT if self.assignment.value().is_none_or(|it| it.settings.is_none()) => {
                 Some("The assignment is not loaded yet.".into())
             }
+            LIVE_QUIZ if !self.assignment.value().is_some_and(has_clock) => {
+                Some("This assignment is not a quiz, and has no time limit.".into())
+            }
+            REMIND if self.is_on_paper() => Some("Students don't submit this online.".into()),
             OPEN if self.list.selected().is_none() => Some("No submission is selected.".into()),
             OVERRIDE if self.names_hidden() => {
                 Some("This is graded anonymously. Press o in the gradebook instead.".into())
@@ -406,6 +428,8 @@ impl Screen<Instructor> for QueueScreen {
                     open::student(&self.hw.course, student, cx);
                 }
             }
+            REMIND => reminders::screen::remind(&self.hw, self.section.section().map(|it| it.name.as_str()), cx),
+            LIVE_QUIZ => open::live_quiz(&self.hw, cx),
             BUILD => open::builder(&self.hw, cx),
             FETCH_WORK => open::download_form(&self.hw, cx),
             SIMILAR => open::similar_form(&self.hw, cx),

@@ -15,6 +15,7 @@ use lectern_tui_kit::remote::Failure;
 
 use crate::app::model::WorkRef;
 use crate::grading::grades::Marks;
+use crate::grading::handouts::{Handouts, own_work_first};
 
 /// The maximum size of a text file to show while grading. Larger files must be opened in an external viewer.
 const MAX_TEXT_BYTES: u64 = 512 * 1024;
@@ -30,7 +31,7 @@ pub const MAX_SHOWN_FILES: usize = 20;
 /// A student's attempt at an assignment, usually the one that counts. The attempt number is 0 if nothing was submitted.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Work {
-    /// The attempt's submission.
+    /// The attempt's submission, with the files that the student wrote first.
     pub submission: v1::Submission,
     /// The number of attempts that the student has made.
     pub attempts: u32,
@@ -95,7 +96,13 @@ impl Query for Attempt {
             }
             response => response?,
         };
-        let submission = response.submission.unwrap_or_default();
+        let mut submission = response.submission.unwrap_or_default();
+        if submission.files.len() > 1 {
+            // Grading also works with the files in any order.
+            let handouts = Box::pin(Handouts::of(&work_ref.hw, session)).await.unwrap_or_default();
+            own_work_first(&mut submission.files, &handouts);
+        }
+
         if check.as_ref().is_some_and(|check| check.attempt != submission.attempt) {
             // These test results belong to the latest attempt, but an earlier one counts.
             check = fetch_check(session, work_ref, submission.attempt).await;
@@ -195,8 +202,7 @@ async fn document_text(session: &Session, file: &v1::FileRef) -> Result<FileText
     Ok(match session.call(request).await {
         Ok(answer) => {
             let page = |page: &v1::Page| {
-                let text =
-                    if page.scanned { "(a picture of a page; o opens it outside)" } else { page.text.trim_end() };
+                let text = if page.scanned { "(a scanned page; press o to open it)" } else { page.text.trim_end() };
                 format!("-- page {} of {} --\n{text}", page.number, answer.total_pages)
             };
             FileText::Pages(answer.pages.iter().map(page).collect::<Vec<_>>().join("\n\n"))

@@ -29,13 +29,13 @@ pub struct UploadFeedbackArgs {
     /// Selects the nbgrader folder layout.
     #[command(flatten)]
     pub nbgrader: NbgraderArg,
-    /// Save the other students if some have mistakes. By default, nothing is saved then.
+    /// Save the other students if some have errors. By default, nothing is saved then.
     #[arg(long)]
     pub skip_bad_rows: bool,
     /// Only show what would be saved.
     #[arg(long)]
     pub preview: bool,
-    /// The reason, for the audit trail.
+    /// The reason, for the audit log.
     #[command(flatten)]
     pub reason: ReasonArg,
 }

@@ -117,7 +117,7 @@ async fn preview(
     Err(Error::Refused {
         code: Code::InvalidArgument,
         reason: Reason::BadRows.as_str().into(),
-        message: format!("the feedback for {count} has mistakes; {NOTHING_SAVED}"),
+        message: format!("the feedback for {count} has errors; {NOTHING_SAVED}"),
         metadata: BTreeMap::new(),
         rows: problems,
     })
@@ -243,7 +243,7 @@ fn remarks(before: Option<&v1::Grade>, after: &v1::Grade) -> String {
     let earlier = before.map(|grade| grade.attempt).filter(|attempt| ![0, after.attempt].contains(attempt));
     let moved = earlier.map(|earlier| format!("for attempt {} instead of {earlier}", after.attempt));
     let deducted = Some(after.points_deducted).filter(|points| *points != 0);
-    let late = deducted.map(|points| format!("{} deducted for lateness", text::points(points)));
+    let late = deducted.map(|points| format!("late penalty {}", text::points(points)));
     moved.into_iter().chain(late).chain(after.excused.then(|| EXCUSED_NOTE.into())).collect::<Vec<_>>().join(", ")
 }
 
@@ -273,10 +273,7 @@ mod tests {
     #[test]
     fn remarks_mention_changed_attempt_and_deduction() {
         let grade = |attempt, points_deducted| v1::Grade { attempt, points_deducted, ..v1::Grade::default() };
-        assert_eq!(
-            remarks(Some(&grade(1, 0)), &grade(2, POINT)),
-            "for attempt 2 instead of 1, 1 deducted for lateness"
-        );
+        assert_eq!(remarks(Some(&grade(1, 0)), &grade(2, POINT)), "for attempt 2 instead of 1, late penalty 1");
         assert_eq!(remarks(Some(&grade(0, 0)), &grade(1, 0)), "");
         assert_eq!(remarks(None, &grade(1, 0)), "");
     }

@@ -13,7 +13,7 @@ pub enum RegradeCommand {
     List {
         /// The course, such as `cs101`.
         course: CourseArg,
-        /// Only open requests.
+        /// Only pending requests.
         #[arg(long)]
         open: bool,
         /// Only requests that are waiting for your decision.
@@ -29,10 +29,10 @@ pub enum RegradeCommand {
     Grant {
         /// The request, such as `cs101/12`.
         request: NumberedArg,
-        /// The new score before any late deduction, as in `grade set`. Not needed if you changed the grade already.
+        /// The new score before any late penalty, as in `grade set`. Not needed if you changed the grade already.
         #[arg(long, value_name = "SCORE", value_parser = format::parse_points, conflicts_with = "score")]
         given: Option<i64>,
-        /// The new score after any late deduction.
+        /// The new score after any late penalty.
         #[arg(long, value_parser = format::parse_points)]
         score: Option<i64>,
         /// A message to the student.

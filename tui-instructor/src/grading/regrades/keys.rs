@@ -1,7 +1,8 @@
 //! The actions and key bindings of this feature's screens.
 
-use lectern_tui_kit::action::{Action, Group, LIST, Scope};
+use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
+use crate::grading::marking::keys::NEXT_PART;
 use crate::ui::keys::BY_SECTION;
 
 /// Grants a regrade request, with a new score and a comment.
@@ -22,3 +23,26 @@ const REGRADES_GROUP: Group =
 /// Key bindings for the list of regrade requests.
 pub const REGRADES_SCOPE: Scope =
     Scope { name: "regrades", title: "Regrade requests", groups: &[&REGRADES_GROUP, &BY_SECTION, &LIST] };
+
+/// Opens the request's thread to write to the student.
+pub const REPLY: Action = Action::new("reply", &["r"], "reply", "Write to the student without deciding.").in_bar();
+/// Opens the next pending request of the list.
+pub const NEXT_REQUEST: Action = Action::new("next", &["n"], "next", "Go to the next pending request.").in_bar();
+/// Opens the submission for grading.
+pub const GRADE: Action = Action { label: "grade", ..SEE_WORK };
+/// Moves the focus between the submission and the request.
+pub const OTHER_PANEL: Action = Action::new(
+    "switch-panel",
+    &["tab", "left", "right"],
+    "other panel",
+    "Go to the submission or to the request. Up and down scroll there.",
+)
+.in_bar();
+const REGRADE_GROUP: Group = Group {
+    name: "regrade",
+    title: "A regrade request",
+    actions: &[GRANT, DENY, REPLY, NEXT_REQUEST, NEXT_PART, GRADE, REASSIGN, OTHER_PANEL],
+};
+/// Key bindings for the page of one regrade request.
+pub const REGRADE_SCOPE: Scope =
+    Scope { name: "regrade", title: "A regrade request", groups: &[&REGRADE_GROUP, &READER_MOVES] };

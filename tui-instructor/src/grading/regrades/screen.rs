@@ -1,27 +1,22 @@
-//! The list of a course's regrade requests, and the forms for granting, denying and reassigning them.
+//! The list of a course's regrade requests.
 
-use lectern_features::grading::regrade::{reviewer, scores, team};
+use lectern_features::grading::regrade::{reviewer, scores};
 use lectern_proto::v1;
-use lectern_text::format::{parse_points, points, regrade_state};
+use lectern_text::format::regrade_state;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Tone;
-use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
+use super::form::reassign_form;
 use super::keys::{DENY, GRANT, MINE_ONLY, REASSIGN, REGRADES_SCOPE, SEE_WORK};
-use super::{Decide, Decision, RegradeRequests, reassign};
-use crate::app::model::AssignmentRef;
-use crate::app::{Cx, Instructor, Job, Rows};
-use crate::grading::marking::screen::GradingScreen;
-use crate::grading::score_notes::{self, WithNote};
-use crate::ui::form::{FieldError, FormScreen};
+use super::page::{RegradePage, open_grading};
+use super::{RegradeRequests, decided_reason, open_regrade};
+use crate::app::{Cx, Instructor, Rows};
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
 
@@ -39,13 +34,6 @@ impl Regrades {
     /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.to_owned(), mine_only: false, section: SectionFilter::new(course) }
-    }
-
-    fn open_submission(&self, thread: &v1::Thread, cx: &mut Cx<'_>) {
-        let hw = AssignmentRef { course: self.course.clone(), assignment: thread.assignment_slug.clone() };
-        let possible = thread.regrade.as_ref().map_or(0, |regrade| regrade.points_possible);
-        let students = thread.author.iter().cloned().collect();
-        cx.push(GradingScreen::new(hw, possible, students, 0));
     }
 }
 
@@ -79,21 +67,17 @@ impl Listing<Instructor> for Regrades {
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
-        let decided = rows.selected().filter(|thread| open_regrade(thread).is_none());
-        let decided = decided.filter(|_| matches!(*action, GRANT | DENY | REASSIGN));
-        decided.map(|thread| {
-            format!("This request is already {}.", regrade_state(&thread.regrade.clone().unwrap_or_default()))
-        })
+        if matches!(*action, GRANT | DENY | REASSIGN) { decided_reason(rows.selected()?) } else { None }
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
-            (OPEN, Some(thread)) => cx.push(ThreadScreen::new(thread.clone(), Role::Staff)),
-            (SEE_WORK, Some(thread)) => self.open_submission(thread, cx),
+            (OPEN, Some(thread)) => cx.push(page(thread, rows)),
+            (SEE_WORK, Some(thread)) => open_grading(thread, cx),
             (GRANT | DENY, Some(thread)) => {
-                if let Some(regrade) = open_regrade(thread) {
-                    cx.push(decision_form(thread, regrade, *action == GRANT));
-                }
+                let mut page = page(thread, rows);
+                page.decide(*action == GRANT);
+                cx.push(page);
             }
             (REASSIGN, Some(thread)) => cx.push(reassign_form(thread)),
             (MINE_ONLY, _) => {
@@ -119,7 +103,7 @@ impl Listing<Instructor> for Regrades {
         let mine = regrades().filter(|it| it.mine).count();
         let theme = canvas.ctx.theme;
         let sums = [
-            Span::styled(format!("{open} open"), if open > 0 { theme.warn } else { theme.good }),
+            Span::styled(format!("{open} pending"), if open > 0 { theme.warn } else { theme.good }),
             Span::styled(format!("{mine} for you"), if mine > 0 { theme.accent } else { theme.dim }),
         ];
         let below = canvas.header(area, canvas.ctx.facts(sums, area.width));
@@ -127,73 +111,10 @@ impl Listing<Instructor> for Regrades {
     }
 }
 
-/// Returns the thread's regrade request if it is still undecided.
-fn open_regrade(thread: &v1::Thread) -> Option<&v1::Regrade> {
-    thread.regrade.as_ref().filter(|regrade| regrade.state() == v1::RegradeState::Active)
-}
-
-/// Builds the form for granting or denying a regrade request. Either decision requires a message to the student.
-fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {
-    let who = labels::name(thread.author.as_ref());
-    let mut fields = Vec::new();
-    if grant {
-        let before = regrade.entered_score.or(regrade.score_before).map(points).unwrap_or_default();
-        let basis = match regrade.entered_score {
-            Some(_) if regrade.points_deducted == 0 => String::new(),
-            Some(_) => format!(", before {} off for lateness", points(regrade.points_deducted)),
-            None => ", after any late deduction".into(),
-        };
-        let hint = format!("currently {before} of {}{basis}", points(regrade.points_possible));
-        fields.push(Field::points("score", "New score").required().hint(hint));
-    }
-    fields.push(Field::body("body", "Reply").required().hint("for the student (Markdown)").rows(6));
-    let (course, number, current) = (thread.course_slug.clone(), thread.number, regrade.clone());
-    // Servers before 0.3 take only the score after the deduction.
-    let is_before_deduction = regrade.entered_score.is_some();
-    let hw = AssignmentRef::new(&course, &thread.assignment_slug);
-    let user = thread.author.as_ref().map(|author| author.username.clone());
-    let verb = if grant { "Grant" } else { "Deny" };
-    FormScreen::new(format!("{verb}: {} of {who}", thread.assignment_slug), "this", Form::new(fields), move |form| {
-        let score = if grant {
-            Some(parse_points(&form.text("score")).map_err(|message| FieldError { field: "score", message })?)
-        } else {
-            None
-        };
-        let decision = Decision {
-            grant,
-            body: form.text("body"),
-            entered_score: score.filter(|_| is_before_deduction),
-            score: score.filter(|_| !is_before_deduction),
-        };
-        let change = Decide { course: course.clone(), number, current: current.clone(), decision };
-        Ok(Job::change(WithNote { change, hw: hw.clone(), user: user.clone() }, |(thread, note), cx| {
-            let regrade = thread.regrade.unwrap_or_default();
-            cx.toast(
-                Tone::Good,
-                score_notes::append(format!("{}: {}.", text::clean(&thread.title), regrade_state(&regrade)), note),
-            );
-        }))
-    })
-    .on_conflict(RegradeRequests { course: thread.course_slug.clone() }, move |latest, _, _| {
-        let thread = latest.iter().find(|it| it.number == number)?;
-        Some(decision_form(thread, open_regrade(thread)?, grant))
-    })
-    .note(match team(regrade) {
-        team if grant && !team.is_empty() => format!("A decision is final. The new score is also that of {team}."),
-        _ => "A decision is final. The student sees it with the score before and after.".into(),
-    })
-}
-
-/// Builds the form for reassigning a regrade request to another staff member.
-fn reassign_form(thread: &v1::Thread) -> FormScreen {
-    let field = Field::text("user", "To").hint("a username of the staff; empty: the course's instructors");
-    let (course, number) = (thread.course_slug.clone(), thread.number);
-    FormScreen::new(format!("Reassign: {}", thread.title), "this", Form::new([field]), move |form| {
-        Ok(Job::change(reassign(&course, number, form.text("user")), |done, cx| {
-            let regrade = done.thread.and_then(|thread| thread.regrade).unwrap_or_default();
-            cx.toast(Tone::Good, format!("Reassigned to {}.", reviewer(&regrade)));
-        }))
-    })
+/// Returns the page of the selected request. From there, the user can go on to the open requests below it.
+fn page(selected: &v1::Thread, rows: &Rows<Regrades>) -> RegradePage {
+    let below = rows.table().shown().skip(rows.table().position() + 1);
+    RegradePage::new(selected.clone(), below.filter(|thread| open_regrade(thread).is_some()).cloned().collect())
 }
 
 /// Returns the requester's name, followed by the number of teammates who share the grade, such as `Ada +2`.

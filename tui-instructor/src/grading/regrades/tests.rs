@@ -1,3 +1,4 @@
+use lectern_features::messages::threads::{Conversation, ThreadMessages};
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 
@@ -30,4 +31,37 @@ fn comment_on_regrade_is_kept_after_a_grade_conflict() {
     keys(&mut program, &mut fake, "ctrl-s");
     let Decide { decision, current, .. } = program.last::<WithNote<Decide>>().change;
     assert_eq!((&*decision.body, decision.score, current.grade_revision), ("You are right.", Some(8 * POINT), 5));
+}
+
+fn conversation() -> Conversation {
+    let reason = v1::ThreadMessage { number: 1, body: "Zero is allowed.".into(), ..Default::default() };
+    Conversation { thread: regrades().remove(0), messages: vec![reason] }
+}
+
+#[test]
+fn request_is_decided_beside_reason_and_work() {
+    // A request can be opened from its own list, or as a thread.
+    for list in ["R", "enter 4"] {
+        let (mut program, mut fake) = start_and_press(list);
+        program.keys("enter");
+        program.serve_with(&mut fake, |call| call.query(|_: &ThreadMessages| conversation()));
+        program.assert_shows("y grant");
+
+        program.keys("y 8 tab O K");
+        for text in ["Zero is allowed.", ", began", "New score"] {
+            program.assert_shows(text);
+        }
+        keys(&mut program, &mut fake, "ctrl-s");
+        let Decide { number, decision, .. } = program.last::<WithNote<Decide>>().change;
+        assert_eq!((number, decision.grant, decision.score), (14, true, Some(8 * POINT)));
+        program.assert_hides("Zero is allowed.");
+    }
+}
+
+#[test]
+fn reading_requests_changes_no_grade() {
+    let (mut program, mut fake) = start_and_press("R enter 5 x esc n");
+    program.assert_shows("About: Proof");
+    keys(&mut program, &mut fake, "5 esc");
+    assert!(fake.grades.is_empty() && program.sent::<WithNote<Decide>>().is_empty());
 }

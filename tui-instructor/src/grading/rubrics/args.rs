@@ -31,7 +31,7 @@ pub enum RubricCommand {
         assignment: AssignmentRef,
         /// A TOML file; `-` for standard input.
         file: PathBuf,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -42,7 +42,7 @@ pub enum RubricCommand {
     Edit {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -56,7 +56,7 @@ pub enum RubricCommand {
     Remove {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.

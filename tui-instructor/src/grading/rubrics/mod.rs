@@ -64,7 +64,7 @@ pub fn describe_change(set: &v1::SetRubricResponse) -> String {
         (0, false) => String::new(),
         (changed, more) => {
             let changed = text::count(changed, "grade has", "grades have");
-            let more = if more { "; the others follow, and the audit trail will list them" } else { "" };
+            let more = if more { "; the others follow, and the audit log will list them" } else { "" };
             format!(" {changed} a new score{more}.")
         }
     };

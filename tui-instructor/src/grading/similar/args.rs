@@ -8,6 +8,8 @@ use lectern_session::args::AssignmentRef;
 /// The `similar` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum SimilarCommand {
+    /// Check for plagiarism: list identical files, and run JPlag if it is installed.
+    Check(CheckSimilarArgs),
     /// Export the work to a folder for JPlag, and print the command to run. Export again to add newer work.
     Export(ExportSimilarArgs),
     /// List the pairs in a JPlag result, or show one pair's similar passages side by side.
@@ -37,6 +39,25 @@ pub enum SimilarCommand {
         #[arg(long)]
         note: String,
     },
+}
+
+/// The arguments of `similar check`.
+#[derive(Args, Debug)]
+pub struct CheckSimilarArgs {
+    /// The assignment, such as `cs101/hw3`.
+    pub assignment: AssignmentRef,
+    /// JPlag's jar file, 6.2 or newer; by default `LECTERN_JPLAG`, or `jplag` or `jplag.jar` on the `PATH`.
+    #[arg(long, value_name = "FILE")]
+    pub jplag: Option<PathBuf>,
+    /// The folder for JPlag's input and result; by default one like `similar-cs101-hw3`.
+    #[arg(long)]
+    pub dir: Option<PathBuf>,
+    /// Also compare with the work of an earlier term; may be given several times.
+    #[arg(long, value_name = "COURSE/ASSIGNMENT")]
+    pub with: Vec<AssignmentRef>,
+    /// List at most this many pairs.
+    #[arg(long, default_value_t = 20)]
+    pub limit: usize,
 }
 
 /// The arguments of `similar export`.

@@ -1,17 +1,18 @@
 //! Exports the submissions, runs the plagiarism detector JPlag on them, and reads its result. Used by the full-screen
 //! interface.
 
-use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::path::PathBuf;
 
 use lectern_proto::v1::EventKind;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query, Result, Session};
-use lectern_text as text;
+use lectern_session::{Query, Result, Session};
 
 use super::export::{self, RESULT};
+use super::identical::{self, IdenticalFile};
+use super::jplag::Jplag;
 use super::pairs;
 use super::report::Pair;
+use super::work::ComparedWork;
 use crate::ui::records::summaries;
 
 /// The maximum number of pairs of similar submissions to list.
@@ -26,7 +27,7 @@ pub struct CompareOptions {
     pub dir: PathBuf,
     /// Assignments from earlier terms, whose submissions are included in the comparison.
     pub with: Vec<AssignmentRef>,
-    /// The path of JPlag's jar file. If `None`, the user must run JPlag by hand.
+    /// The path of JPlag's jar file. If `None`, an installed JPlag is used, or the user must run it by hand.
     pub jar: Option<PathBuf>,
     /// Whether to export the submissions and compare them. If false, only reads an existing result from `dir`.
     pub export: bool,
@@ -46,6 +47,10 @@ pub struct Comparison {
     pub command: Option<String>,
     /// The pairs of similar submissions, most similar first. `None` if JPlag hasn't produced a result yet.
     pub pairs: Option<Vec<ListedPair>>,
+    /// The files that several submissions have. Empty if nothing was exported.
+    pub identical: Vec<IdenticalFile>,
+    /// What went wrong with JPlag.
+    pub warning: Option<String>,
 }
 
 /// Two submissions that JPlag found to be similar.
@@ -72,16 +77,19 @@ impl Query for CompareOptions {
 async fn compare(options: &CompareOptions, session: &Session) -> Result<Comparison> {
     let mut comparison = Comparison::default();
     if options.export {
-        if let Some(jar) = &options.jar {
-            // Check that the jar file exists before exporting, because exporting moves JPlag's previous result away.
-            std::fs::metadata(jar).map_err(|error| Error::io(jar, error))?;
-        }
-        let exported = export::export(&options.assignment, &options.dir, &options.with, session).await?;
-        if exported.submissions == 0 || (exported.submissions == 1 && options.with.is_empty()) {
-            return Err(Error::usage("a comparison needs at least two submissions"));
-        }
-        if let Some(jar) = &options.jar {
-            run_jplag(jar, &exported.arguments, &options.result()).await?;
+        // Look for JPlag before exporting, because exporting moves its previous result away.
+        let jplag = Jplag::find(options.jar.as_deref())?;
+        let work = Box::pin(ComparedWork::fetch(&options.assignment, &options.with, session)).await?;
+        work.require_two()?;
+        comparison.identical = identical::find(&work.submissions);
+
+        let exported = Box::pin(export::export(&work, &options.dir, session)).await?;
+        if let Some(jplag) = jplag {
+            comparison.warning = match jplag.run(&exported.arguments, &options.result()).await {
+                // The identical files are still worth showing.
+                Err(error) if !comparison.identical.is_empty() => Some(error.to_string()),
+                outcome => outcome?,
+            };
         }
         comparison.command = Some(export::shell_command(&exported.arguments));
     }
@@ -101,29 +109,6 @@ fn matching_pairs(pairs: impl Iterator<Item = Pair>) -> impl Iterator<Item = (u3
     (1..).zip(pairs).filter(|(_, pair)| pair.highest > 0.0).take(MAX_PAIRS)
 }
 
-/// Runs JPlag and waits for it. Dropping the future stops JPlag.
-async fn run_jplag(jar: &Path, arguments: &[String], result: &Path) -> Result<()> {
-    let mut command = tokio::process::Command::new("java");
-    command.arg("-jar").arg(jar).args(arguments).stdin(Stdio::null()).kill_on_drop(true);
-    let output = command.output().await;
-    let output = output.map_err(|error| Error::environment(format!("JPlag needs Java, but `java` failed: {error}")))?;
-    if output.status.success() && result.exists() {
-        return Ok(());
-    }
-    let printed = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    Err(Error::environment(format!("JPlag failed: {}", failure_reason(&printed))))
-}
-
-/// Picks the line of JPlag's output that explains a failure.
-fn failure_reason(printed: &str) -> String {
-    if printed.contains("UnsupportedClassVersionError") {
-        return "it needs a newer version of Java".into();
-    }
-    let mut lines = printed.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with("at "));
-    let error = lines.clone().rfind(|line| line.contains("ERROR"));
-    text::clean(error.or_else(|| lines.next_back()).unwrap_or("it wrote no result"))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -137,15 +122,5 @@ mod tests {
         });
         let numbers: Vec<u32> = matching_pairs(pairs.into_iter()).map(|(number, _)| number).collect();
         assert_eq!(numbers, [1, 3]);
-    }
-
-    #[test]
-    fn failure_reason_is_extracted_from_jplag_output() {
-        assert_eq!(
-            failure_reason("[ERROR] Not enough submissions\n\tat de.jplag\ndone\n"),
-            "[ERROR] Not enough submissions"
-        );
-        assert_eq!(failure_reason("Error: Invalid or corrupt jarfile x\n"), "Error: Invalid or corrupt jarfile x");
-        assert!(failure_reason("java.lang.UnsupportedClassVersionError: x").contains("newer version of Java"));
     }
 }

@@ -1,18 +1,19 @@
 //! Downloads all submissions into the folder layout that JPlag expects.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use lectern_features::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
-use lectern_features::coursework::{assignment, starter};
+use lectern_features::coursework::{starter, transfer};
 use lectern_files::safe_filename;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, ForceArg};
+use lectern_session::args::ForceArg;
 use lectern_session::{Error, Result, Session};
 
+use super::jplag::BASE_CODE;
 use super::layout::{self, EARLIER, STARTER, SUBMISSIONS};
-use crate::grading::offline;
-use crate::ui::records::summaries;
+use super::work::ComparedWork;
+use crate::autograding::bundles;
 
 /// JPlag's language names, each with its file extensions.
 const LANGUAGES: [(&str, &[&str]); 13] = [
@@ -43,8 +44,6 @@ const PREVIOUS_RESULT: &str = "similar-previous.jplag";
 
 /// The outcome of an export.
 pub struct Exported {
-    /// The number of submissions, not counting earlier terms.
-    pub submissions: usize,
     /// The language that JPlag should parse.
     pub language: &'static str,
     /// What happened to each file.
@@ -54,58 +53,60 @@ pub struct Exported {
 }
 
 /// Saves the work in the folder, and sets an earlier result aside.
-pub async fn export(
-    assignment: &AssignmentRef,
-    dir: &Path,
-    with: &[AssignmentRef],
-    session: &Session,
-) -> Result<Exported> {
-    if with.contains(assignment) {
-        return Err(Error::usage(format!("{assignment} is compared anyway; name another one with --with")));
-    }
-    let found = assignment::get(assignment, session).await?;
-    let mut wanted = files_to_export(assignment, SUBMISSIONS, false, session).await?;
-    let language = most_common_language(wanted.iter().map(|file| &*file.path));
-    let mut earlier = Vec::new();
-    for other in with {
-        let folder = format!("{EARLIER}/{}", layout::earlier_folder(other));
-        let files = files_to_export(other, &folder, found.names_hidden, session).await?;
+pub async fn export(work: &ComparedWork, dir: &Path, session: &Session) -> Result<Exported> {
+    let mut wanted: Vec<MirrorFile> = Vec::new();
+    let mut earlier: Vec<String> = Vec::new();
+    for (author, submission) in &work.submissions {
+        let term = author.earlier.as_ref().map(|other| format!("{EARLIER}/{}", layout::earlier_folder(other)));
+        let files =
+            submission_files(submission, &format!("{}/{}", term.as_deref().unwrap_or(SUBMISSIONS), author.folder));
         if !files.is_empty() {
-            earlier.push(folder);
+            earlier.extend(term);
         }
         wanted.extend(files);
     }
-    let submissions = count_submissions(&wanted);
-    let mut folder = MirrorDir::open(dir, &format!("work to compare of {assignment}"))?;
+    earlier.dedup();
+    let language = most_common_language(wanted.iter().map(|file| &*file.path).filter(|it| it.starts_with(SUBMISSIONS)));
+
+    let handouts = other_handouts(work, language, session).await?;
+    let mut base_code: Vec<PathBuf> = handouts.iter().map(|file| dir.join(&file.path)).collect();
+    wanted.extend(handouts);
+
+    let mut folder = MirrorDir::open(dir, &format!("work to compare of {}", work.hw))?;
     let files = folder.sync(wanted, ForceArg::default(), session).await?;
-    let has_starter = save_starter(assignment, &found, &dir.join(STARTER), language, session).await?;
+    base_code.extend(save_starter(work, &dir.join(STARTER), session).await?);
+    let has_starter = has_enough_code(&base_code, language);
+
     // Rename the old result, so that it isn't mistaken for a new one if JPlag fails or is never run.
     let result = dir.join(RESULT);
     if result.exists() {
         std::fs::rename(&result, dir.join(PREVIOUS_RESULT)).map_err(|error| Error::io(&result, error))?;
     }
-    Ok(Exported { submissions, language, files, arguments: jplag_arguments(dir, language, has_starter, &earlier) })
+    Ok(Exported { language, files, arguments: jplag_arguments(dir, language, has_starter, &earlier) })
 }
 
-fn count_submissions(files: &[MirrorFile]) -> usize {
-    let folders = files.iter().filter_map(|file| file.path.strip_prefix(SUBMISSIONS)?.split('/').nth(1));
-    folders.collect::<std::collections::BTreeSet<_>>().len()
-}
+/// Lists the public tests and materials that are base code beside the starter files, for students who edited a copy.
+async fn other_handouts(work: &ComparedWork, language: &str, session: &Session) -> Result<Vec<MirrorFile>> {
+    let file = |folder: &str, name: &str, content| MirrorFile {
+        path: format!("{STARTER}/{folder}/{}", safe_filename::path(name)),
+        content,
+    };
+    let mut files = Vec::new();
+    for stored in &work.templates {
+        files.push(file("course-materials", &stored.name, Content::Stored(stored.clone())));
+    }
 
-/// Lists the files to export for an assignment, with one folder per submission under `root`.
-async fn files_to_export(
-    assignment: &AssignmentRef,
-    root: &str,
-    without_names: bool,
-    session: &Session,
-) -> Result<Vec<MirrorFile>> {
-    let rows = summaries(assignment, false, session).await?;
-    let (folders, rows): (Vec<String>, Vec<v1::SubmissionSummary>) =
-        layout::folders(&rows, without_names).into_iter().map(|(folder, row)| (folder, row.clone())).unzip();
-    let works = offline::fetch_submissions(assignment, &rows, session).await?;
-    let files =
-        folders.iter().zip(&works).flat_map(|(folder, work)| submission_files(work, &format!("{root}/{folder}")));
-    Ok(files.collect())
+    if let Some(zip) = &work.public_tests {
+        let bytes = transfer::download_bytes(zip, session).await?;
+        let unpacked = bundles::unpack(&bytes, |test, content| {
+            files.push(file("public-tests", &test.name, Content::Bytes(content.to_vec())));
+            Ok(())
+        });
+        unpacked.map_err(|error| Error::io(&zip.name, error))?;
+    }
+
+    files.retain(|file| language_of(&file.path) == Some(language));
+    Ok(files)
 }
 
 /// Lists the files to export for one submission, under `folder`. A text answer becomes a file too.
@@ -122,26 +123,21 @@ fn submission_files(work: &v1::Submission, folder: &str) -> Vec<MirrorFile> {
     files
 }
 
-/// Saves the assignment's starter files. Returns true if they contain enough code in `language` to pass to JPlag.
-async fn save_starter(
-    assignment: &AssignmentRef,
-    found: &v1::Assignment,
-    folder: &Path,
-    language: &str,
-    session: &Session,
-) -> Result<bool> {
-    if found.attachments.is_empty() {
-        return Ok(false);
+/// Saves the assignment's starter files, and returns their paths.
+async fn save_starter(work: &ComparedWork, folder: &Path, session: &Session) -> Result<Vec<PathBuf>> {
+    if work.assignment.attachments.is_empty() {
+        return Ok(Vec::new());
     }
-    let saved = starter::begin(folder, assignment, found, ForceArg { force: true }, session).await?;
+    let saved = starter::begin(folder, &work.hw, &work.assignment, ForceArg { force: true }, session).await?;
     let attachments = saved.downloads.into_iter().map(|wanted| wanted.path);
-    let paths = attachments.chain(saved.unpacked.iter().map(|file| folder.join(&file.name)));
-    let mut lines = 0;
-    for path in paths.filter(|path| language_of(&path.to_string_lossy()) == Some(language)) {
-        let bytes = std::fs::read(&path).map_err(|error| Error::io(&path, error))?;
-        lines += lines_of_code(&String::from_utf8_lossy(&bytes));
-    }
-    Ok(lines >= MIN_STARTER_LINES)
+    Ok(attachments.chain(saved.unpacked.iter().map(|file| folder.join(&file.name))).collect())
+}
+
+/// Returns true if the files have enough code in `language` to be JPlag's base code.
+fn has_enough_code(paths: &[PathBuf], language: &str) -> bool {
+    let code = paths.iter().filter(|path| language_of(&path.to_string_lossy()) == Some(language));
+    let contents = code.filter_map(|path| std::fs::read(path).ok());
+    contents.map(|bytes| lines_of_code(&String::from_utf8_lossy(&bytes))).sum::<usize>() >= MIN_STARTER_LINES
 }
 
 /// Counts the lines that are neither empty nor a comment.
@@ -170,8 +166,10 @@ fn jplag_arguments(dir: &Path, language: &str, has_starter: bool, earlier: &[Str
     let path = |name: &str| dir.join(name).display().to_string();
     // Without `--overwrite`, JPlag keeps an existing result and writes `similar(1).jplag`.
     let mut arguments = Vec::from(["--mode", "run", "--overwrite", "--language", language].map(str::to_owned));
+    // This joins the matches that inserted or reordered statements have split.
+    arguments.push("--match-merging".into());
     if has_starter {
-        arguments.extend(["--base-code".into(), path(STARTER)]);
+        arguments.extend([BASE_CODE.into(), path(STARTER)]);
     }
     for folder in earlier {
         arguments.extend(["--old".into(), path(folder)]);
@@ -204,7 +202,7 @@ mod tests {
     fn command_includes_only_exported_folders() {
         assert_eq!(
             shell_command(&jplag_arguments(Path::new("hw1"), "python3", true, &["earlier/cs101-f25_hw1".into()])),
-            "java -jar jplag.jar --mode run --overwrite --language python3 --base-code hw1/starter \
+            "java -jar jplag.jar --mode run --overwrite --language python3 --match-merging --base-code hw1/starter \
              --old hw1/earlier/cs101-f25_hw1 --result-file hw1/similar hw1/submissions"
         );
         assert_eq!(quoted(Path::new("it's here")), r"'it'\''s here'");

@@ -3,12 +3,11 @@
 use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
 /// Key bindings for the list of similar submissions.
-pub const SIMILAR_SCOPE: Scope = Scope { name: "similar", title: "Similar submissions", groups: &[&LIST] };
+pub const SIMILAR_SCOPE: Scope = Scope { name: "similar", title: "Plagiarism check", groups: &[&LIST] };
 
 /// Opens a case about two similar submissions. A case is a private thread for the staff.
 pub const OPEN_CASE: Action =
     Action::new("case", &["a"], "add case", "Create a private thread about this pair for the staff.").in_bar();
-const PASSAGES: Group = Group { name: "passages", title: "Similar passages", actions: &[OPEN_CASE] };
+const PASSAGES: Group = Group { name: "passages", title: "Matches", actions: &[OPEN_CASE] };
 /// Key bindings for the screen that shows the passages that two submissions have in common.
-pub const PASSAGES_SCOPE: Scope =
-    Scope { name: "passages", title: "Similar passages", groups: &[&PASSAGES, &READER_MOVES] };
+pub const PASSAGES_SCOPE: Scope = Scope { name: "passages", title: "Matches", groups: &[&PASSAGES, &READER_MOVES] };

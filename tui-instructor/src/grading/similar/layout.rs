@@ -19,6 +19,11 @@ pub const STARTER: &str = "starter";
 /// The folder for submissions from earlier terms.
 pub const EARLIER: &str = "earlier";
 
+/// Returns the folder that the work is exported to, unless the user names one.
+pub fn default_dir(assignment: &AssignmentRef) -> String {
+    format!("similar-{}-{}", assignment.course, assignment.assignment)
+}
+
 /// Returns the folder name for an earlier term's assignment. The `_` separator is unambiguous because slugs can't
 /// contain it.
 pub fn earlier_folder(assignment: &AssignmentRef) -> String {

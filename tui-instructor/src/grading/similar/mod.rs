@@ -8,6 +8,8 @@ pub mod args;
 pub mod command;
 mod compare;
 mod export;
+mod identical;
+mod jplag;
 pub mod keys;
 mod layout;
 mod pairs;
@@ -15,6 +17,7 @@ mod report;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;
+mod work;
 
 pub use compare::{CompareOptions, Comparison, ListedPair};
 pub use pairs::{PairDetails, Passages, case_request, describe_range, percent};

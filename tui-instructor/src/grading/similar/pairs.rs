@@ -136,5 +136,5 @@ pub fn describe_range(range: &LineRange) -> String {
 
 /// Formats a share from 0 to 1.
 pub fn percent(share: f64) -> String {
-    format!("{:.0} %", share * 100.0)
+    format!("{:.0}%", share * 100.0)
 }

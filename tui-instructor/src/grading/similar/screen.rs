@@ -20,6 +20,7 @@ use ratatui::text::{Line, Span};
 
 use super::Passages;
 use super::keys::{OPEN_CASE, PASSAGES_SCOPE, SIMILAR_SCOPE};
+use super::layout::default_dir;
 use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
@@ -31,15 +32,17 @@ use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
 
 const STEPS: [Choice<bool>; 2] = [("new", "compare the current work", true), ("last", "show the last result", false)];
+/// How many identical files are named above the pairs.
+const MAX_IDENTICAL: usize = 5;
 /// The width of a line number and the space after it.
 const NUMBER_WIDTH: usize = 5;
 
 /// Builds the form that starts a comparison.
 pub fn form(hw: &AssignmentRef) -> FormScreen {
     let form = Form::new([
-        Field::paths("jar", "JPlag").hint("its jar file, 6.2 or newer; empty: you run it yourself"),
+        Field::paths("jar", "JPlag").hint("its jar file, 6.2 or newer; empty: the installed one"),
         Field::text("with", "Earlier terms").hint(format!("such as {}-f25/{}", hw.course, hw.assignment)),
-        Field::paths("dir", "Folder").required().value(&format!("similar-{}-{}", hw.course, hw.assignment)),
+        Field::paths("dir", "Folder").required().value(&default_dir(hw)),
         choice("step", "Do", &STEPS, true),
     ]);
     let assignment = hw.clone();
@@ -67,6 +70,8 @@ pub struct SimilarScreen {
     options: CompareOptions,
     /// The command line that the user can run to compare the exported submissions with JPlag.
     command: Option<String>,
+    /// The lines about identical files, and any warning.
+    findings: Vec<String>,
     is_comparing: bool,
     /// Not among the screen's `queries`, because an automatic reload would export again and move the result away.
     list: LiveTable<CompareOptions, ListedPair>,
@@ -88,7 +93,7 @@ impl SimilarScreen {
         let list = LiveTable::with_rows(options.clone(), table, "the comparison", |it: &Comparison| {
             it.pairs.clone().unwrap_or_default()
         });
-        Self { options, command: None, is_comparing: false, list }
+        Self { options, command: None, findings: Vec::new(), is_comparing: false, list }
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
@@ -96,6 +101,17 @@ impl SimilarScreen {
         self.list.live().set(self.options.clone());
         self.list.poll(cx);
     }
+}
+
+fn findings(comparison: &Comparison, hw: &AssignmentRef) -> Vec<String> {
+    let mut lines = Vec::from_iter(comparison.warning.clone());
+    for file in comparison.identical.iter().take(MAX_IDENTICAL) {
+        lines.push(text::clean(&format!("Identical {}: {}", file.name_list(), file.author_list())));
+    }
+    if comparison.identical.len() > MAX_IDENTICAL {
+        lines.push(format!("To list all {} identical files: similar check {hw}", comparison.identical.len()));
+    }
+    lines
 }
 
 impl Screen<Instructor> for SimilarScreen {
@@ -149,15 +165,20 @@ impl Screen<Instructor> for SimilarScreen {
         self.is_comparing &= !self.list.poll(cx);
         if let Some(comparison) = self.list.live().arrived() {
             // Export the submissions only once. Later refreshes just reread the comparison's result.
-            self.options.export = false;
+            if std::mem::take(&mut self.options.export) {
+                self.findings = findings(comparison, &self.options.assignment);
+            }
             self.command = comparison.command.clone().or_else(|| self.command.take());
         }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, &format!("Similar submissions of {}", self.options.assignment.assignment), true);
+        let inner = canvas.pane(area, &format!("Plagiarism check of {}", self.options.assignment.assignment), true);
         let (theme, dir) = (canvas.ctx.theme, text::clean(&self.options.dir.display().to_string()));
         let paragraph = |words: &str, style: Style| text::wrapped(words, inner.width, style);
+        let findings = self.findings.iter().flat_map(|it| paragraph(it, theme.warn).take(2));
+        let inner = if self.findings.is_empty() { inner } else { canvas.header(inner, findings) };
+
         let lines: Vec<Line<'static>> = match (self.list.value().map(|it| it.pairs.is_some()), &self.command) {
             (None, _) if self.is_comparing && self.options.export => {
                 paragraph("Saving and comparing the work. This can take minutes.", theme.info).collect()
@@ -286,7 +307,7 @@ impl Screen<Instructor> for PassagesScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let title = self.details.value().map_or_else(
-            || "Similar passages".to_owned(),
+            || "Matches".to_owned(),
             |it| {
                 format!("{} similar, in {}", percent(it.pair.average), text::count(it.passages.len() as u64, "passage"))
             },

@@ -1,6 +1,8 @@
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 
+use super::identical::IdenticalFile;
+use super::layout::ComparedSubmission;
 use super::report::Pair;
 use super::{CompareOptions, Comparison, LineRange, ListedPair, PairDetails, Passage, Passages};
 use crate::tests::fake::{Call, Fake};
@@ -31,13 +33,13 @@ fn pair() -> PairDetails {
 fn comparison() -> Comparison {
     let PairDetails { pair, people, .. } = pair();
     let pairs = Some(vec![ListedPair { number: 1, labels: people, pair }]);
-    Comparison { command: Some("java -jar jplag.jar".into()), pairs }
+    Comparison { command: Some("java -jar jplag.jar".into()), pairs, ..Comparison::default() }
 }
 
 #[test]
 fn similar_passages_are_shown_side_by_side() {
     let (mut program, mut fake) = start_and_press("enter enter % ctrl-s");
-    program.assert_shows("75 %");
+    program.assert_shows("75%");
     keys(&mut program, &mut fake, "enter");
     let screen = program.screen();
     assert!(screen.lines().any(|line| line.contains("9 def f(x):") && line.contains("2 def g(y):")), "{screen}");
@@ -61,4 +63,15 @@ fn refreshing_similarity_screen_does_not_export_again() {
     program.keys("ctrl-r");
     let exports: Vec<bool> = program.sent::<CompareOptions>().iter().map(|options| options.export).collect();
     assert_eq!(exports, [true, false]);
+}
+
+#[test]
+fn identical_files_are_shown_without_jplag() {
+    let (mut program, _) = start_and_press("enter enter %");
+    program.keys("ctrl-s");
+
+    let authors = ["ada", "bob"].map(ComparedSubmission::parse).into();
+    let identical = vec![IdenticalFile { names: ["main.py".to_owned()].into(), size: 40, authors }];
+    program.answer_query::<CompareOptions>(Ok(Comparison { pairs: None, identical, ..comparison() }));
+    program.assert_shows("Identical main.py: ada, bob");
 }

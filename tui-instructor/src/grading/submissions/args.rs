@@ -50,9 +50,9 @@ pub enum SubmissionCommand {
         #[command(flatten)]
         section: SectionArg,
     },
-    /// Submit work for a student, such as work that they mailed.
+    /// Submit work for a student, such as work that they emailed.
     ///
-    /// The closing date and the attempt limit don't apply. The receipt and the audit trail name you.
+    /// The closing date and the attempt limit don't apply. The receipt and the audit log name you.
     #[command(name = "create", alias = "add")]
     Add(StaffSubmissionArgs),
     /// Show one attempt.
@@ -67,7 +67,7 @@ pub enum SubmissionCommand {
     },
     /// Choose which attempt counts for a student and their team.
     ///
-    /// Students can't choose once the assignment closes or the grade is posted. A grade from automatic tests switches
+    /// Students can't choose once the assignment closes or the grade is posted. A grade from the autograder switches
     /// to the chosen attempt. If another attempt was graded by hand, that grade stays and the work returns to the
     /// grading queue.
     Choose {

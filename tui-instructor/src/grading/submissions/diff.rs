@@ -158,7 +158,7 @@ async fn compare(
     let [old, new] = texts;
     diff.hunks = hunks_in_background(old, new).await?;
     if diff.hunks.is_empty() && sizes != [0, 0] {
-        diff.notes.push("only the line ends or the encoding differ");
+        diff.notes.push("only the line endings or the encoding differ");
     }
     Ok(Some(diff))
 }

@@ -58,6 +58,6 @@ pub fn form(
         Ok(Job::change(SubmitForStudent { request, paths }, |done, cx| cx.toast(Tone::Good, describe_submitted(&done))))
     })
     .zone(zone)
-    .note("The closing date and the attempt limit don't apply. The receipt and the audit trail name you.");
+    .note("The closing date and the attempt limit don't apply. The receipt and the audit log name you.");
     if has_files { screen.file_fields(&["files"]) } else { screen }
 }

@@ -26,7 +26,7 @@ pub enum AnnouncementCommand {
         #[arg(long = "section", value_name = "NAME")]
         sections: Vec<String>,
     },
-    /// Change an announcement.
+    /// Edit an announcement.
     ///
     /// People who have already read it are not notified again.
     #[command(name = "edit", alias = "update")]

@@ -39,7 +39,7 @@ pub async fn run(command: AnnouncementCommand, session: &Session) -> Result<()> 
             let request =
                 v1::DeleteAnnouncementRequest { course: course.to_string(), announcement_id: announcement.clone() };
             session.call(request).await?;
-            session.show(json!({ "removed": announcement }), || "Announcement removed.".into())
+            session.show(json!({ "removed": announcement }), || "Announcement deleted.".into())
         }
     }
 }

@@ -35,7 +35,7 @@ pub enum ThreadCommand {
         /// Show a hidden message again.
         #[arg(long)]
         withdraw: bool,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -45,7 +45,7 @@ pub enum ThreadCommand {
     MakePrivate {
         /// The thread, such as `cs101/12`.
         thread: NumberedArg,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -9,7 +9,7 @@ use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
 use super::args::TutorCommand;
-use super::{Difficulties, NOBODY_STUCK, Persona, Preview, Row};
+use super::{Difficulties, NOBODY_STUCK, Persona, Preview, Row, preview_text};
 
 pub async fn run(command: TutorCommand, session: &Session) -> Result<()> {
     match command {
@@ -25,6 +25,7 @@ pub async fn run(command: TutorCommand, session: &Session) -> Result<()> {
             let question = input::text_or_stdin(&question)?;
             let mut values = Vec::new();
             let mut texts = Vec::new();
+            let mut previous = None;
             for persona in persona.map_or(Persona::ALL.to_vec(), |only| vec![only]) {
                 let preview = Preview {
                     course: scope.course.clone(),
@@ -38,7 +39,8 @@ pub async fn run(command: TutorCommand, session: &Session) -> Result<()> {
                 values.push(json!({"student": persona.name(), "body": message.body, "answer": answer}));
                 let heading =
                     [vec![format!("To a {} student", persona.name())], answer_labels(&message)].concat().join(" · ");
-                texts.push(format!("{heading}\n\n{}", text::clean_body(&message.body)));
+                texts.push(format!("{heading}\n\n{}", text::clean_body(preview_text(&message, previous.as_ref()))));
+                previous = Some(message);
             }
             session.show(json::list("previews", values), || texts.join("\n\n"))
         }

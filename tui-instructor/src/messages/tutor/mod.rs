@@ -110,6 +110,12 @@ impl Persona {
     }
 }
 
+/// Returns the text to show for an answer that follows `previous`. Without a language model, both students often get
+/// the same passage.
+fn preview_text<'a>(answer: &'a v1::ThreadMessage, previous: Option<&v1::ThreadMessage>) -> &'a str {
+    if previous.is_some_and(|it| it.body == answer.body) { "The same answer." } else { &answer.body }
+}
+
 /// The tutor's answer to an imaginary student. Nothing is saved.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Preview {
@@ -137,7 +143,12 @@ impl Query for Preview {
             assignment: self.assignment.clone(),
             style: style.into(),
         };
-        let request = v1::AskRequest { course: self.course.clone(), preview: Some(preview), ..Default::default() };
+        let request = v1::AskRequest {
+            course: self.course.clone(),
+            preview: Some(preview),
+            time_zone: lectern_text::zone::name(),
+            ..Default::default()
+        };
 
         let mut events = session.client().ask_tutor(request).await?;
         while let Some(event) = events.next().await? {

@@ -15,7 +15,7 @@ use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::{Persona, Preview};
+use super::{Persona, Preview, preview_text};
 use crate::app::model::Model;
 use crate::app::{Cx, Instructor};
 use crate::ui::form::FormScreen;
@@ -25,7 +25,7 @@ use crate::ui::keys::DETAIL_SCOPE;
 pub fn form(course: &str, assignment: &str, question: &str) -> FormScreen {
     let form = Form::new([
         Field::text("question", "Question").value(question).required().hint("as a student would ask it"),
-        Field::text("assignment", "Assignment").value(assignment).hint("its short name; empty: the whole course"),
+        Field::text("assignment", "Assignment").value(assignment).hint("optional, such as hw1"),
     ]);
     let course = course.to_owned();
     FormScreen::opening("Preview the tutor".into(), "the question", form, move |form| {
@@ -89,6 +89,7 @@ impl Screen<Instructor> for PreviewScreen {
         let ctx = canvas.ctx;
         let area = canvas.pane(area, &text::clean(&self.query.question), true);
         let mut lines = Vec::new();
+        let mut previous = None;
         for (at, persona) in Persona::ALL.iter().enumerate() {
             let answer = self.answers.get(at);
             let heading = Line::styled(format!("To a {} student", persona.name()), ctx.theme.accent);
@@ -97,7 +98,10 @@ impl Screen<Instructor> for PreviewScreen {
             lines.extend(ctx.facts(std::iter::once(heading).chain(labels), area.width));
 
             match answer {
-                Some(Ok(message)) => lines.extend(markdown::message(&message.body, area.width, ctx)),
+                Some(Ok(message)) => {
+                    lines.extend(markdown::message(preview_text(message, previous), area.width, ctx));
+                    previous = Some(message);
+                }
                 Some(Err(failure)) => {
                     lines.extend(text::wrapped(&text::clean(&failure.sentence()), area.width, ctx.theme.bad));
                 }

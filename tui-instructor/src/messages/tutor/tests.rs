@@ -41,8 +41,20 @@ fn unanswered_question_can_be_previewed() {
         program.assert_shows(text);
     }
 
-    keys(&mut program, &mut fake, "G v ctrl-s");
+    keys(&mut program, &mut fake, "G v");
+    program.assert_shows("ctrl-s run");
+
+    keys(&mut program, &mut fake, "ctrl-s");
     assert_eq!(program.sent::<Preview>()[0].question, "What is a tuple?");
     program.assert_shows("For the weak one.");
     program.assert_shows("For the strong one.");
+}
+
+#[test]
+fn preview_does_not_repeat_an_answer() {
+    let answer = |body: &str| v1::ThreadMessage { body: body.into(), ..Default::default() };
+    let first = answer("A tuple can't change.");
+
+    assert_eq!(super::preview_text(&first, Some(&first)), "The same answer.");
+    assert_eq!(super::preview_text(&answer("Can it change?"), Some(&first)), "Can it change?");
 }

@@ -106,7 +106,7 @@ impl Listing<Instructor> for List {
         let mut lines = Vec::new();
         if let Some(code) = &*self.new_code.borrow() {
             lines.push(Line::styled(code.text.clone(), theme.accent));
-            let hint = "Share this code. Students join with J on their first screen, or with: lectern-student course join CODE. It is not shown again.";
+            let hint = "Share this code. Students join with J on their home screen, or with: lectern-student course join CODE. It is not shown again.";
             lines.extend(text::wrapped(hint, area.width, theme.dim));
         }
         let below = canvas.header(area, lines);
@@ -117,7 +117,7 @@ impl Listing<Instructor> for List {
 fn form(course: &str, new_code: Rc<RefCell<Option<NewCode>>>) -> FormScreen {
     let form = Form::new([
         Field::text("section", "Section").hint("the section to join; empty: the default section"),
-        Field::date("until", "Expires").required().hint("such as +14d or Oct 1"),
+        Field::date("until", "Expires").value("+14d").required().hint("such as +14d or Oct 1"),
         Field::text("uses", "Maximum uses").value("0").hint("0: unlimited").check(check_number),
         Field::text("label", "Label").hint("such as: first lecture"),
     ]);

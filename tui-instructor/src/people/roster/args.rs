@@ -57,7 +57,7 @@ impl From<StateArg> for v1::EnrollmentState {
 pub enum RosterCommand {
     /// Import people from Canvas's SIS files, or from a registrar's class list.
     ///
-    /// Give SIS files separately or in one zip file. Rows with mistakes are listed, and the other rows are imported.
+    /// Give SIS files separately or in one zip file. Rows with errors are listed, and the other rows are imported.
     Import {
         /// The course, such as `cs101`.
         #[arg(required_unless_present = "all")]
@@ -80,7 +80,7 @@ pub enum RosterCommand {
         /// `courses.csv`, if the course ids in the files differ from Lectern's.
         #[arg(long)]
         courses: Option<PathBuf>,
-        /// Import nothing if a row has a mistake.
+        /// Import nothing if a row has an error.
         #[arg(long)]
         all_or_nothing: bool,
         /// Remove students from the course if they are not in the file.
@@ -127,12 +127,18 @@ pub enum RosterCommand {
         #[command(flatten)]
         force: ForceArg,
     },
-    /// Add somebody who has an account.
+    /// Add one person. With --name, also create their account.
     Add {
         /// The course, such as `cs101`.
         course: CourseArg,
-        /// Username or id.
+        /// Username or id. A new person's username can be their email address.
         user: String,
+        /// The full name of a person who has no account yet.
+        #[arg(long)]
+        name: Option<String>,
+        /// The new person's email address, if it isn't their username.
+        #[arg(long, requires = "name")]
+        email: Option<String>,
         /// The role.
         #[arg(long, default_value = "student")]
         role: Role,
@@ -154,7 +160,7 @@ pub enum RosterCommand {
         user: String,
         /// The new role.
         role: Role,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -166,7 +172,7 @@ pub enum RosterCommand {
         user: String,
         /// Section names; omit them to remove the limit.
         sections: Vec<String>,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -181,7 +187,7 @@ pub enum RosterCommand {
         /// The section; may be given several times.
         #[arg(required = true)]
         section: Vec<String>,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -203,7 +209,7 @@ pub enum RosterCommand {
         user: String,
         /// The extra time in percent of each time limit, such as 50; 0 for none.
         percent: u32,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -215,7 +221,7 @@ pub enum RosterCommand {
         user: String,
         /// The new state.
         state: StateArg,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -227,7 +233,7 @@ pub enum RosterCommand {
         course: CourseArg,
         /// Username or id.
         user: String,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -4,10 +4,11 @@ use lectern_features::courses::section::SectionArg;
 use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session, output};
+use lectern_session::{Change as _, Error, Result, Session, output};
 use lectern_text as text;
 
 use super::args::RosterCommand;
+use super::new_person::AddNewPerson;
 use super::registrar::{self, RosterImportOptions, RosterImportPlan};
 use super::{latecomers, own_sections, section_of, update};
 use crate::admin::codes;
@@ -47,7 +48,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
         RosterCommand::Codes { course, users, renew, output, force } => {
             codes::command::issue(codes::for_course(&course, users, renew), output.as_deref(), force, session).await
         }
-        RosterCommand::Add { course, user, role, section, only_section, invite } => {
+        RosterCommand::Add { course, user, name, email, role, section, only_section, invite } => {
             let mut sections = section.into_iter();
             let request = v1::EnrollRequest {
                 course: course.to_string(),
@@ -58,7 +59,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
                 only_sections: (!only_section.is_empty()).then_some(v1::SectionLimit { sections: only_section }),
                 invite,
             };
-            let enrollment = session.call(request).await?.enrollment.unwrap_or_default();
+            let enrollment = add(request, name, email, session).await?;
             show(&enrollment, session)?;
             if enrollment.r#type() == v1::EnrollmentType::Student {
                 let username = enrollment.person.unwrap_or_default().username;
@@ -111,6 +112,27 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
     }
 }
 
+/// Enrols an existing account, or a new one if there is a `name`.
+async fn add(
+    enroll: v1::EnrollRequest,
+    name: Option<String>,
+    email: Option<String>,
+    session: &Session,
+) -> Result<v1::Enrollment> {
+    let Some(name) = name else { return Ok(session.call(enroll).await?.enrollment.unwrap_or_default()) };
+    let email = email.unwrap_or_else(|| enroll.user.clone());
+    if !email.contains('@') {
+        return Err(Error::usage("a new person needs an email address, such as --email ada@example.org"));
+    }
+
+    let advice = format!("To create their one-time code, run: roster codes {} {}", enroll.course, enroll.user);
+    let enrollment = AddNewPerson { name, email, enroll }.apply(session).await?;
+    if !enrollment.activated {
+        output::note(&advice);
+    }
+    Ok(enrollment)
+}
+
 async fn send(request: v1::UpdateEnrollmentRequest, session: &Session) -> Result<()> {
     show(&session.call(request).await?.enrollment.unwrap_or_default(), session)
 }
@@ -145,7 +167,7 @@ async fn list(course: &CourseArg, kind: v1::EnrollmentType, section: &SectionArg
                     // The server sends `activated` and `created_at_ms` only to staff.
                     (false, _) if enrollment.created_at_ms != 0 => "never signed in".into(),
                     (_, 0) => String::new(),
-                    (_, percent) => format!("{percent} % extra time"),
+                    (_, percent) => format!("{percent}% extra time"),
                 },
             ]
         });
@@ -173,7 +195,7 @@ fn show(enrollment: &v1::Enrollment, session: &Session) -> Result<()> {
         };
         let extra_time = match enrollment.extra_time_percent {
             0 => String::new(),
-            percent => format!(", with {percent} % extra time in each quiz"),
+            percent => format!(", with {percent}% extra time in each quiz and exam"),
         };
         format!("{} is {role}{limit} ({state}){extra_time}.", text::clean(&person.name))
     })

@@ -5,13 +5,14 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::import::PreviewImport;
+use super::new_person::AddNewPerson;
 use super::registrar::RosterImportOptions;
 use super::{state_label, update};
 use crate::admin::codes;
-use crate::app::Job;
+use crate::app::{Cx, Job};
 use crate::rule_change::Reviewed;
 use crate::ui::fields::{Choice, choice, chosen, reason, split_commas};
-use crate::ui::form::FormScreen;
+use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 use crate::ui::labels;
 
@@ -48,34 +49,64 @@ pub(super) fn codes(course: &str, selected: Option<&v1::Enrollment>) -> FormScre
     .note("A new code replaces the earlier one.")
 }
 
+/// Builds the form that adds a new person by name and email, or an existing account by its username.
 pub(super) fn add(course: &str) -> FormScreen {
-    let form = Form::new([
-        Field::text("user", "Username")
-            .required()
-            .hint("an existing account; press i in the list to import new people"),
+    let main = vec![
+        Field::text("name", "Full name"),
+        Field::text("email", "Email"),
+        Field::text("user", "Username").hint("empty: the email address"),
         choice("role", "Role", &ROLES, v1::EnrollmentType::Student),
         Field::text("section", "Section").hint("empty: the default section"),
-        section_limit_field(""),
-        Field::toggle("invite", "Invite").hint("they are enrolled once they accept"),
-    ]);
+        section_limit_field("").shown_if(is_ta),
+    ];
+    let more = vec![Field::toggle("invite", "Invite").hint("they are enrolled once they accept")];
+
     let course = course.to_owned();
-    FormScreen::new("Add a person", "this", form, move |form| {
-        let request = v1::EnrollRequest {
-            course: course.clone(),
-            user: form.text("user"),
-            r#type: chosen(form, "role", &ROLES).into(),
-            section: form.text("section"),
-            more_sections: Vec::new(),
-            only_sections: Some(section_limit(form)).filter(|limit| !limit.sections.is_empty()),
-            invite: form.toggle("invite"),
-        };
-        Ok(Job::change(request, |enrolled, cx| {
-            let enrollment = enrolled.enrollment.unwrap_or_default();
-            let name = labels::name(enrollment.person.as_ref());
-            let verb = if enrollment.state() == v1::EnrollmentState::Invited { "is invited" } else { "is enrolled" };
-            cx.toast(Tone::Good, format!("{name} {verb} as {}.", labels::role(enrollment.r#type())));
-        }))
-    })
+    FormScreen::new("Add a person", "the new person", Form::folded(main, more), move |form| add_job(&course, form))
+        .note("For somebody who already has an account, fill in only the username.")
+}
+
+fn is_ta(form: &Form) -> bool {
+    chosen(form, "role", &ROLES) == v1::EnrollmentType::Ta
+}
+
+fn add_job(course: &str, form: &Form) -> Result<Job, FieldError> {
+    let name = form.text("name");
+    let email = form.text("email");
+    let username = form.text("user");
+    let enroll = v1::EnrollRequest {
+        course: course.to_owned(),
+        user: if username.is_empty() { email.clone() } else { username },
+        r#type: chosen(form, "role", &ROLES).into(),
+        section: form.text("section"),
+        more_sections: Vec::new(),
+        only_sections: Some(section_limit(form)).filter(|limit| is_ta(form) && !limit.sections.is_empty()),
+        invite: form.toggle("invite"),
+    };
+
+    if name.is_empty() && email.is_empty() && !enroll.user.is_empty() {
+        return Ok(Job::change(enroll, |enrolled, cx| report_added(&enrolled.enrollment.unwrap_or_default(), cx)));
+    }
+    if name.is_empty() {
+        return Err(FieldError { field: "name", message: "A new person needs a name.".into() });
+    }
+    if !email.contains('@') {
+        return Err(FieldError { field: "email", message: "Type an address, such as ada@example.org.".into() });
+    }
+
+    let code = codes::for_course(course, vec![enroll.user.clone()], false);
+    Ok(Job::change(AddNewPerson { name, email, enroll }, |enrollment, cx| {
+        report_added(&enrollment, cx);
+        if !enrollment.activated {
+            cx.start_for_model(codes::screen::issue(code).failing("Added, but without a one-time code"));
+        }
+    }))
+}
+
+fn report_added(enrollment: &v1::Enrollment, cx: &mut Cx<'_>) {
+    let name = labels::name(enrollment.person.as_ref());
+    let verb = if enrollment.state() == v1::EnrollmentState::Invited { "is invited" } else { "is enrolled" };
+    cx.toast(Tone::Good, format!("{name} {verb} as {}.", labels::role(enrollment.r#type())));
 }
 
 /// Builds the field for the sections that a teaching assistant is limited to.
@@ -123,6 +154,23 @@ pub(super) fn edit(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
         }))
     })
     .note("The change applies immediately.")
+}
+
+/// Builds the form that removes a person from the course.
+pub(super) fn remove(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
+    let name = labels::name(enrollment.person.as_ref());
+    let username = labels::username(enrollment.person.as_ref());
+    let title = format!("Remove {name} from {course}");
+    let note = format!("Their work and grades are kept. To bring them back, add {username} again.");
+
+    let course = course.to_owned();
+    FormScreen::new(title, "this change", Form::new([reason().required()]), move |form| {
+        let state = Some(v1::EnrollmentState::Deleted.into());
+        let request = v1::UpdateEnrollmentRequest { state, ..update(&course, &username, form.text("reason")) };
+        Ok(Job::save(Reviewed(request)).saying(format!("Removed {name} from {course}.")))
+    })
+    .verb("remove")
+    .note(note)
 }
 
 /// Builds the form for importing a roster. If `course` is empty, the import covers every course named in the files.

@@ -650,7 +650,7 @@ mod tests {
             member("ada", "S1", EnrollmentType::Student),
             member("bob", "", EnrollmentType::Student),
         ];
-        let mut rows = roster("Student ID,E-mail\ni1,ines@example.org\ns1,\ns9,eve@example.org\n", "").enrollments;
+        let mut rows = roster("Student ID,Email\ni1,ines@example.org\ns1,\ns9,eve@example.org\n", "").enrollments;
         fill_missing_roles(&mut rows, &members);
         assert_eq!(
             rows.iter().map(|row| row.role).collect::<Vec<_>>(),

@@ -9,7 +9,7 @@ use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::keys::{CODES, JOIN_CODES, PEOPLE_SCOPE, ROLE, TEAM_SETS};
+use super::keys::{CODES, JOIN_CODES, PEOPLE_SCOPE, REMOVE, ROLE, TEAM_SETS};
 use super::{Roster, form, has_page, section_of, state_label};
 use crate::app::{Cx, Instructor, Model, Rows, open};
 use crate::people::{join_codes, teams};
@@ -31,7 +31,7 @@ impl Listing<Instructor> for List {
     type Row = v1::Enrollment;
     type Query = Roster;
 
-    const ROW_ACTIONS: &[Action] = &[OPEN, ROLE];
+    const ROW_ACTIONS: &[Action] = &[OPEN, ROLE, REMOVE];
     const NO_SELECTION_MESSAGE: &str = "No person is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -73,6 +73,7 @@ impl Listing<Instructor> for List {
                 open::student(course, student, cx);
             }
             (OPEN | ROLE, Some(who)) => cx.push(form::edit(course, who)),
+            (REMOVE, Some(who)) => cx.push(form::remove(course, who)),
             (CODES, who) => cx.push(form::codes(course, who)),
             (IMPORT, _) => cx.push(form::import(course)),
             (TEAM_SETS, _) => cx.push(teams::screen::list(course)),
@@ -95,25 +96,35 @@ impl Listing<Instructor> for List {
     }
 }
 
+fn has_several_sections(rows: &[v1::Enrollment]) -> bool {
+    rows.iter()
+        .any(|row| row.section != rows[0].section || !row.more_sections.is_empty() || !row.only_sections.is_empty())
+}
+
 fn columns() -> Vec<Column<v1::Enrollment>> {
     type Row = v1::Enrollment;
-    let signed_in = |row: &Row, ctx: &RenderContext| {
-        if row.activated { Line::default() } else { Line::styled("never signed in", ctx.theme.warn) }
+    let state = |row: &Row, ctx: &RenderContext| {
+        Line::styled(state_label(row), if row.activated { ctx.theme.text } else { ctx.theme.warn })
     };
     vec![
         Column::new("name", Width::Fill(2), |row: &Row, _| Line::raw(labels::name(row.person.as_ref())))
             .min_width(20)
             .sorted_by(|a, b| labels::name(a.person.as_ref()).cmp(&labels::name(b.person.as_ref()))),
-        Column::new("username", Width::Fixed(14), |row: &Row, _| Line::raw(labels::username(row.person.as_ref())))
+        Column::new("username", Width::Fill(4), |row: &Row, _| Line::raw(labels::username(row.person.as_ref())))
+            .min_width(18)
             .drop_order(1)
             .sorted_by(|a, b| labels::username(a.person.as_ref()).cmp(&labels::username(b.person.as_ref()))),
         Column::new("role", Width::Fixed(10), |row: &Row, _| Line::raw(labels::role(row.r#type())))
             .sorted_by(|a, b| a.r#type.cmp(&b.r#type)),
-        Column::new("state", Width::Fixed(10), |row: &Row, _| Line::raw(state_label(row))).drop_order(4),
-        Column::new("section", Width::Fixed(10), |row: &Row, _| Line::raw(section_of(row))).drop_order(5),
-        Column::new("", Width::Fixed(15), signed_in).drop_order(2).sorted_by(|a, b| a.activated.cmp(&b.activated)),
-        Column::new("e-mail", Width::Fill(2), |row: &Row, ctx| Line::styled(row.email.clone(), ctx.theme.dim))
-            .min_width(22)
+        Column::new("state", Width::Fixed(9), state)
+            .shown_if(|rows| rows.iter().any(|row| row.state() != v1::EnrollmentState::Active))
+            .drop_order(2)
+            .sorted_by(|a, b| (a.activated, a.state).cmp(&(b.activated, b.state))),
+        Column::new("section", Width::Fixed(10), |row: &Row, _| Line::raw(section_of(row)))
+            .shown_if(has_several_sections)
+            .drop_order(5),
+        Column::new("email", Width::Fill(2), |row: &Row, ctx| Line::styled(row.email.clone(), ctx.theme.dim))
+            .min_width(36)
             .drop_order(6),
     ]
 }

@@ -1,9 +1,11 @@
 use lectern_proto::v1;
 use lectern_tui_kit::operation::Operation;
+use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
 use super::Roster;
 use super::import::{ImportRosters, PreviewImport};
+use super::new_person::AddNewPerson;
 use crate::rule_change::Reviewed;
 use crate::tests::fake::data::people;
 use crate::tests::fake::{Call, Fake, NOW, person};
@@ -15,6 +17,7 @@ pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
     call.change(|_: &Reviewed<v1::UpdateEnrollmentRequest>| v1::UpdateEnrollmentResponse {
         enrollment: people(1).pop(),
     });
+    call.accept::<AddNewPerson>();
     call.query(|_: &PreviewImport| preview());
     call.change(|_: &ImportRosters| v1::ImportRosterResponse {
         invited: 1,
@@ -106,4 +109,71 @@ fn roster_can_be_filtered_by_section() {
     program.assert_shows("Lovelace");
     program.keys("v");
     program.assert_hides("only Section");
+}
+
+#[test]
+fn new_person_needs_name_and_email_and_gets_a_code() {
+    let (mut program, mut fake) = start_and_press("enter 2 a J o ctrl-s");
+    program.assert_shows("Type an address");
+    program.type_text("jo@example.org");
+    keys(&mut program, &mut fake, "ctrl-s");
+
+    let added = program.last::<AddNewPerson>();
+    assert_eq!((&*added.name, &*added.enroll.user), ("Jo", "jo@example.org"));
+    assert_eq!(program.last::<v1::IssueCodesRequest>().users, ["jo@example.org"]);
+    program.assert_shows("One-time codes");
+}
+
+#[test]
+fn username_alone_enrols_an_existing_account() {
+    let (program, _) = start_and_press("enter 2 a tab tab j o ctrl-s");
+    assert_eq!(program.last::<v1::EnrollRequest>().user, "jo");
+}
+
+#[test]
+fn removal_names_the_person_and_requires_reason() {
+    let (mut program, mut fake) = start_and_press("enter 2 j x ctrl-s");
+    program.assert_shows("This is required.");
+    program.assert_shows("ctrl-s remove");
+
+    program.type_text("dropped the course");
+    keys(&mut program, &mut fake, "ctrl-s");
+
+    let Reviewed(request) = program.last::<Reviewed<v1::UpdateEnrollmentRequest>>();
+    let removed = people(2).remove(1).person.unwrap();
+    assert_eq!(request.user, removed.username);
+    assert_eq!(request.state, Some(v1::EnrollmentState::Deleted.into()));
+    assert_eq!(request.reason, "dropped the course");
+    program.assert_shows(&format!("Removed {} from cs101.", removed.name));
+}
+
+/// Returns the screen after `pressed`, once the roster has reloaded with a newcomer.
+fn screen_with_newcomer(pressed: &str) -> String {
+    let (mut program, _) = start_and_press("enter 2");
+    let mut members = people(2);
+    program.keys("f5");
+    program.answer_query::<Roster>(Ok(members.clone()));
+
+    program.keys(pressed);
+    let newcomer = v1::PersonRef { username: "jo".into(), name: "Jo Newcomer".into(), ..Default::default() };
+    members.push(v1::Enrollment { person: Some(newcomer), ..members[1].clone() });
+    program.answer_query::<Roster>(Ok(members));
+    program.screen()
+}
+
+/// Otherwise the next `e` or `x` would act on another row.
+#[test]
+fn new_row_is_selected_only_after_adding() {
+    assert!(screen_with_newcomer("a esc").contains("▸ Jo Newcomer"));
+    assert!(screen_with_newcomer("e esc").contains("  Jo Newcomer"));
+}
+
+#[test]
+fn refused_form_does_not_suggest_a_retry() {
+    let (mut program, _) = start_and_press("enter 2 a tab tab j o");
+    program.keys("ctrl-s");
+    program.answer_change::<v1::EnrollRequest>(Err(Failure::local("there is no account jo")));
+
+    program.assert_shows("NOT saved: there is no account jo");
+    program.assert_hides("try again");
 }

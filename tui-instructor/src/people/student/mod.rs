@@ -123,7 +123,7 @@ impl StudentReport {
         let standing = [
             self.total.current.map(|_| format!("Current grade {} with hidden scores", current_grade(&self.total))),
             Some(balances(&self.allowances)).filter(|left| !left.is_empty()).map(|left| format!("{left} left")),
-            (member.extra_time_percent > 0).then(|| format!("{} % extra time in quizzes", member.extra_time_percent)),
+            (member.extra_time_percent > 0).then(|| format!("{}% extra time in quizzes", member.extra_time_percent)),
         ];
         [identity.into_iter().filter(|fact| !fact.is_empty()).collect(), standing.into_iter().flatten().collect()]
     }

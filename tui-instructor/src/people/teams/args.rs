@@ -14,7 +14,7 @@ pub enum TeamCommand {
     /// The subcommand that lists teams.
     #[command(flatten)]
     Read(team::ReadCommand),
-    /// Create a set of teams.
+    /// Create a team set.
     ///
     /// To use it for an assignment: `assignment edit --teams`.
     Create {
@@ -29,7 +29,7 @@ pub enum TeamCommand {
         #[arg(long)]
         sign_up: bool,
     },
-    /// Change a set of teams.
+    /// Edit a team set.
     #[command(name = "edit", alias = "update")]
     Update {
         /// The course, such as `cs101`.
@@ -76,7 +76,7 @@ pub enum TeamCommand {
         team_set: String,
         /// The file.
         file: PathBuf,
-        /// Import nothing if a row has a mistake.
+        /// Import nothing if a row has an error.
         #[arg(long)]
         all_or_nothing: bool,
         /// Whether to preview the import, and whether posted grades may fall.

@@ -65,7 +65,7 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
 
 fn show_set(set: &v1::TeamSet, session: &Session) -> Result<()> {
     session.show(team::set_to_json(set), || {
-        let who = if set.self_sign_up { "students sign up" } else { "the staff make the teams" };
+        let who = if set.self_sign_up { "students sign up" } else { "staff assign the teams" };
         format!("{}: {who}.", set.name)
     })
 }

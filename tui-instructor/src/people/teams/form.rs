@@ -26,7 +26,7 @@ pub(super) fn set(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
         toggle("sign-up", "Students sign up", existing.self_sign_up),
         Field::text("size", "At most").value(&size).hint("members; 0: any number").check(check_number),
     ]);
-    let title = if set.is_some() { format!("Teams {}", existing.name) } else { "New set of teams".into() };
+    let title = if set.is_some() { format!("Teams {}", existing.name) } else { "New team set".into() };
     let course = course.to_owned();
     FormScreen::new(title, "this set", Form::new(fields), move |form| {
         let (size, sign_up) = (number(form, "size"), form.toggle("sign-up"));
@@ -82,15 +82,19 @@ pub(super) fn draw(teams: &Teams) -> FormScreen {
     .note("For each student without a team in this set.")
 }
 
+/// The choice that takes a member out of their team.
+const NO_TEAM: &str = "none";
+
 /// Builds the form for moving a member to another team or to no team. When the form is rebuilt after a conflict,
 /// `chosen` holds the user's earlier choices.
 pub(super) fn move_member(teams: &Teams, from: &v1::Team, all: &[v1::Team], chosen: Option<&Form>) -> FormScreen {
     let others: Vec<v1::Team> = all.iter().filter(|team| team.team_id != from.team_id).cloned().collect();
-    let nowhere = (String::new(), "no team".to_owned());
+    let nowhere = (NO_TEAM.to_owned(), "no team".to_owned());
     let destinations = others.iter().map(|team| (team.team_id.clone(), team.name.clone())).chain([nowhere]);
     let mut form = Form::new([
-        Field::choice("who", "Who", from.members.iter().map(|who| (&*who.username, labels::name(Some(who))))),
-        Field::choice("to", "Move to", destinations),
+        Field::choice("who", "Who", from.members.iter().map(|who| (&*who.username, labels::name(Some(who)))))
+            .unselected(),
+        Field::choice("to", "Move to", destinations).unselected(),
     ]);
     if let Some(chosen) = chosen {
         for field in ["who", "to"] {
@@ -114,11 +118,11 @@ pub(super) fn move_member(teams: &Teams, from: &v1::Team, all: &[v1::Team], chos
         // Rebuild the form only if the chosen member and destination are still valid. Otherwise a retry could move
         // a different member, or move the member to a different team.
         let (who, to) = (chosen.choice("who"), chosen.choice("to"));
-        let destination_exists = to.is_empty() || all.iter().any(|team| team.team_id == to);
+        let destination_exists = to == NO_TEAM || all.iter().any(|team| team.team_id == to);
         let is_possible = destination_exists && from.members.iter().any(|member| member.username == who);
         is_possible.then(|| move_member(&reloaded, from, &all, Some(chosen)))
     })
-    .note("Earlier submissions stay with the members of that time.")
+    .note("Earlier submissions keep their original members.")
 }
 
 fn usernames(team: &v1::Team) -> Vec<String> {

@@ -4,10 +4,9 @@ use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
 use crate::ui::keys::{ADD, BY_SECTION, DELETE, EDIT};
 
-const TEAM_SETS_GROUP: Group = Group { name: "team-sets", title: "Sets of teams", actions: &[ADD, EDIT, DELETE] };
+const TEAM_SETS_GROUP: Group = Group { name: "team-sets", title: "Team sets", actions: &[ADD, EDIT, DELETE] };
 /// Key bindings for the list of team sets.
-pub const TEAM_SETS_SCOPE: Scope =
-    Scope { name: "team-sets", title: "Sets of teams", groups: &[&TEAM_SETS_GROUP, &LIST] };
+pub const TEAM_SETS_SCOPE: Scope = Scope { name: "team-sets", title: "Team sets", groups: &[&TEAM_SETS_GROUP, &LIST] };
 
 /// Assigns students who have no team to random teams.
 pub const ASSIGN_RANDOM_TEAMS: Action =

@@ -30,14 +30,14 @@ impl Listing<Instructor> for SetList {
     type Query = TeamSets;
 
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
-    const NO_SELECTION_MESSAGE: &str = "No set of teams is selected.";
+    const NO_SELECTION_MESSAGE: &str = "No team set is selected.";
 
     fn scope(&self) -> &'static Scope {
         &TEAM_SETS_SCOPE
     }
 
     fn list(&self) -> Rows<Self> {
-        let empty = "No teams yet. Press a to add a set of teams. Assignments then name the set.";
+        let empty = "No teams yet. Press a to add a team set, then choose it in an assignment.";
         let table = Table::new(set_columns(), |set: &v1::TeamSet| set.name.clone(), empty);
         LiveTable::new(TeamSets { course: self.course.clone() }, table, "the teams")
     }
@@ -47,7 +47,7 @@ impl Listing<Instructor> for SetList {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        format!("Sets of teams in {}", self.course)
+        format!("Team sets in {}", self.course)
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

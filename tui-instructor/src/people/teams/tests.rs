@@ -66,11 +66,13 @@ fn save_with_conflict(program: &mut Harness<Instructor>) {
 #[test]
 fn moves_and_removes_team_member() {
     let (mut program, mut fake) = start_and_press("enter 2 T enter m ctrl-s");
+    assert!(program.sent::<SetTeam>().is_empty(), "nobody is chosen yet");
+    keys(&mut program, &mut fake, "right tab right ctrl-s");
     let Reviewed(request) = program.last::<SetTeam>();
     assert_eq!((&*request.team, request.members.len()), ("Team 2", 5));
     assert_eq!(request.members.last(), Some(&person(0).username));
     // The last option in the form is "no team".
-    keys(&mut program, &mut fake, "m tab left ctrl-s");
+    keys(&mut program, &mut fake, "m right tab left ctrl-s");
     let Reviewed(request) = program.last::<SetTeam>();
     assert_eq!((&*request.team, request.members.len()), ("Team 1", 3));
     assert!(!request.members.contains(&person(0).username));
@@ -107,7 +109,7 @@ fn team_forms_merge_concurrent_changes() {
         team.members.rotate_left(1);
     }
     for (open_keys, typed, team, username) in
-        [("enter 2 T enter e", " zoe", "Team 1", "zoe"), ("enter 2 T enter m", "", "Team 2", "ada")]
+        [("enter 2 T enter e", " zoe", "Team 1", "zoe"), ("enter 2 T enter m right tab right", "", "Team 2", "ada")]
     {
         let (mut program, mut fake) = start_and_press(open_keys);
         program.type_text(typed);
@@ -128,7 +130,7 @@ fn form_switches_to_editing_if_new_team_already_exists() {
     program.type_text("zoe");
     save_with_conflict(&mut program);
     program.serve(&mut fake);
-    program.assert_shows("Others also changed Members.");
+    program.assert_shows("Someone also changed Members.");
     keys(&mut program, &mut fake, "ctrl-s");
     let Reviewed(request) = program.last::<SetTeam>();
     assert_eq!(

@@ -213,7 +213,7 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
         numbers.push(number);
     }
     session.show(json!({ "drafted": numbers }), || {
-        let drafts = text::count(numbers.len(), "question waits", "questions wait");
+        let drafts = text::count(numbers.len(), "question is waiting", "questions are waiting");
         let course = &request.course;
         format!(
             "{drafts} for your approval. Read each with `question show {course}/N`, then use `question approve \

@@ -91,7 +91,7 @@ pub fn import(course: &str) -> FormScreen {
         Field::choice("difficulty", "Difficulty", ["1", "2", "3", "4", "5"].map(|level| (level, level))),
     ]);
     let course = course.to_owned();
-    FormScreen::new(format!("Import questions into the bank of {course}"), "this", form, move |form| {
+    FormScreen::new(format!("Import questions into the question bank of {course}"), "this", form, move |form| {
         Ok(ui::import::preview(PreviewImport {
             course: course.clone(),
             file: one_path(form, "file")?,
@@ -208,7 +208,7 @@ fn add_typed_answers(before: &ItemContent, main: &mut Vec<Field>) {
                 .value(&number.value)
                 .check(is_number)
                 .shown_if(move |form| kind(form) == ItemKind::Numeric && numbers.is_shown(form, row)),
-            Field::text(numbers.field(row, "tolerance"), "  give or take")
+            Field::text(numbers.field(row, "tolerance"), "  tolerance")
                 .value(&number.tolerance)
                 .hint("empty: exactly")
                 .check(is_number)

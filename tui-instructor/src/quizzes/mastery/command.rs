@@ -23,7 +23,7 @@ async fn map(course: &CourseArg, session: &Session) -> Result<()> {
     let topics = Topics { course: course.to_string() }.run(session).await?;
     session.show(json::list("topics", topics.iter().map(topic_json).collect()), || {
         let rows = topics.iter().map(|topic| {
-            let percent = topic.percent.map_or_else(|| "–".into(), |percent| format!("{percent} %"));
+            let percent = topic.percent.map_or_else(|| "–".into(), |percent| format!("{percent}%"));
             let format_share =
                 |part: u32| if topic.students == 0 { "–".into() } else { format!("{part} of {}", topic.students) };
             let answers = format!("{} of {}", topic.right, topic.answers);

@@ -74,7 +74,7 @@ fn columns() -> Vec<Column<TopicStanding>> {
             .min_width(12)
             .sorted_by(|a, b| a.topic.cmp(&b.topic)),
         Column::new("mean", Width::Fixed(5), |row: &TopicStanding, ctx| match row.percent {
-            Some(percent) => Line::raw(format!("{percent} %")),
+            Some(percent) => Line::raw(format!("{percent}%")),
             None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
         })
         .right(),

@@ -26,7 +26,7 @@ pub struct ExamineeArgs {
 pub enum ProctorCommand {
     /// Show who has started, and their time left.
     Live {
-        /// The quiz, such as `cs101/midterm`.
+        /// The quiz or timed assignment, such as `cs101/midterm`.
         quiz: AssignmentRef,
         /// Only this section.
         #[arg(long, value_name = "NAME")]
@@ -36,7 +36,7 @@ pub enum ProctorCommand {
     ///
     /// For students who haven't started, use `extend set --extra-time`.
     AddTime {
-        /// The quiz, such as `cs101/midterm`.
+        /// The quiz or timed assignment, such as `cs101/midterm`.
         quiz: AssignmentRef,
         /// The time to add, such as 10m. A bare number means minutes.
         #[arg(value_name = "TIME", value_parser = parse_minutes)]
@@ -44,7 +44,7 @@ pub enum ProctorCommand {
         /// Who gets the time.
         #[command(flatten)]
         whom: ExamineeArgs,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -52,7 +52,7 @@ pub enum ProctorCommand {
     ///
     /// The time starts now. The new score replaces the earlier one, and no attempt is used up.
     Reopen {
-        /// The quiz, such as `cs101/midterm`.
+        /// The quiz or timed assignment, such as `cs101/midterm`.
         quiz: AssignmentRef,
         /// Whose latest attempt to reopen.
         #[command(flatten)]
@@ -60,7 +60,7 @@ pub enum ProctorCommand {
         /// The time to continue, such as 20m; by default the time that was left.
         #[arg(long = "time", value_name = "TIME", value_parser = parse_minutes)]
         seconds: Option<u32>,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },

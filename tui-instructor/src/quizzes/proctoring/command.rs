@@ -9,7 +9,8 @@ use serde_json::{Value, json};
 
 use super::args::{ExamineeArgs, ProctorCommand};
 use super::{
-    Examinees, NO_EXAMINEES, add_time, added, answered, describe_reopening, left_ms, reopen, state, summary, time_left,
+    Examinees, NO_EXAMINEES, add_time, added, answered, describe_reopening, last_submission, left_ms, reopen, state,
+    submits_files, summary, time_left,
 };
 
 pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
@@ -47,7 +48,7 @@ fn show(examinees: &[v1::Examinee], now_ms: i64, message: &str, session: &Sessio
                 state(it).into(),
                 time_left(it, now_ms),
                 added(it),
-                answered(it),
+                if submits_files(it) { last_submission(it, text::time_of_day) } else { answered(it) },
             ]
         });
         let columns = [
@@ -57,7 +58,7 @@ fn show(examinees: &[v1::Examinee], now_ms: i64, message: &str, session: &Sessio
             keep("state"),
             keep("left"),
             keep("added"),
-            keep("answered"),
+            keep(if examinees.iter().any(submits_files) { "last submission" } else { "answered" }),
         ];
         format!("{}\n{message}", text::table(&columns, rows, NO_EXAMINEES))
     })
@@ -72,5 +73,6 @@ fn to_json(examinee: &v1::Examinee, now_ms: i64) -> Value {
         "questions_answered": examinee.questions_answered, "questions_total": examinee.questions_total,
         "last_saved_at": json::time(examinee.last_saved_at_ms), "reopened": examinee.reopened,
         "sees_results": examinee.sees_results,
+        "submissions": examinee.submissions, "last_submitted_at": json::time(examinee.last_submitted_at_ms),
     })
 }

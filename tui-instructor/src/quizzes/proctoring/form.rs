@@ -26,7 +26,7 @@ pub fn announcement(hw: &AssignmentRef, section: Option<String>, model: &Model) 
     FormScreen::new(format!("Tell those taking {title}"), "the message", fields, move |form| {
         let (course, title, sections) = (course.clone(), title.clone(), section.iter().cloned().collect());
         let request = v1::CreateAnnouncementRequest { course, title, body: form.text("body"), sections };
-        Ok(Job::save(request).saying("Sent. Running attempts show it above the question."))
+        Ok(Job::save(request).saying("Sent. Students who have started see it now."))
     })
     .note(note)
 }
@@ -60,6 +60,6 @@ pub(super) fn reopen(hw: &AssignmentRef, selection: ExamineeSelection, name: &st
         let request = super::reopen(&hw, selection.clone(), seconds, form.text("reason"));
         Ok(Job::change(request, |done, cx| cx.toast(Tone::Good, describe_reopening(&done.examinees))))
     })
-    .note("The questions and answers stay. The new score replaces the earlier one.")
+    .note("Answers and submissions stay. The new work replaces the earlier score.")
     .warning(sees_results.then(|| "Results are already visible, so the correct answers may be known.".into()))
 }

@@ -76,9 +76,7 @@ pub fn parse_minutes(text: &str) -> std::result::Result<u32, String> {
     let text = text.trim();
     let with_unit = if text.bytes().all(|byte| byte.is_ascii_digit()) { format!("{text}m") } else { text.to_owned() };
     let seconds = duration(&with_unit).ok().and_then(|length| u32::try_from(length.as_secs()).ok());
-    seconds
-        .filter(|seconds| *seconds > 0)
-        .ok_or_else(|| format!("`{text}` is not a length of time; write 90s, 10m or 1h"))
+    seconds.filter(|seconds| *seconds > 0).ok_or_else(|| format!("`{text}` is not a duration; write 90s, 10m or 1h"))
 }
 
 /// Returns true if the student's latest attempt has ended.
@@ -90,9 +88,10 @@ fn has_ended(examinee: &v1::Examinee) -> bool {
 fn state(examinee: &v1::Examinee) -> &'static str {
     match examinee.state() {
         ExamineeState::InProgress if examinee.reopened => "reopened",
-        ExamineeState::InProgress => "under way",
+        ExamineeState::InProgress => "in progress",
+        ExamineeState::Submitted if submits_files(examinee) => "finished",
         ExamineeState::Submitted => "submitted",
-        ExamineeState::TimedOut => "time ran out",
+        ExamineeState::TimedOut => "timed out",
         ExamineeState::Excused => "excused",
         ExamineeState::NotStarted | ExamineeState::Unspecified => "not started",
     }
@@ -121,6 +120,20 @@ fn answered(examinee: &v1::Examinee) -> String {
     format!("{}/{}", examinee.questions_answered, examinee.questions_total)
 }
 
+/// Returns true if the student has a timed assignment, not a quiz.
+fn submits_files(examinee: &v1::Examinee) -> bool {
+    examinee.submissions.is_some()
+}
+
+/// Describes the last submission to a timed assignment, such as `10:50 (#3)`.
+fn last_submission(examinee: &v1::Examinee, format_time: impl Fn(i64) -> String) -> String {
+    match examinee.last_submitted_at_ms {
+        Some(at_ms) => format!("{} (#{})", format_time(at_ms), examinee.submissions()),
+        None if examinee.started_at_ms.is_some() => "none".into(),
+        None => String::new(),
+    }
+}
+
 /// Formats the time that was added, such as `+10 min`.
 fn added(examinee: &v1::Examinee) -> String {
     match examinee.added_seconds {
@@ -130,7 +143,7 @@ fn added(examinee: &v1::Examinee) -> String {
     }
 }
 
-/// Summarizes the students' progress in a quiz, such as `12 under way, 3 finished, 2 not started`.
+/// Summarizes the students' progress in a quiz, such as `12 in progress, 3 finished, 2 not started`.
 fn summary<'a>(examinees: impl Iterator<Item = &'a v1::Examinee>) -> String {
     let (mut running, mut ended, mut waiting) = (0, 0, 0);
     for examinee in examinees {
@@ -138,7 +151,7 @@ fn summary<'a>(examinees: impl Iterator<Item = &'a v1::Examinee>) -> String {
         ended += u32::from(has_ended(examinee));
         waiting += u32::from(examinee.state() == ExamineeState::NotStarted);
     }
-    format!("{running} under way, {ended} finished, {waiting} not started")
+    format!("{running} in progress, {ended} finished, {waiting} not started")
 }
 
 /// Returns the message after reopening attempts. It warns if students may already have seen their results.

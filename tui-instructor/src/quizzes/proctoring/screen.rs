@@ -15,7 +15,10 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{ADD_TIME, ADD_TIME_FOR_ALL, ANNOUNCE_DURING_QUIZ, LIVE_QUIZ_SCOPE, REOPEN, REOPEN_ALL};
-use super::{Examinees, NO_EXAMINEES, added, answered, form, has_ended, left_ms, state, summary, time_left};
+use super::{
+    Examinees, NO_EXAMINEES, added, answered, form, has_ended, last_submission, left_ms, state, submits_files, summary,
+    time_left,
+};
 use crate::app::effects::{Effect, Message};
 use crate::app::{Cx, Instructor, Model};
 use crate::ui::keys::SECTION_FILTER;
@@ -30,18 +33,19 @@ pub struct LiveQuizScreen {
     hw: AssignmentRef,
     list: LiveTable<Examinees, v1::Examinee>,
     section: Option<String>,
+    /// Whether the table has the columns for a timed assignment.
+    shows_submissions: bool,
 }
 
 impl LiveQuizScreen {
     /// Creates the screen for a quiz.
     pub fn new(hw: AssignmentRef) -> Self {
-        let username = |it: &v1::Examinee| labels::username(it.student.as_ref());
-        let table = Table::new(columns(), username, NO_EXAMINEES).extra_filter_text(username);
+        let table = table(answer_columns());
         let list =
             LiveTable::with_rows(Examinees { hw: hw.clone(), section: String::new() }, table, "the students", |all| {
                 all.examinees.clone()
             });
-        Self { hw, list, section: None }
+        Self { hw, list, section: None, shows_submissions: false }
     }
 
     /// Returns all students in the shown section, including those hidden by the text filter.
@@ -144,6 +148,13 @@ impl Screen<Instructor> for LiveQuizScreen {
         if let Some(loaded) = self.list.live().arrived() {
             cx.set_cluster_time(loaded.now_ms);
         }
+
+        if !self.shows_submissions && self.room().any(submits_files) {
+            let mut with_submissions = table(vec![submission_column()]);
+            with_submissions.set_rows(self.list.table().rows().to_vec());
+            *self.list.table_mut() = with_submissions;
+            self.shows_submissions = true;
+        }
     }
 
     fn received(&mut self, _request: RequestId, message: Message, cx: &mut Cx<'_>) {
@@ -165,7 +176,15 @@ impl Screen<Instructor> for LiveQuizScreen {
     }
 }
 
-fn columns() -> Vec<Column<v1::Examinee>> {
+/// Builds the table. `progress` has the columns that show how far each student is.
+fn table(progress: Vec<Column<v1::Examinee>>) -> Table<v1::Examinee> {
+    let username = |it: &v1::Examinee| labels::username(it.student.as_ref());
+    let mut columns = time_columns();
+    columns.extend(progress);
+    Table::new(columns, username, NO_EXAMINEES).extra_filter_text(username)
+}
+
+fn time_columns() -> Vec<Column<v1::Examinee>> {
     type Row = v1::Examinee;
     let name = |it: &Row| labels::name(it.student.as_ref());
     vec![
@@ -190,6 +209,20 @@ fn columns() -> Vec<Column<v1::Examinee>> {
         .right()
         .sorted_by(|a, b| (!is_running(a), a.ends_at_ms).cmp(&(!is_running(b), b.ends_at_ms))),
         Column::new("added", Width::Fixed(8), |it: &Row, _| Line::raw(added(it))).right().drop_order(1),
+    ]
+}
+
+fn submission_column() -> Column<v1::Examinee> {
+    Column::new("last submission", Width::Fixed(15), |it: &v1::Examinee, ctx| {
+        let style = if it.last_submitted_at_ms.is_some() { ctx.theme.text } else { ctx.theme.warn };
+        Line::styled(last_submission(it, |at_ms| ctx.time_of_day(at_ms)), style)
+    })
+    .sorted_by(|a, b| a.last_submitted_at_ms.cmp(&b.last_submitted_at_ms))
+}
+
+fn answer_columns() -> Vec<Column<v1::Examinee>> {
+    type Row = v1::Examinee;
+    vec![
         Column::new("answered", Width::Fixed(8), |it: &Row, _| Line::raw(answered(it))).right(),
         Column::new("last saved", Width::Fixed(17), |it: &Row, ctx| {
             Line::styled(it.last_saved_at_ms.map(|at| ctx.relative_time(at)).unwrap_or_default(), ctx.theme.dim)

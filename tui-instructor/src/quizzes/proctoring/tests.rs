@@ -26,7 +26,7 @@ fn open() -> (Harness<Instructor>, Fake) {
 #[test]
 fn live_quiz_screen_counts_down_and_reloads() {
     let (mut program, _) = open();
-    program.assert_shows("1 under way, 1 finished, 1 not started");
+    program.assert_shows("1 in progress, 1 finished, 1 not started");
     program.assert_shows("10:00");
     program.advance_time(61_000);
     program.assert_shows("8:59");

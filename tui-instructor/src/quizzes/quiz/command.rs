@@ -97,9 +97,9 @@ pub async fn results(quiz: &AssignmentRef, section: &SectionArg, session: &Sessi
         let rows = attempts.iter().map(|attempt| {
             let student = attempt.student.clone().unwrap_or_default();
             let state = match (attempt.state(), attempt.timed_out) {
-                (QuizAttemptState::InProgress, _) => "under way",
+                (QuizAttemptState::InProgress, _) => "in progress",
                 _ if attempt.reopened => "reopened",
-                (_, true) => "time ran out",
+                (_, true) => "timed out",
                 (_, false) => "submitted",
             };
             vec![
@@ -186,7 +186,7 @@ pub async fn regrade(
     let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     session.show(json!({ "changed": response.changed, "more": response.more }), || {
         let changed = text::count(response.changed, "attempt has", "attempts have");
-        let more = if response.more { "; the others follow, and the audit trail will list them" } else { "" };
+        let more = if response.more { "; the others follow, and the audit log will list them" } else { "" };
         format!("{changed} a new score{more}.")
     })?;
 

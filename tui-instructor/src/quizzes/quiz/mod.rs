@@ -101,7 +101,7 @@ fn format_share(part: u32, whole: u32) -> String {
     if whole == 0 {
         "–".into()
     } else {
-        format!("{} %", (u64::from(part) * 200 + u64::from(whole)) / (2 * u64::from(whole)))
+        format!("{}%", (u64::from(part) * 200 + u64::from(whole)) / (2 * u64::from(whole)))
     }
 }
 

@@ -35,7 +35,7 @@ fn creates_quiz_from_selected_questions() {
     program.type_text("45m");
     keys(&mut program, &mut fake, "ctrl-s");
     let Create { hw, assignment: settings, quiz: asked } = program.last();
-    assert_eq!((hw.assignment.as_str(), settings.title.as_str(), settings.published), ("quiz2", "Loops", true));
+    assert_eq!((hw.assignment.as_str(), settings.title.as_str(), settings.published), ("quiz2", "Loops", false));
     assert_eq!(settings.submission_types, [i32::from(v1::SubmissionType::Quiz)]);
     let items: Vec<u32> = asked.entries.iter().map(|entry| entry.item).collect();
     assert_eq!((items, asked.time_limit_seconds), (vec![1], 2_700), "marking an item twice deselects it");
@@ -98,10 +98,7 @@ fn question_can_be_regraded_to_accept_another_answer() {
 
 #[test]
 fn percentages_and_decimals_round_half_up() {
-    assert_eq!(
-        (format_share(2, 3), format_share(1, 200), format_share(0, 0)),
-        ("67 %".into(), "1 %".into(), "–".into())
-    );
+    assert_eq!((format_share(2, 3), format_share(1, 200), format_share(0, 0)), ("67%".into(), "1%".into(), "–".into()));
     assert_eq!(
         (format_two_decimals(8_571), format_two_decimals(-50), format_two_decimals(10_000)),
         ("0.86".into(), "-0.01".into(), "1.00".into())

@@ -11,7 +11,9 @@ use lectern_text::table::{cut, keep, spare};
 use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
-use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total};
+use super::report::exams_to_post;
+use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total, list_assignments};
+use crate::grading::grades::command::may_post;
 use crate::results::policy;
 
 /// Shows each student's final grade, and warns about anything unfinished, such as unposted grades or open extensions.
@@ -32,7 +34,7 @@ pub async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -
             vec![username, name, current, final_grade(&student.total), student.notes.join("; ")]
         });
         let table = text::table(&head, rows, "This course has no students yet.");
-        let warnings = describe_warnings(&report, course).unwrap_or_else(|| "Nothing is unfinished.".into());
+        let warnings = describe_warnings(&report, course).unwrap_or_else(|| "All grading is finished.".into());
         format!("{}\n\n{warnings}", table.trim_end())
     })
 }
@@ -68,7 +70,14 @@ pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
 }
 
 /// Posts the hidden grades of all of a course's assignments.
-pub async fn post_all(course: &str, session: &Session) -> Result<()> {
+pub async fn post_all(course: &str, yes: bool, session: &Session) -> Result<()> {
+    if !yes {
+        let exams = exams_to_post(&list_assignments(course, session).await?);
+        if !may_post(course, exams, session).await? {
+            return session.show(json!({"changed": 0, "skipped": []}), || "Nothing was changed.".into());
+        }
+    }
+
     let posted = PostAll { course: course.into() }.apply(session).await?;
     session.show(json!({"changed": posted.changed, "skipped": posted.skipped}), || posted.describe())
 }
@@ -114,7 +123,7 @@ mod tests {
     #[test]
     fn final_grade_parses_as_percentage_label_or_scheme() {
         let parse = |typed, is_label| parse_grade(typed, is_label).map(|it| (it.percent, it.label, it.levels.len()));
-        assert_eq!(parse("87.5 %", false), Ok((Some(8_750), String::new(), 0)));
+        assert_eq!(parse("87.5%", false), Ok((Some(8_750), String::new(), 0)));
         assert_eq!(parse("I", false), Ok((None, "I".into(), 0)));
         assert_eq!(parse("1.3", true), Ok((None, "1.3".into(), 0)));
         assert_eq!(parse("P=70 NP=0", false), Ok((None, String::new(), 2)));

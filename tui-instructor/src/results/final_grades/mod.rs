@@ -19,8 +19,8 @@ use crate::grading::{grades, score_notes};
 use crate::results::policy::Policy;
 use crate::rule_change::require_new_server;
 use crate::ui::records::{self, GradebookPage};
-use report::hidden_grades;
 pub use report::{Report, Sources, Student};
+use report::{hidden_grades, is_being_graded_anonymously};
 pub use warnings::uncounted_slugs;
 
 /// The maximum number of grades that the server posts in one request.
@@ -123,8 +123,7 @@ impl Change for PostAll {
         {
             // Skip assignments that are still being graded anonymously. Posting would reveal the students' names, which
             // can't be undone.
-            let is_anonymous = assignment.settings.as_ref().is_some_and(|settings| settings.anonymous_grading);
-            if is_anonymous && assignment.counts.is_some_and(|counts| counts.needs_grading > 0 && counts.posted == 0) {
+            if is_being_graded_anonymously(&assignment) {
                 posted.skipped.push(assignment.slug);
                 continue;
             }

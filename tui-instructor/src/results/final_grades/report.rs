@@ -5,7 +5,7 @@
 //! The final grades screen and subcommand, the exports and `course complete` all take their warnings from this report.
 
 use lectern_features::courses::section::{InSection, Section};
-use lectern_grading::contract;
+use lectern_grading::{contract, timed};
 use lectern_proto::v1;
 use lectern_text as text;
 
@@ -20,6 +20,8 @@ pub struct Report {
     pub warnings: Vec<Warning>,
     /// The number of grades that students can't see yet.
     pub hidden: u32,
+    /// The slugs of the timed assignments that posting all grades would include.
+    pub exams_to_post: Vec<String>,
 }
 
 /// One student's final grade.
@@ -75,7 +77,12 @@ impl Sources<'_> {
     pub fn report(&self) -> Report {
         let mut students: Vec<Student> = self.book.rows.iter().map(|row| self.student(row)).collect();
         students.sort_by(|a, b| a.person.username.cmp(&b.person.username));
-        Report { students, warnings: warnings::all(self), hidden: self.assignments.iter().map(hidden_grades).sum() }
+        Report {
+            students,
+            warnings: warnings::all(self),
+            hidden: self.assignments.iter().map(hidden_grades).sum(),
+            exams_to_post: exams_to_post(self.assignments),
+        }
     }
 
     fn student(&self, row: &v1::GradebookRow) -> Student {
@@ -160,4 +167,20 @@ impl Report {
 pub(super) fn hidden_grades(assignment: &v1::Assignment) -> u32 {
     let is_published = assignment.settings.as_ref().is_some_and(|settings| settings.published);
     assignment.counts.filter(|_| is_published).map_or(0, |counts| counts.graded.saturating_sub(counts.posted))
+}
+
+/// Returns true if anonymous grading is unfinished, and the names are still hidden.
+pub(super) fn is_being_graded_anonymously(assignment: &v1::Assignment) -> bool {
+    let is_anonymous = assignment.settings.as_ref().is_some_and(|settings| settings.anonymous_grading);
+    is_anonymous && assignment.counts.is_some_and(|counts| counts.needs_grading > 0 && counts.posted == 0)
+}
+
+/// Returns the slugs of the timed assignments that posting all grades would include.
+pub(super) fn exams_to_post(assignments: &[v1::Assignment]) -> Vec<String> {
+    assignments
+        .iter()
+        .filter(|it| it.settings.as_ref().is_some_and(timed::is_timed))
+        .filter(|it| hidden_grades(it) > 0 && !is_being_graded_anonymously(it))
+        .map(|it| it.slug.clone())
+        .collect()
 }

@@ -19,6 +19,8 @@ use super::{FinalGrades, PostAll, form};
 use crate::app::Job;
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
+use crate::grading::grades::running_exams::StillWorking;
+use crate::grading::grades::screen::confirm_posting;
 use crate::results::final_grades::{Report, Student};
 use crate::ui::detail::DetailScreen;
 use crate::ui::form::{FieldError, FormScreen};
@@ -125,7 +127,7 @@ impl Screen<Instructor> for FinalGradesScreen {
             POST_ALL if self.posting.is_running() => Some("The grades are being posted.".into()),
             POST_ALL if self.hidden_grades() == 0 => Some("No grades are hidden.".into()),
             OPEN | SET_FINAL_GRADE if self.list.selected().is_none() => Some("No student is selected.".into()),
-            EXPORT_FINAL_GRADES if self.exporting.is_running() => Some("The export is being fetched.".into()),
+            EXPORT_FINAL_GRADES if self.exporting.is_running() => Some("Downloading the export.".into()),
             _ => None,
         }
     }
@@ -153,7 +155,10 @@ impl Screen<Instructor> for FinalGradesScreen {
                 let post = Job::change(PostAll { course: self.course.clone() }, |posted, cx| {
                     cx.toast(if posted.skipped.is_empty() { Tone::Good } else { Tone::Bad }, posted.describe());
                 });
-                self.posting = cx.start(post.confirm(question));
+
+                let assignments = self.list.value().map(|report| report.exams_to_post.clone()).unwrap_or_default();
+                let exams = StillWorking { course: self.course.clone(), assignments };
+                self.posting = confirm_posting(post, question, exams, cx);
             }
             OPEN | SET_FINAL_GRADE => {
                 if let Some(student) = self.list.selected() {
@@ -163,7 +168,7 @@ impl Screen<Instructor> for FinalGradesScreen {
             EXPORT_FINAL_GRADES => self.exporting = export(&self.course, cx),
             WARNINGS => {
                 if let Some(report) = self.list.value() {
-                    let body = report.summary("\n\n").unwrap_or_else(|| "Nothing is unfinished.".into());
+                    let body = report.summary("\n\n").unwrap_or_else(|| "All grading is finished.".into());
                     cx.push(DetailScreen::new("Warnings", Vec::new(), body));
                 }
             }
@@ -205,7 +210,7 @@ impl Screen<Instructor> for FinalGradesScreen {
             }
         }
         if lines.is_empty() {
-            lines.push(Line::styled("Nothing is unfinished.", theme.good));
+            lines.push(Line::styled("All grading is finished.", theme.good));
         }
         let table = canvas.header(content, lines);
         self.list.table().view(table, canvas, true);

@@ -12,7 +12,7 @@ use crate::app::cli::ReasonArg;
 pub struct FormulaChangeArgs {
     /// The course, such as `cs101`.
     pub course: CourseArg,
-    /// The reason, for the audit trail.
+    /// The reason, for the audit log.
     #[command(flatten)]
     pub reason: ReasonArg,
     /// Whether to preview the change.

@@ -71,7 +71,7 @@ pub enum GradebookCommand {
         /// The output file, .csv or .xlsx; by default standard output.
         #[arg(long, short)]
         output: Option<PathBuf>,
-        /// The registrar's list, with ids for students whose accounts have none. It matches by username or e-mail.
+        /// The registrar's list, with ids for students whose accounts have none. It matches by username or email.
         #[arg(long, value_name = "FILE")]
         ids: Option<PathBuf>,
         /// Leave out students without a SIS id.

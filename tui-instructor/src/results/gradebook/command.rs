@@ -173,7 +173,7 @@ fn histogram(buckets: &[u32]) -> Vec<String> {
     const MAX_BAR_WIDTH: u32 = 40;
     let max_count = buckets.iter().copied().max().unwrap_or(0).max(MAX_BAR_WIDTH);
     let draw_bar = |(index, count): (usize, &u32)| {
-        let label = if index == buckets.len() - 1 { "100 %+".to_owned() } else { format!("{} %", index * 10) };
+        let label = if index == buckets.len() - 1 { "100%+".to_owned() } else { format!("{}%", index * 10) };
         let bar = "#".repeat((count * MAX_BAR_WIDTH).div_ceil(max_count) as usize);
         format!("{label:>6}  {bar} {count}")
     };

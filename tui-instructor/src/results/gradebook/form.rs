@@ -9,7 +9,7 @@ use crate::ui::import::{one_path, preview};
 /// Builds the form for filling the scores into an export of Canvas or Moodle.
 pub fn export_like(course: &str) -> FormScreen {
     let form = Form::new([
-        Field::paths("like", "Their gradebook").required().hint("the gradebook as Canvas or Moodle exported it"),
+        Field::paths("like", "Gradebook file").required().hint("the gradebook as Canvas or Moodle exported it"),
         Field::paths("path", "Save as").required().value(&format!("upload-{course}.csv")),
         Field::text("assignment", "Assignment").hint("only if the file has one column of scores"),
     ]);

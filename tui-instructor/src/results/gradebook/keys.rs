@@ -47,7 +47,7 @@ pub const CURVE: Action = Action::new(
     "curve",
     &["~"],
     "curve",
-    "Change all scores of the selected assignment by a rule: add, scale, lift, or fill in missing ones.",
+    "Change the selected assignment's scores with a curve: add, scale, lift, or fill in missing ones.",
 );
 /// Lists recent imports and curves, so that one can be undone.
 pub const CHANGES: Action = Action::new("changes", &["u"], "undo", "Show the latest imports and curves, and undo one.");

@@ -98,8 +98,8 @@ impl Screen<Instructor> for StatisticsScreen {
 /// Labels the histogram's counts. Each bucket spans ten percentage points.
 fn buckets(counts: &[u32]) -> Vec<Bucket> {
     let label = |at: usize| match at {
-        10.. => "100 % and more".into(),
-        at => format!("{} to {} %", at * 10, at * 10 + 10),
+        10.. => "100% and more".into(),
+        at => format!("{} to {}%", at * 10, at * 10 + 10),
     };
     counts.iter().enumerate().map(|(at, count)| Bucket { label: label(at), count: u64::from(*count) }).collect()
 }

@@ -26,7 +26,7 @@ pub enum GroupCommand {
         #[command(flatten)]
         settings: Flags<v1::AssignmentGroupSettings>,
     },
-    /// Change a group.
+    /// Edit a group.
     #[command(name = "edit", alias = "update")]
     Update {
         /// The group, such as `cs101/homework`.
@@ -34,7 +34,7 @@ pub enum GroupCommand {
         /// The settings to change.
         #[command(flatten)]
         settings: Flags<v1::AssignmentGroupSettings>,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.
@@ -46,7 +46,7 @@ pub enum GroupCommand {
     Remove {
         /// The group, such as `cs101/homework`.
         group: AssignmentRef,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
     },

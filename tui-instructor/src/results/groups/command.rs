@@ -36,7 +36,7 @@ pub async fn run(command: GroupCommand, session: &Session) -> Result<()> {
         }
         GroupCommand::Remove { group, reason } => {
             session.call(delete(&group.course, &group.assignment, reason.reason)).await?;
-            session.show(json!({ "removed": group.to_string() }), || format!("Removed {group}."))
+            session.show(json!({ "removed": group.to_string() }), || format!("Deleted {group}."))
         }
     }
 }

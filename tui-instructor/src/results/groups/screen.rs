@@ -88,7 +88,7 @@ impl Listing<Instructor> for Groups {
         let has_weights = response.groups.iter().filter_map(|it| it.settings.as_ref()).any(|it| it.weight > 0);
         let weights = match weight_scaling_note(&response.groups) {
             Some(note) => (note, theme.warn),
-            None if has_weights => ("The weights add up to 100 %.".to_owned(), theme.dim),
+            None if has_weights => ("The weights add up to 100%.".to_owned(), theme.dim),
             None => ("No group has a weight: points are added up.".to_owned(), theme.dim),
         };
         let levels = response.policy.as_ref().map(format_scheme).unwrap_or_default();

@@ -33,13 +33,13 @@ fn explains_scaling_unless_weights_add_up_to_100() {
     assert_eq!(weight_scaling_note(&groups[..2]), None);
     assert_eq!(weight_scaling_note(&groups[3..]), None);
     let note = weight_scaling_note(&groups).unwrap();
-    assert!(note.starts_with("The weights add up to 105 %, so they are scaled: hw 38.1 %, "), "{note}");
-    assert!(note.contains("bonus 4.76 %.\nFor extra credit"), "{note}");
+    assert!(note.starts_with("The weights add up to 105%, so they are scaled: hw 38.1%, "), "{note}");
+    assert!(note.contains("bonus 4.76%.\nFor extra credit"), "{note}");
     assert!(!weight_scaling_note(&groups[..1]).unwrap().contains("extra credit"));
     let mut groups = groups;
     groups[2].settings.as_mut().unwrap().bonus = true;
     assert_eq!(weight_scaling_note(&groups), None, "bonus groups don't count toward the total weight");
-    assert_eq!(format_weight(groups[2].settings.as_ref().unwrap()), "+5 %");
+    assert_eq!(format_weight(groups[2].settings.as_ref().unwrap()), "+5%");
 }
 
 #[test]

@@ -23,7 +23,7 @@ pub enum PolicyCommand {
         /// The settings to change.
         #[command(flatten)]
         policy: Flags<v1::GradingPolicy>,
-        /// The reason, for the audit trail.
+        /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,
         /// Whether to preview the change, and whether posted grades may fall.

@@ -33,7 +33,7 @@ pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {
 pub(super) fn penalty_lines(policy: &v1::GradingPolicy) -> Vec<String> {
     let late = match &policy.late_rule {
         Some(rule) => lectern_features::deadlines::late_rule::describe(rule, policy),
-        None => lateness::describe_penalty(policy.late, None).unwrap_or_else(|| "nothing is deducted".into()),
+        None => lateness::describe_penalty(policy.late, None).unwrap_or_else(|| "no penalty".into()),
     };
     let mut lines = vec![format!("Late    {late}")];
     if policy.late_days > 0 {

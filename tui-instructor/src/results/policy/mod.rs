@@ -92,7 +92,7 @@ pub fn weight_scaling_note(groups: &[v1::AssignmentGroup]) -> Option<String> {
     Some(format!("The weights add up to {total}, so they are scaled: {shares}.{bonus}"))
 }
 
-/// Formats a group's weight, such as `40 %`, or `+5 %` for a bonus group.
+/// Formats a group's weight, such as `40%`, or `+5%` for a bonus group.
 pub fn format_weight(settings: &v1::AssignmentGroupSettings) -> String {
     let sign = if settings.bonus { "+" } else { "" };
     match settings.weight {

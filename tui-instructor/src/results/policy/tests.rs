@@ -55,7 +55,7 @@ fn omitted_options_keep_current_policy() {
     assert!(apply(&["--late-percent=10"], &before).unwrap_err().contains("--late-every"));
     let after = apply(&["--late-percent=10", "--late-every=day", "--late-floor=50"], &before).unwrap();
     assert_eq!((after.late_days, after.missing_percent), (3, Some(0)));
-    assert_eq!(penalty_lines(&after)[0], "Late    10 % off for each day begun, down to 50 %");
+    assert_eq!(penalty_lines(&after)[0], "Late    10% off per day or part of a day, down to 50%");
     assert_eq!(apply(&["--missing=none"], &before).unwrap().missing_percent, None);
 }
 

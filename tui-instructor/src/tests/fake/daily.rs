@@ -12,5 +12,5 @@ pub fn directory(course: &str, students: usize) -> Contents {
     for (index, member) in people.iter_mut().enumerate() {
         member.sis_user_id = format!("s7{index:03}");
     }
-    Contents { people, materials: library().materials, assignments: assignments() }
+    Contents { people, materials: library().materials, assignments: assignments(), threads: Vec::new() }
 }

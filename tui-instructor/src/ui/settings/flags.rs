@@ -134,7 +134,7 @@ fn args<T: Settings>(setting: &'static Setting<T>) -> Vec<Arg> {
     if setting.flag_style == FlagStyle::TextOrFile {
         let name = keep(format!("{}-file", setting.name));
         let help = format!("A file with {}; `-` for standard input", setting.help);
-        args.push(file(Arg::new(name).long(name)).conflicts_with(setting.name).help(help));
+        args.push(file(Arg::new(name).long(keep(format!("{long}-file")))).conflicts_with(setting.name).help(help));
     }
     args.extend(setting.opposite.map(|name| switch(Arg::new(name).long(name)).conflicts_with(setting.name).hide(true)));
     args

@@ -250,6 +250,11 @@ fn check_setting<T: Subject>(setting: &Setting<T>) {
     assert!(reasons.contains(&None), "nothing sets `{name}`");
     assert!(setting.no_field.is_some() || !setting.label.is_empty(), "`{name}` needs a label");
 
+    // These are valid only together with others, so `every_route_sets_up_a_timed_exam` covers them.
+    if T::MARK == 3 && ["time_limit", "access_code", "exam"].contains(&name) {
+        return;
+    }
+
     let mut base = T::read(&base_course);
     if name.starts_with("late_") && setting.no_key.is_some() {
         // The three parts of a simple late rule only exist together.
@@ -307,6 +312,61 @@ fn flag_form_and_folder_agree_on_every_setting() {
     assert!(failed.iter().all(Vec::is_empty), "{failed:?}");
 }
 
+/// Reads a folder whose only assignment has these keys.
+fn exam_folder(keys: &str) -> Result<Course, String> {
+    let course = "format = 2\nslug = 'cs101'\ntitle = 'Old'\ntime_zone = 'UTC'\n".to_owned();
+    let task = format!("+++\ntitle = 'Old'\npoints = 2\n{keys}\n+++\n");
+    let mut files = BTreeMap::from([
+        ("course.toml".to_owned(), course.into_bytes()),
+        ("assignments/hw1/task.md".to_owned(), task.into_bytes()),
+    ]);
+    folder::read(&mut files, &Today::default()).map(|it| it.course).map_err(|problems| format!("{problems:?}"))
+}
+
+const TIMED_KEYS: &str = "time_limit = '90m'\ntypes = ['files']\ndue = 2027-01-26\ncloses = 2027-01-26";
+
+#[test]
+fn every_route_sets_up_a_timed_exam() {
+    let base = v1::AssignmentSettings::read(&exam_folder("").unwrap());
+    let mut course = exam_folder(&format!("{TIMED_KEYS}\nexam = true\naccess_code = true")).unwrap();
+    let expected = v1::AssignmentSettings { access_code: "owl".into(), ..v1::AssignmentSettings::read(&course) };
+    assert_eq!((expected.time_limit_seconds, expected.exam), (5400, true));
+
+    let typed = [("time_limit", "90m"), ("closes", "2027-01-26"), ("exam", "true"), ("access_code", "owl")];
+    let cleared = [("time_limit", ""), ("exam", "false"), ("access_code", "")];
+    let routes: [Route<v1::AssignmentSettings>; 2] = [by_flag, by_form];
+    for route in routes {
+        let timed = route(&base, &typed.map(|(name, value)| (name, value.to_owned())));
+        assert_eq!(values(&timed), values(&expected));
+
+        let untimed = route(&timed, &cleared.map(|(name, value)| (name, value.to_owned())));
+        assert_eq!((untimed.time_limit_seconds, &*untimed.access_code, untimed.exam), (0, "", false));
+    }
+
+    expected.store(&mut course);
+    assert_eq!(v1::AssignmentSettings::read(&course), expected);
+    assert!(exam_folder(&format!("{TIMED_KEYS}\naccess_code = 'owl'")).unwrap_err().contains("holds no access codes"));
+}
+
+#[test]
+fn every_route_names_what_conflicts_with_a_time_limit() {
+    let timed = v1::AssignmentSettings::read(&exam_folder(TIMED_KEYS).unwrap());
+    for (name, value) in [("attempts", "2"), ("points_for_submitting", "true"), ("post_manually", "false")] {
+        let flag = format!("--{}={value}", name.replace('_', "-"));
+        let flags = Flags::<v1::AssignmentSettings>::parse(&[flag.as_str()]).unwrap();
+        let mut form = form_of(&timed);
+        form.set(name, value);
+
+        for message in [
+            flags.apply(&timed, &TimeZone::UTC).unwrap_err().to_string(),
+            fields::read(&form, &timed).unwrap_err().message,
+            exam_folder(&format!("{TIMED_KEYS}\n{name} = {value}")).unwrap_err(),
+        ] {
+            assert!(message.contains(&format!("`time_limit` and `{name}`")), "{message}");
+        }
+    }
+}
+
 /// A course is the only subject whose request has just the edited settings.
 #[test]
 fn every_course_setting_reaches_the_request() {
@@ -314,6 +374,13 @@ fn every_course_setting_reaches_the_request() {
     for setting in v1::Course::ALL.iter().filter(|it| it.no_flag.is_none() || it.no_field.is_none()) {
         assert_ne!(request(vec![setting.name]), request(Vec::new()), "{}", setting.name);
     }
+}
+
+#[test]
+fn file_flags_have_hyphens() {
+    let command = <Flags<v1::AssignmentSettings> as clap::Args>::augment_args(clap::Command::new("edit"));
+    let names: Vec<&str> = command.get_arguments().filter_map(clap::Arg::get_long).collect();
+    assert!(names.contains(&"tutor-notes-file") && !names.concat().contains('_'), "{names:?}");
 }
 
 #[test]

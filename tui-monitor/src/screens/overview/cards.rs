@@ -1,4 +1,4 @@
-//! Draws a card for each node: its role, how much of the log it has, and its machine.
+//! Draws a card for each node: its role, how much of the log it has, its trouble, and its machine.
 
 use lectern_proto::v1::NodeStatus;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -13,8 +13,8 @@ use crate::model::{Live, Row};
 use crate::screens::labels;
 
 const MIN_WIDTH: u16 = 20;
-/// The heights of a card without and with the lines about its machine.
-const SHORT: u16 = 6;
+/// The heights of a card with few and with all lines about its machine.
+const SHORT: u16 = 7;
 const TALL: u16 = 10;
 /// The bar of the log is empty if a node lacks this many entries. A bar of the whole log would always look full.
 const WINDOW: u64 = 1_000;
@@ -49,14 +49,24 @@ pub fn view(row: &Row, live: &Live, is_selected: bool, area: Rect, canvas: &mut 
     let margin = u16::from(area.width >= MIN_WIDTH + 4);
     let inner = Rect { x: inner.x + margin, width: inner.width - 2 * margin, ..inner };
     let card = Card { row, live, width: inner.width.into(), ctx };
-    let ping = Span::styled(row.round_trip_us.map(labels::latency).unwrap_or_default(), ctx.theme.dim);
-    let mut lines = vec![card.spread(card.role(), ping)];
+    let ping = row.round_trip_us.map(|us| format!("ping {}", labels::latency(us))).unwrap_or_default();
+    let mut lines = vec![card.spread(card.role(), Span::styled(ping, ctx.theme.dim))];
     lines.extend(row.status.iter().flat_map(|status| [card.log(status), card.replication(status)]));
+
+    // Trouble takes the place of the machine's details.
+    for (note, style) in card.notes() {
+        let room = usize::from(inner.height).saturating_sub(lines.len());
+        let mut wrapped = text::wrap(&text::clean(note), card.width);
+        if room > 0 && wrapped.len() > room {
+            // The overlong last line gets an ellipsis when it is drawn.
+            let rest = wrapped.split_off(room - 1).join(" ");
+            wrapped.push(rest);
+        }
+        lines.extend(wrapped.into_iter().map(|line| Line::styled(line, style)));
+    }
     lines.push(Line::styled(text::clean(&row.address), ctx.theme.dim));
-    match (&row.status, &row.problem) {
-        (_, Some(problem)) => lines.extend(text::wrapped(&text::clean(problem), inner.width, ctx.theme.dim)),
-        (Some(status), None) => lines.extend(card.machine(status)),
-        (None, None) => {}
+    if row.reachable {
+        lines.extend(row.status.iter().flat_map(|status| card.machine(status)));
     }
     canvas.lines(inner, lines);
 }
@@ -75,14 +85,38 @@ impl Card<'_> {
             |label: &str, style: Style| Span::styled(format!(" {label} "), style.add_modifier(Modifier::REVERSED));
         match self.row.answered_at_ms {
             Some(at_ms) if !self.row.reachable => badge(&down_for(self.ctx.now_ms - at_ms), self.ctx.theme.bad),
+            _ if self.is_cut_off() => {
+                let seconds = self.row.member.as_ref().and_then(|member| member.silent_ms).unwrap_or(0) / 1000;
+                badge(&format!("cut off {}:{:02}", seconds / 60, seconds % 60), self.ctx.theme.bad)
+            }
             _ if self.row.is_leader => badge(&role.content, self.ctx.theme.good),
             _ => role,
         }
     }
 
+    /// Returns the node's warning, what happens to it next, and why it is unreachable.
+    fn notes(&self) -> Vec<(&str, Style)> {
+        let theme = self.ctx.theme;
+        let mut notes = Vec::new();
+
+        if self.row.reachable {
+            notes.extend(self.row.status.iter().map(|status| (status.notice.as_str(), theme.warn)));
+        }
+        if let Some(member) = &self.row.member {
+            // The badge already says how long the node has been offline.
+            let next = self.live.next_step(member);
+            let after_offline = next.strip_prefix("offline ").and_then(|rest| rest.split_once("; "));
+            notes.push((after_offline.map_or(next, |(_, step)| step).trim_start_matches("is "), theme.info));
+        }
+        notes.extend(self.row.problem.as_deref().map(|problem| (problem, theme.dim)));
+
+        notes.retain(|(note, _)| !note.is_empty());
+        notes
+    }
+
     /// Returns true if the node answers the monitor, but not the leader.
     fn is_cut_off(&self) -> bool {
-        self.row.reachable && self.row.member.as_ref().is_some_and(|member| member.silent_ms.is_some())
+        self.row.reachable && self.row.number.is_some_and(|number| !self.live.cluster.is_replicating(number))
     }
 
     /// Returns how many entries the node lacks. A second's writes don't count while it replicates.
@@ -108,17 +142,15 @@ impl Card<'_> {
     fn replication(&self, status: &NodeStatus) -> Line<'static> {
         if let Some((_, it)) = self.live.transfers().find(|(_, transfer)| transfer.node_id == status.node_id) {
             let percent = u128::from(it.bytes_done) * 100 / u128::from(it.bytes_total.max(1));
-            return self.meter("snapshot", it.bytes_done, it.bytes_total, &format!("{percent} %"), self.ctx.theme.info);
+            return self.meter("snapshot", it.bytes_done, it.bytes_total, &format!("{percent}%"), self.ctx.theme.info);
         }
         match self.lag() {
             _ if self.row.is_leader => Line::raw(format!("committed {}", status.commit_index)),
-            lag if self.is_cut_off() => {
-                self.spread(Span::styled("cut off", self.style()), Span::styled(format!("{lag} behind"), self.style()))
-            }
-            0 if !self.row.reachable => Line::default(),
+            0 if !self.row.reachable || self.is_cut_off() => Line::default(),
             0 if self.live.cluster.leader.is_none() => Line::styled("no leader", self.ctx.theme.warn),
             0 => Line::raw("up to date"),
-            lag => Line::styled(format!("{lag} behind"), self.style()),
+            1 => Line::styled("1 entry behind", self.style()),
+            lag => Line::styled(format!("{lag} entries behind"), self.style()),
         }
     }
 
@@ -136,7 +168,7 @@ impl Card<'_> {
             fact("memory", Some(text::size(status.resident_bytes)), theme.text),
             fact("log sync", status.log_sync_p50_us.map(labels::latency), theme.text),
             fact(
-                "clock",
+                "clock offset",
                 offset.map(labels::clock),
                 if offset.is_some_and(labels::clock_is_off) { theme.bad } else { theme.text },
             ),

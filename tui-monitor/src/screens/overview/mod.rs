@@ -1,6 +1,7 @@
 //! The start screen: a card for each node, graphs of the last few minutes, the event log and `doctor`'s findings.
 
 mod cards;
+mod header;
 mod tables;
 mod view;
 
@@ -51,6 +52,8 @@ pub struct Overview {
     card_areas: RefCell<Vec<(String, Rect)>>,
     doctor: Schedule,
     demo: Option<Demo>,
+    /// Whether to select the leader once it is known. This ends with the user's first input.
+    selects_leader: bool,
 }
 
 impl Default for Overview {
@@ -65,14 +68,15 @@ impl Default for Overview {
             card_areas: RefCell::default(),
             doctor: Schedule::default(),
             demo: None,
+            selects_leader: false,
         }
     }
 }
 
 impl Overview {
-    /// Creates the screen with the demo's keys.
+    /// Creates the screen with the demo's keys. It starts on the leader, so that `K` kills it, as in the other apps.
     pub fn for_demo() -> Self {
-        Self { demo: Some(Demo::default()), ..Self::default() }
+        Self { demo: Some(Demo::default()), selects_leader: true, ..Self::default() }
     }
 
     /// Selects the clicked card, or opens it if it was selected already.
@@ -87,6 +91,13 @@ impl Overview {
 
     fn refresh(&mut self, live: &Live) {
         self.nodes.set_rows(live.rows());
+        if self.selects_leader
+            && let Some(leader) = self.nodes.rows().iter().find(|row| row.is_leader).map(Row::key)
+        {
+            self.nodes.select_key(&leader);
+            self.selects_leader = false;
+        }
+
         let at_top = self.log.position() == 0;
         self.log.set_rows(live.log.newest_first().cloned().collect());
         if at_top {
@@ -152,6 +163,7 @@ impl Screen<Monitor> for Overview {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Monitor>) -> bool {
+        self.selects_leader = false;
         match *action {
             HOLD => {
                 cx.model.toggle_pause(cx.now_ms);
@@ -200,6 +212,7 @@ impl Screen<Monitor> for Overview {
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Monitor>) {
         let at = Position::new(event.column, event.row);
         let is_click = matches!(event.kind, MouseEventKind::Down(_));
+        self.selects_leader &= !is_click;
         if is_click && self.doctor_area.get().contains(at) {
             return cx.push(FindingsScreen::default());
         }

@@ -1,13 +1,12 @@
 //! Lays out and draws the overview. The graphs and the log share all rows that the nodes leave.
 
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::text;
+use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::graph::{Graph, Unit, view_border_label};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
-use super::{Overview, Pane, cards};
+use super::{Overview, Pane, cards, header};
 use crate::model::{Live, Row};
 use crate::screens::{findings, labels, timeline};
 
@@ -15,8 +14,6 @@ use crate::screens::{findings, labels, timeline};
 const MIN_LOG_HEIGHT: u16 = 5;
 const MIN_GRAPH_HEIGHT: u16 = 4;
 const MIN_GRAPH_WIDTH: u16 = 38;
-/// A screen of this height lists the pending changes of all members.
-const TALL: u16 = 30;
 /// The width that the log keeps beside the findings, and the least width of the findings.
 const LOG_WIDTH: u16 = 80;
 const MIN_DOCTOR_WIDTH: u16 = 40;
@@ -36,8 +33,7 @@ impl Overview {
     pub(super) fn draw(&self, live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
         let mut rest = area;
-        let mut header = header_lines(live, area, ctx);
-        header.extend(self.demo.iter().flat_map(|demo| demo.lines(live, area.width, ctx)));
+        let mut header = header::lines(live, area.width, ctx);
         header.truncate(usize::from(area.height.saturating_sub(3)));
         canvas.lines(take(&mut rest, header.len()), header);
         self.card_areas.take();
@@ -106,58 +102,14 @@ impl Overview {
     }
 }
 
-/// Returns the lines above the nodes: the headline, pending membership changes, notices and snapshot transfers.
-fn header_lines(live: &Live, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
-    /// The maximum number of notices of each kind in the header. The event log lists all notices.
-    const MAX_NOTICES: usize = 3;
-    let max_changes = if area.height >= TALL { live.cluster.nodes.len() } else { MAX_NOTICES };
-    let (sentence, style) = labels::headline(live, ctx);
-    let lines = text::wrapped(&sentence, area.width, style);
-    let joint = live.cluster.membership.as_ref().is_some_and(|membership| membership.joint);
-    let joint = joint.then(|| Line::styled(labels::JOINT_CONSENSUS_NOTICE, ctx.theme.info));
-    let next = live
-        .pending_changes()
-        .into_iter()
-        .take(max_changes)
-        .map(|(number, degraded, next)| labels::next_change(number, degraded, next, ctx));
-    let notices = live.notices().take(MAX_NOTICES).flat_map(|(number, notice)| {
-        let message = format!("node {number}: {}", text::clean(notice));
-        warning_lines(&message, area, ctx)
-    });
-    let outside = live.cluster.outside.iter().take(MAX_NOTICES);
-    let outside =
-        outside.flat_map(|(number, address)| warning_lines(&labels::non_member_warning(*number, address), area, ctx));
-    let transfers = live.transfers().take(MAX_NOTICES).map(|(number, transfer)| {
-        Line::styled(format!("  node {number} {}", labels::snapshot(transfer)), ctx.theme.info)
-    });
-    lines.chain(joint).chain(next).chain(notices).chain(outside).chain(transfers).collect()
-}
-
-/// Formats a warning, wrapped over as many lines as needed so that nothing is cut off.
-fn warning_lines(message: &str, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
-    /// The width of the warning mark and the space after it. Continuation lines are indented by this width.
-    const MARGIN: u16 = 2;
-    let lines = text::wrap(message, area.width.saturating_sub(MARGIN).into()).into_iter().enumerate();
-    let marked = |(at, line): (usize, String)| {
-        let mark = if at == 0 { ctx.glyphs.failed } else { " " };
-        Line::styled(format!("{mark} {line}"), ctx.theme.warn)
-    };
-    lines.map(marked).collect()
-}
-
 /// Draws as many graphs as fit side by side.
 fn view_graphs(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
     let latency = |title, series, min_scale| Graph { title, series, unit: Unit::Microseconds, min_scale };
-    let mut graphs = vec![Graph {
-        title: "writes",
-        series: live.writes.per_second(),
-        unit: Unit::PerSecond,
-        min_scale: MIN_SCALE_WRITES,
-    }];
-    if live.commits.has_samples() {
-        graphs.push(latency("commit, median", &live.commits, MIN_SCALE_COMMIT_US));
-    }
-    graphs.push(latency("leader ping", &live.leader_round_trips, labels::MIN_SCALE_ROUND_TRIP_US));
+    let mut graphs = vec![
+        Graph { title: "writes", series: live.writes.per_second(), unit: Unit::PerSecond, min_scale: MIN_SCALE_WRITES },
+        latency("commit time", &live.commits, MIN_SCALE_COMMIT_US),
+        latency("leader ping", &live.leader_round_trips, labels::MIN_SCALE_ROUND_TRIP_US),
+    ];
     graphs.truncate(usize::from(area.width / MIN_GRAPH_WIDTH).max(1));
     // Text without a frame needs a margin.
     let spacing = if canvas.ctx.plain { 2 } else { 0 };

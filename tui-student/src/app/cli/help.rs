@@ -26,6 +26,7 @@ pub const HELP: Help = Help {
         ),
         ("Shell", &["watch", "keys", "completions", "man"]),
     ],
+    everyday: &[],
     aliases: &[
         ("course", &["courses"]),
         ("assignment", &["assignments"]),

@@ -99,6 +99,9 @@ pub enum Command {
     #[command(subcommand)]
     Draft(DraftCommand),
     /// Create a folder for an assignment, with its files.
+    ///
+    /// If the assignment has a time limit, this asks first, and starts your time. On another computer, run it again
+    /// to continue with your last submission.
     Start(StartArgs),
     /// Submit text, files or a directory.
     ///
@@ -108,7 +111,7 @@ pub enum Command {
     /// See what you submitted, and choose which attempt counts.
     #[command(subcommand)]
     Submission(SubmissionCommand),
-    /// Run the automatic tests, and find out why one fails.
+    /// Run the tests, and find out why one fails.
     #[command(subcommand, name = "test", alias = "check")]
     Check(CheckCommand),
     /// Send work that is queued on this machine and NOT submitted.
@@ -148,7 +151,7 @@ pub enum Command {
     /// Read what the staff have announced.
     #[command(subcommand)]
     Announcement(threads::AnnouncementCommand),
-    /// Choose which kinds of mail you get.
+    /// Choose which emails you get.
     #[command(subcommand)]
     Mail(lectern_features::account::mail::MailCommand),
     /// Manage your public keys for ssh.

@@ -227,7 +227,7 @@ impl Screen<Student> for Draft {
         match *action {
             SUBMIT_DRAFT => self.submit(cx),
             EXTERNAL_EDITOR if self.buffered_input.is_some() => {
-                cx.toast(Tone::Plain, "Your draft is still being loaded. Try again in a moment.");
+                cx.toast(Tone::Plain, "Your draft is still loading. Try again in a moment.");
             }
             EXTERNAL_EDITOR => {
                 let work = KitWork::Edit {

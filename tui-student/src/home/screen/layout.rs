@@ -4,6 +4,8 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::widgets::preview::beside;
 use ratatui::layout::Rect;
 
+/// From this height, a preview below the sections has room for more than its first lines.
+pub const TALL: u16 = 30;
 /// The number of sections on the home screen.
 pub const SECTIONS: usize = 4;
 /// The minimum width for showing the unread items beside the courses.

@@ -24,7 +24,7 @@ use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
 use lectern_tui_kit::shared::account;
 use lectern_tui_kit::shared::calendar::{CALENDAR, CalendarScreen};
 use lectern_tui_kit::shared::courses::CourseRow;
-use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
+use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, open_announcement};
 use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
 use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
 use lectern_tui_kit::widgets::Part;
@@ -94,8 +94,8 @@ pub struct Home {
     focus: Section,
     /// The area in which each section was last drawn. Used to find the section under the mouse.
     areas: Cell<[Rect; 4]>,
-    /// Whether the screen is wide enough for a preview beside the sections.
-    is_wide: Cell<bool>,
+    /// Whether the screen has room for an assignment's text in the preview.
+    is_roomy: Cell<bool>,
     /// The preview needs each course's assignments. This set holds the slugs of the courses for which they have already
     /// been requested.
     requested_courses: BTreeSet<String>,
@@ -118,7 +118,7 @@ impl Default for Home {
             grades: grades_table(),
             focus: Section::Due,
             areas: Cell::default(),
-            is_wide: Cell::default(),
+            is_roomy: Cell::default(),
             requested_courses: BTreeSet::new(),
             running_attempts: task::RunningAttempts::new(),
             quiz_requests: Vec::new(),
@@ -160,7 +160,7 @@ impl Home {
     /// Returns the course whose assignments must be loaded for the preview. Returns `None` if they aren't needed or
     /// were already requested.
     fn unrequested_course(&self, model: &Model) -> Option<String> {
-        let task = self.due.selected().filter(|_| self.focus == Section::Due && self.is_wide.get())?;
+        let task = self.due.selected().filter(|_| self.focus == Section::Due && self.is_roomy.get())?;
         let course = &task.item.course_slug;
         (model.assignment(&task.assignment_ref()).is_none() && !self.requested_courses.contains(course))
             .then(|| course.clone())
@@ -386,7 +386,7 @@ impl Home {
     fn view_cache_notice(&self, cached_at_ms: i64, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         let (theme, time) = (canvas.ctx.theme, canvas.ctx.time(cached_at_ms));
         let (message, style) = if self.home.remote().failure().is_some() {
-            (format!("As of {time}. The server does not answer. You can write drafts."), theme.warn)
+            (format!("As of {time}. Can't reach the server. You can write drafts."), theme.warn)
         } else {
             (format!("As of {time}. Loading {}", canvas.ctx.glyphs.ellipsis), theme.dim)
         };
@@ -437,7 +437,7 @@ impl Screen<Student> for Home {
             account::DECLINE if self.selected_invitation().is_none() => "No invitation is selected.",
             TESTS if self.tested_task().is_none() => "Select work that has test results.",
             _ if panel_index(action).is_some_and(|at| at >= Section::ALL.len()) => "There is no such panel.",
-            _ if panel_index(action).is_some_and(|at| !self.is_shown(Section::ALL[at])) => "Nothing is unread.",
+            _ if panel_index(action).is_some_and(|at| !self.is_shown(Section::ALL[at])) => "No unread notifications.",
             _ => return None,
         };
         Some(reason.into())
@@ -454,8 +454,9 @@ impl Screen<Student> for Home {
         if cx.model.home.is_none() {
             cx.request(Effect::LastHome { username: cx.model.account.username.clone() });
         }
-        self.load(cx);
+        // Following chooses the node that serves the reads, so it starts first.
         cx.run(Effect::Follow);
+        self.load(cx);
         cx.run(Effect::SendQueued { username: cx.model.account.username.clone() });
     }
 
@@ -621,7 +622,7 @@ impl Screen<Student> for Home {
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        self.is_wide.set(layout::is_wide(area, canvas.ctx));
+        self.is_roomy.set(layout::is_wide(area, canvas.ctx) || area.height >= layout::TALL);
         let area = Self::view_outbox_warning(model, area, canvas);
         let content_area = match self.cached_at_ms {
             Some(cached_at_ms) => Some(self.view_cache_notice(cached_at_ms, area, canvas)),
@@ -633,8 +634,8 @@ impl Screen<Student> for Home {
     }
 }
 
-/// Opens an unread item. Threads, grades and assignments have their own screens. For an announcement or a material,
-/// opens the matching tab of the course screen.
+/// Opens an unread item. Threads, announcements, grades and assignments have their own screens. For a material, opens
+/// the matching tab of the course screen.
 fn open_unread(item: &v1::UnreadItem, cx: &mut Cx<'_, Student>) {
     let assignment_ref = AssignmentRef::new(&item.course_slug, &item.assignment_slug);
     match item.kind() {
@@ -643,10 +644,14 @@ fn open_unread(item: &v1::UnreadItem, cx: &mut Cx<'_, Student>) {
         | v1::NotificationKind::Extension
         | v1::NotificationKind::TimeDeclined
         | v1::NotificationKind::Assignment
+        | v1::NotificationKind::Reminder
         | v1::NotificationKind::Starter => {
             return cx.push(AssignmentScreen::new(assignment_ref));
         }
         v1::NotificationKind::Material => return open::materials(&item.course_slug, cx),
+        _ if !item.announcement_id.is_empty() => {
+            return open_announcement(&item.course_slug, &item.announcement_id, cx);
+        }
         _ if item.thread_number == 0 => return open::announcements(&item.course_slug, cx),
         _ => {}
     }

@@ -67,6 +67,7 @@ pub fn unread_table() -> Table<v1::UnreadItem> {
             v1::NotificationKind::Dates => "new dates".into(),
             v1::NotificationKind::Extension | v1::NotificationKind::TimeDeclined => "decided".into(),
             v1::NotificationKind::Assignment => "assignment".into(),
+            v1::NotificationKind::Reminder => "reminder".into(),
             v1::NotificationKind::Starter => "new files".into(),
             v1::NotificationKind::Material => "material".into(),
             _ if item.thread_number == 0 => "announced".into(),

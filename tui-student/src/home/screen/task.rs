@@ -100,16 +100,16 @@ impl Task {
     /// Returns a longer explanation of the task's status, if it needs one.
     pub fn explanation(&self) -> Option<String> {
         if self.queued {
-            return Some("Queued on this machine, NOT submitted. It is sent as soon as the server answers.".into());
+            return Some("Queued on this machine, NOT submitted. It is sent as soon as the server is back.".into());
         }
         if self.item.late_work_waits {
-            return Some("Your work came too late. Your instructor decides whether to accept it.".into());
+            return Some("You missed the closing date. Your instructor decides whether to accept it.".into());
         }
         if self.is_failing() {
             return Some("Your latest attempt is submitted, but fails tests. Press t to see them.".into());
         }
         if self.is_being_tested() {
-            return Some("Your latest attempt is submitted. Its tests have no result yet.".into());
+            return Some("Your latest attempt is submitted. It is being tested.".into());
         }
         let attempt = self.attempt.as_ref()?;
         let (answered, all) = (attempt.questions_answered, attempt.questions_total);
@@ -220,7 +220,7 @@ mod tests {
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let item = v1::DueItem { missing: true, late_work_waits: true, ..due(NOW_MS - 1) };
         let task = Task { item, ..Task::default() };
-        assert_eq!((&*task.status(&ctx).content, task.urgency(NOW_MS)), ("not decided", Urgency::Done));
+        assert_eq!((&*task.status(&ctx).content, task.urgency(NOW_MS)), ("pending", Urgency::Done));
     }
 
     #[test]

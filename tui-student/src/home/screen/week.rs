@@ -17,6 +17,8 @@ const MIN_SIZE: (u16, u16) = (56, 18);
 /// The minimum height of the home screen for drawing the week in a frame, with several tasks per day.
 const MIN_FRAMED_HEIGHT: u16 = 23;
 const MAX_TASKS_PER_DAY: usize = 3;
+/// The width of a heading such as `Wed 30`, with a space after it.
+const MIN_DAY_WIDTH: u16 = 7;
 
 fn date(ms: i64, ctx: &RenderContext) -> Option<Date> {
     Some(ctx.zone.to_datetime(Timestamp::from_millisecond(ms).ok()?).date())
@@ -42,6 +44,15 @@ fn entry(task: &Task, ctx: &RenderContext) -> Line<'static> {
     }
 }
 
+/// Returns the widths of a day with tasks and of a free day. Free days shrink, so that a day with tasks can have the
+/// `wanted` width.
+fn day_widths(width: u16, busy_days: u16, wanted: u16) -> (u16, u16) {
+    let free_days = DAYS - busy_days;
+    let widest = width.saturating_sub(free_days * MIN_DAY_WIDTH) / busy_days.max(1);
+    let busy = wanted.min(widest).max(width / DAYS);
+    (busy, (width - busy * busy_days) / free_days.max(1))
+}
+
 /// Draws the week at the top of `area` if there is space, and returns the area below it.
 pub fn view(tasks: &[Task], area: Rect, canvas: &mut Canvas<'_>) -> Rect {
     let (ctx, days) = (canvas.ctx, days(tasks, canvas.ctx));
@@ -63,7 +74,13 @@ pub fn view(tasks: &[Task], area: Rect, canvas: &mut Canvas<'_>) -> Rect {
     let height = u16::try_from(rows).unwrap_or(1) + if is_framed { 3 } else { 1 };
     let inner =
         if is_framed { canvas.pane(Rect { height, ..area }, "This week", false) } else { Rect { height, ..area } };
-    let width = (inner.width - 1) / DAYS;
+
+    let busy_days = days.iter().map(|(_, tasks)| u16::from(!tasks.is_empty())).sum();
+    let longest = days.iter().flat_map(|(_, tasks)| tasks).map(|task| entry(task, ctx).width()).max().unwrap_or(0);
+    let (busy_width, free_width) =
+        day_widths(inner.width - 1, busy_days, u16::try_from(longest + 2).unwrap_or(u16::MAX));
+
+    let mut x = inner.x + 1;
     for (index, (day, tasks)) in (0..DAYS).zip(&days) {
         let (name, style) = match index {
             0 => ("Today".to_owned(), ctx.theme.accent),
@@ -76,7 +93,10 @@ pub fn view(tasks: &[Task], area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         let mut lines = vec![heading];
         lines.extend(tasks.iter().map(|task| entry(task, ctx)));
         lines.extend(tasks.is_empty().then(|| Line::styled(ctx.glyphs.separator, ctx.theme.dim)));
-        canvas.lines(Rect { x: inner.x + 1 + index * width, width: width - 1, ..inner }, lines);
+
+        let width = if tasks.is_empty() { free_width } else { busy_width };
+        canvas.lines(Rect { x, width: width - 1, ..inner }, lines);
+        x += width;
     }
     below(height)
 }
@@ -95,6 +115,14 @@ mod tests {
     use lectern_tui_kit::theme::ThemeName;
 
     use super::*;
+
+    #[test]
+    fn free_days_make_room_for_titles() {
+        assert_eq!(day_widths(77, 0, 2), (11, 11));
+        assert_eq!(day_widths(77, 1, 17), (17, 10));
+        assert_eq!(day_widths(77, 2, 40), (21, 7));
+        assert_eq!(day_widths(77, 7, 40).0, 11);
+    }
 
     #[test]
     fn tasks_are_grouped_by_day_in_local_time() {

@@ -135,8 +135,7 @@ impl PracticeScreen {
 
     fn open_passage(&self, cx: &mut Cx<'_, Student>) {
         let Some(citation) = self.passage.as_ref().and_then(|passage| passage.citation.clone()) else { return };
-        let page = citation.pages.first().copied().unwrap_or(1);
-        material::open(&self.course, &citation.material_id, page, cx);
+        material::open_citation(&self.course, &citation, cx);
     }
 
     /// Draws the passage in at most the lower half of `area`, and returns the area above it.
@@ -187,9 +186,9 @@ impl Screen<Student> for PracticeScreen {
             (Some(_), false) => "This question is answered. Press n for the next one.",
         };
         match *action {
-            NEXT_PRACTICE if self.question_request.is_running() => Some("The next question is being loaded.".into()),
+            NEXT_PRACTICE if self.question_request.is_running() => Some("Loading the next question.".into()),
             NEXT_PRACTICE if self.current.is_some() && self.feedback.is_none() => {
-                Some("Answer this one first, or press s to see what is right.".into())
+                Some("Answer this one first, or press s to see the answer.".into())
             }
             OPEN_PASSAGE if self.passage.is_none() => Some("A page is suggested after you miss a question.".into()),
             SUBMIT_ANSWER if self.feedback.is_some() => None,

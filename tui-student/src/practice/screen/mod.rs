@@ -121,7 +121,7 @@ fn table() -> Table<TopicMastery> {
                 "secure" => ctx.theme.good,
                 _ => ctx.theme.info,
             };
-            Line::from(vec![Span::styled(bar(percent, ctx), style), Span::raw(format!(" {percent:>3} %"))])
+            Line::from(vec![Span::styled(bar(percent, ctx), style), Span::raw(format!(" {percent:>3}%"))])
         }
         None => Line::styled(
             format!("{} needed", text::count(MIN_ANSWERS.saturating_sub(topic.answers), "more answer")),

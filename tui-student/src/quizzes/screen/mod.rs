@@ -1,6 +1,6 @@
 //! The quiz overview screen, shown before and after an attempt. It lists the quiz's rules and the student's attempts.
 
-mod announcements;
+pub mod announcements;
 pub mod sheet;
 pub mod take;
 pub mod view;
@@ -132,7 +132,7 @@ impl QuizScreen {
         let mut lines = ctx.facts(title, width);
         lines.extend(self.assignment().into_iter().flat_map(|it| ctx.facts(labels::dates(it, ctx), width)));
         if let Some(attempt) = self.running_attempt() {
-            let left = attempt.ends_at_ms.map_or_else(|| "under way".into(), |end| view::time_left(end, ctx.now_ms));
+            let left = attempt.ends_at_ms.map_or_else(|| "in progress".into(), |end| view::time_left(end, ctx.now_ms));
             let message = format!("Attempt {}: {left}. Press b to continue.", attempt.attempt);
             lines.extend(text::wrapped(&message, width, theme.warn));
         }
@@ -271,12 +271,12 @@ impl Screen<Student> for QuizScreen {
 fn table() -> Table<v1::QuizAttempt> {
     let state = |attempt: &v1::QuizAttempt, ctx: &RenderContext| {
         let label = match (attempt.state(), attempt.timed_out) {
-            (QuizAttemptState::InProgress, _) => "under way",
+            (QuizAttemptState::InProgress, _) => "in progress",
             _ if attempt.reopened => "reopened",
-            (_, true) => "time ran out",
+            (_, true) => "timed out",
             (_, false) => "submitted",
         };
-        Line::raw(label).style(if label == "under way" { ctx.theme.warn } else { ctx.theme.good })
+        Line::raw(label).style(if label == "in progress" { ctx.theme.warn } else { ctx.theme.good })
     };
     let score = |attempt: &v1::QuizAttempt, ctx: &RenderContext| match attempt.score {
         Some(score) => Line::raw(format!("{} of {}", text::points(score), text::points(attempt.points_possible))),

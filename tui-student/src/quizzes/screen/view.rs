@@ -32,7 +32,7 @@ pub fn timer_changes_at(end_ms: i64, now_ms: i64) -> i64 {
 pub fn time_left(end_ms: i64, now_ms: i64) -> String {
     let left = end_ms - now_ms;
     if left < 0 {
-        return "time is over".into();
+        return "time is up".into();
     }
     let seconds = left / 1_000;
     if left <= SHOW_SECONDS_MS {
@@ -68,7 +68,7 @@ fn header_lines(
             // The attempt may not be over, because the cluster extends it by any time lost to an outage. Only the
             // cluster knows whether there was an outage.
             Some(end) if end < ctx.now_ms && screen.save_error.is_some() => {
-                "time is over, unless the server was down".into()
+                "time is up, unless the server was down".into()
             }
             Some(end) => time_left(end, ctx.now_ms),
             None => "no time limit".into(),
@@ -81,7 +81,7 @@ fn header_lines(
             save_status(screen, ctx),
         ]
     } else {
-        let how = if attempt.timed_out { "time ran out" } else { "submitted" };
+        let how = if attempt.timed_out { "timed out" } else { "submitted" };
         let why = if attempt.waits_for_marking > 0 { "not graded yet" } else { "the score is not shown" };
         let score = attempt.score.map_or_else(
             || why.into(),
@@ -196,7 +196,7 @@ mod tests {
             (5 * 60_000, "5:00 left"),
             (61_500, "1:01 left"),
             (0, "0:00 left"),
-            (-1, "time is over"),
+            (-1, "time is up"),
         ] {
             assert_eq!(time_left(left, 0), expected);
         }

@@ -192,7 +192,7 @@ fn list(outbox: &Outbox, session: &Session) -> Result<()> {
 fn status_text(item: &Queued, outbox: &Outbox) -> String {
     match &item.problem {
         Some(problem) => format!("NOT submitted: {}", text::clean(problem)),
-        None if outbox.can_auto_send(item) => "NOT submitted: sent when the server answers".into(),
+        None if outbox.can_auto_send(item) => "NOT submitted: sent when the server is back".into(),
         None if outbox.is_own(item) => {
             "may be submitted already: check `submission list`, then send or discard it".into()
         }

@@ -142,12 +142,12 @@ fn state_label(state: &QueuedState) -> String {
 /// Explains the state of queued work, and what the student should do next.
 fn state_explanation(state: &QueuedState) -> String {
     match state {
-        QueuedState::Pending => "It is sent as soon as the server answers.".into(),
+        QueuedState::Pending => "It is sent as soon as the server is back.".into(),
         QueuedState::Refused(why) => {
             format!("The server refused it: {}. Send it again, or withdraw it.", text::clean(why))
         }
         QueuedState::Uncertain => {
-            "The answer got lost, and it may be submitted. Press enter to see your attempts, then \
+            "The connection was lost, so it may be submitted. Press enter to see your attempts, then \
                                 send or withdraw it."
                 .into()
         }

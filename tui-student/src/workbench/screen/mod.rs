@@ -3,6 +3,7 @@
 //! student presses a key.
 
 mod difference;
+mod exam;
 mod new_file;
 mod results;
 mod view;
@@ -38,12 +39,15 @@ use crate::app::program::Student;
 use crate::checks::diagnosis::DiagnosisScreen;
 use crate::checks::poller::CheckPoller;
 use crate::courses::ASSIGNMENT_EVENTS;
+use crate::exams::keys::FINISH_EXAM;
+use crate::quizzes::keys::READ_ANNOUNCEMENTS;
 use crate::submit::screen::SubmitScreen;
 use crate::ui::keys::{NEXT_PANEL, START};
 use crate::ui::labels;
 use crate::ui::source::{Document, SourceView};
 use crate::workbench::keys::{EDIT_FILE, NEW_FILE, RUN_ON_SERVER, SUBMIT_FOLDER, SWITCH_RESULTS, WHY, WORKBENCH_SCOPE};
 use crate::workbench::{FolderChange, FolderPaths, LocalTests, RemoteTests, StartFolder, WorkFile, WorkingFolder};
+use exam::ExamWork;
 use results::Row;
 
 /// A panel of the workbench.
@@ -77,6 +81,7 @@ pub struct Workbench {
     /// The result of the latest run on this machine.
     local: Live<LocalTests>,
     server: ServerRuns,
+    exam: ExamWork,
     /// Whether the student wants to see the test results of the working folder rather than of the submitted attempt.
     prefers_folder: bool,
     folder: Option<PathBuf>,
@@ -112,6 +117,7 @@ impl Workbench {
     /// Creates a workbench that tests the working folder if there is one, and otherwise shows the latest attempt.
     pub fn new(assignment_ref: AssignmentRef) -> Self {
         Self {
+            exam: ExamWork::new(assignment_ref.clone()),
             assignment_ref,
             submitted: CheckPoller::default(),
             local: Live::default(),
@@ -175,8 +181,14 @@ impl Workbench {
         }
     }
 
+    /// Returns true if an exam's folder has no files, for example because an outage interrupted their download.
+    fn lacks_exam_files(&self) -> bool {
+        self.exam.clock.is_running() && self.files.rows().is_empty()
+    }
+
     fn start_disabled_reason(&self, model: &Model) -> Option<String> {
         match &self.folder {
+            Some(_) if self.lacks_exam_files() => None,
             Some(folder) => Some(format!("Your folder is {}.", folder.display())),
             None if guest::is_on() => Some("Folders can't be created over ssh.".into()),
             None => model.assignment(&self.assignment_ref).and_then(labels::no_folder_message),
@@ -262,6 +274,7 @@ impl Workbench {
                 // just the initial scan of the folder, so don't switch.
                 self.prefers_folder |= !self.files.rows().is_empty();
                 self.files.set_rows(files.clone());
+                self.exam.folder_changed(&folder);
                 self.watch = cx.fetch(FolderChange { folder, known: Some(files) });
                 self.run_tests();
             }
@@ -402,9 +415,14 @@ impl Screen<Student> for Workbench {
         format!("{}/tests", self.assignment_ref)
     }
 
+    fn bar_label(&self, action: &Action) -> &'static str {
+        if *action == START && self.exam.clock.is_running() { "create folder" } else { action.label }
+    }
+
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         let reason = match *action {
             START => return self.start_disabled_reason(model),
+            FINISH_EXAM | READ_ANNOUNCEMENTS => return self.exam.clock.disabled(action),
             WHY if !self.tests.selected().is_some_and(Row::has_failed) => "Select a failed test.",
             WHY if self.is_outdated() && !self.is_running() => "Your files have changed. Press r to test them first.",
             EDIT_FILE if self.missing.is_some() => return None,
@@ -424,6 +442,7 @@ impl Screen<Student> for Workbench {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+        self.exam.opened(cx);
         self.submitted.load(&self.assignment_ref);
         if !guest::is_on() {
             self.locating = cx.fetch(WorkingFolder(self.assignment_ref.clone()));
@@ -431,7 +450,12 @@ impl Screen<Student> for Workbench {
         self.update_tests();
     }
 
+    fn saved(&mut self) {
+        self.exam.reload();
+    }
+
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
+        self.exam.reload();
         if cx.model.take_screen_result(&self.assignment_ref).is_some() {
             self.prefers_folder = false;
         }
@@ -450,6 +474,8 @@ impl Screen<Student> for Workbench {
                 cx.toast(Tone::Plain, "Waiting for the tests to finish.");
             }
             START => self.start_folder(cx),
+            FINISH_EXAM => self.exam.clock.finish(self.exam.has_unsubmitted_changes(), cx),
+            READ_ANNOUNCEMENTS => self.exam.clock.open_announcements(cx),
             EDIT_FILE => self.edit(cx),
             RUN_ON_SERVER if self.server.sent.is_none() => self.ask_to_run_on_server(cx),
             RUN_ON_SERVER => self.run_on_server(cx),
@@ -514,7 +540,10 @@ impl Screen<Student> for Workbench {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        vec![&mut self.submitted.check, &mut self.local, &mut self.code.source]
+        let mut queries: Vec<&mut dyn LiveData<Student>> =
+            vec![&mut self.submitted.check, &mut self.local, &mut self.code.source];
+        queries.extend(self.exam.queries());
+        queries
     }
 
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
@@ -543,6 +572,7 @@ impl Screen<Student> for Workbench {
         }
         self.tests_ran(cx);
         self.submitted.answered(cx);
+        self.exam.answered(cx);
         self.update_tests();
         self.explain_after_run(cx);
         self.update_code();
@@ -550,6 +580,7 @@ impl Screen<Student> for Workbench {
 
     fn received(&mut self, request: RequestId, _message: Message, _cx: &mut Cx<'_, Student>) {
         self.submitted.received(request);
+        self.exam.clock.received(request);
     }
 
     fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
@@ -571,6 +602,14 @@ impl Screen<Student> for Workbench {
         if concerns(change, None, ASSIGNMENT_EVENTS) {
             self.submitted.load(&self.assignment_ref);
         }
+    }
+
+    fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
+        self.exam.clock.wakes_at(now_ms)
+    }
+
+    fn woke(&mut self, cx: &mut Cx<'_, Student>) {
+        self.exam.woke(cx);
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -25,8 +25,10 @@ pub(super) struct Detail {
 
 impl Workbench {
     pub(super) fn draw(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let lines = self.header_lines(model, area, canvas.ctx);
-        let mut area = header::draw(lines, area, canvas);
+        let mut lines = self.exam.header_lines(model, area.width, canvas.ctx);
+        lines.extend(self.header_lines(model, area, canvas.ctx));
+        let area = header::draw(lines, area, canvas);
+        let mut area = self.exam.clock.view_announcements(area, canvas);
         if let Some(input) = &self.new_name {
             input.view("New file: ", Rect { height: area.height.min(1), ..area }, canvas, true);
             area = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
@@ -107,8 +109,13 @@ impl Workbench {
             facts.push(Line::styled(format!("running {}", ctx.glyphs.ellipsis), theme.info));
         }
         let mut lines = ctx.facts(facts, area.width);
+        let has_no_tests = model.assignment(&self.assignment_ref).is_some_and(|it| !it.has_checker);
         let setup = self.needs_setup().then(|| Failure::local("they need a setup. Press ctrl-r to allow it"));
         let (hint, style) = match (setup.as_ref().or(self.local.remote().failure()), &self.folder) {
+            _ if self.server.pending.is_running() && self.exam.clock.is_running() => (
+                ctx.key_hint("The server tests submissions first. If this is slow, press ctrl-s to submit."),
+                theme.warn,
+            ),
             _ if self.missing.is_some() => {
                 let name = text::clean(self.missing.as_deref().unwrap_or_default());
                 (format!("This test needs {name}. Press e to create it."), theme.warn)
@@ -119,6 +126,12 @@ impl Workbench {
             _ if server_run.is_some() => ("Nothing was submitted. Press r to run the tests again.".into(), theme.dim),
             (None, Some(_)) if self.shows_folder() && self.check().is_some_and(|found| found.report.is_none()) => {
                 ("Press r to run the tests on the server.".into(), theme.warn)
+            }
+            (Some(_), Some(_)) if self.lacks_exam_files() => {
+                ("Your folder is empty. Press b to get any starter files, or a to add a file.".into(), theme.warn)
+            }
+            (Some(_), Some(_)) if self.exam.clock.is_running() && has_no_tests => {
+                (format!("This exam has no tests. Edit the files in {}.", self.folder_name()), theme.dim)
             }
             (Some(failure), _) => {
                 let why = text::clean(&placeholders::failure_message(failure));
@@ -145,6 +158,9 @@ impl Workbench {
             let remote = self.submitted.remote();
             if !self.shows_folder() && self.check().is_none() && (remote.is_loading() || remote.failure().is_some()) {
                 placeholders::draw_load_state(remote, "the result", inner, canvas);
+            } else if !self.shows_folder() && self.check().is_some_and(check::is_pending) {
+                let notice = "Your code is being tested. The results will appear here.";
+                canvas.lines(inner, text::wrapped(notice, inner.width, canvas.ctx.theme.dim));
             }
             return;
         };

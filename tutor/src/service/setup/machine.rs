@@ -39,7 +39,7 @@ impl Machine {
     /// Fails unless models of this size fit.
     pub fn check(self, bytes: u64) -> Result<Vec<Finding>, SetupError> {
         // A loaded model also needs memory for its context.
-        let needed = bytes + bytes / 3;
+        let needed = bytes.saturating_add(bytes / 3);
         if let Some(free) = self.memory.filter(|free| *free < needed) {
             return Err(SetupError::Memory { needed, free });
         }

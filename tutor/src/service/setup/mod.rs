@@ -2,6 +2,7 @@
 
 mod machine;
 mod pull;
+mod size;
 #[cfg(test)]
 mod tests;
 
@@ -16,13 +17,11 @@ use self::machine::{Machine, format_size};
 use super::config::{Config, ConfigError, OllamaConfig};
 use super::doctor::{self, Finding, passed};
 use crate::catalogue::Catalogue;
-use crate::choice::{Choice, DEFAULT_MODEL, NoModel};
+use crate::choice::{Choice, NoModel};
 use crate::client::{CallError, Client, Limits};
 
 /// Where the configuration is looked for, in this order.
 const CONFIG_FILES: [&str; 2] = ["tutor.toml", "/etc/lectern-tutor/tutor.toml"];
-/// The approximate sizes of the default models. Ollama only reports a size once it is downloading.
-const KNOWN_SIZES: [(&str, u64); 2] = [(DEFAULT_MODEL, 2_500_000_000), ("all-minilm", 46_000_000)];
 
 /// The arguments of `lectern-tutor setup`.
 #[derive(Debug, Args)]
@@ -126,12 +125,11 @@ async fn install(
         return Ok(true);
     }
 
-    let size = |name: &str| KNOWN_SIZES.iter().find(|(known, _)| *known == name).map(|(_, bytes)| *bytes);
-    machine.check(missing.iter().copied().filter_map(size).sum())?.iter().for_each(report);
+    machine.check(missing.iter().copied().filter_map(size::estimate).sum())?.iter().for_each(report);
 
-    let describe = |name: &str| match size(name) {
+    let describe = |name: &str| match size::estimate(name) {
         Some(bytes) => format!("{name} (about {})", format_size(bytes)),
-        None => format!("{name} (size unknown)"),
+        None => format!("{name} (its size is checked when the download starts)"),
     };
     let names: Vec<String> = missing.iter().copied().map(describe).collect();
     if !agrees(&format!("Ollama will download {}.", names.join(" and ")))? {
@@ -139,7 +137,7 @@ async fn install(
     }
 
     for name in missing {
-        pull::pull(client, name).await?;
+        pull::pull(client, name, machine).await?;
         report(&passed("model", format!("{name} is installed")));
     }
     Ok(true)
@@ -150,7 +148,9 @@ async fn missing_models<'a>(settings: &'a OllamaConfig, catalogue: &Catalogue) -
     let mut missing = Vec::new();
     let choice = Choice { is_automatic: !settings.model_is_named, ..Choice::default() };
     match choice.choose(catalogue, &settings.settings()).await {
-        Ok(chosen) if !chosen.entry.digest.is_empty() => {}
+        Ok(chosen) if !chosen.entry.digest.is_empty() => {
+            report(&passed("model", format!("{} is installed", chosen.model.name)));
+        }
         Ok(_) | Err(NoModel::NoneInstalled | NoModel::Ollama(CallError::Refused(_))) => missing.push(&*settings.model),
         Err(error) => return Err(error),
     }

@@ -10,45 +10,47 @@ use tokio::time::timeout;
 use tokio_stream::StreamExt as _;
 
 use super::SetupError;
+use super::machine::Machine;
 use crate::client::Client;
 
 /// How long Ollama may stay silent. It reports no progress while it verifies a large file.
 const IDLE_TIMEOUT: Duration = Duration::from_mins(10);
 
-pub(super) async fn pull(client: &Client, model: &str) -> Result<(), SetupError> {
+/// Downloads a model. Stops as soon as Ollama reports a size that the machine has no room for.
+pub(super) async fn pull(client: &Client, model: &str, machine: Machine) -> Result<(), SetupError> {
     let bar = Bar::new(model, false);
-    let result = follow(client, model, &bar).await;
+    let result = follow(client, model, machine, &bar).await;
     bar.finish();
-
-    let reason = match result {
-        Ok(true) => return Ok(()),
-        Ok(false) => "Ollama stopped reporting progress".into(),
-        Err(OllamaError::InternalError(error)) => error.message,
-        Err(OllamaError::Other(message)) => message,
-        Err(error) => error.to_string(),
-    };
-    Err(SetupError::Download { model: model.into(), reason: lectern_text::clean(reason.trim()) })
+    result
 }
 
-/// Starts the download and shows its progress. Returns true if Ollama reports success.
-async fn follow(client: &Client, model: &str, bar: &Bar) -> Result<bool, OllamaError> {
-    let Ok(started) = timeout(IDLE_TIMEOUT, client.ollama().pull_model_stream(model.into(), false)).await else {
-        return Ok(false);
+async fn follow(client: &Client, model: &str, machine: Machine, bar: &Bar) -> Result<(), SetupError> {
+    let failed =
+        |reason: &str| SetupError::Download { model: model.into(), reason: lectern_text::clean(reason.trim()) };
+    let refused = |error: OllamaError| match error {
+        OllamaError::InternalError(error) => failed(&error.message),
+        OllamaError::Other(message) => failed(&message),
+        error => failed(&error.to_string()),
     };
-    let mut updates = started?;
+
+    let started = timeout(IDLE_TIMEOUT, client.ollama().pull_model_stream(model.into(), false)).await;
+    let mut updates = started.map_err(|_| failed("Ollama did not answer"))?.map_err(refused)?;
 
     // A model has several layers, and each reports its own progress.
     let mut layers = HashMap::new();
     while let Ok(Some(update)) = timeout(IDLE_TIMEOUT, updates.next()).await {
-        let update = update?;
+        let update = update.map_err(refused)?;
         if update.message == "success" {
-            return Ok(true);
+            return Ok(());
         }
+
         layers.insert(update.digest.clone(), update);
-        bar.update(Progress {
-            bytes_done: layers.values().filter_map(|layer| layer.completed).sum(),
-            bytes_total: layers.values().filter_map(|layer| layer.total).sum(),
-        });
+        let bytes_done = layers.values().filter_map(|layer| layer.completed).sum();
+        let bytes_total = layers.values().filter_map(|layer| layer.total).sum();
+        // A resumed download already has a part of its space.
+        let disk = machine.disk.map(|free| free.saturating_add(bytes_done));
+        Machine { disk, ..machine }.check(bytes_total)?;
+        bar.update(Progress { bytes_done, bytes_total });
     }
-    Ok(false)
+    Err(failed("Ollama stopped reporting progress"))
 }

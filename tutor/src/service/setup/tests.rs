@@ -2,6 +2,7 @@ use lectern_fake_ollama::{After, FakeOllama, Reply, answer};
 use serde_json::json;
 
 use super::*;
+use crate::choice::DEFAULT_MODEL;
 
 const PROGRESS: &str = "{\"status\":\"pulling 1\",\"digest\":\"1\",\"total\":9,\"completed\":4}\n";
 
@@ -57,4 +58,26 @@ async fn broken_download_is_an_error() {
         let error = install_with(&ollama(last_line).await, Machine::default(), true).await.unwrap_err();
         assert!(error.to_string().contains(reason), "{error}");
     }
+}
+
+#[test]
+fn estimates_sizes_from_tags() {
+    for (model, expected) in [
+        (DEFAULT_MODEL, Some("2.5 GB")),
+        ("llama3.1:8b-instruct-q8_0", Some("9.0 GB")),
+        ("qwen2.5:1.5b-fp16", Some("3.0 GB")),
+        ("smollm2:360m", Some("225 MB")),
+        ("mistral", None),
+        ("mistral:latest", None),
+        ("huge:99999999999999b", None),
+    ] {
+        assert_eq!(size::estimate(model).map(format_size).as_deref(), expected, "{model}");
+    }
+}
+
+#[tokio::test]
+async fn stops_a_download_that_turns_out_too_large() {
+    let fake = ollama(r#"{"status":"pulling 2","digest":"2","total":40000000000}"#).await;
+    let error = install_with(&fake, Machine { memory: None, disk: Some(9_000_000_000) }, true).await.unwrap_err();
+    assert!(error.to_string().contains("40.0 GB of disk space"), "{error}");
 }

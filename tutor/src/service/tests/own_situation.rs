@@ -3,6 +3,7 @@
 use lectern_client::v1;
 use lectern_proto::POINT;
 
+use crate::fixture::passage;
 use crate::request::Turn;
 use crate::service::asker::QuestionContext;
 use crate::service::asker::tests::empty_question;
@@ -61,6 +62,8 @@ fn own_questions_get_own_answers() {
     for (question, expected) in [
         ("why do my tests fail?", "fails 1 of 2 tests"),
         ("what is wrong with my submission?", "large postage"),
+        ("can you check my code", "large postage"),
+        ("give me a hint for the postage problem", "large postage"),
         ("stamps.c doesn't work", "large postage"),
         ("I'm stuck on sheet 2", "large postage"),
         ("Why did I lose points on the essay?", "> Cite more."),
@@ -70,9 +73,15 @@ fn own_questions_get_own_answers() {
         ("which files do I hand in for sheet 2", "says:\n\nWrite `stamps.c`."),
         ("how do I start the parcel problem?", "says:\n\n## Postage"),
         ("give me the code for stamps.c", "doesn't solve graded work.\n\nLook at"),
+        ("write stamps.c for me", "doesn't solve graded work.\n\nLook at"),
+        ("show the solution of sheet 2", "doesn't solve graded work.\n\nLook at"),
+        ("hint for sheet 2", "Look at this failed test"),
+        ("I don't know where to begin with the assignment", "Look at this failed test"),
+        ("no clue how to do sheet 2", "Look at this failed test"),
         ("what am I bad at?", "quiz me on pointers"),
         ("What do I have to do for the second sheet?", "Write `stamps.c`."),
         ("how much is sheet2 worth", "12 points"),
+        ("how many times can I resubmit", "Attempts are unlimited"),
         ("How do I submit my homework?", "submit cs101/sheet2"),
         ("what should I do next", "Due this week"),
         ("what happens if I fail the test", "found no answer"),
@@ -81,6 +90,18 @@ fn own_questions_get_own_answers() {
     ] {
         let answer = answer(&student(question));
         assert!(answer.contains(expected), "{question}: {answer}");
+    }
+}
+
+#[test]
+fn late_rule_comes_from_the_records() {
+    for question in ["do I have any late days left?", "what is the penalty for handing in sheet 2 late"] {
+        let mut asked = student(question);
+        assert!(!answer(&asked).contains("If you submit it late"), "{question}");
+
+        asked.assignments[1].mine.as_mut().unwrap().late_days_left = Some(2);
+        let answer = answer(&asked);
+        assert!(answer.contains("If you submit it late: 2 late days left"), "{question}: {answer}");
     }
 }
 
@@ -124,4 +145,25 @@ fn feedback_on_open_work_needs_its_limit() {
 
     asked.assignment = Some(asked.assignments[1].clone());
     assert!(own_work::record(&asked).contains("Round down."));
+}
+
+#[test]
+fn schedule_must_name_the_whole_subject() {
+    let schedule = Some(passage(0, "| week | topic |\n|---|---|\n| 7 | trees in Python |"));
+    let grounding = Grounding { schedule, ..Grounding::default() };
+    for (question, is_listed) in
+        [("what is a tree", true), ("how do I balance a tree", false), ("classes in Python", false), ("why 7", false)]
+    {
+        let asked = student(question);
+        let adaptation = Adaptation::choose(&asked, None);
+        let (text, _) = Fallback { asked: &asked, grounding: &grounding, adaptation: &adaptation }.answer();
+        assert_eq!(text.contains("week: 7"), is_listed, "{question}: {text}");
+    }
+}
+
+#[test]
+fn compiler_errors_are_shown() {
+    let mut asked = student("why do my tests fail?");
+    asked.own_work[1].check = Some(v1::Check { compiler_errors: "stamps.c:3: error".into(), ..Default::default() });
+    assert!(answer(&asked).contains("doesn't compile.\n\n```text\nstamps.c:3: error"));
 }

@@ -14,10 +14,7 @@ impl Cluster {
     /// Kills the leader, and starts it again after `down`, or at once after Ctrl-C. Returns its number.
     pub fn failover(&self, down: Duration) -> Result<u64> {
         let _lock = self.lock()?;
-        let leader = self.require_leader()?;
-        if !self.node(leader).is_running() {
-            return fail(format!("the leader, node {leader}, is not in {}", self.dir.display()));
-        }
+        let leader = self.require_local_leader()?;
         say(format!("Node {leader} is the leader."));
         wait::catch_interrupts();
         self.kill(leader)?;
@@ -32,6 +29,29 @@ impl Cluster {
         self.start_node(leader).and(outage)?;
         say(format!("Node {leader} is back."));
         Ok(leader)
+    }
+
+    /// Returns the leader, and fails if it can't be killed from here.
+    pub fn require_local_leader(&self) -> Result<u64> {
+        let leader = self.require_leader()?;
+        if !self.node(leader).is_running() {
+            return fail(format!("the leader, node {leader}, is not in {}", self.dir.display()));
+        }
+        Ok(leader)
+    }
+
+    /// Fails if a member is down or isolated, because losing the leader too could cost the quorum.
+    pub fn require_all_up(&self) -> Result {
+        let isolated = self.isolated().unwrap_or_default();
+        for node in self.members()? {
+            if !self.node(node).is_running() {
+                return fail(format!("server {node} is already down. Restart it with S in the monitor"));
+            }
+            if isolated.contains(&node) {
+                return fail(format!("server {node} is cut off. Reconnect it with H in the monitor"));
+            }
+        }
+        Ok(())
     }
 
     /// Makes a node in this folder the leader, because other nodes can't be killed from here.

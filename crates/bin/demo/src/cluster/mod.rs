@@ -88,7 +88,8 @@ impl Cluster {
         Some(self.dir.join("certs/ca.pem")).filter(|path| path.exists())
     }
 
-    fn lock(&self) -> Result<File> {
+    /// Keeps other launchers from starting, adding or failing over nodes.
+    pub fn lock(&self) -> Result<File> {
         files::lock(&self.dir, "cluster", &self.installation.name_of("cluster"))
     }
 

@@ -5,10 +5,10 @@
 //!
 //! Firewall rules would need root, and would outlive the demo.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use toml_edit::{table, value};
 
@@ -22,7 +22,12 @@ use crate::{files, wait};
 
 /// A node reads its peers' addresses once, so it is given those of nodes that may be added later, up to this number.
 const MAX_NODE: u64 = 64;
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// How often the relay asks for members that have joined from outside the folder.
+const MEMBERS_INTERVAL: Duration = Duration::from_secs(5);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
+/// Relaying a heartbeat costs CPU time, so relayed nodes tick more slowly than the default.
+const TICK_MS: i64 = 40;
 
 /// Returns the port on which `node` reaches its peers' hosts.
 fn port(node: u64) -> u16 {
@@ -53,6 +58,7 @@ impl Cluster {
             return Ok(());
         }
         let mut command = self.installation.command("lectern-demo")?;
+        command.env("TOKIO_WORKER_THREADS", "1");
         // A daemon is recognised by a path in its own folder.
         self.relay().start(command.args(["--relay", "--dir"]).arg(self.relay().dir.join("..")))
     }
@@ -70,6 +76,10 @@ impl Cluster {
         }
         let network = self.network()?;
         let mut config = self.config(node)?;
+        if !config.contains_key("timing") {
+            config["timing"] = table();
+            config["timing"]["tick_ms"] = value(TICK_MS);
+        }
         config["peers"] = table();
         for peer in (1..=MAX_NODE).filter(|peer| *peer != node) {
             config["peers"][peer.to_string()] = value(format!("{}:{}", network.host(peer), port(node)));
@@ -78,17 +88,40 @@ impl Cluster {
         Ok(path)
     }
 
+    /// Returns the isolated nodes, or `None` if the relay is not in use.
+    pub(super) fn isolated(&self) -> Option<Vec<u64>> {
+        let list = files::read(&self.isolated_path()).ok()?;
+        Some(list.split_whitespace().filter_map(|node| node.parse().ok()).collect())
+    }
+
     /// Runs the relay until it is stopped or its folder is gone.
     pub fn run_relay(&self) -> Result {
         let network = self.network()?;
         let links = Links::default();
         let mut open = BTreeSet::new();
-        while let Ok(isolated) = files::read(&self.isolated_path()) {
-            links.isolate(isolated.split_whitespace().filter_map(|node| node.parse().ok()).collect());
+        let mut targets = BTreeMap::new();
+        let client = self.client()?;
+        let mut asked_at = Instant::now();
+
+        while let Some(isolated) = self.isolated() {
+            links.isolate(isolated);
+
             let nodes = self.nodes();
+            targets.extend(nodes.iter().map(|node| (*node, network.peer(*node))));
+            if asked_at.elapsed() >= MEMBERS_INTERVAL {
+                let status = wait::block_on(async { tokio::time::timeout(STATUS_TIMEOUT, client.status()).await });
+                if let Ok(Ok(status)) = status {
+                    let members = status.nodes.into_iter().filter(|it| it.node_id <= MAX_NODE);
+                    targets.extend(members.map(|it| (it.node_id, it.peer_address)).filter(|(_, to)| !to.is_empty()));
+                }
+                asked_at = Instant::now();
+            }
+
             for &node in &nodes {
-                for &peer in nodes.iter().filter(|peer| **peer != node && open.insert((node, **peer))) {
-                    links.open_one(&network, node, peer, port(node))?;
+                for (&peer, target) in &targets {
+                    if peer != node && open.insert((node, peer)) {
+                        links.open_one(&network, node, peer, port(node), target.clone())?;
+                    }
                 }
             }
             std::thread::sleep(POLL_INTERVAL);
@@ -99,7 +132,6 @@ impl Cluster {
     /// Cuts a node's links to all other nodes. Programs still reach it.
     pub fn isolate(&self, node: u64) -> Result {
         self.require_node(node)?;
-        let _lock = self.lock()?;
         if !self.node(node).is_running() {
             return fail(format!("node {node} is not running"));
         }
@@ -119,7 +151,7 @@ impl Cluster {
         self.require_nodes()?;
         self.clear_isolated()?;
         self.start_relay()?;
-        say("All links between the nodes work.");
+        say("All nodes are reconnected.");
         Ok(())
     }
 
@@ -134,6 +166,8 @@ impl Cluster {
         if direct.is_empty() {
             return self.start_relay();
         }
+
+        let _lock = self.lock()?;
         let leader = self.require_leader()?;
         if self.leader()?.is_some_and(|status| status.nodes.iter().any(|it| !nodes.contains(&it.node_id))) {
             return fail(format!("nodes can only be isolated if all members are in {}", self.dir.display()));

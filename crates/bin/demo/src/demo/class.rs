@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use lectern_client::{Client, LocalFile, upload_files, v1};
 use serde_json::Value;
 
 use super::sample::{self, COURSE, Classmate, NONE, STUDENT, Sample, Thread};
@@ -18,6 +19,40 @@ const CLASSMATES_PER_THREAD: usize = 4;
 /// This student was ill. She has an extension and a late-work request, and her grades are not posted yet.
 const ABSENT: &str = "vera.tresnakova";
 
+/// Connections for the steps that each classmate needs. They cost much less than starting an app each time.
+struct Clients {
+    admin: Client,
+    instructor: Client,
+}
+
+impl Clients {
+    fn new_code(&self, username: &str) -> Result<String> {
+        let request = v1::IssueCodesRequest { users: vec![username.into()], ..Default::default() };
+        let mut issued = wait::block_on(self.admin.call(request))?;
+        Ok(issued.codes.pop().unwrap_or_default().code)
+    }
+
+    /// Enters work from before the demo started. Only the staff can date a submission.
+    async fn import(&self, username: &str, assignment: &str, paths: &[String], at: Timestamp) -> Result {
+        let mut files = Vec::new();
+        for path in paths {
+            files.push(LocalFile::new(path)?);
+        }
+
+        let request = v1::SubmitForStudentRequest {
+            course: COURSE.into(),
+            assignment: assignment.into(),
+            user: username.into(),
+            upload_id: upload_files(&self.instructor, COURSE, &files, &|_| {}).await?,
+            submitted_at_ms: Some(at.as_millisecond()),
+            reason: "imported".into(),
+            ..Default::default()
+        };
+        self.instructor.call(request).await?;
+        Ok(())
+    }
+}
+
 pub fn play(demo: &Demo<'_>, sample: &Sample) -> Result {
     let complete = demo.mark("class/complete");
     // The demo of release 0.2.0 had no class. Its course stays as it is.
@@ -27,7 +62,9 @@ pub fn play(demo: &Demo<'_>, sample: &Sample) -> Result {
     say("The class is submitting its work …");
     let class = sample::classmates();
     let staff = demo.instructor();
-    let work_in_turn = |some: &[Classmate]| some.iter().try_for_each(|classmate| work(demo, sample, classmate));
+    let clients = Clients { admin: demo.admin().sign_in()?, instructor: staff.sign_in()? };
+    let work_in_turn =
+        |some: &[Classmate]| some.iter().try_for_each(|classmate| work(demo, sample, &clients, classmate));
     let class_works = || for_each_together(class.chunks(CLASSMATES_PER_THREAD), work_in_turn);
     together(&[&|| hold_labs(&staff, sample), &class_works])?;
     // The warm-up closes at a whole second, which must come after the last submission.
@@ -53,30 +90,36 @@ fn hold_labs(staff: &Account<'_>, sample: &Sample) -> Result {
     staff.step("draw", &["team", "draw", COURSE, "lab-groups", "3"])
 }
 
-fn work(demo: &Demo<'_>, sample: &Sample, classmate: &Classmate) -> Result {
-    let Classmate { username, hello, hw1, hw2, answers } = classmate;
+fn work(demo: &Demo<'_>, sample: &Sample, clients: &Clients, classmate: &Classmate) -> Result {
+    let Classmate { username, hello, hw1, hw2, answers, hello_days_ago, hw1_days_ago } = classmate;
     let student = demo.classmate(username);
-    student.activate()?;
-    let submit = |step: &str, assignment: &str, names: &[String]| {
+    // The client doesn't repeat this call after an election, but the app does.
+    student.activate_with(|| clients.new_code(username).or_else(|_| student.new_code()))?;
+
+    let submit = |step: &str, assignment: &str, days_ago: u64, names: &[String]| {
         student.once(&format!("{username}.{step}"), || {
-            let paths = names.iter().map(|name| sample.path(&format!("term/work/{name}")));
-            student.command(&["submit", assignment])?.args(paths).run().map(drop)
+            let paths: Vec<_> = names.iter().map(|name| sample.path(&format!("term/work/{name}"))).collect();
+            if days_ago == 0 {
+                return student.command(&["submit", &format!("{COURSE}/{assignment}")])?.args(paths).run().map(drop);
+            }
+
+            // Each classmate has a usual time of day.
+            let minutes = u64::from(crc32c::crc32c(username.as_bytes()) % 90);
+            let at = Timestamp::now() - Duration::from_mins(days_ago * 24 * 60 + minutes);
+            wait::block_on(clients.import(username, assignment, &paths, at))
         })
     };
     if hello != NONE {
-        submit("hello", "cs101/hello", &[format!("hello/{hello}/hello.py")])?;
+        submit("hello", "hello", *hello_days_ago, &[format!("hello/{hello}/hello.py")])?;
     }
-    for (number, (minutes, change)) in (1..).zip(hw1.split(' ').filter_map(|attempt| attempt.split_once('+'))) {
+    for (earlier, (minutes, change)) in (0_u64..).zip(hw1.split(' ').filter_map(|attempt| attempt.split_once('+'))) {
         let names = [format!("minutes/{minutes}/minutes.py"), format!("change/{change}/change.py")];
-        submit(&format!("hw1-{number}"), "cs101/hw1", &names)?;
+        submit(&format!("hw1-{}", earlier + 1), "hw1", hw1_days_ago.saturating_sub(earlier), &names)?;
     }
     if hw2 != NONE {
-        submit(
-            "hw2",
-            "cs101/hw2",
-            &["calendar_page.py", "collatz.py", "proof.md"].map(|it| format!("hw2/{hw2}/{it}")),
-        )?;
+        submit("hw2", "hw2", 0, &["calendar_page.py", "collatz.py", "proof.md"].map(|it| format!("hw2/{hw2}/{it}")))?;
     }
+
     if answers != NONE {
         term::take_quiz(&student, &format!("{username}."), answers)?;
     }
@@ -107,8 +150,10 @@ fn grade(staff: &Account<'_>, sample: &Sample, class: &[Classmate]) -> Result {
     staff.step("hello-grades", &["feedback", "upload", "cs101/hello", &folder, "--scores", &scores])?;
     let present: Vec<_> = class.iter().map(|it| it.username.as_str()).filter(|name| *name != ABSENT).collect();
     for assignment in ["hello", "lab1", "lab2", "lab3"] {
-        let post = ["grade", "post", &format!("{COURSE}/{assignment}"), STUDENT];
-        staff.step(&format!("post-{assignment}"), &[&post[..], &present].concat())?;
+        let post = ["grade", "post", &format!("{COURSE}/{assignment}")];
+        // The demo student's warm-up is graded later, so that its grade is unread.
+        let own = (assignment != "hello").then_some(STUDENT);
+        staff.step(&format!("post-{assignment}"), &[&post[..], own.as_slice(), &present].concat())?;
     }
     let mark = |work: &str, count: usize, marks: &[&str]| {
         class.iter().filter(|it| it.hw2 == work).take(count).try_for_each(|Classmate { username, .. }| {
@@ -138,7 +183,7 @@ fn make_requests(demo: &Demo<'_>, sample: &Sample, class: &[Classmate]) -> Resul
             other => other.map(drop),
         }
     })?;
-    let body = "The task does not mention names with a blank, and my output matches the example.";
+    let body = "The task does not mention names with a space, and my output matches the example.";
     class.iter().find(|it| it.hello == "blanks").map_or(Ok(()), |Classmate { username, .. }| {
         demo.classmate(username)
             .step(&format!("{username}.regrade"), &["regrade", "request", "cs101/hello", "--body", body])

@@ -1,10 +1,11 @@
 //! The demo: a cluster with the sample course, its class, a tutor and a runner.
 //!
-//! Everything is done through the programs' own commands. Finished steps leave a file in `accounts/`, so an interrupted
+//! Everything is done through the apps and the public API. Finished steps leave a file in `accounts/`, so an interrupted
 //! start continues where it stopped.
 
 mod account;
 mod class;
+mod live;
 pub mod sample;
 mod steps;
 mod term;
@@ -12,21 +13,20 @@ mod workers;
 
 use std::os::unix::process::CommandExt as _;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
-use std::{io, thread};
 
 use serde_json::{Value, json};
 
 pub use self::account::Account;
+pub use self::live::{failover, kill_leader, submit};
 use self::sample::{COURSE, INSTRUCTOR, STUDENT, Sample};
 use self::steps::together;
 pub use self::workers::stop_workers;
 use crate::cluster::Cluster;
-use crate::error::{At as _, Result, fail};
+use crate::error::{At as _, Result};
+use crate::files;
 use crate::load::{Load, STEADY_PACE};
-use crate::output::{print, say};
+use crate::output::say;
 use crate::program::Run as _;
-use crate::{files, wait};
 
 /// How many classmates submit during a failover or the tour.
 pub const SUBMITTING_STUDENTS: usize = 6;
@@ -135,18 +135,14 @@ Try:
 If you also use another server, keep its sign-in: give the demo a profile before you sign in.
   lectern-student --profile demo connect {first}
 
-To chat with the tutor, press ctrl-g in the student program.
+In the demo's apps, K kills the leader, and < and > switch between student, instructor and monitor.
+To open them: {open}
 To give the tutor a language model: {tutor}
-To see the instructor's side: {instructor}
-To kill the leader while you watch (press C): {failover}
-To kill, isolate and add nodes yourself: {monitor}
 To stop the demo: {stop}",
             bin = shell_words::quote(&installation.bin.to_string_lossy()),
             first = self.endpoints[0],
             tutor = hint("--tutor"),
-            instructor = hint("--open instructor"),
-            failover = hint("--failover"),
-            monitor = hint("--open monitor"),
+            open = hint(""),
             stop = hint("--stop"),
         ));
         Ok(())
@@ -162,57 +158,13 @@ To stop the demo: {stop}",
 
     /// Replaces this process with the full-screen program of `role`.
     pub fn open(&self, role: &str) -> Result {
-        let account = match role {
-            "student" => self.student(),
-            "instructor" => self.instructor(),
-            _ => {
-                return Err(self.cluster.operator(&[])?.arg("--demo").arg(&self.cluster.dir).exec())
-                    .at("lectern-monitor");
-            }
+        let mut command = match role {
+            "student" => self.student().command(&[])?,
+            "instructor" => self.instructor().command(&[])?,
+            _ => self.cluster.operator(&[])?,
         };
-        Err(account.command(&[])?.env("LECTERN_DEMO_TUTOR", self.tutor_config()).exec()).at(account.program)
-    }
-}
+        command.env("LECTERN_DEMO_DIR", &self.cluster.dir).env("LECTERN_DEMO_TUTOR", self.tutor_config());
 
-/// Kills the running demo's leader while the class submits.
-pub fn failover(cluster: &Cluster) -> Result {
-    const DOWN: Duration = Duration::from_secs(10);
-    /// About three seconds of submissions, so that the dashboard shows their rate before and after.
-    const LEAD_IN: usize = 80;
-    if !cluster.is_running() {
-        let start = cluster.installation.hint("demo", "", &cluster.dir);
-        return fail(format!("the demo is not running; start it with {start}"));
+        Err(command.exec()).at(command.get_program())
     }
-    let load = match Demo::new(cluster)?.start_load() {
-        Ok(load) => load,
-        // The user may have changed the accounts while trying the demo.
-        Err(error) => {
-            say(format!("note: the class can't submit: {error}"));
-            return cluster.failover(DOWN).map(drop);
-        }
-    };
-    say(format!("{SUBMITTING_STUDENTS} students keep submitting."));
-    load.await_more(LEAD_IN)?;
-    cluster.failover(DOWN)?;
-    load.await_more(LEAD_IN)?;
-    let outcome = load.finish()?;
-    say(&outcome);
-    outcome.check()
-}
-
-/// Has the class submit until standard input ends, and then checks their work. Each line of output is the latest state.
-pub fn submit(cluster: &Cluster) -> Result {
-    /// A forgotten monitor must not fill the disk.
-    const LIMIT: Duration = Duration::from_mins(5);
-    let input = thread::spawn(|| io::copy(&mut io::stdin(), &mut io::sink()));
-    let load = Demo::new(cluster)?.start_load()?;
-    let started = Instant::now();
-    while !input.is_finished() && started.elapsed() < LIMIT {
-        print(format!("{SUBMITTING_STUDENTS} students are submitting: {} acknowledged.", load.acknowledged()));
-        wait::pause(Duration::from_millis(500))?;
-    }
-    print("Reading the submissions back …");
-    let outcome = load.finish()?;
-    print(&outcome);
-    outcome.check()
 }

@@ -40,6 +40,10 @@ pub struct Classmate {
     pub hw2: String,
     #[serde(rename = "answers to quiz1")]
     pub answers: String,
+    #[serde(rename = "days since hello")]
+    pub hello_days_ago: u64,
+    #[serde(rename = "days since hw1")]
+    pub hw1_days_ago: u64,
 }
 
 /// A row of `term/threads.tsv`.

@@ -15,12 +15,16 @@ pub fn play(demo: &Demo<'_>, sample: &Sample) {
     let staff = demo.instructor();
     let student = demo.student();
     let allow_courses = ["account", "update", INSTRUCTOR, "--course-creator", "true", "--reason", "to try it out"];
-    let first = together(&[&|| demo.admin().step("creator", &allow_courses), &|| announce(&staff), &|| {
-        begin_work(&student, sample)
-    }]);
+    let first = together(&[&|| demo.admin().step("creator", &allow_courses), &|| begin_work(&student, sample)]);
+
     // The student's question must be thread 1, so the class starts after it.
-    let second = together(&[&|| answer(&staff), &|| take_quiz(&student, "", "1,2,2"), &|| class::play(demo, sample)]);
-    if let Err(error) = first.and(second) {
+    let class = class::play(demo, sample);
+
+    // Only what happens after this step is unread on her first screen.
+    let read = student.step("read", &["notification", "read", "--all"]);
+    let last = together(&[&|| announce(&staff), &|| answer(&staff), &|| take_quiz(&student, "", "1,2,2")]);
+
+    if let Err(error) = first.and(class).and(read).and(last) {
         say(format!("note: the sample course is incomplete: {error}"));
     }
 }
@@ -61,9 +65,9 @@ pub fn take_quiz(student: &Account<'_>, prefix: &str, answers: &str) -> Result {
 fn answer(staff: &Account<'_>) -> Result {
     let reply = "All three, also when they are 0: `0 d 0 h 45 min`. That way you need no `if`.";
     staff.step("reply", &["thread", "reply", "cs101/1", "--body", reply])?;
-    let comment = "Try the name `Anna Lena`: is a blank a letter?";
+    let comment = "Try the name `Anna Lena`: is a space a letter?";
     staff.step("line", &["comment", "line", "cs101/hello", STUDENT, "4", comment, "--file", "hello.py"])?;
-    let feedback = "Clear and short. One point is for the blank in line 4.";
+    let feedback = "Clear and short. You lost a point because line 4 counts spaces.";
     staff.step("grade", &["grade", "set", "cs101/hello", STUDENT, "4", "--feedback", feedback])?;
     staff.step("post", &["grade", "post", "cs101/hello", STUDENT])
 }

@@ -102,7 +102,7 @@ impl Demo<'_> {
         if let Err(error) = command().and_then(|mut command| command.arg("check").run()) {
             let text = if let Error::Program { message, .. } = error { message } else { error.to_string() };
             let problem = text.lines().find_map(|line| line.strip_prefix("✗ ")).unwrap_or(&text);
-            say(format!("Students' programs are not tested: {problem}"));
+            say(format!("The autograder is off: {problem}"));
             return Ok(());
         }
         let config = files::create_dir(&runner.dir)?.join("runner.toml");

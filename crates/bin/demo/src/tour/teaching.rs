@@ -74,7 +74,7 @@ fn practise(student: &Account<'_>, bank: &Bank, is_strong: bool) -> Result {
         difficulties.push(difficulty.to_string());
     }
     event(format!(
-        "{:<20} {} of {} right   difficulty {}   mastery {} %",
+        "{:<20} {} of {} right   difficulty {}   mastery {}%",
         student.username,
         mastery.right,
         mastery.answers,

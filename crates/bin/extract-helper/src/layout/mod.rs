@@ -1,7 +1,8 @@
 //! Recovers the formulas and pictures of a PDF page from the positions of its glyphs and shapes.
 //!
 //! The text parser reads 2⁸ as `28`, and ignores pictures. A page with any mathematics or pictures is therefore
-//! written again here, in the order in which it was drawn. Other pages keep the parser's text.
+//! written again here, in the order in which it was drawn. So is a page that the parser mistakes for two columns (see
+//! `columns`). Other pages keep the parser's text.
 //!
 //! ```text
 //! ink      glyphs and shapes; `fonts` and `identify` name the glyphs
@@ -15,6 +16,7 @@
 //! leave room around the values that TeX uses.
 
 mod bars;
+mod columns;
 mod fonts;
 mod identify;
 mod ink;
@@ -40,6 +42,7 @@ struct Line {
     bounds: Rect,
     baseline: f64,
     size: f64,
+    has_gutter: bool,
 }
 
 impl Line {
@@ -65,14 +68,15 @@ pub fn page_text(ink: &Ink, parsed: &str, marked: impl FnOnce() -> String) -> St
         let anchor = symbol::anchor(symbols);
         has_formula |= is_formula;
         let (baseline, size) = (anchor.baseline(anchor.size), anchor.size);
-        lines.push(Line { text, bounds: symbol::bounds(symbols), baseline, size });
+        let has_gutter = columns::has_gutter(symbols);
+        lines.push(Line { text, bounds: symbol::bounds(symbols), baseline, size, has_gutter });
     }
     lines.dedup_by(|line, before| line.text == FORMULA_MARK && before.text == FORMULA_MARK);
     // Right-to-left text is drawn in reverse order. Only the text parser corrects that, so use its output for such a
     // page.
     let is_reversed = symbols.iter().any(|symbol| symbol.text().contains(is_right_to_left));
     match (is_legible && !is_reversed, pictures.is_empty()) {
-        (true, true) if !has_formula => parsed.to_owned(),
+        (true, true) if !has_formula && !columns::is_torn(&lines, parsed) => parsed.to_owned(),
         (true, _) if !lines.is_empty() || parsed.trim().is_empty() => join(&lines, &pictures, ink.page),
         (_, true) => marked(),
         (true, false) => format!("{}\n{PICTURE_MARK}", parsed.trim_end()),

@@ -34,7 +34,10 @@ pub(super) fn parse(text: &str, first_line: usize) -> Result<(Fields, Lines), (u
             let fields = parser.table(document.as_table(), "");
             Ok((fields, parser.lines))
         }
-        Err(error) => Err((parser.line(error.span().map_or(0, |span| span.start)), error.message().trim().to_owned())),
+        Err(error) => Err(match lectern_questions::odd_space_in_toml(text) {
+            Some(problem) => (first_line + problem.line - 1, problem.message),
+            None => (parser.line(error.span().map_or(0, |span| span.start)), error.message().trim().to_owned()),
+        }),
     }
 }
 

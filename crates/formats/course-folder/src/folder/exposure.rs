@@ -27,15 +27,20 @@ fn has_comments(text: &str) -> bool {
     without_comments(text).len() < text.len()
 }
 
+/// Lists the first names, and counts the rest.
+pub(super) fn name_some(names: &[String]) -> String {
+    let (first, rest) = names.split_at(names.len().min(MAX_NAMES));
+    let more = if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) };
+    first.join(", ") + &more
+}
+
 /// Returns the warnings for a course. `commented` lists the files that [`hands_out_comments`] found.
 pub(super) fn warnings(course: &Course, mut commented: Vec<String>) -> Vec<String> {
     let mut warnings = Vec::new();
     let questions = course.items.iter().filter(|item| item.content().is_ok_and(|it| has_comments(&it.prompt)));
     commented.extend(questions.map(|item| format!("question {}", item.key)));
     if !commented.is_empty() {
-        let more = commented.split_off(commented.len().min(MAX_NAMES)).len();
-        let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-        warnings.push(format!("students can read the <!-- comments --> in {}{more}", commented.join(", ")));
+        warnings.push(format!("students can read the <!-- comments --> in {}", name_some(&commented)));
     }
     let mut pictures: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for material in course.materials.iter().filter(|it| is_picture(&it.file.name)) {

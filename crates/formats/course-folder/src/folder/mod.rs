@@ -9,6 +9,7 @@
 //! after, and edits only the settings that differ. Comments and layout survive that way.
 
 mod document;
+mod drafts;
 mod exposure;
 mod follow;
 mod legacy;
@@ -37,7 +38,7 @@ pub(crate) use read::load_zone;
 pub use read::read;
 pub use save::save;
 pub use schema::{NO_VALUE, describe_value, setting_name};
-pub use selection::{Suggestion, suggest};
+pub use selection::{Suggestion, suggest, suggests_answers};
 pub use write::{update, write};
 
 /// The file that makes a directory a course folder.
@@ -113,6 +114,8 @@ pub struct Folder {
     pub people: People,
     /// Likely mistakes that don't make the course invalid.
     pub warnings: Vec<String>,
+    /// The parts that the server would refuse, each with a message that names the file and line.
+    pub refusals: Vec<(PartId, String)>,
     /// True if the folder is in the legacy format of Lectern 0.1 and 0.2, which has no `format` setting. Such a folder
     /// can be read but not updated.
     pub is_legacy: bool,
@@ -177,6 +180,8 @@ struct Layout {
     module_tables: BTreeMap<String, bool>,
     /// The key that a material or module has in the folder, if it has another on the server.
     local_keys: BTreeMap<PartId, String>,
+    /// The time at which the drafts were hidden.
+    now_ms: i64,
 }
 
 /// A material in the folder.
@@ -190,6 +195,9 @@ struct PlacedMaterial {
     titles: Option<titles::Titles>,
     states_key: bool,
     states_path: bool,
+    hold: Option<drafts::Hold>,
+    /// The release date that it has because of its `hold`, and that no setting needs to state.
+    implied_release: Option<i64>,
 }
 
 /// A directory that is a module, with the module's default key and name.

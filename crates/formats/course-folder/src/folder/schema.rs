@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::document::{self, as_date};
 use crate::NEVER;
-use crate::parts::{Fields, Kind};
+use crate::parts::{Fields, Kind, NEW_ACCESS_CODE};
 use crate::settings::keys;
 
 /// What [`describe_value`] returns for a setting that is absent.
@@ -40,6 +40,10 @@ pub(crate) enum Type {
     Bytes,
     Points,
     Percentage,
+    /// A time limit, such as `"90m"`, which is stored in seconds.
+    Span,
+    /// `true` if there is an access code. A folder never holds the code itself.
+    AccessCode,
     Moment(Edge),
     /// A date that overrides an assignment's date for one section. The value `"none"` removes the date.
     Moved(Edge),
@@ -58,9 +62,9 @@ impl Type {
     /// Returns the type's name in the reference.
     pub(crate) fn name(self) -> &'static str {
         match self {
-            Self::Text => "text",
+            Self::Text | Self::Span => "text",
             Self::Texts | Self::Weekdays | Self::Days => "list",
-            Self::Flag => "boolean",
+            Self::Flag | Self::AccessCode => "boolean",
             Self::Count | Self::Bytes | Self::Points => "number",
             Self::Percentage => "percentage",
             Self::Moment(_) | Self::Moved(_) => "date",
@@ -120,7 +124,7 @@ pub fn setting_name(kind: Kind, field: &str) -> &str {
 /// Formats a field's value on one line, in the syntax of the folder's files.
 pub fn describe_value(kind: Kind, field: &str, value: &Value, zone: &TimeZone) -> String {
     let written = match settings(kind).into_iter().find(|setting| setting.1 == field) {
-        Some((.., Type::Flag)) if value.is_null() => Value::Bool(false),
+        Some((.., Type::Flag | Type::AccessCode)) if value.is_null() => Value::Bool(false),
         Some((.., kind)) if !value.is_null() => write_value(kind, value, zone),
         None if field == "access_code" => Value::Bool(!value.is_null()),
         _ => value.clone(),
@@ -181,14 +185,20 @@ fn read_value(kind: Type, value: &Value, zone: &TimeZone) -> Result<Value, Strin
     let table = || value.as_object().filter(|_| as_date(value).is_none()).ok_or("write a table, such as { a = 1 }");
     let list = || value.as_array().ok_or("write a list in square brackets");
     match kind {
-        Type::Text => expect(value.is_string(), "a text in quotes"),
-        Type::Texts => expect(is_texts(value), "a list of texts, such as [\"a\", \"b\"]"),
+        Type::Text => expect(value.is_string(), "a string in quotes"),
+        Type::Texts => expect(is_texts(value), "a list of strings, such as [\"a\", \"b\"]"),
         Type::Flag => expect(value.is_boolean(), "true or false"),
         Type::Count => expect(value.as_u64().is_some_and(|count| u32::try_from(count).is_ok()), "a whole number"),
         Type::Bytes => expect(value.is_u64(), "a number of bytes"),
         Type::Lists => expect(table()?.values().all(is_texts), "a list of tests for each criterion"),
         Type::Points => Ok(points::format(points::parse(&plain(value)).map_err(|error| error.to_string())?).into()),
         Type::Percentage => Ok(read_percentage(value)?.to_string().into()),
+        Type::Span => Ok(lectern_questions::parse_span(&plain(value))?.into()),
+        Type::AccessCode => match value.as_bool() {
+            Some(true) => Ok(NEW_ACCESS_CODE.into()),
+            Some(false) => Ok("".into()),
+            None => Err("a folder holds no access codes; write `true`, and Lectern generates one".into()),
+        },
         Type::Moment(edge) => read_moment(value, edge, zone),
         Type::Moved(_) if value.as_str() == Some("none") => Ok(json!({"at": null})),
         Type::Moved(edge) => Ok(json!({"at": read_moment(value, edge, zone)?})),
@@ -220,7 +230,7 @@ fn read_value(kind: Type, value: &Value, zone: &TimeZone) -> Result<Value, Strin
 }
 
 /// Returns a scalar as text, so that `10` and `"10"` are the same.
-fn plain(value: &Value) -> String {
+pub(super) fn plain(value: &Value) -> String {
     value.as_str().or_else(|| as_date(value)).map_or_else(|| value.to_string(), str::to_owned)
 }
 
@@ -241,7 +251,7 @@ fn read_day(value: &Value) -> Result<Value, String> {
     Ok(day.to_string().into())
 }
 
-fn read_moment(value: &Value, edge: Edge, zone: &TimeZone) -> Result<Value, String> {
+pub(super) fn read_moment(value: &Value, edge: Edge, zone: &TimeZone) -> Result<Value, String> {
     let text = plain(value);
     let time = if text == "never" && edge == Edge::Start {
         Timestamp::from_millisecond(NEVER).ok()
@@ -291,6 +301,11 @@ fn write_value(kind: Type, value: &Value, zone: &TimeZone) -> Value {
     match kind {
         Type::Text | Type::Texts | Type::Flag | Type::Count | Type::Bytes | Type::Lists => value.clone(),
         Type::Points | Type::Percentage => write_number(value),
+        Type::Span => {
+            let seconds = value.as_u64().and_then(|seconds| u32::try_from(seconds).ok());
+            lectern_questions::format_span(seconds.unwrap_or(0)).into()
+        }
+        Type::AccessCode => Value::Bool(value.as_str() != Some("")),
         Type::Moment(edge) => write_moment(value, edge, zone),
         Type::Moved(_) if value["at"].is_null() => "none".into(),
         Type::Moved(edge) => write_moment(&value["at"], edge, zone),

@@ -30,8 +30,14 @@ const PRIVATE_WORDS: [&str; 17] = [
     "solution",
     "solved",
 ];
+/// The entries that leave out names with "solution", such as `SquareSolution.java`, but not the word "resolution".
+const NO_SOLUTIONS: [&str; 2] = ["!solution*", "!*{[!e],[!r]e,[a-z]re}solution*"];
 /// Directories that hold a site's machinery.
 const TOOL_DIRECTORIES: [&str; 7] = ["node_modules", "renv", "site_libs", "themes", "vendor", "venv", "website"];
+
+/// The directories of a Jekyll site that start with `_`, but are no collections of pages.
+const NOT_COLLECTIONS: [&str; 8] =
+    ["_build", "_data", "_drafts", "_includes", "_layouts", "_plugins", "_sass", "_site"];
 
 /// The entries of `content`. It is empty if the folder has no such setting.
 #[derive(Clone, Debug, Default)]
@@ -44,7 +50,7 @@ pub(super) struct Selection {
 pub(super) type Rank = (usize, Vec<(bool, String)>, String);
 
 /// Returns `a`, `a/b` and `a/b/c` for `a/b/c`.
-fn prefixes(path: &str) -> impl Iterator<Item = &str> {
+pub(super) fn prefixes(path: &str) -> impl Iterator<Item = &str> {
     path.match_indices('/').map(|(at, _)| &path[..at]).chain([path])
 }
 
@@ -147,13 +153,18 @@ fn is_numbered(name: &str) -> bool {
     }
 }
 
+/// Returns true if the name of a file, or of a directory above it, suggests solutions or an exam.
+pub fn suggests_answers(path: &str) -> bool {
+    prefixes(path).any(looks_private)
+}
+
 fn looks_private(path: &str) -> bool {
     let name = super::file_name(path).to_lowercase();
     let mut words = name.split(|c: char| !c.is_alphabetic()).map(|word| word.strip_suffix('s').unwrap_or(word));
     words.any(|word| {
         PRIVATE_WORDS.contains(&word)
             || word.starts_with("instructor")
-            || (word.contains("solution") && !word.contains("resolution"))
+            || (word.contains("solution") && !word.starts_with("resolution"))
     })
 }
 
@@ -169,8 +180,10 @@ pub fn suggest(paths: &[String]) -> Suggestion {
     }
     let mut tops: Vec<_> = by_top.into_iter().collect();
     tops.sort_by_cached_key(|(top, files)| (files != &[*top], !is_index(top), padded(top)));
+    let is_jekyll = paths.iter().any(|path| path == "_config.yml");
     for (top, files) in tops {
-        let is_tool = top.starts_with('_') || TOOL_DIRECTORIES.contains(&top);
+        let may_be_collection = is_jekyll && !NOT_COLLECTIONS.contains(&top);
+        let is_tool = (top.starts_with('_') && !may_be_collection) || TOOL_DIRECTORIES.contains(&top);
         let is_own = is_course_path(files[0]) && top != "materials";
         let documents: Vec<&str> = files.iter().copied().filter(|path| is_document(path)).collect();
         let nested: Vec<&str> = documents.iter().filter_map(|it| prefixes(it).nth(1).filter(|dir| dir != it)).collect();
@@ -192,8 +205,30 @@ pub fn suggest(paths: &[String]) -> Suggestion {
     let mut selection = Selection::default();
     suggestion.content.retain(|entry| selection.add(entry).is_ok());
     suggestion.left_out.retain(|path| !selection.has(path));
-    let private = suggestion.private.iter().filter(|path| selection.has(path));
-    let names: BTreeSet<&str> = private.map(|path| super::file_name(path)).collect();
-    suggestion.content.extend(names.iter().map(|name| format!("!{}", globset::escape(name))));
+    if !suggestion.content.is_empty() {
+        suggestion.content.extend(exclusions(selection, &suggestion.private));
+    }
     suggestion
+}
+
+/// Returns the entries that leave out the `private` paths, and the solutions that later weeks will add.
+fn exclusions(mut selection: Selection, private: &BTreeSet<String>) -> Vec<String> {
+    let mut entries = Vec::from(NO_SOLUTIONS.map(String::from));
+    entries.retain(|entry| selection.add(entry).is_ok());
+
+    for path in private {
+        let entry = format!("!{}", with_any_numbers(super::file_name(path)));
+        if selection.has(path) && selection.add(&entry).is_ok() {
+            entries.push(entry);
+        }
+    }
+    entries
+}
+
+/// Returns a pattern for a name and the others of its series, such as `exam[0-9]*.pdf` for `exam1.pdf`.
+fn with_any_numbers(name: &str) -> String {
+    let characters: Vec<char> = name.chars().collect();
+    let runs = characters.chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit());
+    runs.map(|run| if run[0].is_ascii_digit() { "[0-9]*".into() } else { globset::escape(&String::from_iter(run)) })
+        .collect()
 }

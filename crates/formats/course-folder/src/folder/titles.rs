@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_markdown::Format;
-use unicode_normalization::UnicodeNormalization as _;
 
-use super::{file_name, pages};
+use super::{file_name, pages, stem};
 use crate::check::MAX_TITLE_BYTES;
+use crate::keys::{shortened_line, title_from};
 
 /// How many of a path's directories can each tell namesakes apart.
 const MAX_DEPTH: usize = 6;
@@ -25,14 +25,14 @@ impl Titles {
     pub(super) fn read(path: &str, bytes: &[u8]) -> Self {
         let (mut heading, mut subtitle) = (None, None);
         if let Some(format) = Format::of(path) {
-            let text = String::from_utf8_lossy(bytes);
+            let text = lectern_questions::read_text(bytes);
             let front = pages::front_matter(&text).unwrap_or_default();
             let mut headings = lectern_markdown::opening_headings(&text[front.len..], format).into_iter();
             let stated = pages::yaml_value(front.yaml.unwrap_or_default(), "title").map(str::to_owned);
             heading = stated.or_else(|| headings.next());
-            subtitle = headings.next().map(|it| shortened(&it, MAX_TITLE_BYTES));
+            subtitle = headings.next().map(|it| title_from(&it, file_name(path)));
         }
-        let plain = shortened(heading.as_deref().unwrap_or(file_name(path)), MAX_TITLE_BYTES);
+        let plain = title_from(heading.as_deref().unwrap_or_default(), file_name(path));
         Self { path: path.into(), plain, subtitle }
     }
 
@@ -53,17 +53,25 @@ impl Titles {
     }
 }
 
-fn shortened(text: &str, max_bytes: usize) -> String {
-    let text: String = text.nfc().collect();
-    text[..text.floor_char_boundary(max_bytes)].trim().into()
+/// Returns a material's title in a folder without `content`: the heading that a page begins with, or the file's name.
+pub(super) fn without_content(path: &str, bytes: &[u8]) -> String {
+    let text = match str::from_utf8(bytes) {
+        _ if !pages::is_page(path) => String::new(),
+        Ok(text) => text.to_owned(),
+        Err(_) => lectern_questions::read_text(bytes),
+    };
+
+    let front = pages::front_matter(&text).unwrap_or_default();
+    let stated = pages::yaml_value(front.yaml.unwrap_or_default(), "title");
+    title_from(stated.or_else(|| pages::heading(&text[front.len..])).unwrap_or_default(), stem(path))
 }
 
 fn qualified(title: &str, qualifier: &str) -> String {
     if qualifier.is_empty() {
         return title.into();
     }
-    let suffix = format!(" ({})", shortened(qualifier, MAX_TITLE_BYTES / 2));
-    shortened(title, MAX_TITLE_BYTES - suffix.len()) + &suffix
+    let suffix = format!(" ({})", shortened_line(qualifier, MAX_TITLE_BYTES / 2));
+    shortened_line(title, MAX_TITLE_BYTES - suffix.len()) + &suffix
 }
 
 /// Returns a title for each file. Namesakes get their subtitles, or else a part of their paths.

@@ -191,7 +191,7 @@ fn rejects_invalid_course_with_specific_error() {
         (&|course| course.about.slug = "CS 101".into(), "not a short name"),
         (&|course| course.about.title = "evil\u{202e}txt".into(), "`title` contains an invisible character"),
         (&|course| course.announcements[0].body = "\u{1b}]0;x\u{7}".into(), "announcement welcome"),
-        (&|course| course.materials[0].file.name = "../../.profile".into(), "a name that no file can have"),
+        (&|course| course.materials[0].file.name = "../../.profile".into(), "an invalid file name"),
         (&|course| course.materials[0].module = Some(9), "no such module"),
         (&|course| course.policy.columns[0].formula = "hw9 + 1".into(), "in the column"),
         (&|course| course.policy.allowances.clear(), "no allowance `tokens`"),

@@ -1,8 +1,10 @@
 //! An assignment's settings, and their conversion between the API and the course folder.
 
+use lectern_grading::timed;
 use lectern_proto::v1::{self, SubmissionType, TutorCeiling};
+use lectern_questions::{format_span, parse_span};
 
-use super::Value::{Bytes, Count, Date, Formula, List, Markdown, Name, OneOf, Points, SomeOf, Switch, Text};
+use super::Value::{Bytes, Count, Custom, Date, Formula, List, Markdown, Name, OneOf, Points, SomeOf, Switch, Text};
 use super::{
     Choice, Edge, Edited, FlagStyle, Invalid, LATE_RULE_ELSEWHERE, Release, Separator, Settings, choice,
     short_enum_name,
@@ -64,6 +66,37 @@ const ALL: &[Setting] = &[
     .empty("the late rule's date")
     .aliases(&["lock"])
     .stored_as("lock_at"),
+    Setting::new(
+        "time_limit",
+        "Time limit",
+        Custom { get: time_limit, set: set_time_limit },
+        "each student's time from their own start, such as 90m. The task is hidden until then",
+    )
+    .empty("no limit")
+    .hint("for a programming exam, such as 90m; empty: none")
+    .note("; see [programming exams](../teaching/exams.md)")
+    .format(Type::Span)
+    .stored_as("time_limit_seconds")
+    .since(Release::V0_5, timed::is_timed),
+    Setting::new(
+        "access_code",
+        "Access code",
+        Name(|it| &mut it.access_code),
+        "the code that starts a timed assignment",
+    )
+    .empty("no code")
+    .hint("students need it to start; empty: none")
+    .note("; write `true`, and Lectern generates one")
+    .format(Type::AccessCode)
+    .since(Release::V0_5, |it| !it.access_code.is_empty()),
+    Setting::new(
+        "exam",
+        "Exam",
+        Switch(|it| &mut it.exam),
+        "whether posting, practice and the tutor are off while a student's time runs",
+    )
+    .hint("no posting, practice or tutor while the time runs")
+    .since(Release::V0_5, |it| it.exam),
     Setting::new(
         "regrades_until",
         "Regrades until",
@@ -130,7 +163,7 @@ const ALL: &[Setting] = &[
         "points_for_submitting",
         "Points for submitting",
         Switch(|it| &mut it.points_for_submitting),
-        "whether submitting earns all points, less any late deduction. A grader's score replaces them",
+        "whether submitting earns all points, less any late penalty. A grader's score replaces them",
     )
     .since(Release::V0_3, |it| it.points_for_submitting),
     Setting::new(
@@ -196,8 +229,38 @@ impl Settings for v1::AssignmentSettings {
                 *extension = extension.trim_start_matches('.').to_lowercase();
             }
         }
+        if timed::is_timed(self) {
+            complete_timed(self, before, edited);
+        }
+        timed::check(self).map_err(|conflict| Invalid::new("time_limit", &conflict.to_string()))?;
+
         // Scripts rely on the exit code of the server's refusal, so only a form checks the order itself.
         if edited.is_form { check_date_order(self.unlock_at_ms, self.due_at_ms, self.lock_at_ms) } else { Ok(()) }
+    }
+}
+
+fn time_limit(settings: &v1::AssignmentSettings) -> Vec<String> {
+    if timed::is_timed(settings) { vec![format_span(settings.time_limit_seconds)] } else { Vec::new() }
+}
+
+fn set_time_limit(settings: &mut v1::AssignmentSettings, typed: &[String]) -> Result<(), String> {
+    settings.time_limit_seconds = typed.first().map_or(Ok(0), |text| parse_span(text.trim()))?;
+    Ok(())
+}
+
+/// Fills in what follows from a time limit, in the settings that the user hasn't given.
+fn complete_timed(settings: &mut v1::AssignmentSettings, before: &v1::AssignmentSettings, edited: &Edited) {
+    if !edited.has("types") && settings.submission_types.len() > 1 {
+        settings.submission_types.retain(|kind| *kind != SubmissionType::Text as i32);
+    }
+
+    // Timed work is due when it closes, so one date is enough.
+    if before.due_at_ms == before.lock_at_ms {
+        match (edited.has("due"), edited.has("closes")) {
+            (true, false) => settings.lock_at_ms = settings.due_at_ms,
+            (false, true) => settings.due_at_ms = settings.lock_at_ms,
+            _ => {}
+        }
     }
 }
 
@@ -247,6 +310,9 @@ impl Assignment {
             regrades_until: settings.regrades_until_ms,
             team_set: Some(assignment.team_set.clone()).filter(|name| !name.is_empty()),
             sections: settings.sections,
+            time_limit_seconds: settings.time_limit_seconds,
+            access_code: settings.access_code,
+            exam: settings.exam,
         }
     }
 
@@ -278,6 +344,9 @@ impl Assignment {
             prerequisite: self.prerequisite.clone(),
             regrades_until_ms: self.regrades_until,
             points_for_submitting: self.points_for_submitting,
+            time_limit_seconds: self.time_limit_seconds,
+            access_code: self.access_code.clone(),
+            exam: self.exam,
         })
     }
 

@@ -26,7 +26,7 @@ const ALL: &[Setting] = &[
         "criteria",
         "Criteria",
         Custom { get: format_criteria, set: set_criteria },
-        "the tests that score a rubric criterion, by name, number or tag, such as style=pep8,names",
+        "the tests that score a rubric criterion, by name, number, tag or pattern, such as style=pep8,names or `right=test_*`",
     )
     .separator(Separator::Semicolon)
     .check(|typed| parse_criterion(typed).map(drop))
@@ -60,7 +60,7 @@ const ALL: &[Setting] = &[
     .flag_style(FlagStyle::Equals),
     Setting::new(
         "results_per_day",
-        "Results a day",
+        "Results per day",
         Count(|it| &mut settings(it).results_per_day),
         "how many results a student sees in 24 hours. Further results are shown later",
     )
@@ -68,7 +68,7 @@ const ALL: &[Setting] = &[
     .hint("that a student sees; empty: all"),
     Setting::new(
         "runs_per_day",
-        "Public runs a day",
+        "Public runs per day",
         OptionalCount(|it| &mut settings(it).runs_per_day),
         "how often in 24 hours a student can run the public tests on a runner; 0 for never",
     )
@@ -96,27 +96,27 @@ const ALL: &[Setting] = &[
     .since(Release::V0_3, |it| it.settings.as_ref().is_some_and(|it| !it.image.is_empty())),
     Setting::new(
         "cpu_seconds",
-        "Processor time, s",
+        "CPU time (s)",
         TimeLimit(|it| &mut limits(it).cpu_seconds),
-        "the limit on a check's processor time",
+        "the limit on a test run's CPU time",
     )
     .empty(RUNNERS_DEFAULT)
     .hint(LIMIT_HINT)
     .aliases(&["cpu"]),
     Setting::new(
         "wall_seconds",
-        "Time, s",
+        "Time (s)",
         TimeLimit(|it| &mut limits(it).wall_seconds),
-        "the limit on a check's elapsed time",
+        "the limit on a test run's elapsed time",
     )
     .empty(RUNNERS_DEFAULT)
     .hint(LIMIT_HINT)
     .aliases(&["wall"]),
     Setting::new(
         "memory_mib",
-        "Memory, MiB",
+        "Memory (MiB)",
         Count(|it| &mut limits(it).memory_mib),
-        "the limit on a check's memory, in MiB",
+        "the limit on a test run's memory, in MiB",
     )
     .empty(RUNNERS_DEFAULT)
     .hint(LIMIT_HINT)
@@ -125,7 +125,7 @@ const ALL: &[Setting] = &[
         "processes",
         "Processes",
         Count(|it| &mut limits(it).processes),
-        "the limit on a check's processes and threads",
+        "the limit on a test run's processes and threads",
     )
     .empty(RUNNERS_DEFAULT)
     .hint(LIMIT_HINT),

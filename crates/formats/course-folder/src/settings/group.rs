@@ -40,7 +40,7 @@ const ALL: &[Setting] = &[
         "bonus",
         "Bonus",
         Switch(|it| &mut it.bonus),
-        "whether the group is extra credit. A weight of 5 then adds at most 5 %, and the group never lowers a grade",
+        "whether the group is extra credit. A weight of 5 then adds at most 5%, and the group never lowers a grade",
     )
     .hint("adds to the total, and is never required")
     .since(Release::V0_2, |it| it.bonus),

@@ -45,9 +45,9 @@ const ALL: &[Setting] = &[
         "late_percent",
         "Late penalty",
         Percent(|it| &mut it.late.get_or_insert_default().deduct),
-        "the deduction per started hour or day late, in percent of the points",
+        "the penalty per hour or day late (rounded up), in percent of the points",
     )
-    .empty("no deduction")
+    .empty("no penalty")
     .hint("% of the points per day or hour")
     .no_key(IN_LATE_RULE),
     Setting::new(
@@ -61,7 +61,7 @@ const ALL: &[Setting] = &[
         "late_floor",
         "… minimum (%)",
         Percent(|it| &mut it.late.get_or_insert_default().floor),
-        "the lowest score that late deductions can lead to, in percent of the points",
+        "the lowest score that late penalties can lead to, in percent of the points",
     )
     .empty("no minimum")
     .hint("the penalty stops at this score; empty: 0")
@@ -78,7 +78,7 @@ const ALL: &[Setting] = &[
         "late_days",
         "Late days",
         Count(|it| &mut it.late_days),
-        "how many late days each student can use in the course before deductions start",
+        "how many late days each student can use in the course before penalties start",
     )
     .default("0")
     .hint("free late days per student in this course"),
@@ -89,7 +89,7 @@ const ALL: &[Setting] = &[
          [`late set`](commands/instructor.md#late-set); write `steps` for `--step`",
         LATE_RULE_ELSEWHERE,
     )
-    .default("no deduction")
+    .default("no penalty")
     .stored_as("late_rule")
     .since(Release::V0_3, |it| it.late_rule.is_some()),
     Setting::folder_only("allowance", Type::Texts, "budgets such as retakes", "the `allowance` subcommands set them")

@@ -11,6 +11,8 @@ pub enum Release {
     V0_2,
     /// Version 0.3.
     V0_3,
+    /// Version 0.5.
+    V0_5,
 }
 
 impl Release {
@@ -19,6 +21,7 @@ impl Release {
         match self {
             Self::V0_2 => 9,
             Self::V0_3 => 10,
+            Self::V0_5 => 12,
         }
     }
 }
@@ -28,6 +31,7 @@ impl fmt::Display for Release {
         formatter.write_str(match self {
             Self::V0_2 => "0.2",
             Self::V0_3 => "0.3",
+            Self::V0_5 => "0.5",
         })
     }
 }

@@ -14,9 +14,7 @@ pub fn set(policy: &mut v1::GradingPolicy, text: &str) -> Result<(), String> {
         if let Some((name, from)) = top
             && Percent::parse(from).is_ok_and(|from| results::is_out_of_reach(policy, from))
         {
-            return Err(format!(
-                "nobody can reach the {from} % that {name} needs; for points, write \"{text} points\""
-            ));
+            return Err(format!("nobody can reach the {from}% that {name} needs; for points, write \"{text} points\""));
         }
         policy.levels = parse_levels(text)?;
         return Ok(());

@@ -8,16 +8,16 @@ use serde_json::{Value, json};
 /// Subcommands for mail settings.
 #[derive(Subcommand, Debug)]
 pub enum MailCommand {
-    /// Show which kinds of mail you get, and your address.
+    /// Show which emails you get, and your address.
     Show,
-    /// Turn mail on.
+    /// Turn email on.
     On {
-        /// The kind of mail; by default all kinds.
+        /// The kind of email; by default all kinds.
         kind: Option<MailKindArg>,
     },
-    /// Turn mail off.
+    /// Turn email off.
     Off {
-        /// The kind of mail; by default all kinds.
+        /// The kind of email; by default all kinds.
         kind: Option<MailKindArg>,
     },
 }
@@ -98,9 +98,9 @@ fn format_settings(settings: &MailSettings) -> String {
         .map(|(kind, name, about)| format!("{name:12} {:3}  {about}", if is_on(settings, kind) { "on" } else { "off" }))
         .collect();
     lines.push(match (&*settings.address, &*settings.refusal) {
-        _ if !settings.sending => "This server sends no mail.".into(),
-        ("", _) => "Your account has no mail address. An administrator can add it.".into(),
-        (address, "") => format!("Mail goes to {address}."),
+        _ if !settings.sending => "This server doesn't send email.".into(),
+        ("", _) => "Your account has no email address. An administrator can add it.".into(),
+        (address, "") => format!("Email goes to {address}."),
         (address, refusal) => {
             format!(
                 "The mail server refuses {address}: {refusal}. An administrator can correct your address. To try it \
@@ -122,9 +122,9 @@ mod tests {
             MailSettings { address: "ada@example.org".into(), off, sending: true, refusal: String::new() };
         let output = format_settings(&settings);
         assert!(output.contains("answer       on ") && output.contains("grade        off"), "{output}");
-        assert!(output.ends_with("Mail goes to ada@example.org."), "{output}");
+        assert!(output.ends_with("Email goes to ada@example.org."), "{output}");
         assert_eq!(to_json(&settings)["kinds"]["grade"], false);
         settings.sending = false;
-        assert!(format_settings(&settings).ends_with("sends no mail."));
+        assert!(format_settings(&settings).ends_with("doesn't send email."));
     }
 }

@@ -36,7 +36,7 @@ pub fn show(assignment: &AssignmentRef, check: Option<&v1::Check>, is_staff: boo
         Some(check) => {
             format!("{assignment}, attempt {}: {}\n{}", check.attempt, status_text(check), describe(check, is_staff))
         }
-        None => format!("{assignment} has no automatic tests, or nothing was submitted since they were set."),
+        None => format!("{assignment} has no tests, or nothing was submitted since they were set."),
     })
 }
 
@@ -45,16 +45,17 @@ pub fn is_pending(check: &v1::Check) -> bool {
     matches!(check.state(), CheckState::Waiting | CheckState::Running)
 }
 
-/// Describes a check's progress or score, such as `queued, 3 before it` or `2 of 3 points`.
+/// Describes a check's progress or score, such as `queued, 3 ahead` or `2 of 3 points`.
 pub fn status_text(check: &v1::Check) -> String {
     match (check.state(), &check.report, check.shown_at_ms) {
-        (CheckState::Waiting, ..) if check.before == 0 => "next to be checked".into(),
-        (CheckState::Waiting, ..) => format!("queued, {} before it", check.before),
-        (CheckState::Running, ..) => "being checked".into(),
-        (CheckState::Failed, ..) => "could not be checked. This says nothing about the work".into(),
+        (CheckState::Waiting, ..) if check.before == 0 => "next in the queue".into(),
+        (CheckState::Waiting, ..) => format!("queued, {} ahead", check.before),
+        (CheckState::Running, ..) => "being tested".into(),
+        (CheckState::Failed, ..) if !check.compiler_errors.is_empty() => "doesn't compile, so it has no score".into(),
+        (CheckState::Failed, ..) => "could not be tested because of an autograder error".into(),
         (_, Some(report), _) if has_score(check) => score(report),
-        (_, _, Some(at_ms)) => format!("checked, and the result is shown at {}", text::time(at_ms)),
-        (_, _, None) => "checked, and the result is not shown now".into(),
+        (_, _, Some(at_ms)) => format!("tested; results are hidden until {}", text::time(at_ms)),
+        (_, _, None) => "tested; results are hidden for now".into(),
     }
 }
 
@@ -80,8 +81,8 @@ pub fn score(report: &v1::CheckReport) -> String {
 /// compiler error, that output appears only once, before the tests.
 pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     let mut parts = Vec::new();
-    if !check.failure.is_empty() {
-        parts.push(Part::Output(check.failure.clone()));
+    for output in [&check.compiler_errors, &check.failure].into_iter().filter(|output| !output.is_empty()) {
+        parts.push(Part::Output(output.clone()));
     }
     let Some(report) = &check.report else { return parts };
     let mut shown: Vec<&str> = Vec::new();
@@ -111,7 +112,7 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     }
     if check.hidden_tests > 0 && has_score(check) {
         let tests = text::count(check.hidden_tests, "more test is", "more tests are");
-        parts.push(Part::Remark(format!("{tests} not shown now.")));
+        parts.push(Part::Remark(format!("{tests} hidden for now.")));
     }
     if !report.log.trim().is_empty() {
         parts.push(Part::Remark("The tests printed:".into()));
@@ -160,6 +161,9 @@ pub fn to_json(check: &v1::Check) -> Value {
         "hidden_tests": check.hidden_tests, "shown_at": json::time(check.shown_at_ms), "failure": check.failure,
         "score": Value::Null, "max_score": Value::Null,
     });
+    if !check.compiler_errors.is_empty() {
+        value["compiler_errors"] = check.compiler_errors.clone().into();
+    }
     if let Some(report) = &check.report {
         if has_score(check) {
             value["score"] = text::points(report.score).into();
@@ -307,7 +311,7 @@ mod tests {
         check = checked(vec![test("Tests", false, "Stopped after 60 s.")]);
         check.report.as_mut().unwrap().limit = "Stopped after 60 s.".into();
         check.hidden_tests = 2;
-        assert_eq!(describe(&check, false), "Stopped after 60 s.\n✗ Tests  0 of 1\n2 more tests are not shown now.");
+        assert_eq!(describe(&check, false), "Stopped after 60 s.\n✗ Tests  0 of 1\n2 more tests are hidden for now.");
     }
 
     #[test]
@@ -333,7 +337,7 @@ mod tests {
     #[test]
     fn shows_queue_position_of_waiting_check() {
         let waiting = |before| v1::Check { state: CheckState::Waiting.into(), before, ..Default::default() };
-        assert_eq!([0, 3].map(|before| status_text(&waiting(before))), ["next to be checked", "queued, 3 before it"]);
+        assert_eq!([0, 3].map(|before| status_text(&waiting(before))), ["next in the queue", "queued, 3 ahead"]);
         let hidden = v1::Check { report: None, shown_at_ms: Some(0), ..checked(Vec::new()) };
         assert!(status_text(&hidden).contains(&text::time(0)));
     }
@@ -341,7 +345,7 @@ mod tests {
     #[test]
     fn hidden_score_is_not_shown_as_zero() {
         let check = v1::Check { hidden_tests: 1, ..checked(Vec::new()) };
-        assert_eq!(status_text(&check), "checked, and the result is not shown now");
+        assert_eq!(status_text(&check), "tested; results are hidden for now");
         assert!(to_json(&check)["score"].is_null());
     }
 

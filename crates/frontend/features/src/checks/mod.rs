@@ -4,3 +4,4 @@ pub mod check;
 pub mod public_tests;
 pub mod remote_tests;
 pub mod runner;
+pub mod visibility;

@@ -19,7 +19,7 @@ use prost::Message as _;
 use serde_json::Value;
 
 use crate::checks::{check, runner};
-use crate::coursework::{offline, transfer};
+use crate::coursework::{assignment, offline, timed, transfer};
 
 /// How long to wait for the cluster before using the saved tests.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
@@ -92,8 +92,12 @@ impl Run {
 /// Returns the assignment's checker and the file with its public tests. Fails if there are none.
 pub async fn find(assignment: &AssignmentRef, session: &Session) -> Result<(v1::Checker, v1::FileRef)> {
     let checker = checker(assignment, session).await?;
-    let checker = checker.ok_or_else(|| Error::usage(format!("{assignment} has no automatic tests")))?;
+    let checker = checker.ok_or_else(|| Error::usage(format!("{assignment} has no tests")))?;
     let Some(public) = checker.files.iter().find(|file| file.name == PUBLIC_TESTS).cloned() else {
+        let details = Box::pin(assignment::get(assignment, session));
+        if let Ok(Ok(found)) = tokio::time::timeout(FETCH_TIMEOUT, details).await {
+            timed::require_started(assignment, &found)?;
+        }
         return Err(Error::usage(format!("{assignment} has no public tests now. Submit your work to have it tested")));
     };
     Ok((checker, public))
@@ -119,7 +123,7 @@ async fn checker(assignment: &AssignmentRef, session: &Session) -> Result<Option
                 Ok(Ok(fetched)) => fetched,
                 Ok(Err(error)) if !is_cluster_unavailable(&error) => return Err(error),
                 Ok(Err(_)) | Err(_) => {
-                    output::note("The server does not answer. Using the tests that were fetched earlier.");
+                    output::note("Can't reach the server. Using the tests that were fetched earlier.");
                     return Ok(saved.checker);
                 }
             }

@@ -2,7 +2,7 @@
 
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
-use std::process::{Command, Output, Stdio};
+use std::process::{Command, ExitStatus, Output, Stdio};
 
 use lectern_proto::v1;
 use lectern_session::{Error, Result};
@@ -16,12 +16,19 @@ pub const NOT_INSTALLED: &str = "it is not installed";
 pub struct NewTestsArgs {
     /// Your solution in Python, C or Java: a file or a folder. Students must use the same file names.
     pub solution: PathBuf,
-    /// Files with the standard input of one test each, or folders of such files.
-    #[arg(required_unless_present = "typed")]
+    /// Files with the standard input of one test each, or folders of such files. NAME.args holds a test's arguments, and
+    /// NAME.run its whole command.
+    #[arg(required_unless_present_any = ["typed", "arguments"])]
     pub inputs: Vec<PathBuf>,
     /// The standard input of one test, with `\n` between its lines. Repeat it for more tests.
     #[arg(long = "input", value_name = "TEXT", allow_hyphen_values = true)]
     pub typed: Vec<String>,
+    /// The arguments of one test, as in a shell. Repeat it for more tests. Files that they name are added to the tests.
+    #[arg(long = "args", value_name = "TEXT", allow_hyphen_values = true)]
+    pub arguments: Vec<String>,
+    /// Another file or folder that the program reads. It is put beside the submission.
+    #[arg(long = "file", value_name = "PATH")]
+    pub files: Vec<PathBuf>,
     /// The folder for the tests.
     #[arg(long, value_name = "DIR", default_value = "tests")]
     pub output: PathBuf,
@@ -47,6 +54,8 @@ impl NewTestsArgs {
             command.args(value.iter().map(|value| format!("--{name}={value}")));
         }
         command.args(self.typed.iter().map(|text| format!("--input={text}")));
+        command.args(self.arguments.iter().map(|text| format!("--args={text}")));
+        command.args(self.files.iter().map(|path| format!("--file={}", path.display())));
         command.args(self.force.then_some("--force")).args(as_json.then_some("--json"));
         command.arg("--output").arg(&self.output).arg("--").arg(&self.solution).args(&self.inputs);
         command
@@ -65,7 +74,12 @@ pub fn command(subcommand: &str, limits: Option<v1::CheckLimits>) -> Command {
 /// Runs the command to completion and returns whether it succeeded. On failure, the runner has already printed the
 /// reason.
 pub async fn run(command: Command) -> Result<bool> {
-    Ok(tokio::process::Command::from(command).status().await.map_err(start_error)?.success())
+    Ok(status(command).await?.success())
+}
+
+/// Runs the command to completion and returns its exit status.
+pub async fn status(command: Command) -> Result<ExitStatus> {
+    tokio::process::Command::from(command).status().await.map_err(start_error)
 }
 
 /// Runs the command to completion and returns what it printed. Dropping the future kills the runner.

@@ -97,7 +97,7 @@ pub fn describe_storage(course: &v1::Course) -> Option<String> {
     let percent = percent_used(course)?;
     let (used, quota) = (text::size(course.used_bytes), text::size(course.course_quota_bytes));
     let warning = if percent < NEARLY_FULL_PERCENT { "" } else { " When it is full, students cannot submit." };
-    Some(format!("Storage: {used} of {quota} used, {percent} %.{warning}"))
+    Some(format!("Storage: {used} of {quota} used, {percent}%.{warning}"))
 }
 
 /// Returns true if the course's storage is so full that the staff should be warned.
@@ -153,8 +153,8 @@ mod tests {
         let course_using = |used_bytes| v1::Course { used_bytes, course_quota_bytes: 2_048, ..Default::default() };
         let message = |used_bytes| describe_storage(&course_using(used_bytes));
         assert_eq!(message(0), None);
-        assert_eq!(message(1_024).as_deref(), Some("Storage: 1.0 KiB of 2.0 KiB used, 50 %."));
-        assert!(message(1_640).unwrap().ends_with("80 %. When it is full, students cannot submit."));
+        assert_eq!(message(1_024).as_deref(), Some("Storage: 1.0 KiB of 2.0 KiB used, 50%."));
+        assert!(message(1_640).unwrap().ends_with("80%. When it is full, students cannot submit."));
         assert_eq!([1_638, 1_640].map(|used| is_nearly_full(&course_using(used))), [false, true]);
     }
 }

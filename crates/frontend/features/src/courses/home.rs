@@ -61,12 +61,12 @@ fn due_table(home: &v1::GetHomeResponse) -> String {
 
 fn item_status(item: &v1::DueItem, now_ms: i64) -> String {
     match item {
-        v1::DueItem { under_way: true, .. } => "under way".into(),
+        v1::DueItem { under_way: true, .. } => "in progress".into(),
         v1::DueItem { score: Some(score), .. } => {
             format!("graded {} / {}", text::points(*score), text::points(item.points_possible))
         }
         v1::DueItem { submitted: true, .. } => check::with_summary("submitted", item.tests),
-        v1::DueItem { late_work_waits: true, .. } => "late work sent, not decided".into(),
+        v1::DueItem { late_work_waits: true, .. } => "late-work request pending".into(),
         v1::DueItem { missing: true, .. } => "missing".into(),
         v1::DueItem { uploading: true, .. } => "uploading".into(),
         v1::DueItem { unlock_at_ms: Some(unlock), .. } if *unlock > now_ms => {
@@ -139,6 +139,6 @@ mod tests {
         assert_eq!(status_of(opens(1_000 + 2 * 3_600_000)), "opens in 2 hours");
         assert_eq!(status_of(opens(999)), "not started");
         assert_eq!(status_of(item.clone()), "not started");
-        assert_eq!(status_of(v1::DueItem { under_way: true, score: Some(8 * POINT), ..item.clone() }), "under way");
+        assert_eq!(status_of(v1::DueItem { under_way: true, score: Some(8 * POINT), ..item.clone() }), "in progress");
     }
 }

@@ -13,6 +13,7 @@ use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
+use super::material_rows::{Entry, Folds};
 use crate::coursework::transfer;
 use crate::json;
 
@@ -26,6 +27,9 @@ pub enum ReadCommand {
     List {
         /// The course, such as `cs101`.
         course: CourseArg,
+        /// List every file, instead of one row for a directory of code or data.
+        #[arg(long)]
+        all: bool,
     },
     /// Print a material's text, page by page.
     Read {
@@ -52,7 +56,7 @@ pub enum ReadCommand {
 /// Runs a material subcommand.
 pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
     match command {
-        ReadCommand::List { course } => list(&course, Viewer::Student, session).await,
+        ReadCommand::List { course, all } => list(&course, Viewer::Student, all, session).await,
         ReadCommand::Read { material, pages } => read_pages(&material, pages, session).await,
         ReadCommand::Save { material, output, force } => {
             let found = get(&material, session).await?;
@@ -190,8 +194,17 @@ fn visibility(material: &v1::Material, modules: &[v1::Module]) -> String {
     }
 }
 
-/// Prints a course's materials.
-pub async fn list(course: &CourseArg, viewer: Viewer, session: &Session) -> Result<()> {
+fn state(entry: &Entry, viewer: Viewer, modules: &[v1::Module]) -> String {
+    if viewer == Viewer::Student {
+        return entry.material().map_or("", |it| if it.opened { "opened" } else { "new" }).into();
+    }
+
+    let mut states: BTreeSet<String> = entry.files().iter().map(|it| visibility(it, modules)).collect();
+    if states.len() > 1 { "varies".into() } else { states.pop_first().unwrap_or_default() }
+}
+
+/// Prints a course's materials. JSON always has every file.
+pub async fn list(course: &CourseArg, viewer: Viewer, every_file: bool, session: &Session) -> Result<()> {
     let Library { modules, materials } = Materials::of(course).run(session).await?;
     let value = json!({
         "modules": modules.iter().map(json::module).collect::<Vec<_>>(),
@@ -199,27 +212,34 @@ pub async fn list(course: &CourseArg, viewer: Viewer, session: &Session) -> Resu
     });
     session.show(value, || {
         let module_name = |id: &str| modules.iter().find(|module| module.module_id == id).map_or("–", |it| &it.name);
-        let listed = match viewer {
+        let listed: Vec<&v1::Material> = match viewer {
             Viewer::Staff => materials.iter().collect(),
             Viewer::Student => without_pictures_of_pages(&materials),
         };
-        let rows = listed.into_iter().map(|material| {
+        let entries: Vec<Entry> = if every_file {
+            listed.iter().map(|&it| Entry::Single(it.clone())).collect()
+        } else {
+            Folds::default().entries(&listed)
+        };
+
+        let rows = entries.iter().map(|entry| {
             vec![
-                material.slug.clone(),
-                material.title.clone(),
-                module_name(&material.module_id).to_owned(),
-                kind_name(material),
-                material.file.as_ref().map_or_else(String::new, |file| text::size(file.size)),
-                match viewer {
-                    Viewer::Staff => visibility(material, &modules),
-                    Viewer::Student if material.opened => "opened".into(),
-                    Viewer::Student => "new".into(),
-                },
+                entry.material().map_or_else(|| "–".into(), |it| it.slug.clone()),
+                entry.title(),
+                module_name(entry.module_id()).to_owned(),
+                entry.material().map_or_else(|| "folder".into(), kind_name),
+                text::size(entry.size()),
+                state(entry, viewer, &modules),
             ]
         });
         let state = keep(if viewer == Viewer::Staff { "visible" } else { "" });
         let columns = [keep("material"), cut("title"), cut("module"), spare("kind"), spare("size"), state];
-        text::table(&columns, rows, "This course has no materials yet.")
+        let table = text::table(&columns, rows, "This course has no materials yet.");
+        if entries.len() < listed.len() {
+            format!("{table}\nTo list the files in the folders, add --all.")
+        } else {
+            table
+        }
     })
 }
 

@@ -5,6 +5,7 @@ pub mod course;
 pub mod home;
 pub mod ics;
 pub mod material;
+pub mod material_rows;
 pub mod mirror_dir;
 pub mod people;
 pub mod search;

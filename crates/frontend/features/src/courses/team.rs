@@ -45,7 +45,7 @@ async fn list_sets(course: &CourseArg, session: &Session) -> Result<()> {
                 set.name.clone(),
                 set.teams.to_string(),
                 size,
-                if set.self_sign_up { "students sign up" } else { "made by the staff" }.into(),
+                if set.self_sign_up { "students sign up" } else { "assigned by staff" }.into(),
                 mine,
             ]
         });

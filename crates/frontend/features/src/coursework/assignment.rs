@@ -11,7 +11,7 @@ use lectern_text::table::{cut, keep, spare};
 use crate::checks::check;
 use crate::courses::section::SectionArg;
 use crate::courses::team;
-use crate::coursework::{offline, submission};
+use crate::coursework::{offline, submission, timed};
 use crate::deadlines::late_rule;
 use crate::grading::rubric;
 use crate::json;
@@ -77,7 +77,7 @@ async fn list(course: &CourseArg, section: &SectionArg, session: &Session) -> Re
                 settings.title.clone(),
                 text::points(settings.points_possible),
                 text::optional_time(due_at_ms),
-                status_text(assignment),
+                status_text(assignment, text::now_ms()),
             ]
         });
         let columns = [keep("assignment"), cut("title"), spare("points"), keep("due"), cut("state")];
@@ -92,7 +92,7 @@ pub fn grades_to_post(assignment: &v1::Assignment) -> u32 {
 
 /// Describes an assignment's status. Students see the status of their own work, and staff see submission counts for the
 /// class.
-fn status_text(assignment: &v1::Assignment) -> String {
+fn status_text(assignment: &v1::Assignment, now_ms: i64) -> String {
     let published = assignment.settings.as_ref().is_some_and(|settings| settings.published);
     if let Some(counts) = &assignment.counts {
         let hidden = if published { "" } else { " · not published" };
@@ -108,16 +108,25 @@ fn status_text(assignment: &v1::Assignment) -> String {
     let Some(mine) = &assignment.mine else { return String::new() };
     match (mine.score, mine.submitted_at_ms, mine.missing) {
         _ if mine.excused => "excused".into(),
-        _ if mine.under_way => "under way".into(),
+        _ if mine.under_way => "in progress".into(),
         (Some(score), ..) => format!("graded: {}", text::points(score)),
         (None, Some(_), _) if mine.late => check::with_summary("submitted late", mine.tests),
         (None, Some(_), _) => check::with_summary("submitted", mine.tests),
         (None, None, _) if mine.joined_later => "your team submitted before you joined it; ask for its grade".into(),
-        (None, None, _) if mine.late_work_waits => "late work sent, not decided".into(),
+        (None, None, _) if mine.late_work_waits => "late-work request pending".into(),
         (None, None, true) => "missing".into(),
-        (None, None, false) if mine.uploading => "uploading".into(),
-        (None, None, false) if mine.has_draft => "draft saved".into(),
-        (None, None, false) => "not submitted".into(),
+        (None, None, false) => unsubmitted_status(mine, now_ms).into(),
+    }
+}
+
+/// Describes a student's work that is neither submitted nor missing.
+pub fn unsubmitted_status(mine: &v1::MySubmissionState, now_ms: i64) -> &'static str {
+    match mine {
+        v1::MySubmissionState { under_way: true, .. } => "in progress",
+        v1::MySubmissionState { uploading: true, .. } => "uploading",
+        v1::MySubmissionState { has_draft: true, .. } => "draft saved",
+        _ if mine.unlock_at_ms.is_some_and(|at| at > now_ms) => "not open yet",
+        _ => "not submitted",
     }
 }
 
@@ -126,7 +135,7 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
         // Fall back to the saved copy, except with `--json`. Scripts expect current data, so they get the error.
         Err(error) if is_cluster_unavailable(&error) && !session.is_json() => {
             let saved = offline::assignment(session, assignment).await.ok_or(error)?;
-            output::note("The server does not answer. This copy was saved earlier and may be out of date.");
+            output::note("Can't reach the server. This copy was saved earlier and may be out of date.");
             return session.show(json::assignment(&saved), || describe(&saved, "", text::now_ms()));
         }
         response => response?,
@@ -169,7 +178,10 @@ async fn group_slug(assignment: &v1::Assignment, session: &Session) -> String {
 /// Formats an assignment as text. Relative dates are calculated from the cluster time `now_ms`.
 fn describe(assignment: &v1::Assignment, group: &str, now_ms: i64) -> String {
     let mut lines = summary_lines(assignment, group, now_ms);
-    if assignment.content_hidden {
+    if timed::awaits_start(assignment) {
+        let name = format!("{}/{}", assignment.course_slug, assignment.slug);
+        lines.push(format!("The task and its files are shown once you start your time: start {name}"));
+    } else if assignment.content_hidden {
         lines.push("The task and its files are shown when it opens.".into());
     }
     let description = assignment.settings.as_ref().map(|settings| &*settings.description).unwrap_or_default();
@@ -200,13 +212,20 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Opens", date(unlock)),
         ("Due", date(due)),
         ("Closes", date(lock)),
+        ("Time", timed::describe_limit(assignment)),
+        ("Code", non_empty(text::clean(&settings.access_code))),
         ("Regrade", date(settings.regrades_until_ms)),
         ("Grading", settings.points_for_submitting.then(|| "all points for submitting".into())),
         ("Late", late),
         ("Needs", non_empty(crate::grading::course_grade::one_line(&settings.prerequisite))),
         ("You are", assignment.admission.as_ref().map(crate::grading::course_grade::admission)),
         ("Retake", late_rule::retake_notice(assignment)),
-        ("Extend", terms.and_then(|terms| late_rule::describe_extensions(terms.rule.as_ref()?))),
+        (
+            "Extend",
+            terms
+                .filter(|_| settings.time_limit_seconds == 0)
+                .and_then(|terms| late_rule::describe_extensions(terms.rule.as_ref()?)),
+        ),
         ("Request", terms.and_then(|terms| terms.request.as_ref()).map(crate::deadlines::extension_request::describe)),
         ("Takes", Some(json::submission_types(&settings).join(", "))),
         ("Files", non_empty(settings.allowed_extensions.join(", "))),
@@ -215,7 +234,7 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Team", teams(assignment)),
         ("Topics", non_empty(text::clean(&settings.topics.join(", ")))),
         ("Tutor", tutor::describe_ceiling(settings.tutor_ceiling()).map(Into::into)),
-        ("State", Some(status_text(assignment))),
+        ("State", Some(status_text(assignment, now_ms))),
         ("Names", settings.anonymous_grading.then(|| format!("graded anonymously{hidden_note}"))),
     ];
     let attached = assignment.attachments.iter().map(|file| {
@@ -270,6 +289,12 @@ pub fn accepts(settings: &v1::AssignmentSettings, kinds: &[v1::SubmissionType]) 
     settings.submission_types().any(|kind| kinds.contains(&kind))
 }
 
+/// Returns true if the assignment accepts a whole directory.
+pub fn accepts_directory(assignment: &v1::Assignment) -> bool {
+    assignment.takes_folders
+        || assignment.settings.as_ref().is_some_and(|it| accepts(it, &[v1::SubmissionType::Directory]))
+}
+
 /// Returns true if the assignment accepts files with this name's extension.
 pub fn accepts_file(name: &str, settings: &v1::AssignmentSettings) -> bool {
     let (name, allowed) = (name.to_lowercase(), &settings.allowed_extensions);
@@ -300,7 +325,7 @@ mod tests {
         };
         let shown = describe(&assignment(mine), "homework", 0);
         assert!(shown.contains("\nAttempts 1 of 3 used\nGroup    homework\n"), "{shown}");
-        assert!(shown.contains("\nLate     2 late days left, then 10 % off for each day begun\n"), "{shown}");
+        assert!(shown.contains("\nLate     2 late days left, then 10% off per day or part of a day\n"), "{shown}");
         let for_staff = describe(&v1::Assignment { mine: None, ..assignment(mine) }, "", 0);
         assert!(for_staff.contains("\nAttempts 1 allowed\n"), "{for_staff}");
     }
@@ -308,7 +333,7 @@ mod tests {
     #[test]
     fn excused_status_takes_precedence() {
         let mine = v1::MySubmissionState { excused: true, score: Some(POINT), late: true, ..Default::default() };
-        assert_eq!(status_text(&assignment(mine)), "excused");
+        assert_eq!(status_text(&assignment(mine), 0), "excused");
     }
 
     #[test]
@@ -316,7 +341,7 @@ mod tests {
         let status = |posted| {
             let counts = v1::AssignmentCounts { students: 3, submitted: 2, graded: 2, posted, needs_grading: 0 };
             let settings = Some(v1::AssignmentSettings { published: true, ..Default::default() });
-            status_text(&v1::Assignment { settings, counts: Some(counts), ..Default::default() })
+            status_text(&v1::Assignment { settings, counts: Some(counts), ..Default::default() }, 0)
         };
         assert_eq!(status(1), "2 of 3 submitted, 0 to grade, 1 to post");
         assert_eq!(status(2), "2 of 3 submitted, 0 to grade");

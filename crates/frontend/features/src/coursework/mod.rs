@@ -9,4 +9,5 @@ pub mod receipt;
 pub mod source;
 pub mod starter;
 pub mod submission;
+pub mod timed;
 pub mod transfer;

@@ -68,9 +68,17 @@ pub async fn fetch(assignment: &AssignmentRef, user: &str, attempt: u32, session
     receipt::fetch(session.client(), session.profiles(), &session.identity().profile, request).await
 }
 
-/// Fetches and saves the receipt of a new submission.
+/// Saves the receipt of a new submission. Fetches it first, unless it came with the submission.
 pub async fn save_for_submission(submission: &v1::Submission, session: &Session) -> Result<(SignedReceipt, PathBuf)> {
-    save_for_attempt(&submission.course_slug, &submission.assignment_slug, submission.attempt, session).await
+    if submission.receipt.is_empty() {
+        return save_for_attempt(&submission.course_slug, &submission.assignment_slug, submission.attempt, session)
+            .await;
+    }
+
+    let profile = &session.identity().profile;
+    let signed = receipt::verify(session.client(), session.profiles(), profile, submission.receipt.clone()).await?;
+    let path = receipt::save(session.profiles().dirs(), profile, &signed)?;
+    Ok((signed, path))
 }
 
 /// Fetches and saves the receipt of the caller's own attempt.

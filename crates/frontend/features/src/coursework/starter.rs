@@ -23,7 +23,7 @@ use crate::coursework::{folder, offline, transfer};
 #[serde(deny_unknown_fields)]
 struct StarterFile {
     assignment: String,
-    /// True if the assignment accepts individual files but not a directory.
+    /// True if the work consists of individual files, unless the student has added or changed a file in a subfolder.
     #[serde(default)]
     files_alone: bool,
     /// Names of files that are never submitted, because they are not the student's work. An attachment or an ignore
@@ -179,23 +179,51 @@ impl StarterFile {
             let name = transfer::local_name_with_slashes(&file.name);
             (name, text::hex(&file.digest))
         });
-        let unpacked = unpacked.iter().map(|file| (file.name.clone(), text::hex(file.digest)));
+        let digests = unpacked.iter().map(|file| (file.name.clone(), text::hex(file.digest)));
         let needs_digest = |(name, _): &(String, String)| name.contains('/') || zip_file::is_zip(name);
         let given = details.attachments.iter().map(|file| file.name.clone());
         let non_work_files = given.chain([".gitignore", ".ignore"].map(str::to_owned));
         Self {
             assignment: assignment.to_string(),
-            files_alone: !accepts(&settings, &[SubmissionType::Directory]),
+            files_alone: !accepts(&settings, &[SubmissionType::Directory]) && !is_project(details, unpacked),
             not_taken: non_work_files.filter(|name| !accepts_file(name, &settings)).collect(),
-            given: attached.chain(unpacked).filter(needs_digest).collect(),
+            given: attached.chain(digests).filter(needs_digest).collect(),
         }
     }
 }
 
+/// Returns true if the starter files have code in subfolders, and the server accepts them all. The work wouldn't run
+/// without that code, even if the student hasn't changed it.
+fn is_project(details: &v1::Assignment, unpacked: &[Unpacked]) -> bool {
+    const CODE: [&str; 22] = [
+        "c", "cc", "cpp", "cs", "css", "go", "h", "hpp", "hs", "html", "java", "jl", "js", "kt", "ml", "py", "r", "rb",
+        "rs", "scala", "swift", "ts",
+    ];
+    let is_nested_code = |name: &String| {
+        name.contains('/') && name.rsplit_once('.').is_some_and(|(_, end)| CODE.contains(&&*end.to_lowercase()))
+    };
+    let mut names = details.attachments.iter().map(|file| &file.name).chain(unpacked.iter().map(|file| &file.name));
+
+    let Some(settings) = &details.settings else { return false };
+    let fits = |file: &v1::FileRef| settings.max_file_bytes == 0 || file.size <= settings.max_file_bytes;
+    details.takes_folders
+        && names.any(is_nested_code)
+        && details.attachments.iter().all(fits)
+        && unpacked.iter().all(|file| accepts_file(&file.name, settings))
+}
+
 impl WorkFolder {
+    /// Takes the assignment's current state into account. A clone's `.lectern.toml` is part of a commit, so it can't
+    /// say what only newer servers accept.
+    pub fn refresh(&mut self, details: &v1::Assignment) {
+        self.starter.files_alone &= !is_project(details, &[]);
+    }
+
     /// Returns true for an editor's temporary file, and for a starter file that is never submitted.
     pub fn leaves_out(&self, file: &LocalFile) -> bool {
-        self.starter.not_taken.contains(&file.name) || is_editor_file(&file.name) || self.starter.should_omit(file)
+        self.starter.not_taken.contains(&file.name)
+            || is_editor_file(&file.name)
+            || self.starter.should_omit(file, true)
     }
 
     /// Like [`WorkFolder::files_to_submit`], but always leaves out junk, and never asks. The list may be empty.
@@ -205,17 +233,17 @@ impl WorkFolder {
         files.retain(|file| !self.starter.not_taken.contains(&file.name) && !folder::is_junk(&junk, &file.name));
         // An open editor keeps swap and backup files beside the work.
         files.retain(|file| !is_editor_file(&file.name));
-        Ok((self.starter.without_starter_files(&self.assignment, files)?, !self.starter.files_alone))
+        Ok(self.starter.without_starter_files(files))
     }
 
     /// Returns the files to submit, and whether to submit them as a directory.
     pub fn files_to_submit(&self, args: &FolderArgs, session: &Session) -> Result<(Vec<LocalFile>, bool)> {
         let files = folder::collect_directory(&self.folder, &self.starter.not_taken, args, session)?;
-        let files = self.starter.without_starter_files(&self.assignment, files)?;
+        let (files, is_directory) = self.starter.without_starter_files(files);
         if files.is_empty() {
             return Err(Error::local_file(format!("{} contains no work of yours yet", self.folder.display())));
         }
-        Ok((files, !self.starter.files_alone))
+        Ok((files, is_directory))
     }
 }
 
@@ -227,7 +255,7 @@ pub fn select_files_to_submit(
     details: &v1::Assignment,
     earlier: &[(String, String)],
     mut files: Vec<LocalFile>,
-) -> Result<(Vec<LocalFile>, bool)> {
+) -> (Vec<LocalFile>, bool) {
     let mut starter = StarterFile::new(assignment, details, &[]);
     for file in files.iter().filter(|file| earlier.iter().any(|(name, _)| *name == file.name)) {
         let Some(digest) = hex_digest(&file.path) else { continue };
@@ -237,15 +265,18 @@ pub fn select_files_to_submit(
         }
     }
     files.retain(|file| file.name != STARTER_FILE && !starter.not_taken.contains(&file.name));
-    Ok((starter.without_starter_files(assignment, files)?, !starter.files_alone))
+    starter.without_starter_files(files)
 }
 
 impl StarterFile {
-    /// Removes unchanged starter files from `files`, printing a note for each. Fails if a remaining file is in a
-    /// subfolder and the assignment does not accept directories.
-    fn without_starter_files(&self, assignment: &AssignmentRef, mut files: Vec<LocalFile>) -> Result<Vec<LocalFile>> {
+    /// Removes the starter files that need not be submitted, printing a note for each. Also returns whether the rest is
+    /// a directory.
+    fn without_starter_files(&self, mut files: Vec<LocalFile>) -> (Vec<LocalFile>, bool) {
+        let is_nested_work = |file: &LocalFile| file.name.contains('/') && !self.should_omit(file, false);
+        let is_directory = !self.files_alone || files.iter().any(is_nested_work);
+
         files.retain(|file| {
-            let should_omit = self.should_omit(file);
+            let should_omit = self.should_omit(file, is_directory);
             if should_omit {
                 output::note(&format!(
                     "left out: {} (it came with the assignment, and you did not change it)",
@@ -254,23 +285,16 @@ impl StarterFile {
             }
             !should_omit
         });
-        if let Some(nested) = files.iter().find(|file| self.files_alone && file.name.contains('/')) {
-            return Err(Error::local_file(format!(
-                "{} is in a folder, but {assignment} accepts files only; name the files, as in `submit {assignment} FILE`",
-                nested.name
-            )));
-        }
-        Ok(files)
+        (files, is_directory)
     }
 
     /// Returns true if the file came with the assignment, is unchanged, and need not be submitted. Archives can always
-    /// be omitted. Files in subfolders can be omitted only if the assignment does not accept directories.
-    fn should_omit(&self, file: &LocalFile) -> bool {
-        let Self { files_alone, given, .. } = self;
-        let is_omittable = zip_file::is_zip(&file.name) || (*files_alone && file.name.contains('/'));
+    /// be omitted. Files in subfolders can be omitted only if the submission is not a directory.
+    fn should_omit(&self, file: &LocalFile, is_directory: bool) -> bool {
+        let is_omittable = zip_file::is_zip(&file.name) || (!is_directory && file.name.contains('/'));
         // An unreadable file has no digest, so it stays in the submission. The read error is reported when the file is
         // submitted.
-        is_omittable && given.get(&file.name).is_some_and(|given| hex_digest(&file.path).as_ref() == Some(given))
+        is_omittable && self.given.get(&file.name).is_some_and(|given| hex_digest(&file.path).as_ref() == Some(given))
     }
 }
 
@@ -331,8 +355,43 @@ mod tests {
             let files = vec![LocalFile { path: path.clone(), name: "data/a.txt".into() }];
             select_files_to_submit(&AssignmentRef::new("cs101", "hw1"), &details, &earlier, files)
         };
-        assert!(select(b"old").unwrap().0.is_empty());
-        assert!(select(b"other").is_err());
+        assert!(select(b"old").0.is_empty());
+        assert!(select(b"other").1);
+    }
+
+    #[test]
+    fn starter_code_is_submitted_with_its_folders() {
+        let dir = tempfile::tempdir().unwrap();
+        let select = |names: [&str; 3], changed: &str, takes_folders: bool| {
+            let files = names.map(|name| {
+                let path = dir.path().join(name.replace('/', "-"));
+                fs::write(&path, if name == changed { "mine" } else { "given" }).unwrap();
+                LocalFile { path, name: name.into() }
+            });
+            let digest = blake3::hash(b"given").as_bytes().to_vec();
+            let given =
+                names.map(|name| v1::FileRef { name: name.into(), digest: digest.clone(), ..Default::default() });
+            let settings =
+                v1::AssignmentSettings { submission_types: vec![SubmissionType::Files.into()], ..Default::default() };
+            let details = v1::Assignment {
+                settings: Some(settings),
+                attachments: given.into(),
+                takes_folders,
+                ..Default::default()
+            };
+
+            let (files, is_directory) =
+                select_files_to_submit(&AssignmentRef::new("cs101", "hw1"), &details, &[], files.into());
+            (files.len(), is_directory)
+        };
+
+        let code = ["main.py", "lib/a.py", "lib/b.py"];
+        assert_eq!(select(code, "main.py", true), (3, true));
+        assert_eq!(select(code, "main.py", false), (1, false), "an older server takes no folders");
+
+        let data = ["main.py", "data/a.csv", "data/b.csv"];
+        assert_eq!(select(data, "main.py", true), (1, false));
+        assert_eq!(select(data, "data/a.csv", true), (3, true));
     }
 
     #[test]
@@ -363,19 +422,20 @@ mod tests {
             find(dir.path()).unwrap().unwrap()
         };
         let directory = started(SubmissionType::Directory);
-        assert!(directory.starter.should_omit(&file("data.zip", "zip")));
-        assert!(!directory.starter.should_omit(&file("data.zip", "mine")));
+        assert!(directory.starter.should_omit(&file("data.zip", "zip"), true));
+        assert!(!directory.starter.should_omit(&file("data.zip", "mine"), true));
         assert!(
-            !directory.starter.should_omit(&file("data/a.txt", "a")),
+            !directory.starter.should_omit(&file("data/a.txt", "a"), true),
             "unpacked files are kept so the submission runs"
         );
         let files = started(SubmissionType::Files);
         assert!(
-            files.starter.should_omit(&file("data/a.txt", "a")) && files.starter.should_omit(&file("more/b.txt", "b"))
+            files.starter.should_omit(&file("data/a.txt", "a"), false)
+                && files.starter.should_omit(&file("more/b.txt", "b"), false)
         );
         assert!(
-            !files.starter.should_omit(&file("data/a.txt", "changed"))
-                && !files.starter.should_omit(&file("main.py", "m"))
+            !files.starter.should_omit(&file("data/a.txt", "changed"), false)
+                && !files.starter.should_omit(&file("main.py", "m"), false)
         );
     }
 }

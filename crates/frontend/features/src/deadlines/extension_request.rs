@@ -30,7 +30,7 @@ pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, se
             vec![it.assignment_slug.clone(), student, text::time(it.due_at_ms), state, text::clean(words)]
         });
         let columns = [keep("assignment"), keep("student"), keep("until"), keep("state"), cut("reason or answer")];
-        text::table(&columns, rows, if pending_only { "No open requests." } else { "No requests for an extension." })
+        text::table(&columns, rows, if pending_only { "No pending requests." } else { "No extension requests." })
     })
 }
 
@@ -42,7 +42,7 @@ pub fn show(request: &v1::TimeRequest, session: &Session) -> Result<()> {
 /// Returns a request's state as a word.
 pub fn state(request: &v1::TimeRequest) -> &'static str {
     match request.state() {
-        TimeRequestState::Pending | TimeRequestState::Unspecified => "open",
+        TimeRequestState::Pending | TimeRequestState::Unspecified => "pending",
         TimeRequestState::Granted => "granted",
         TimeRequestState::Declined => "declined",
         TimeRequestState::Withdrawn => "withdrawn",
@@ -58,7 +58,7 @@ pub fn describe(request: &v1::TimeRequest) -> String {
         }
         TimeRequestState::Granted => format!("Extension granted: {slug} is due {due}."),
         TimeRequestState::Declined => "Extension declined.".into(),
-        TimeRequestState::Withdrawn => "Request for an extension withdrawn.".into(),
+        TimeRequestState::Withdrawn => "Extension request withdrawn.".into(),
     };
     let paid = request.paid.as_ref().map(|paid| format!("It used {}.", late_rule::units(paid.units, &paid.name)));
     let answer = Some(text::clean(&request.answer)).filter(|answer| !answer.is_empty());
@@ -66,9 +66,14 @@ pub fn describe(request: &v1::TimeRequest) -> String {
 }
 
 fn to_json(request: &v1::TimeRequest) -> Value {
+    let state = match request.state() {
+        TimeRequestState::Pending | TimeRequestState::Unspecified => "open",
+        _ => state(request),
+    };
+
     json!({
         "course": request.course_slug, "assignment": request.assignment_slug,
-        "student": json::person(request.student.as_ref()), "state": state(request),
+        "student": json::person(request.student.as_ref()), "state": state,
         "requested_at": json::time(Some(request.requested_at_ms)), "seconds": request.seconds, "reason": request.reason,
         "due_at": json::time(Some(request.due_at_ms)), "decided_by": json::person(request.decided_by.as_ref()),
         "decided_at": json::time(request.decided_at_ms), "answer": request.answer,

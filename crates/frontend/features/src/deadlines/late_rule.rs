@@ -22,9 +22,12 @@ pub fn units(count: u32, allowance: &str) -> String {
     }
 }
 
-/// Describes how much is left of each of a student's allowances, such as `late-days 2 of 3, retakes 1 of 1`.
+/// Describes how much is left of each of a student's allowances, such as `2 of 3 late days, 1 of 1 retakes`.
 pub fn balances(all: &[v1::AllowanceBalance]) -> String {
-    let balance = |it: &v1::AllowanceBalance| format!("{} {} of {}", text::clean(&it.name), it.left, it.units);
+    let balance = |it: &v1::AllowanceBalance| {
+        let name = if it.name == LATE_DAYS { "late days".to_owned() } else { text::clean(&it.name) };
+        format!("{} of {} {name}", it.left, it.units)
+    };
     all.iter().map(balance).collect::<Vec<_>>().join(", ")
 }
 
@@ -34,7 +37,7 @@ pub fn other_balances(all: &[v1::AllowanceBalance]) -> Option<String> {
     (!others.is_empty()).then(|| format!("Left: {}", balances(&others)))
 }
 
-/// Describes one step of a late penalty, such as `10 % off for each day begun, down to 50 %`.
+/// Describes one step of a late penalty, such as `10% off per day or part of a day, down to 50%`.
 pub fn describe_step(step: &v1::LateStep, working_days: bool) -> String {
     let percent = |hundredths: u32| format::percent(Some(hundredths.into()));
     let amount = |hundredths: u32| match step.basis() {
@@ -48,8 +51,11 @@ pub fn describe_step(step: &v1::LateStep, working_days: bool) -> String {
     };
     let every = match step.every_seconds {
         0 => String::new(),
-        DAY_SECONDS | HOUR_SECONDS | 60 => format!(" for each {} begun", &span(step.every_seconds)[2..]),
-        seconds => format!(" for each {} begun", span(seconds)),
+        60 => " per minute or part of a minute".into(),
+        HOUR_SECONDS => " per hour or part of an hour".into(),
+        DAY_SECONDS if working_days => " per working day or part of a day".into(),
+        DAY_SECONDS => " per day or part of a day".into(),
+        seconds => format!(" per {} or part of that", span(seconds)),
     };
     let parts = [
         (step.base > 0).then(|| format!("{} off", amount(step.base))),
@@ -60,7 +66,7 @@ pub fn describe_step(step: &v1::LateStep, working_days: bool) -> String {
         step.cap.map(|cap| format!("scores at most {}", percent(cap))),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
-    let cost = if parts.is_empty() { "nothing off".into() } else { parts.join(", ") };
+    let cost = if parts.is_empty() { "no penalty".into() } else { parts.join(", ") };
     if step.after_seconds == 0 { cost } else { format!("after {}: {cost}", span(step.after_seconds)) }
 }
 
@@ -69,12 +75,12 @@ pub fn describe_step(step: &v1::LateStep, working_days: bool) -> String {
 fn describe_cost(rule: &v1::LateRule, budget: Option<String>) -> Option<String> {
     let steps: Vec<String> = rule.steps.iter().map(|step| describe_step(step, rule.working_days)).collect();
     let after = if rule.refuse_unpaid {
-        Some("only with the instructor's consent".to_owned())
+        Some("only with the instructor's approval".to_owned())
     } else {
         (!steps.is_empty()).then(|| steps.join("; "))
     };
     let terms = [
-        (rule.unit_seconds > 0).then(|| format!("each pays for {}", text::span(rule.unit_seconds.into()))),
+        (rule.unit_seconds > 0).then(|| format!("each covers {}", text::span(rule.unit_seconds.into()))),
         (rule.max_units > 0).then(|| format!("at most {} here", rule.max_units)),
         rule.all_members_pay.then(|| "all team members pay".into()),
     ];
@@ -87,7 +93,7 @@ fn describe_cost(rule: &v1::LateRule, budget: Option<String>) -> Option<String> 
     }
 }
 
-/// Describes a rule for staff, such as `late days, then 10 % off for each day begun; closes 2 days after it is due`.
+/// Describes a rule for staff, such as `late days, then 10% off per day or part of a day; closes 2 days after it is due`.
 pub fn describe(rule: &v1::LateRule, policy: &v1::GradingPolicy) -> String {
     let budget = match &*rule.allowance {
         "" => None,
@@ -102,7 +108,7 @@ pub fn describe(rule: &v1::LateRule, policy: &v1::GradingPolicy) -> String {
         _ => format!("closes {} after it is due", text::span(seconds.into())),
     });
     let parts = [
-        Some(describe_cost(rule, budget).unwrap_or_else(|| "nothing is deducted".into())),
+        Some(describe_cost(rule, budget).unwrap_or_else(|| "no penalty".into())),
         closes,
         rule.paid_is_on_time.then(|| "paid work counts as on time".into()),
         rule.latest_counts.then(|| "the latest attempt counts".into()),
@@ -116,7 +122,7 @@ pub fn describe(rule: &v1::LateRule, policy: &v1::GradingPolicy) -> String {
 pub fn describe_extensions(rule: &v1::LateRule) -> Option<String> {
     let extensions = rule.extensions.as_ref()?;
     if extensions.no_requests {
-        return Some("no requests for an extension".into());
+        return Some("no extension requests".into());
     }
     let cost = match (&*extensions.allowance, extensions.costs_per_day) {
         ("", _) => String::new(),
@@ -127,7 +133,7 @@ pub fn describe_extensions(rule: &v1::LateRule) -> Option<String> {
     Some(format!("extensions of up to {} are granted at once{cost}", text::span(limit.into())))
 }
 
-/// Describes what late work costs the student, such as `2 late days left, then 10 % off for each day begun`.
+/// Describes what late work costs the student, such as `2 late days left, then 10% off per day or part of a day`.
 pub fn describe_for_student(assignment: &v1::Assignment) -> Option<String> {
     let mine = assignment.mine?;
     let Some(terms) = &assignment.late_terms else {
@@ -172,7 +178,7 @@ pub fn cost_at(assignment: &v1::Assignment, at_ms: i64, subject: &str) -> Option
     if quote.refused {
         let who = if terms.payers.len() > 1 { "your team" } else { "you" };
         let name = text::clean(&allowance.replace('-', " "));
-        return Some(format!("{subject} needs your instructor's consent: it takes more {name} than {who} can spend."));
+        return Some(format!("{subject} needs your instructor's approval: it takes more {name} than {who} can spend."));
     }
     if quote.shares.iter().all(|share| *share == Share::default()) {
         return None;
@@ -286,10 +292,10 @@ mod tests {
             let late_rule = Some(rule(&[("steps", "deduct=5,every=1d"), option]));
             describe_for_course(&v1::GradingPolicy { late_rule, ..Default::default() }, Some(4)).unwrap()
         };
-        assert_eq!(summary(("when-empty", "refuse")), "4 late days left, then only with the instructor's consent");
+        assert_eq!(summary(("when-empty", "refuse")), "4 late days left, then only with the instructor's approval");
         assert_eq!(
             summary(("allowance", "none")),
-            "5 % off for each day begun; 4 late days left for work that allows them"
+            "5% off per day or part of a day; 4 late days left for work that allows them"
         );
     }
 
@@ -303,7 +309,7 @@ mod tests {
     #[test]
     fn warns_if_late_work_needs_instructor_approval() {
         let strict = assignment(rule(&[("when-empty", "refuse")]), &[1]);
-        assert!(cost_at(&strict, DAY_MS + 1, "This").unwrap().contains("needs your instructor's consent"));
+        assert!(cost_at(&strict, DAY_MS + 1, "This").unwrap().contains("needs your instructor's approval"));
     }
 
     #[test]
@@ -322,7 +328,7 @@ mod tests {
         let rule = rule(&[("steps", steps), ("days", "working"), ("closes", "5wd")]);
         assert_eq!(
             describe(&rule, &v1::GradingPolicy::default()),
-            "10 % off for each working day begun, down to 40 %; after 2 working days: scores at most 40 %; closes 5 \
+            "10% off per working day or part of a day, down to 40%; after 2 working days: scores at most 40%; closes 5 \
              working days after it is due"
         );
     }

@@ -9,6 +9,16 @@ use lectern_text::table::{cut, keep, spare};
 use crate::courses::section::SectionArg;
 use crate::json;
 
+/// Returns a request's state as a word.
+pub fn state(request: &v1::ExtensionRequest) -> &'static str {
+    match request.state() {
+        v1::ExtensionState::Pending => "pending",
+        v1::ExtensionState::Accepted => "granted",
+        v1::ExtensionState::Declined => "declined",
+        v1::ExtensionState::Unspecified => "",
+    }
+}
+
 /// Prints the late-work requests that the user may see, for a course or a single assignment.
 pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
     let requests = session
@@ -28,10 +38,10 @@ pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, se
                 request.assignment_slug.clone(),
                 request.requester.as_ref().map(|person| person.username.clone()).unwrap_or_default(),
                 text::time(request.offered_at_ms),
-                json::enum_name(request.state().as_str_name(), "EXTENSION_STATE"),
+                state(request).into(),
             ]
         });
-        let columns = [keep("request"), cut("assignment"), cut("student"), spare("offered"), keep("state")];
+        let columns = [keep("request"), cut("assignment"), cut("student"), spare("sent"), keep("state")];
         text::table(&columns, rows, "No late-work requests.")
     })
 }

@@ -6,14 +6,15 @@ use lectern_text::{self as text, format};
 
 use crate::deadlines::late_rule;
 
-/// Describes the penalty for late work, such as `2 late days left, then 10 % off for each day begun`. Returns `None` if
+/// Describes the penalty for late work, such as `2 late days left, then 10% off per day or part of a day`. Returns `None` if
 /// there are no late days and no deduction.
 pub fn describe_penalty(late: Option<v1::LatePolicy>, days_left: Option<u32>) -> Option<String> {
     let percent = |hundredths: u32| format::percent(Some(hundredths.into()));
     let deducted = late.filter(|late| late.deduct > 0).map(|late| {
-        let interval = if late.interval() == v1::LateInterval::Hour { "hour" } else { "day" };
+        let interval =
+            if late.interval() == v1::LateInterval::Hour { "hour or part of an hour" } else { "day or part of a day" };
         let floor = if late.floor > 0 { format!(", down to {}", percent(late.floor)) } else { String::new() };
-        format!("{} off for each {interval} begun{floor}", percent(late.deduct))
+        format!("{} off per {interval}{floor}", percent(late.deduct))
     });
     let left = days_left.map(|days| format!("{} left", text::count(days, "late day", "late days")));
     match (left, deducted) {
@@ -22,12 +23,12 @@ pub fn describe_penalty(late: Option<v1::LatePolicy>, days_left: Option<u32>) ->
     }
 }
 
-/// Describes a grade's late deduction, such as `10 given, 0.5 deducted for lateness`. Returns `None` if nothing was
+/// Describes a grade's late deduction, such as `10 given, 0.late penalty 5`. Returns `None` if nothing was
 /// deducted.
 pub fn describe_deduction(grade: &v1::Grade) -> Option<String> {
     (grade.points_deducted > 0).then(|| {
         let (entered, deduction) = (text::points(grade.entered_score), text::points(grade.points_deducted));
-        format!("{entered} given, {deduction} deducted for lateness")
+        format!("Raw score {entered}, late penalty {deduction}")
     })
 }
 
@@ -79,12 +80,12 @@ mod tests {
     #[test]
     fn late_days_are_described_before_deduction() {
         let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 5_000 };
-        let daily = "10 % off for each day begun, down to 50 %";
+        let daily = "10% off per day or part of a day, down to 50%";
         assert_eq!(describe_penalty(Some(late), None).as_deref(), Some(daily));
         assert_eq!(describe_penalty(Some(late), Some(1)), Some(format!("1 late day left, then {daily}")));
         assert_eq!(describe_penalty(None, Some(0)).as_deref(), Some("0 late days left"));
         let hourly = v1::LatePolicy { deduct: 50, interval: v1::LateInterval::Hour.into(), floor: 0 };
-        assert_eq!(describe_penalty(Some(hourly), None).as_deref(), Some("0.5 % off for each hour begun"));
+        assert_eq!(describe_penalty(Some(hourly), None).as_deref(), Some("0.5% off per hour or part of an hour"));
         assert_eq!(describe_penalty(Some(v1::LatePolicy::default()), None), None, "the policy has no late penalty");
     }
 
@@ -111,7 +112,10 @@ mod tests {
             penalty_warning(&"cs101/lab2".parse().unwrap(), &v1::GetAssignmentResponse { assignment, now_ms })
         };
         let question = warning_for(mine, 7_200_000).expect("a warning about spending a late day");
-        assert!(question.contains("uses late days: 3 late days left, then 10 % off for each day begun."), "{question}");
+        assert!(
+            question.contains("uses late days: 3 late days left, then 10% off per day or part of a day."),
+            "{question}"
+        );
         let without_days = v1::MySubmissionState { late_days_left: Some(0), ..mine };
         assert!(warning_for(without_days, 7_200_000).unwrap().contains("costs points"));
         let free = v1::MySubmissionState { late_policy: None, late_days_left: None, ..mine };

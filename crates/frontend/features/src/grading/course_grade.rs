@@ -39,7 +39,7 @@ pub enum LineKind {
     Condition(ConditionState),
 }
 
-/// Formats the current grade, such as `87.5 % (B+)` or `175 of 200 points (B+)`.
+/// Formats the current grade, such as `87.5% (B+)` or `175 of 200 points (B+)`.
 pub fn current_grade(total: &v1::CourseTotal) -> String {
     let points = total.points.map(|points| (points.current, points.current_possible));
     with_label(number(total, total.current, points), &total.current_level)
@@ -150,7 +150,7 @@ pub fn explain_during_term(explanation: &v1::ExplainCourseGradeResponse) -> Vec<
     let best_first: Vec<_> = explanation.outlook.iter().rev().cloned().collect();
     lines.open_work(explanation, outlook(&best_first));
     lines.columns("Calculated columns, with open work as 0", &explanation.columns);
-    lines.groups("Points so far", &explanation.groups, false);
+    lines.groups("Points earned", &explanation.groups, false);
     lines.0
 }
 
@@ -195,7 +195,7 @@ impl Lines {
         self.push(2, LineKind::Plain, outlook);
         if !explanation.late.is_empty() {
             let late = text::clean(&explanation.late.join(", "));
-            self.push(2, LineKind::Plain, format!("This includes the late deductions so far for {late}."));
+            self.push(2, LineKind::Plain, format!("This includes the current late penalties for {late}."));
         }
     }
 
@@ -292,9 +292,9 @@ fn outlook(ranges: &[v1::GradeRange]) -> Option<String> {
     let describe = |range: &v1::GradeRange| {
         let label = if range.label.is_empty() { "no grade".into() } else { text::clean(&range.label) };
         if range.from == range.to {
-            format!("{} % gives {label}", range.from)
+            format!("{}% gives {label}", range.from)
         } else {
-            format!("{} to {} % gives {label}", range.from, range.to)
+            format!("{} to {}% gives {label}", range.from, range.to)
         }
     };
     let shown: Vec<String> = ranges.iter().step_by(ranges.len().div_ceil(MAX_RANGES)).map(describe).collect();
@@ -371,7 +371,7 @@ mod tests {
     #[test]
     fn final_grade_shows_percent_score_points_or_error() {
         let percent = v1::CourseTotal { r#final: Some(8_750), final_level: "B+".into(), ..Default::default() };
-        assert_eq!(final_grade(&percent), "87.5 % (B+)");
+        assert_eq!(final_grade(&percent), "87.5% (B+)");
         assert_eq!(final_grade(&v1::CourseTotal { is_score: true, ..percent.clone() }), "87.5 (B+)");
         let points = v1::PointTotals { r#final: 175 * POINT, final_possible: 200 * POINT, ..Default::default() };
         assert_eq!(final_grade(&v1::CourseTotal { points: Some(points), ..percent.clone() }), "175 of 200 points (B+)");

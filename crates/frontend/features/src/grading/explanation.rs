@@ -1,4 +1,4 @@
-//! Explains in sentences how a score came about: `90 given. 2 days late: 1 late day used, 1 day at 10 %. 80 of 100.`
+//! Explains in sentences how a score came about: `Raw score 90. 2 days late: 1 late day used, 1 day at 10%. 80 of 100.`
 
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CountsBecause, DeductionBasis, DeductionLimit, ScoreStepKind as Kind};
@@ -40,18 +40,22 @@ pub fn to_json(explanation: &v1::ScoreExplanation) -> Value {
     let step = |step: &v1::ScoreStep| {
         json!({
             "kind": crate::json::enum_name(step.kind().as_str_name(), "SCORE_STEP_KIND"),
-            "points": text::points(step.points), "count": step.count, "text": phrase(step),
+            "points": text::points(step.points), "count": step.count, "text": json_phrase(step),
         })
     };
     json!({
-        "assignment": explanation.assignment_slug, "text": describe(explanation),
+        "assignment": explanation.assignment_slug, "text": join_phrases(explanation, json_phrase),
         "steps": explanation.steps.iter().map(step).collect::<Vec<_>>(),
     })
 }
 
 /// Describes each step of a score's calculation in a sentence. Lateness and its consequences share one sentence, such
-/// as `2 days late: 1 late day used, 1 day at 10 %`.
+/// as `2 days late: 1 late day used, 1 day at 10%`.
 pub fn describe(explanation: &v1::ScoreExplanation) -> String {
+    join_phrases(explanation, phrase)
+}
+
+fn join_phrases(explanation: &v1::ScoreExplanation, phrase: fn(&v1::ScoreStep) -> String) -> String {
     let mut sentences: Vec<String> = Vec::new();
     let mut previous = Kind::Unspecified;
     let is_consequence = |kind| matches!(kind, Kind::Waived | Kind::Spent | Kind::Deducted);
@@ -78,6 +82,17 @@ fn capitalize(sentence: &str) -> String {
     chars.next().into_iter().flat_map(char::to_uppercase).chain(chars).collect()
 }
 
+/// Words a step for JSON, which keeps its released text because scripts may match it.
+fn json_phrase(step: &v1::ScoreStep) -> String {
+    let points = text::points(step.points);
+    match step.kind() {
+        Kind::Given => format!("{points} given"),
+        Kind::Waived => "the deduction is waived".into(),
+        Kind::Deducted if step.late_step.is_none() => format!("{points} deducted"),
+        _ => phrase(step).replace('%', " %"),
+    }
+}
+
 fn phrase(step: &v1::ScoreStep) -> String {
     let (points, count) = (text::points(step.points), step.count);
     match step.kind() {
@@ -92,18 +107,18 @@ fn phrase(step: &v1::ScoreStep) -> String {
             format!("attempt {count} counts, because {reason}")
         }
         Kind::OtherAttempt => format!("the score is for attempt {count}, which is not the one that counts"),
-        Kind::Given => format!("{points} given"),
+        Kind::Given => format!("raw score {points}"),
         Kind::Tests => format!("{points} from the tests"),
         Kind::Quiz if count > 1 => format!("{points} in the quiz, the mean of {count} attempts"),
         Kind::Quiz => format!("{points} in the quiz"),
         Kind::Submitted => format!("{points} for submitting"),
         Kind::Missing => format!("{points} for missing work"),
         Kind::Late => format!("{} late", lateness(step)),
-        Kind::Waived => "the deduction is waived".into(),
+        Kind::Waived => "the penalty is waived".into(),
         Kind::Spent if step.allowance == LATE_DAYS => format!("{} used", text::count(count, "late day", "late days")),
         Kind::Spent => format!("{} of {} used", text::count(count, "unit", "units"), text::clean(&step.allowance)),
         Kind::Deducted => {
-            step.late_step.as_ref().map_or_else(|| format!("{points} deducted"), |rule| deduction(step, rule))
+            step.late_step.as_ref().map_or_else(|| format!("late penalty {points}"), |rule| deduction(step, rule))
         }
         Kind::Curved if step.points < 0 => format!("curved down by {}", text::points(-step.points)),
         Kind::Curved => format!("curved up by {points}"),
@@ -185,7 +200,10 @@ mod tests {
             deducted(daily, 1, DeductionLimit::Unspecified),
             step(Kind::Result, 80, 0),
         ];
-        assert_eq!(sentences(&steps), "90 given. 2 days late: 1 late day used, 1 day at 10 %. 80 of 100.");
+        assert_eq!(sentences(&steps), "Raw score 90. 2 days late: 1 late day used, 1 day at 10%. 80 of 100.");
+
+        let json = to_json(&v1::ScoreExplanation { steps: steps.to_vec(), ..Default::default() });
+        assert_eq!(json["text"], "90 given. 2 days late: 1 late day used, 1 day at 10 %. 80 of 100.");
     }
 
     #[test]
@@ -194,9 +212,9 @@ mod tests {
         let in_points = v1::LateStep { basis: DeductionBasis::Points.into(), maximum: 100, ..hourly };
         let cap = v1::LateStep { cap: Some(4_000), ..Default::default() };
         for (rule, limit, expected) in [
-            (hourly, DeductionLimit::Floor, "3 hours at 0.5 %, but not below 40 %"),
+            (hourly, DeductionLimit::Floor, "3 hours at 0.5%, but not below 40%"),
             (in_points, DeductionLimit::Maximum, "3 hours at 0.5 points, but at most 1 point off"),
-            (cap, DeductionLimit::Cap, "capped at 40 %"),
+            (cap, DeductionLimit::Cap, "capped at 40%"),
         ] {
             assert_eq!(sentences(&[late(3), deducted(rule, 3, limit)]), format!("3 hours late: {expected}."));
         }
@@ -205,7 +223,7 @@ mod tests {
     #[test]
     fn frozen_grade_explanation_includes_score_under_current_rules() {
         let steps = [step(Kind::Tests, 90, 0), step(Kind::Deducted, 5, 0), step(Kind::Frozen, 70, 1)];
-        let expected = "90 from the tests. 5 deducted. This grade is frozen; the current rules would give 70.";
+        let expected = "90 from the tests. Late penalty 5. This grade is frozen; the current rules would give 70.";
         assert_eq!(sentences(&steps), expected);
     }
 

@@ -41,12 +41,12 @@ pub fn scores(regrade: &v1::Regrade) -> String {
     }
 }
 
-/// Describes a request's status, such as `open (7 of 10), waits for staff`. `default_reviewer` is [`INSTRUCTORS`] or
+/// Describes a request's status, such as `pending (7 of 10), assigned to staff`. `default_reviewer` is [`INSTRUCTORS`] or
 /// [`STAFF`].
 pub fn describe_status(regrade: &v1::Regrade, default_reviewer: &str) -> String {
     let (scores, waits) = (scores(regrade), reviewer_or(regrade, default_reviewer));
     let scores = if scores.is_empty() { scores } else { format!(" ({scores})") };
-    let waits = if waits.is_empty() { waits } else { format!(", waits for {waits}") };
+    let waits = if waits.is_empty() { waits } else { format!(", assigned to {waits}") };
     format!("{}{scores}{waits}", regrade_state(regrade))
 }
 
@@ -104,7 +104,7 @@ pub async fn list(
             keep("student"),
             keep("state"),
             keep("score"),
-            spare("waits for"),
+            spare("assigned to"),
             keep(""),
         ];
         text::table(&columns, rows, "No regrade requests.")
@@ -127,7 +127,7 @@ pub fn show(thread: &v1::Thread, default_reviewer: &str, session: &Session) -> R
     })
 }
 
-/// Describes the late deduction in the current grade, such as `85 given, 20 deducted for lateness`.
+/// Describes the late penalty in the current grade, such as `Raw score 85, late penalty 20`.
 pub fn describe_deduction(regrade: &v1::Regrade) -> Option<String> {
     let (entered_score, points_deducted) = (regrade.entered_score?, regrade.points_deducted);
     crate::deadlines::lateness::describe_deduction(&v1::Grade { entered_score, points_deducted, ..Default::default() })
@@ -142,11 +142,11 @@ mod tests {
     #[test]
     fn status_includes_score_only_when_visible() {
         let hidden = v1::Regrade { state: v1::RegradeState::Active.into(), ..Default::default() };
-        assert_eq!(describe_status(&hidden, STAFF), "open, waits for staff");
+        assert_eq!(describe_status(&hidden, STAFF), "pending, assigned to staff");
         let visible = v1::Regrade { score_before: Some(7 * POINT), points_possible: 10 * POINT, ..hidden };
-        assert_eq!(describe_status(&visible, INSTRUCTORS), "open (7 of 10), waits for instructors");
+        assert_eq!(describe_status(&visible, INSTRUCTORS), "pending (7 of 10), assigned to instructors");
         let outcome = v1::RegradeOutcome::Denied.into();
         let decided = v1::Regrade { state: v1::RegradeState::Resolved.into(), outcome, ..visible };
-        assert_eq!(describe_status(&decided, STAFF), "denied (7 of 10)");
+        assert_eq!(describe_status(&decided, STAFF), "declined (7 of 10)");
     }
 }

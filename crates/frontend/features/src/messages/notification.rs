@@ -53,7 +53,7 @@ pub async fn run(command: NotificationCommand, session: &Session) -> Result<()> 
             }
             let unread = fetch_unread(session).await?.len();
             session.show(json!({ "unread": unread }), || match unread {
-                0 => "Nothing is unread.".into(),
+                0 => "No unread notifications.".into(),
                 unread => format!("{unread} unread."),
             })
         }
@@ -139,7 +139,7 @@ async fn list(unread_only: bool, session: &Session) -> Result<()> {
             ]
         });
         let columns = [keep(""), keep("course"), cut("about"), keep("what"), spare("when"), spare("id")];
-        text::table(&columns, rows, if unread_only { "Nothing is unread." } else { "No notifications." })
+        text::table(&columns, rows, if unread_only { "No unread notifications." } else { "No notifications." })
     })
 }
 
@@ -155,18 +155,19 @@ pub fn summarize(notification: &Notification) -> String {
                 text::points(notification.points_possible)
             )
         }
-        NotificationKind::Extension if notification.accepted => "late work accepted".into(),
+        NotificationKind::Extension if notification.accepted => "late work granted".into(),
         NotificationKind::Extension => "late work declined".into(),
         NotificationKind::TimeRequested => {
             format!("{} for an extension", text::count(notification.count, "request", "requests"))
         }
         NotificationKind::TimeDeclined => "extension declined".into(),
         NotificationKind::Dates => match notification.due_at_ms {
-            Some(due) => format!("due {} now", text::time(due)),
-            None => "other dates now".into(),
+            Some(due) => format!("now due {}", text::time(due)),
+            None => "dates changed".into(),
         },
         NotificationKind::Grading => format!("you grade {}", text::count(notification.count, "student", "students")),
         NotificationKind::Assignment => "new assignment".into(),
+        NotificationKind::Reminder => "reminder to submit".into(),
         NotificationKind::Starter => "starter files changed".into(),
         NotificationKind::Material => "new material".into(),
         NotificationKind::Deletion => match notification.due_at_ms {
@@ -174,7 +175,7 @@ pub fn summarize(notification: &Notification) -> String {
             None => "students' work is deleted soon".into(),
         },
         NotificationKind::CheckFailed => {
-            format!("{} could not be checked", text::count(notification.count, "submission", "submissions"))
+            format!("{} could not be tested", text::count(notification.count, "submission", "submissions"))
         }
         NotificationKind::GradesCorrected => {
             format!(
@@ -232,9 +233,9 @@ mod tests {
         assert_eq!(summarize(&notification(NotificationKind::Message)), "1 new message");
         assert_eq!(
             summarize(&Notification { accepted: true, ..notification(NotificationKind::Extension) }),
-            "late work accepted"
+            "late work granted"
         );
-        assert_eq!(summarize(&notification(NotificationKind::Dates)), "other dates now");
+        assert_eq!(summarize(&notification(NotificationKind::Dates)), "dates changed");
         assert_eq!(
             summarize(&Notification { count: 12, ..notification(NotificationKind::Grading) }),
             "you grade 12 students"

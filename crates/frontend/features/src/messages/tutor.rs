@@ -16,7 +16,7 @@ use crate::quizzes::practice;
 const MAX_TITLE_BYTES: usize = 100;
 
 /// The text that students see while an answer waits for approval.
-pub const HELD: &str = "The tutor has answered. One of the course's staff looks at it before you read it.";
+pub const HELD: &str = "The tutor has answered. You can read the answer once the staff approve it.";
 
 /// The messages with which a student steers the tutor. The chat sends them on a key.
 pub mod wishes {
@@ -46,11 +46,11 @@ pub fn describe_level(level: &str) -> Option<&'static str> {
 pub fn describe_ceiling(ceiling: v1::TutorCeiling) -> Option<&'static str> {
     Some(match ceiling {
         v1::TutorCeiling::Unspecified => return None,
-        v1::TutorCeiling::Off => "does not answer until the work is over",
-        v1::TutorCeiling::Hint => "gives hints, and no more until the work is over",
-        v1::TutorCeiling::GuidingQuestion => "gives hints and guiding questions until the work is over",
-        v1::TutorCeiling::Concept => "goes as far as the concept until the work is over",
-        v1::TutorCeiling::AnalogousExample => "goes as far as a similar example until the work is over",
+        v1::TutorCeiling::Off => "is off while the assignment is open",
+        v1::TutorCeiling::Hint => "gives only hints while the assignment is open",
+        v1::TutorCeiling::GuidingQuestion => "gives hints and guiding questions while the assignment is open",
+        v1::TutorCeiling::Concept => "gives hints and explains concepts while the assignment is open",
+        v1::TutorCeiling::AnalogousExample => "gives hints and similar examples while the assignment is open",
     })
 }
 
@@ -70,7 +70,7 @@ pub fn answer_labels(message: &v1::ThreadMessage) -> Vec<String> {
     } else if answer.style == lectern_diagnosis::RULES_STYLE {
         labels.push("automatic answer".into());
     } else if answer.published_thread > 0 {
-        labels.push("the staff's answer, word for word".into());
+        labels.push("answered by the staff".into());
     } else if answer.end() == v1::TutorEnd::Quoted {
         let is_from_records = answer.citations.is_empty();
         labels.push(if is_from_records { "automatic answer" } else { "quoted from the course" }.into());
@@ -79,7 +79,7 @@ pub fn answer_labels(message: &v1::ThreadMessage) -> Vec<String> {
         labels.push("no source found".into());
     }
     if message.held {
-        labels.push("waits for approval".into());
+        labels.push("needs approval".into());
     }
     match (&message.corrected_by, &message.endorsed_by) {
         (Some(by), _) => labels.push(format!("corrected by {}", text::clean(&by.name))),
@@ -186,8 +186,11 @@ async fn create_thread(scope: ScopeArg, body: String, tutor: bool, session: &Ses
 /// Derives a title from the first line of a question.
 pub fn title(question: &str) -> String {
     let line = question.trim().lines().next().unwrap_or_default();
+    let line = lectern_text::clean(&line.replace('\t', " "));
     let line = line.trim_start_matches(['#', ' ']).trim();
-    if line.len() <= MAX_TITLE_BYTES {
+    if line.is_empty() && !question.trim().is_empty() {
+        "Question".into()
+    } else if line.len() <= MAX_TITLE_BYTES {
         line.to_owned()
     } else {
         format!("{}…", &line[..line.floor_char_boundary(MAX_TITLE_BYTES)])
@@ -197,8 +200,8 @@ pub fn title(question: &str) -> String {
 /// Prints the tutor's answer as it streams in. With `--json`, prints one object per event, and the last object contains
 /// the saved answer.
 pub async fn stream_answer(course: &str, number: u64, session: &Session) -> Result<()> {
-    let mut events =
-        session.client().ask_tutor(v1::AskRequest { course: course.into(), number, ..Default::default() }).await?;
+    let request = v1::AskRequest { course: course.into(), number, time_zone: text::zone::name(), ..Default::default() };
+    let mut events = session.client().ask_tutor(request).await?;
     let mut streamed = String::new();
     loop {
         let Some(event) = events.next().await? else {
@@ -226,10 +229,27 @@ pub async fn stream_answer(course: &str, number: u64, session: &Session) -> Resu
         if let Event::Piece(piece) = &event {
             streamed += &piece.text;
         }
-        if let Event::Done(_) = event {
+        if let Event::Done(done) = &event {
+            mark_read(course, number, done, session).await;
             return Ok(());
         }
     }
+}
+
+/// Keeps an answer that is printed at once out of the student's unread messages.
+async fn mark_read(course: &str, number: u64, done: &v1::AnswerDone, session: &Session) {
+    if done.held || done.message == 0 {
+        return;
+    }
+
+    let request = v1::MarkReadRequest {
+        course: course.into(),
+        thread_number: number,
+        through_message: done.message,
+        ..Default::default()
+    };
+    // The student has the answer either way.
+    let _ = session.call(request).await;
 }
 
 /// Prints one event of the answer stream. `streamed` is the part of the answer that is already on screen.

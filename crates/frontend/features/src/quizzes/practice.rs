@@ -72,11 +72,11 @@ pub async fn style(course: &CourseArg, style: Option<StyleArg>, session: &Sessio
     session.show(json!({"style": name}), || describe_style(style).into())
 }
 
-/// Describes the assignments that count towards a topic's level, such as `hw1 80 %, hw2 tests 50 %`.
+/// Describes the assignments that count towards a topic's level, such as `hw1 80%, hw2 tests 50%`.
 pub fn describe_coursework(topic: &v1::TopicMastery) -> String {
     let describe = |work: &v1::Coursework| {
         format!(
-            "{}{} {} %",
+            "{}{} {}%",
             text::clean(&work.assignment_slug),
             if work.from_tests { " tests" } else { "" },
             work.percent
@@ -117,7 +117,7 @@ pub async fn show_mastery(course: &CourseArg, user: &str, session: &Session) -> 
     let topics = mastery(course, user, session).await?;
     session.show(json::list("topics", topics.iter().map(topic_json).collect()), || {
         let rows = topics.iter().map(|topic| {
-            let percent = topic.percent.map_or_else(|| "–".into(), |percent| format!("{percent} %"));
+            let percent = topic.percent.map_or_else(|| "–".into(), |percent| format!("{percent}%"));
             let answers = format!("{} of {}", topic.right, topic.answers);
             vec![text::clean(&topic.topic), level(topic).into(), percent, answers, describe_coursework(topic)]
         });
@@ -173,7 +173,9 @@ pub fn describe_question(course: &str, asked: &v1::PracticeQuestion) -> String {
     let facts: Vec<String> = topics.into_iter().chain(describe_difficulty(asked)).collect();
     let mut lines = vec![text::clean_body(&question.prompt)];
     lines.extend((!facts.is_empty()).then(|| format!("({})", facts.join("; "))));
-    lines.extend(describe_options(&question, &v1::Answer::default()));
+    if !question.options.is_empty() {
+        lines.extend(describe_options(&question, &v1::Answer::default()));
+    }
     if asked.seen_before {
         lines.push("You have seen this one before: it does not change your level.".into());
     }
@@ -243,7 +245,7 @@ pub fn describe_answer(answered: &v1::AnswerPracticeResponse, options: &[String]
     for topic in &answered.topics {
         let name = text::clean(&topic.topic);
         lines.push(match topic.percent {
-            Some(percent) => format!("  {name}: {} ({percent} %)", level(topic)),
+            Some(percent) => format!("  {name}: {} ({percent}%)", level(topic)),
             None => format!("  {name}: not enough data ({} of 5 answers)", topic.answers),
         });
     }
@@ -269,6 +271,13 @@ mod tests {
     fn mastery_level_requires_enough_answers() {
         let secure = v1::TopicMastery { style: ExplanationStyle::Questions.into(), ..topic("a", Some(80)) };
         assert_eq!([level(&secure), level(&topic("a", None))], ["secure", "not enough data"]);
+    }
+
+    #[test]
+    fn new_question_shows_no_empty_answer() {
+        let question = v1::Question { prompt: "What is 2 + 2?".into(), ..Default::default() };
+        let asked = v1::PracticeQuestion { number: 5, question: Some(question), ..Default::default() };
+        assert_eq!(describe_question("cs101", &asked), "What is 2 + 2?\nAnswer it with `practice answer cs101 5 …`.");
     }
 
     #[test]

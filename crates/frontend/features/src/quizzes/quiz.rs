@@ -101,6 +101,11 @@ pub fn is_quiz(assignment: &v1::Assignment) -> bool {
     settings.is_some_and(|settings| settings.submission_types().any(|kind| kind == v1::SubmissionType::Quiz))
 }
 
+/// Returns true if students start the assignment, because it is a quiz or has a time limit.
+pub fn has_clock(assignment: &v1::Assignment) -> bool {
+    is_quiz(assignment) || assignment.settings.as_ref().is_some_and(lectern_grading::timed::is_timed)
+}
+
 /// Formats a quiz as text: its title, due date and rules, and one line for each attempt.
 pub fn describe(quiz: &v1::Quiz, due_at_ms: Option<i64>, attempts: &[v1::QuizAttempt], now_ms: i64) -> String {
     let title = text::clean(&quiz.title);
@@ -121,8 +126,8 @@ pub fn describe_rules(quiz: &v1::Quiz) -> Vec<String> {
     lines.push(match (quiz.time_limit_seconds, quiz.lock_at_ms.map(text::time)) {
         (0, Some(closes)) => format!("no time limit; it closes on {closes}"),
         (0, None) => "no time limit".into(),
-        (_, Some(closes)) => format!("{limit} from when you begin, but not after {closes}"),
-        (_, None) => format!("{limit} from when you begin"),
+        (_, Some(closes)) => format!("{limit} from when you start, but not after {closes}"),
+        (_, None) => format!("{limit} from when you start"),
     });
     let score_rule = format!("the {} score is kept", keep_name(quiz.keep()));
     lines.push(match quiz.allowed_attempts {
@@ -167,10 +172,10 @@ pub fn attempt_status(attempt: &v1::QuizAttempt, now_ms: i64) -> String {
         let ends = attempt
             .ends_at_ms
             .map_or_else(|| "no end".into(), |end| format!("ends {}", text::relative_time(end, now_ms)));
-        return format!("attempt {number}: under way, {answered}, {ends}");
+        return format!("attempt {number}: in progress, {answered}, {ends}");
     }
     let ended = attempt.completed_at_ms.map_or_else(String::new, |at| format!(" at {}", text::time_to_the_second(at)));
-    let how = if attempt.timed_out { "time ran out" } else { "submitted" };
+    let how = if attempt.timed_out { "timed out" } else { "submitted" };
     let score = if attempt.reopened { format!("continued as attempt {}", number + 1) } else { describe_score(attempt) };
     format!("attempt {number}: {how}{ended}, {answered}, {score}")
 }
@@ -320,7 +325,7 @@ mod tests {
     fn time_limit_is_shown_with_closing_time() {
         let quiz = v1::Quiz { time_limit_seconds: 1_800, lock_at_ms: Some(0), ..Default::default() };
         let closes = text::time(0);
-        assert_eq!(describe_rules(&quiz)[1], format!("30 minutes from when you begin, but not after {closes}"));
+        assert_eq!(describe_rules(&quiz)[1], format!("30 minutes from when you start, but not after {closes}"));
     }
 
     #[test]

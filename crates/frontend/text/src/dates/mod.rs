@@ -28,7 +28,7 @@ pub fn relative_dates() -> MutexGuard<'static, Vec<(i64, blake3::Hash)>> {
 /// * A local date and time: `2026-10-01 23:59` or `1 Oct 2026 23:59`. The time 23:59 means 23:59:59.
 /// * A local date without a time, which means 23:59:59 on that day.
 /// * A coming day, with or without a time: `tomorrow`, `fri 17:00` or `Jan 19 5pm`.
-/// * An offset from now: `+1w`, `+3d`, `+2h` or `+30m`. The result is truncated to whole seconds.
+/// * `now`, or an offset from it: `+1w`, `+3d`, `+2h` or `+30m`. The result is truncated to whole seconds.
 pub fn parse(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
     parse_as(text, zone, now_ms, Direction::Future, false)
 }
@@ -56,7 +56,8 @@ pub fn shift(ms: i64, span: Span, zone: &TimeZone) -> Option<i64> {
 
 fn parse_as(text: &str, zone: &TimeZone, now_ms: i64, direction: Direction, is_start: bool) -> Result<i64, String> {
     let invalid = |why: &str| format!("`{text}` is not a date{why}; write fri, Jan 19 17:00, 2026-10-01 23:59 or +3d");
-    if let Some(distance) = text.strip_prefix('+') {
+    let distance = if text.eq_ignore_ascii_case("now") { Some("0m") } else { text.strip_prefix('+') };
+    if let Some(distance) = distance {
         let date = (parse_relative(distance, now_ms).ok_or_else(|| invalid(""))?, blake3::hash(text.as_bytes()));
         let mut known = relative_dates();
         if !known.contains(&date) {
@@ -181,6 +182,7 @@ mod tests {
         assert_eq!(begins("2026-10-01", "Europe/Berlin").unwrap(), "2026-09-30T22:00:00Z");
         assert_eq!(begins("1 Oct 2026", "Europe/Berlin"), begins("2026-10-01", "Europe/Berlin"));
         assert_eq!(begins("2026-10-01 08:00", "Europe/Berlin").unwrap(), "2026-10-01T06:00:00Z");
+        assert_eq!(begins("now", "Europe/Berlin").unwrap(), "1970-01-01T00:00:00Z");
         assert_eq!(begins("+1h", "Europe/Berlin").unwrap(), "1970-01-01T01:00:00Z");
         assert_eq!(begins("2026-09-06", "America/Santiago").unwrap(), "2026-09-06T04:00:00Z", "a day without midnight");
         assert_eq!(begins("tomorrow", "Europe/Berlin").unwrap(), "1970-01-01T23:00:00Z");

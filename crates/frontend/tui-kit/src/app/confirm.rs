@@ -37,7 +37,7 @@ impl ConfirmDialog {
     pub(super) fn discard(what: &str, on_confirm: OnConfirm) -> Self {
         let confirm = Confirm {
             question: format!("Discard {what}?"),
-            consequence: "There is no other copy.".into(),
+            consequence: "You can't undo this.".into(),
             yes: "discard".into(),
         };
         Self { cancel_label: "keep", ..Self::new(confirm, on_confirm) }

@@ -10,7 +10,7 @@ use ratatui::text::{Line, Span};
 
 use super::{App, Overlay};
 use crate::action::{Action, NAVIGATION_ACTIONS, PAGE_DOWN, PAGE_UP, PALETTE};
-use crate::place::{Place, Task};
+use crate::place::{PAGE, Place, THREAD, Task};
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
@@ -81,6 +81,8 @@ enum Rank {
     Exact,
     Prefix,
     TaskTitle,
+    /// A prefix of a page's title or name, if the query is also whole words of a task's title.
+    SharedPrefix,
     Words,
     TaskWords,
     Keywords,
@@ -108,6 +110,16 @@ impl Item {
             hint: "task".into(),
             folded: [task.title, &command, task.words].map(text::folded),
         }
+    }
+
+    fn is_place(&self, kind: &str) -> bool {
+        matches!(&self.choice, Choice::Place(place) if place.is(kind))
+    }
+
+    /// Returns true if this is a task whose title has each word of `query` as a whole word.
+    fn is_task_with_words(&self, query: &str) -> bool {
+        let has = |word: &str| self.folded[0].split(' ').any(|it| it == word);
+        matches!(self.choice, Choice::Task(_)) && query.split_whitespace().all(has)
     }
 
     /// Ranks a task. Each word of the query, or its singular, must start one of the task's words.
@@ -170,8 +182,16 @@ fn search(query: &str, items: &[Item]) -> Vec<usize> {
     if query.is_empty() {
         return (0..items.len()).collect();
     }
-    let mut ranked: Vec<(Rank, usize)> =
-        items.iter().enumerate().filter_map(|(at, item)| Some((item.rank(&query)?, at))).collect();
+
+    // `extension` means "Give an extension" rather than the list "Extension requests".
+    let names_task = items.iter().any(|item| item.is_task_with_words(&query));
+    let rank = |item: &Item| match item.rank(&query) {
+        Some(Rank::Prefix) if names_task && item.is_place(PAGE) => Some(Rank::SharedPrefix),
+        other => other,
+    };
+
+    let found = items.iter().enumerate().filter_map(|(at, item)| Some((rank(item)?, at)));
+    let (mut threads, mut ranked): (Vec<_>, Vec<_>) = found.partition(|(_, at)| items[*at].is_place(THREAD));
     // The last words may name a task's place, as in `publish homework 2`.
     for (end, _) in query.rmatch_indices(' ') {
         if !ranked.is_empty() {
@@ -181,6 +201,8 @@ fn search(query: &str, items: &[Item]) -> Vec<usize> {
         ranked.extend(tasks.filter_map(|(at, item)| Some((item.rank(&query[..end])?, at))));
     }
     ranked.sort_unstable();
+    threads.sort_unstable();
+    ranked.extend(threads);
     if !ranked.is_empty() {
         return ranked.into_iter().map(|(_, at)| at).collect();
     }
@@ -213,8 +235,23 @@ impl Finder {
         Self { task: Some(task), title, ..Self::new(items) }
     }
 
+    /// Returns the end of the query that names one of the selected task's `targets`.
+    ///
+    /// It can include the task's last keyword: `grade homework 2` means Homework 2, not Lab 2.
+    pub(super) fn words_for(&self, targets: &[Item]) -> &str {
+        let query = self.query.trim_end();
+        let unused = self.unused_words();
+        let used = query.strip_suffix(unused).unwrap_or_default().trim_end();
+        let Some(at) = used.rfind(' ') else { return unused };
+
+        let longer = &query[at + 1..];
+        let folded = text::folded(longer);
+        let is_title = targets.iter().any(|target| target.folded[0].starts_with(&folded));
+        if is_title && !unused.is_empty() { longer } else { unused }
+    }
+
     /// Returns the end of the query that the selected item doesn't match.
-    pub(super) fn unused_words(&self) -> &str {
+    fn unused_words(&self) -> &str {
         let matches =
             |end: &usize| self.selected().is_some_and(|item| item.rank(&text::folded(&self.query[..*end])).is_some());
         let mut ends = std::iter::once(self.query.len()).chain(self.query.rmatch_indices(' ').map(|(at, _)| at));
@@ -341,7 +378,11 @@ impl<P: Program> App<P> {
     pub(super) fn finder_items(&self) -> Vec<Item> {
         let Some(layer) = self.layers.last() else { return Vec::new() };
         let scope = layer.screen.scope();
-        let to_item = |action: &'static Action| Item::action(action, self.keymap.display_key(scope, action));
+        let to_item = |action: &'static Action| {
+            let key = if self.is_shadowed(action) { String::new() } else { self.keymap.display_key(scope, action) };
+            Item::action(action, key)
+        };
+        let demo = self.demo_bindings().into_iter().map(|(key, action)| Item::action(action, key.into()));
         // Leave out actions that have identical help text, such as those on the digit keys. They would look like
         // duplicates.
         let is_unique = |action: &Action| scope.actions().filter(|it| it.help == action.help).count() == 1;
@@ -354,7 +395,14 @@ impl<P: Program> App<P> {
             .then(|| Item { choice: Choice::Home, ..Item::place(Place::new("home", "Home", "screen")) });
         let places = home.into_iter().chain(places.into_iter().map(Item::place));
         let tasks = P::tasks(&self.model).iter().enumerate().map(|(index, task)| Item::task(index, task));
-        others.into_iter().map(to_item).chain(places).chain(tasks).chain(moves.into_iter().map(to_item)).collect()
+        others
+            .into_iter()
+            .map(to_item)
+            .chain(demo)
+            .chain(places)
+            .chain(tasks)
+            .chain(moves.into_iter().map(to_item))
+            .collect()
     }
 
     /// Returns the program's places. Those of the open course come first, because several courses can have an `hw1`.
@@ -444,7 +492,7 @@ impl<P: Program> App<P> {
                 lines = ctx.facts(place.facts.iter().map(|fact| text::clean(fact)), width);
                 lines.extend(self.command_lines(*index, Some(place), width, ctx));
             }
-            Choice::Home => lines.push(Line::raw("Go back to the first screen.")),
+            Choice::Home => lines.push(Line::raw("Go to the home screen.")),
             Choice::Place(place) => {
                 let facts = std::iter::once(&place.name).chain(&place.facts);
                 lines = ctx.facts(facts.map(|fact| Span::styled(text::clean(fact), ctx.theme.dim)), width);
@@ -480,6 +528,21 @@ mod tests {
     fn find(query: &str) -> Vec<String> {
         let items = items();
         search(query, &items).into_iter().map(|at| items[at].title.clone()).collect()
+    }
+
+    #[test]
+    fn task_keyword_can_also_name_the_target() {
+        let task = Item {
+            choice: Choice::Task(0),
+            title: "Read".into(),
+            detail: String::new(),
+            hint: String::new(),
+            folded: ["read", "", "notes"].map(text::folded),
+        };
+        let mut finder = Finder::new(vec![task]);
+        finder.paste("read notes 2");
+        assert_eq!(finder.words_for(&items()), "notes 2");
+        assert_eq!(finder.words_for(&[]), "2");
     }
 
     #[test]

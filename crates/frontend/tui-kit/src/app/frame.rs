@@ -22,21 +22,31 @@ impl<P: Program> App<P> {
         let graphics = if self.overlay.is_some() { self.ctx.graphics.under_dialog() } else { self.ctx.graphics };
         let ctx = RenderContext { now_ms: self.now_ms(), graphics, ..self.ctx.clone() };
         let mut canvas = Canvas::new(buf, &ctx);
+        canvas.keymap = Some(&self.keymap);
         self.click_targets.borrow_mut().clear();
         if area.width < MIN_TERMINAL_SIZE.0 || area.height < MIN_TERMINAL_SIZE.1 {
             view_too_small(area, &mut canvas);
             return None;
         }
         let [title, body, message, bar] = split_frame(area);
+        let with_panel = panel::split(body, ctx.plain);
+        if let Some(demo) = &self.demo {
+            demo.is_wide.set(with_panel.0.width < body.width);
+        }
+        let (screen, dock) = if self.is_panel_open() { with_panel } else { (body, Rect::ZERO) };
+
         self.view_title(title, &mut canvas);
-        let (screen, dock) = if self.is_panel_open { panel::split(body, ctx.plain) } else { (body, Rect::ZERO) };
         // The help covers the whole screen, so drawing the screen first would be wasted.
         if !matches!(self.overlay, Some(Overlay::Help(_))) {
             self.view_screens(screen, &mut canvas);
         }
-        if self.is_panel_open {
+        if self.toast.is_none() {
+            self.view_demo(message, &mut canvas);
+        }
+        if self.is_panel_open() {
             // If the terminal is too small for the cluster panel, draw the panel in the message line.
             let dock = if dock.is_empty() { message } else { dock };
+            canvas.clear(dock);
             Panel { history: &self.cluster, local_ms: self.local_ms }.view(dock, &mut canvas);
         }
         self.view_message(message, &mut canvas);
@@ -134,6 +144,11 @@ impl<P: Program> App<P> {
         if let Some(key) = key.filter(|key| !key.is_empty()) {
             long.push_span(Span::styled(format!(" {} ", ctx.glyphs.separator), ctx.theme.dim));
             long.push_span(Span::styled(key, ctx.theme.key));
+
+            let label = if self.is_panel_open() { " hide" } else { " dashboard" };
+            if long.width() + label.len() + usize::from(GAP) <= free {
+                long.push_span(Span::styled(label, ctx.theme.dim));
+            }
         }
         let indicator = if long.width() + usize::from(GAP) <= free { long } else { short };
         let width = u16::try_from(indicator.width()).unwrap_or(u16::MAX).min(area.width);
@@ -177,7 +192,7 @@ impl<P: Program> App<P> {
             } else {
                 self.keymap.display_key(scope, action)
             };
-            let label = action.label.to_owned();
+            let label = layer.screen.bar_label(action).to_owned();
             let label = if self.ctx.plain { text::with_ascii_symbols(label.into()).to_string() } else { label };
             (!key.is_empty() && self.disabled(action).is_none()).then_some(Entry { action, key, label })
         };
@@ -274,7 +289,7 @@ const MAX_TOAST_ROWS: u16 = 3;
 
 fn toast_lines(toast: &Toast, width: u16, max_rows: usize, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
     let (theme, glyphs) = (canvas.ctx.theme, canvas.ctx.glyphs);
-    let sentence = text::clean(&toast.message.replace('\n', "; "));
+    let sentence = text::clean(&canvas.ctx.key_hint(&toast.message).replace('\n', "; "));
     let (message, style) = match toast.tone {
         Tone::Plain => (sentence, theme.text),
         Tone::Good => (format!("{} {sentence}", glyphs.done), theme.good),

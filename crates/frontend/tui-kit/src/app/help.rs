@@ -54,12 +54,21 @@ impl<P: Program> App<P> {
         let (Some(layer), theme) = (self.focused(), canvas.ctx.theme) else { return Vec::new() };
         let scope = layer.screen.scope();
         let mut lines = Vec::new();
+        for (key, action) in self.demo_bindings() {
+            lines.push(Line::from(vec![Span::styled(format!("  {key:18}"), theme.key), Span::raw(action.help)]));
+        }
+        if !lines.is_empty() {
+            lines.insert(0, Line::styled("Demo", theme.title));
+            lines.push(Line::default());
+        }
+
         // The dock's key works on every screen, but only the dock's scope is sure to list it.
         let dock = P::dock(&self.model).filter(|dock| scope.actions().all(|action| action != dock.toggle));
         let dock_group = dock
             .and_then(|dock| Some((dock.scope, dock.scope.all_groups().find(|it| it.actions.contains(dock.toggle))?)));
         for (scope, group) in scope.all_groups().map(|group| (scope, group)).chain(dock_group) {
-            let available: Vec<&Action> = group.actions.iter().filter(|it| self.disabled(it).is_none()).collect();
+            let available: Vec<&Action> =
+                group.actions.iter().filter(|it| self.disabled(it).is_none() && !self.is_shadowed(it)).collect();
             if available.is_empty() {
                 continue;
             }

@@ -13,8 +13,9 @@ const MIN_REPORTED_OUTAGE_MS: i64 = 1_000;
 pub(super) struct LinkStatus {
     link: Option<Link>,
     outage_since_ms: Option<i64>,
+    busy_since_ms: Option<i64>,
     /// Whether a call has given up during the current outage. Its screen must load again, however soon the outage ends.
-    has_given_up: bool,
+    pub(super) has_given_up: bool,
 }
 
 impl LinkStatus {
@@ -23,6 +24,7 @@ impl LinkStatus {
         let was_up = matches!(self.link, Some(Link::Up { .. }) | None);
         let mut sentence = None;
         self.has_given_up |= matches!(link, Link::Down { .. });
+        self.busy_since_ms = matches!(link, Link::Busy { .. }).then(|| self.busy_since_ms.unwrap_or(now_ms));
         match &link {
             Link::Up { .. } => {
                 let has_given_up = std::mem::take(&mut self.has_given_up);
@@ -33,7 +35,7 @@ impl LinkStatus {
                     sentence = Some(format!("Connected again, after {waited}."));
                 }
             }
-            Link::Connecting => {}
+            Link::Connecting | Link::Busy { .. } => {}
             Link::Retrying { .. } | Link::Down { .. } if was_up => self.outage_since_ms = Some(now_ms),
             Link::Retrying { .. } | Link::Down { .. } => {
                 self.outage_since_ms.get_or_insert(now_ms);
@@ -50,8 +52,13 @@ impl LinkStatus {
         let (sentence, reason) = match self.link.as_ref()? {
             // The initial connection attempt is not an outage. Screens show their own loading messages.
             Link::Up { .. } | Link::Connecting => return None,
+            Link::Busy { .. } => {
+                let is_noticeable = now_ms - self.busy_since_ms? >= MIN_REPORTED_OUTAGE_MS;
+                return is_noticeable
+                    .then(|| "The server is busy, so screens load slowly. Submissions go first.".into());
+            }
             Link::Retrying { reason, .. } | Link::Down { reason } if lectern_session::guest::is_on() => {
-                (format!("No server for {waited}. Stay connected, or unsaved work is lost."), reason)
+                (format!("Server down for {waited}. Stay connected, or unsaved work is lost."), reason)
             }
             Link::Retrying { reason, .. } => (format!("Reconnecting for {waited}. Your work is safe."), reason),
             Link::Down { reason } => (format!("No connection for {waited}. Trying again. Your text is kept."), reason),
@@ -63,7 +70,7 @@ impl LinkStatus {
 
     /// Returns the time at which the warning next changes. During an outage, the warning changes every second.
     pub(super) fn wakes_at(&self, now_ms: i64) -> Option<i64> {
-        let since = self.outage_since_ms?;
+        let since = self.busy_since_ms.or(self.outage_since_ms)?;
         Some(now_ms + 1000 - (now_ms - since).rem_euclid(1000))
     }
 }
@@ -84,6 +91,17 @@ mod tests {
 
     fn retrying() -> Link {
         Link::Retrying { since: Instant::now(), reason: "no leader".into() }
+    }
+
+    #[test]
+    fn busy_server_is_no_outage() {
+        let mut status = LinkStatus::default();
+        status.update(Link::Busy { since: Instant::now() }, 0);
+
+        assert_eq!(status.warning(500, 80), None);
+        assert_eq!(status.wakes_at(500), Some(1_000));
+        assert!(status.warning(1_000, 80).unwrap().starts_with("The server is busy"));
+        assert_eq!(status.update(up(), 9_000), None, "a reload would add to the load");
     }
 
     #[test]

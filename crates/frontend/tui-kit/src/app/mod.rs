@@ -5,6 +5,7 @@
 
 mod changes;
 mod confirm;
+mod demo;
 mod dock;
 mod finder;
 mod frame;
@@ -24,7 +25,9 @@ use ratatui::layout::{Position, Rect};
 use crate::action::{Action, BACK, CLUSTER, HELP, PALETTE, QUIT, REDRAW, REFRESH, SUSPEND, Scope};
 use crate::chord::Chord;
 use crate::cluster::history::History;
+use crate::demo::DemoApp;
 use crate::guest;
+use crate::keyboard_layout;
 use crate::keymap::Keymap;
 use crate::operation::LiveData;
 use crate::program::{Incoming, Program};
@@ -119,6 +122,7 @@ pub struct App<P: Program> {
     gathering: Gathering,
     cluster: History,
     is_panel_open: bool,
+    demo: Option<demo::Demo>,
     keymap: Keymap,
     ctx: RenderContext,
     out: UpdateOutput<P>,
@@ -158,6 +162,7 @@ impl<P: Program> App<P> {
             gathering: Gathering::default(),
             cluster: History::default(),
             is_panel_open: false,
+            demo: None,
             keymap,
             ctx,
             out: UpdateOutput::default(),
@@ -192,7 +197,14 @@ impl<P: Program> App<P> {
 
     /// Returns whether the cluster panel is shown.
     pub fn is_panel_open(&self) -> bool {
-        self.is_panel_open
+        self.is_panel_open || self.demo_shows_panel()
+    }
+
+    fn toggle_panel(&mut self) {
+        self.is_panel_open = !self.is_panel_open();
+        if let Some(demo) = &mut self.demo {
+            demo.offers_panel = false;
+        }
     }
 
     /// Returns whether the cluster's status has been polled yet.
@@ -328,7 +340,18 @@ impl<P: Program> App<P> {
             return self.overlay_key(key);
         }
         let Some(scope) = self.scope() else { return };
-        let chord = Chord::of(&key);
+
+        let mut chord = Chord::of(&key);
+        if self.keymap.action(scope, chord).is_none() {
+            if !self.text_focus() && keyboard_layout::is_unknown_letter(key) {
+                self.show_toast(Tone::Plain, "Switch to a Latin keyboard layout to use shortcuts.".into());
+            }
+            chord = Chord::of(&keyboard_layout::to_latin(key));
+        }
+
+        if let Some(action) = self.demo_action(chord) {
+            return self.act(action);
+        }
         match self.keymap.action(scope, chord).or_else(|| self.dock_action(chord)) {
             Some(&QUIT) if self.text_focus() && !chord.is_character() => self.copy_or_quit(key),
             Some(action) if !self.text_focus() || (action.in_text && !chord.edits_text()) => self.act(action),
@@ -385,20 +408,20 @@ impl<P: Program> App<P> {
 
     /// Performs an action. If the action is disabled, shows the reason in a toast instead.
     fn act(&mut self, action: &'static Action) {
-        if self.layers.is_empty() {
+        if self.layers.is_empty() || self.act_in_demo(action) {
             return;
         }
         if let Some(reason) = self.disabled(action) {
             return self.show_toast(Tone::Bad, reason);
         }
         match *action {
-            QUIT => self.quit(),
+            QUIT => self.quit(None),
             HELP => self.overlay = Some(Overlay::Help(Help::default())),
             PALETTE => {
                 self.with_model(|cx| P::finder_opened(cx));
                 self.overlay = Some(Overlay::Finder(Finder::new(self.finder_items())));
             }
-            CLUSTER => self.is_panel_open = !self.is_panel_open,
+            CLUSTER => self.toggle_panel(),
             REDRAW => self.terminal_request.redraw = true,
             SUSPEND => self.terminal_request.suspend = true,
             REFRESH => self.with_focused(|screen, cx| {
@@ -443,7 +466,11 @@ impl<P: Program> App<P> {
         })
     }
 
-    fn quit(&mut self) {
+    /// Quits, after asking about unsaved text. In the demo, `next_app` then opens.
+    fn quit(&mut self, next_app: Option<DemoApp>) {
+        if let Some(demo) = &mut self.demo {
+            demo.next_app = next_app;
+        }
         match self.quit_confirmation() {
             Some(question) => self.overlay = Some(Overlay::Confirm(question)),
             None => self.begin_quit(false),
@@ -492,16 +519,24 @@ impl<P: Program> App<P> {
             }
             Incoming::Kit { to: None, .. } => {}
             Incoming::Changed(change) => self.server_changed(change),
+            Incoming::Demo(event) => self.demo_event(event),
             Incoming::Link(link) => self.link_changed(link),
             Incoming::Cluster(sample) => self.cluster.record(sample.as_deref(), self.local_ms),
         }
     }
 
     fn link_changed(&mut self, link: Link) {
+        let has_given_up = self.link.has_given_up;
         if let Some(message) = self.link.update(link, self.local_ms) {
             self.show_toast_from(None, Tone::Good, message);
-            // Reads that failed during the outage are not retried, and the server sends no event for them.
             let resync = WatchItem::Resync { index: 0 };
+            if P::GATHERS_CHANGES && !has_given_up {
+                // The outage ends for a whole class at once, so reload after a random delay.
+                self.server_changed(resync);
+                return;
+            }
+
+            // Reads that failed during the outage are not retried, and the server sends no event for them.
             self.with_model(|cx| P::changed(&resync, cx));
             self.tell_screens(&resync);
             self.with_top(|screen, cx| screen.act(&REFRESH, cx));

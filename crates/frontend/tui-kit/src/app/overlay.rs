@@ -1,7 +1,7 @@
 //! The overlays: the help, the finder, confirmations and the quit dialog. An overlay covers the current screen and
 //! captures the keyboard.
 
-use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
+use crossterm::event::{KeyCode, KeyEvent, MouseEvent, MouseEventKind};
 
 use super::App;
 use super::confirm::{ConfirmDialog, OnConfirm};
@@ -9,8 +9,9 @@ use super::finder::{Choice, Finder, KeyOutcome};
 use super::help::Help;
 use crate::action::BACK;
 use crate::chord::Chord;
+use crate::keyboard_layout;
 use crate::program::Program;
-use crate::screen::{Navigation, Unsaved};
+use crate::screen::{Navigation, Tone, Unsaved};
 
 /// The maximum number of Esc presses needed to close a screen. The first presses might only exit a text field or a
 /// filter.
@@ -30,7 +31,7 @@ pub(super) enum Overlay {
 
 impl<P: Program> App<P> {
     pub(super) fn overlay_key(&mut self, key: KeyEvent) {
-        let chord = Chord::of(&key).to_string();
+        let chord = Chord::of(&keyboard_layout::to_latin(key)).to_string();
         match &mut self.overlay {
             Some(Overlay::Help(help)) => {
                 let closes = help.key(&chord);
@@ -39,6 +40,10 @@ impl<P: Program> App<P> {
             Some(Overlay::Finder(finder)) => {
                 let outcome = finder.key(key, &chord);
                 self.finish_finding(outcome);
+            }
+            // This letter is on the Y key, but it also starts the Russian and Ukrainian words for "no".
+            Some(Overlay::Confirm(_)) if matches!(key.code, KeyCode::Char('н' | 'Н')) => {
+                self.show_toast(Tone::Plain, "Choose your answer with the arrow keys, and press enter.".into());
             }
             Some(Overlay::Confirm(question)) => {
                 if let Some(yes) = question.key(&chord) {
@@ -75,7 +80,7 @@ impl<P: Program> App<P> {
                 match choice {
                     Choice::Action(action) => self.act(action),
                     Choice::Home => self.go_home(),
-                    Choice::Task(index) => self.choose_task(index, finder.unused_words()),
+                    Choice::Task(index) => self.choose_task(index, &finder),
                     Choice::Target(index, place) => self.start_task(index, &place),
                     Choice::Place(place) => {
                         self.go_home();

@@ -18,8 +18,8 @@ pub(super) struct QueuedAction {
 }
 
 impl<P: Program> App<P> {
-    /// Asks which place the task is for, starting with `query`. Starts the task if there is nothing to ask.
-    pub(super) fn choose_task(&mut self, index: usize, query: &str) {
+    /// Asks which place the task is for, using what was typed in `from`. Starts the task if there is nothing to ask.
+    pub(super) fn choose_task(&mut self, index: usize, from: &Finder) {
         let Some(task) = P::tasks(&self.model).get(index) else { return };
         let mut places = P::places(&self.model);
         places.retain(|place| place.is(task.needs));
@@ -28,7 +28,9 @@ impl<P: Program> App<P> {
             (COURSE, [only]) => self.start_task(index, only),
             _ => {
                 let title = format!("{}: which {}?", task.title, task.needs);
-                let mut finder = Finder::for_task(index, title, self.task_targets(index));
+                let targets = self.task_targets(index);
+                let query = from.words_for(&targets);
+                let mut finder = Finder::for_task(index, title, targets);
                 finder.paste(query);
                 self.overlay = Some(Overlay::Finder(finder));
             }

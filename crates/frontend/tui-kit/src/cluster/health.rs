@@ -123,7 +123,7 @@ impl Health {
     pub(crate) fn summary(&self) -> String {
         let (up, all) = (self.up(), self.servers.len());
         let count = match up {
-            0 => return "No server answers. Check your network connection.".into(),
+            0 => return "No server is responding. Check your network connection.".into(),
             1 if all == 1 => "The only server is up.".into(),
             1 => format!("1 of {all} servers is up."),
             2 if all == 2 => "Both servers are up.".into(),

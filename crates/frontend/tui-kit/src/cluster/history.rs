@@ -61,8 +61,8 @@ impl History {
         let before = self.health.take();
         let health = sample.map_or_else(|| before.clone().unwrap_or_default().offline(), Health::of);
         match (before.as_ref().map(Health::is_offline), health.is_offline()) {
-            (Some(false), true) => self.log(now_ms, Tone::Bad, "No server answers.".into()),
-            (Some(true), false) => self.log(now_ms, Tone::Good, "The servers answer again.".into()),
+            (Some(false), true) => self.log(now_ms, Tone::Bad, "No server is responding.".into()),
+            (Some(true), false) => self.log(now_ms, Tone::Good, "The servers are back.".into()),
             _ => {}
         }
         if let Some(sample) = sample {

@@ -2,6 +2,7 @@
 //!
 //! clap lists all subcommands under one heading, so the first page uses a template of its own.
 
+use std::ffi::OsString;
 use std::fmt::Write as _;
 
 use clap::Command;
@@ -29,6 +30,8 @@ const SYNONYMS: &[(&str, &[&str])] = &[
 pub struct Help {
     /// Headings, each with its top-level commands in order. A command in no group is listed last.
     pub groups: &'static [(&'static str, &'static [&'static str])],
+    /// The commands that `--help` lists, leaving the others to `help --all`. If empty, `--help` lists them all.
+    pub everyday: &'static [&'static str],
     /// Hidden aliases of top-level commands.
     pub aliases: &'static [(&'static str, &'static [&'static str])],
     /// Command lines without the program's name. Each appears in the help of its noun and of its verb. The lines
@@ -50,12 +53,26 @@ impl WithHelp for Command {
             let order = help.commands().position(|it| it == command.get_name()).unwrap_or(usize::MAX);
             command.display_order(order)
         });
-        let template = help.template(&program);
+        let template = help.template(&program, help.everyday);
         help.extend(program, &name, "").help_template(template)
     }
 }
 
 impl Help {
+    /// Returns the help page with every command, if `arguments` are `help --all`. They exclude the program's name.
+    ///
+    /// Call this before parsing, because clap's own `help` subcommand accepts no options.
+    pub fn full_page(&self, program: fn() -> Command, arguments: &[OsString]) -> Option<String> {
+        let [first, second] = arguments else { return None };
+        if !matches!((first.to_str()?, second.to_str()?), ("help" | "--help" | "-h", "--all" | "-a")) {
+            return None;
+        }
+
+        let program = program();
+        let template = self.template(&program, &[]);
+        Some(program.help_template(template).render_help().to_string())
+    }
+
     pub(crate) fn commands(&self) -> impl Iterator<Item = &'static str> {
         self.groups.iter().flat_map(|(_, names)| names.iter().copied())
     }
@@ -93,7 +110,8 @@ impl Help {
         })
     }
 
-    fn template(&self, program: &Command) -> String {
+    /// Returns the first page's template. It lists the commands in `only`, or all commands if that is empty.
+    fn template(&self, program: &Command, only: &[&str]) -> String {
         let header = program.get_styles().get_header();
         let literal = program.get_styles().get_literal();
         let shown = || program.get_subcommands().filter(|it| !it.is_hide_set()).map(Command::get_name);
@@ -102,6 +120,11 @@ impl Help {
         let indent = format!("\n{:column$}    ", "");
         let mut page = String::from("{about-with-newline}\n{usage-heading} {usage}\n");
         let mut add_group = |heading: &str, names: &[&str]| {
+            let names: Vec<_> = names.iter().filter(|name| only.is_empty() || only.contains(name)).collect();
+            if names.is_empty() {
+                return;
+            }
+
             let _ = writeln!(page, "\n{header}{heading} commands:{header:#}");
             for name in names {
                 let about = program.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string);
@@ -112,8 +135,11 @@ impl Help {
         for (heading, names) in self.groups {
             add_group(heading, names);
         }
-        if !others.is_empty() {
-            add_group("Other", &others);
+        add_group("Other", &others);
+
+        if !only.is_empty() {
+            let name = program.get_name();
+            let _ = writeln!(page, "\nRun `{name} help --all` to see all {} commands.", shown().count());
         }
         format!("{page}\n{header}Options:{header:#}\n{{options}}{{after-help}}")
     }

@@ -149,10 +149,10 @@ impl<'a> QuestionView<'a> {
 pub fn instruction_for(kind: ItemKind) -> &'static str {
     match kind {
         ItemKind::Choice => "choose one",
-        ItemKind::Choices => "choose all that are right",
+        ItemKind::Choices => "choose all that apply",
         ItemKind::Numeric => "type a number",
         ItemKind::ShortText => "type a short answer",
-        ItemKind::Ordering => "press the numbers in their order",
+        ItemKind::Ordering => "press the numbers in order",
         ItemKind::Essay => "write your answer; the staff grade it",
         ItemKind::Unspecified => "",
     }

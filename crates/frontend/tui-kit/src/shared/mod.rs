@@ -60,6 +60,9 @@ pub trait SharedScreens: Program {
     /// Opens an assignment. `course` and `assignment` are slugs.
     fn open_assignment(cx: &mut Cx<'_, Self>, course: &str, assignment: &str);
 
+    /// Called when an opened thread turns out to be a regrade request. A program can replace the screen with its own.
+    fn regrade_opened(_cx: &mut Cx<'_, Self>, _thread: &lectern_proto::v1::Thread) {}
+
     /// Shows a course's syllabus.
     fn open_syllabus(cx: &mut Cx<'_, Self>, _course: &str) {
         cx.toast(Tone::Plain, "The syllabus is in the course's settings.");

@@ -12,6 +12,7 @@ use super::{FakeCall, FakeServer, Scheme, key_rules, picture, svg};
 use crate::action::{Action, Scope};
 use crate::app::{App, Input};
 use crate::chord::Chord;
+use crate::demo::{DemoApp, DemoEvent};
 use crate::keymap::Keymap;
 use crate::operation::{Answer, Change, Operation, Query};
 use crate::program::{Incoming, KitAnswer, Program};
@@ -93,6 +94,21 @@ impl<P: Program> Harness<P> {
     pub fn click(&mut self, column: u16, row: u16) {
         let kind = MouseEventKind::Down(MouseButton::Left);
         self.input(Input::Mouse(MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE }));
+    }
+
+    /// Makes the program behave as `app` does in the demo.
+    pub fn start_demo(&mut self, app: DemoApp) {
+        self.app.start_demo(app);
+    }
+
+    /// Delivers a report from the demo's launcher.
+    pub fn demo_event(&mut self, event: DemoEvent) {
+        self.input(Input::Incoming(Incoming::Demo(event)));
+    }
+
+    /// Returns true if the program has asked the demo's launcher for a failover since the last call.
+    pub fn take_failover_request(&mut self) -> bool {
+        self.app.take_failover_request()
     }
 
     /// Notifies the program that the connection state has changed.
@@ -303,9 +319,7 @@ fn operation<P: Program>(issued: &Issued<P>) -> Option<&Operation<P>> {
 /// that add, edit, delete, search and back have their usual keys.
 #[track_caller]
 pub fn check_scopes(scopes: &'static [Scope]) {
-    if let Err(error) = Keymap::new(scopes, "") {
-        panic!("{error}");
-    }
+    let keymap = Keymap::new(scopes, "").unwrap_or_else(|error| panic!("{error}"));
     let violations: Vec<_> = scopes.iter().flat_map(key_rules::violations).collect();
     assert!(violations.is_empty(), "{}", violations.join("\n"));
     for scope in scopes {
@@ -315,6 +329,9 @@ pub fn check_scopes(scopes: &'static [Scope]) {
                 let before = names.insert(action.name, group.name);
                 assert!(before.is_none(), "{}: `{}` is in {before:?} and {}", scope.name, action.name, group.name);
                 assert!(action.help.ends_with('.'), "{}.{}: help must end with a full stop", group.name, action.name);
+                let keys = keymap.keys(scope, action);
+                let is_reachable = keys.is_empty() || !keys.iter().copied().all(crate::multiplexer::is_taken);
+                assert!(is_reachable, "{}: Zellij or tmux takes every key of `{}`", scope.name, action.name);
                 assert!(works_without_alt(action), "{}.{}: it needs a key without Alt", group.name, action.name);
             }
         }

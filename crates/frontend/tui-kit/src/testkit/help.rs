@@ -35,7 +35,7 @@ pub fn check_help(mut program: Command, help: &Help) {
             assert!(!RETIRED_VERBS.contains(&verb), "`{name} {verb}`: see the verbs in docs/reference/programs.md");
         }
     }
-    for name in help.commands().chain(help.aliases.iter().map(|(name, _)| *name)) {
+    for name in help.commands().chain(help.everyday.iter().copied()).chain(help.aliases.iter().map(|(name, _)| *name)) {
         assert!(program.get_subcommands().any(|it| it.get_name() == name), "there is no command `{name}`");
     }
     for example in help.examples.lines().filter(|line| !line.is_empty()) {

@@ -56,6 +56,12 @@ impl<Q: Query, T> LiveTable<Q, T> {
         }
     }
 
+    /// Extracts the rows with another function from now on.
+    pub fn rearrange(&mut self, rows: impl Fn(&Q::Output) -> Vec<T> + 'static) {
+        self.rows = Box::new(rows);
+        self.update_rows();
+    }
+
     fn update_rows(&mut self) {
         if let Some(value) = self.live.value() {
             self.table.set_rows((self.rows)(value));

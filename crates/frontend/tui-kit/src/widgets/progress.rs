@@ -110,7 +110,7 @@ impl Progress {
         }
         let mut parts = vec![format!("{} of {}", text::size(self.done), text::size(self.total))];
         match (self.rate(), self.seconds_left()) {
-            (Some(0), _) => parts.push("nothing moves".into()),
+            (Some(0), _) => parts.push("stalled".into()),
             (Some(rate), Some(left)) => {
                 parts.push(format!("{}/s", text::size(rate)));
                 parts.push(format!("{} left", text::span(left)));
@@ -126,10 +126,10 @@ impl Progress {
         let area = area.intersection(canvas.buf.area);
         let ctx = canvas.ctx;
         if ctx.plain {
-            let summary = format!("{} %: {}", self.percent(), self.summary(", "));
+            let summary = format!("{}%: {}", self.percent(), self.summary(", "));
             return canvas.lines(area, text::wrap(&summary, area.width.into()).into_iter().map(Line::raw));
         }
-        let percent = format!(" {:>3} %", self.percent());
+        let percent = format!(" {:>3}%", self.percent());
         let separator = format!(" {} ", ctx.glyphs.separator);
         if area.width >= MIN_ONE_ROW_WIDTH || area.height < 2 {
             let bar = Rect { width: area.width / 3, ..area };
@@ -202,7 +202,7 @@ mod tests {
         assert_eq!(progress.seconds_left(), Some(5));
         progress.sample(11 * MIB, 12_000);
         assert_eq!((progress.rate(), progress.seconds_left()), (Some(0), None));
-        assert_eq!(progress.summary(", "), "11.0 MiB of 20.0 MiB, nothing moves");
+        assert_eq!(progress.summary(", "), "11.0 MiB of 20.0 MiB, stalled");
     }
 
     #[test]

@@ -256,6 +256,17 @@ impl Reader {
         self.reading.go_to(section(number.clamp(1, self.book.count().max(1))));
     }
 
+    /// Scrolls to the line of a loaded page that consists of `heading`, if there is one.
+    pub fn go_to_heading(&mut self, page: u32, heading: &str) {
+        let mut offset = 0;
+        for line in self.book.text(section(page)).split_inclusive('\n') {
+            if !heading.is_empty() && line.trim() == heading {
+                return self.reading.go_to_offset(&self.book, section(page), offset);
+            }
+            offset += line.len();
+        }
+    }
+
     /// Draws the visible pages below a title row with the current page number.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
         let area = area.intersection(canvas.buf.area);
@@ -350,6 +361,14 @@ mod tests {
         reader.act(&FIND);
         reader.paste(query);
         press(reader, "enter");
+    }
+
+    #[test]
+    fn goes_to_a_heading_and_not_to_a_mention() {
+        let mut reader = reader(1..4, 3);
+        reader.put(&page(2, &format!("Terms come later.\n{}\nTerms\nA term has one leader.", page_text(2))));
+        reader.go_to_heading(2, "Terms");
+        assert!(render_reader(&reader, 40, 10).starts_with("page 2 of 3\nTerms\nA term"));
     }
 
     #[test]

@@ -57,11 +57,6 @@ impl Series {
         self.values.iter().skip(self.values.len().saturating_sub(count)).copied()
     }
 
-    /// Returns true if any bucket has a sample.
-    pub fn has_samples(&self) -> bool {
-        self.values.iter().any(Option::is_some)
-    }
-
     /// Returns the value of the newest bucket.
     pub fn last(&self) -> Option<u64> {
         self.values.back().copied().flatten()
@@ -122,7 +117,6 @@ mod tests {
         }
         assert_eq!(series.latest(9).collect::<Vec<_>>(), [Some(9), Some(5), None, None, Some(6)]);
         assert_eq!(series.latest(2).collect::<Vec<_>>(), [None, Some(6)]);
-        assert!(series.has_samples() && !Series::default().has_samples());
     }
 
     #[test]

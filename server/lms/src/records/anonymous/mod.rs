@@ -200,7 +200,7 @@ pub(crate) fn redact_check(
     }
     // Clear the check id. It is a digest of the file names, so a grader could use it to confirm a guessed name.
     check.check_id.clear();
-    let mut texts = vec![&mut check.failure];
+    let mut texts = vec![&mut check.failure, &mut check.compiler_errors];
     let mut labels: Vec<&mut String> = Vec::new();
     if let Some(report) = &mut check.report {
         texts.extend([&mut report.output, &mut report.log, &mut report.limit]);

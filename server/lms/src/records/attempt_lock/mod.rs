@@ -12,7 +12,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, S
 use lectern_proto::v1::{Counted, OverrideSettings};
 
 use crate::records::quizzes::quiz;
-use crate::records::{dates, effective_attempt, extension, grade, team, team_dates};
+use crate::records::{dates, effective_attempt, extension, grade, team, team_dates, timed};
 use crate::store::prelude::*;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
@@ -40,7 +40,8 @@ pub(crate) fn of(
         return Ok(Some(Lock::Posted));
     }
     let lock_at_ms = dates::with_override(store, course, assignment, &OverrideSettings::default())?.lock_at_ms;
-    if assignment.overrides == 0 && lock_at_ms.is_none_or(|lock_at_ms| now_ms <= lock_at_ms) {
+    let has_own_dates = assignment.overrides > 0 || timed::is_timed(assignment);
+    if !has_own_dates && lock_at_ms.is_none_or(|lock_at_ms| now_ms <= lock_at_ms) {
         return Ok(None);
     }
     // Use the dates that apply to the attempt that counts now. A teammate's extension covers only the team's attempts,
@@ -158,7 +159,8 @@ fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &Use
 /// more attempts after posting it.
 fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<Vec<GradeRecord>> {
     let post_manually = assignment.settings.as_ref().is_some_and(|settings| settings.post_manually);
-    if !post_manually || quiz::is_quiz(assignment) || store.is_below(levels::ATTEMPT_LOCK)? {
+    // Work within a student's own time always counts, even if the staff post early or reopen after posting.
+    if !post_manually || quiz::has_clock(assignment) || store.is_below(levels::ATTEMPT_LOCK)? {
         return Ok(Vec::new());
     }
     let mut grades = posted_grades(store, assignment, user_id)?;

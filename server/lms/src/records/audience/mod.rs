@@ -14,7 +14,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::{enrollment, sections};
 use crate::records::gradebook_rows::{Cell, CellContext, Row};
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::{dates, extension};
+use crate::records::{dates, extension, timed};
 use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
@@ -214,6 +214,10 @@ fn sections_when_due<'a>(
             let own = extension::of_student(store, assignment, student.user_id())?;
             due_ms = due_ms.into_iter().chain(dates::configured_due_and_lock(assignment, &own).0).min();
         }
+        if let Some(clock) = timed::clock(store, assignment, student.user_id())? {
+            // Timed work is due when the student's own time ends.
+            due_ms = due_ms.into_iter().chain(clock.completed_at_ms).min();
+        }
         let decided_at_ms = due_ms.map(|due| due.max(published_at_ms));
         let former = decided_at_ms.and_then(|at_ms| student.former_sections.iter().find(|it| it.until_ms > at_ms));
         if let Some(former) = former {
@@ -235,7 +239,7 @@ fn is_involved(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserI
     {
         return Ok(true);
     }
-    Ok(quiz::is_quiz(assignment) && attempt::has_open_attempt(store, assignment.id(), user_id)?)
+    Ok(quiz::has_clock(assignment) && attempt::has_open_attempt(store, assignment.id(), user_id)?)
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::checks::parse_attempt_key;
 use crate::records::quizzes::quiz;
-use crate::records::{grade, submission};
+use crate::records::{grade, submission, timed};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
@@ -22,7 +22,7 @@ pub(crate) struct Reader {
     pub(crate) is_grader: bool,
     /// True if nobody in the course can submit any more.
     pub(crate) is_closed: bool,
-    /// True if the student's grade is posted.
+    /// True if the student's grade is posted, and their exam clock isn't running.
     pub(crate) is_graded: bool,
 }
 
@@ -39,10 +39,14 @@ impl Reader {
         // An upload that started in time can still be finished or withdrawn. Keep the results hidden until the student
         // has finished or withdrawn it.
         let is_uploading = submission::is_uploading(view, assignment.id(), user_id)?;
+        // Posting for the class also posts the scores of students who can still submit to an exam.
+        let clock = timed::clock(view.store, assignment, user_id)?;
+        let is_working = clock.is_some_and(|clock| clock.completed_at_ms.is_none());
+
         Ok(Self {
             is_grader,
             is_closed: !is_grader && !is_uploading && quiz::is_closed_for_all(view, &access.course, assignment)?,
-            is_graded: grade.is_some_and(|grade| grade.posted),
+            is_graded: !is_working && grade.is_some_and(|grade| grade.posted),
         })
     }
 

@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, CourseState, ItemPool, RegradeRule, ResultsWhen, S
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::quizzes::{attempt, bank};
-use crate::records::{assignment, dates, extension};
+use crate::records::{assignment, dates, extension, timed};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -18,7 +18,32 @@ pub(crate) fn open(store: &dyn Store, access: &CourseAccess, name: &str) -> Resu
     if is_quiz(&assignment) {
         return Ok(assignment);
     }
+    if timed::is_timed(&assignment) {
+        return refuse(because::timed_is_not_a_quiz(&assignment.slug));
+    }
     refuse(because::not_a_quiz(&assignment.slug))
+}
+
+/// Looks up a quiz or a timed assignment by name.
+pub(crate) fn open_with_clock(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
+    let assignment = assignment::open(store, access, name)?;
+    if has_clock(&assignment) {
+        return Ok(assignment);
+    }
+    refuse(because::not_a_quiz(&assignment.slug))
+}
+
+/// Returns true if students start the assignment, because it is a quiz or is timed.
+pub(crate) fn has_clock(assignment: &AssignmentRecord) -> bool {
+    is_quiz(assignment) || timed::is_timed(assignment)
+}
+
+/// Returns the time limit of a quiz or timed assignment, where 0 means none. Returns `None` if a quiz isn't set up yet.
+pub(crate) fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<u32>> {
+    if timed::is_timed(assignment) {
+        return Ok(assignment.settings.as_ref().map(|settings| settings.time_limit_seconds));
+    }
+    Ok(read(store, assignment)?.and_then(|quiz| quiz.settings).map(|settings| settings.time_limit_seconds))
 }
 
 /// Returns whether an assignment is a quiz.

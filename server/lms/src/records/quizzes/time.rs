@@ -60,8 +60,7 @@ fn limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, attempt: &Qui
     if initial_limit == 0 {
         return Ok(initial_limit);
     }
-    let quiz = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings);
-    Ok(match quiz.map_or(initial_limit, |quiz| quiz.time_limit_seconds) {
+    Ok(match quiz::time_limit_seconds(store, assignment)?.unwrap_or(initial_limit) {
         0 => 0,
         current_limit => current_limit.max(initial_limit),
     })

@@ -26,6 +26,8 @@ const MAX_LABEL_BYTES: usize = 40;
 const MAX_TAGS: usize = 10;
 /// The maximum size of a runner's failure message.
 const MAX_REASON_BYTES: usize = 500;
+/// The maximum size of the compiler's errors in a failed check.
+const MAX_ERRORS_BYTES: usize = 3_000;
 
 /// Refuses a report larger than `MAX_REPORT_BYTES`. Call `shorten` on the report first.
 pub(crate) fn check_size(report: &CheckReport) -> Result<()> {
@@ -40,12 +42,18 @@ pub(crate) fn truncate_reason(failure: &str) -> &str {
     &failure[..failure.floor_char_boundary(MAX_REASON_BYTES)]
 }
 
+/// Truncates the compiler's errors to `MAX_ERRORS_BYTES`, at a character boundary.
+pub(crate) fn truncate_errors(errors: &str) -> &str {
+    &errors[..errors.floor_char_boundary(MAX_ERRORS_BYTES)]
+}
+
 /// Shortens a report so that it fits in the Raft log.
 ///
 /// The longest texts are truncated first. A truncated text keeps its beginning and ends with a note of how many bytes
 /// were cut.
 pub fn shorten(request: &mut ReportCheckRequest) {
     request.failure.truncate(truncate_reason(&request.failure).len());
+    request.compiler_errors.truncate(truncate_errors(&request.compiler_errors).len());
     let Some(report) = &mut request.report else { return };
     merge_excess(&mut report.tests);
     report.tests.iter_mut().for_each(shorten_labels);

@@ -71,6 +71,8 @@ fn summary(
     let (score, max_score) = (check.score, total::of_check(check));
     let is_scored = access.is_staff() && check.state() == CheckState::Checked;
     let last_try = check.tries.last().filter(|_| access.is_staff() && check.state() == CheckState::Failed);
+    let is_failed = check.state() == CheckState::Failed;
+    let compiler_errors = if is_failed { check.tries.last().map(|last| &last.compiler_errors) } else { None };
     let reason = |reason: &str| if reason.is_empty() { TIMEOUT_REASON.to_owned() } else { reason.to_owned() };
     Ok(v1::Check {
         check_id: check.check_id.clone(),
@@ -84,6 +86,7 @@ fn summary(
         ended_at_ms: check.ended_at_ms.map(|ended_at_ms| ended_at_ms.max(row.queued_at_ms)),
         report: is_scored.then(|| CheckReport { score, max_score, ..CheckReport::default() }),
         failure: last_try.map(|last| reason(&last.reason)).unwrap_or_default(),
+        compiler_errors: compiler_errors.cloned().unwrap_or_default(),
         ..v1::Check::default()
     })
 }

@@ -196,9 +196,11 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
         let accepted = !request.lease.is_empty() && check.ended_by_lease_id == request.lease;
         return Ok(v1::ReportCheckResponse { accepted });
     }
+
+    let errors = if tx.is_at_least(levels::V0_5) { report::truncate_errors(&request.compiler_errors) } else { "" };
     match report {
         Some(report) => outcome::finish(tx, &check, Some(report))?,
-        None => leases::fail(tx, &check, report::truncate_reason(failure))?,
+        None => leases::fail(tx, &check, report::truncate_reason(failure), errors)?,
     }
     Ok(v1::ReportCheckResponse { accepted: true })
 }

@@ -3,4 +3,5 @@
 pub mod announcements;
 pub mod mail;
 pub mod notifications;
+pub mod reminders;
 pub mod threads;

@@ -16,7 +16,7 @@ use crate::requests::people::sis::{self, Column, Row, Sheet};
 use crate::store::phrases::{Value, names, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Result, bad_row};
-use crate::store::{Store, levels, phrases, validate};
+use crate::store::{Store, levels, paging, phrases, tables, validate};
 
 /// The file name shown in messages.
 pub(crate) const FILE: &str = "users.csv";
@@ -34,6 +34,8 @@ const COLUMNS: &[Column] = &[
 ];
 /// This column is ignored if the cluster's feature level is below [`levels::SORTABLE_NAMES`].
 const SORTABLE_NAME: Column = &["sortable_name"];
+/// The maximum number of accounts that are searched for an email address.
+const MAX_SEARCHED_ACCOUNTS: usize = 100_000;
 
 /// The result of matching a row against the existing accounts.
 #[derive(Clone, Debug, PartialEq)]
@@ -121,6 +123,31 @@ pub(crate) fn plan(store: &dyn Store, csv: &[u8], partial: bool) -> Result<Plann
         people.users.push(PlannedUser { line: row.line, subject, account_match, message });
     }
     Ok(people)
+}
+
+/// Refuses a second account for a person who is added by hand, which is a file of one row without an SIS id.
+///
+/// Class lists aren't checked, because they may give several people the same address.
+pub(crate) fn refuse_second_account(store: &dyn Store, people: &mut PlannedUsers) -> Result<()> {
+    let [person] = people.users.as_mut_slice() else { return Ok(()) };
+    let AccountMatch::New(user) = &person.account_match else { return Ok(()) };
+    if !user.sis_user_id.is_empty() || user.email.is_empty() || store.is_below(levels::V0_5)? {
+        return Ok(());
+    }
+
+    let mut has_account = false;
+    paging::each(store, tables::Users, (), MAX_SEARCHED_ACCOUNTS, |record: UserRecord| {
+        let known = record.user.unwrap_or_default();
+        has_account |= known.state() != UserState::Deleted && likeness::of_emails(user, &known) == Likeness::Same;
+        Ok(())
+    })?;
+
+    if has_account {
+        person.message = rows::email_has_account(&user.email);
+        person.account_match = AccountMatch::Conflict;
+        people.problems.push(bad_row(person.line, &*person.subject, person.message.clone()));
+    }
+    Ok(())
 }
 
 fn required_columns(sheet: &Sheet) -> Vec<&'static str> {

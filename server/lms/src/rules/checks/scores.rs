@@ -3,9 +3,9 @@
 //! Grades and rubric scores that a person has set are never overwritten. Only the result of the counted attempt affects
 //! the grade.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_grading::points;
+use lectern_grading::{points, test_names};
 use lectern_proto::internal::v1::{
     AssignmentRecord, CheckRecord, CheckerVersionRecord, CourseRecord, GradeRecord, Words,
 };
@@ -262,18 +262,19 @@ fn criterion_points(
     let report = store.get(tables::CheckReports, &result.check_id)?;
     let tests = report.and_then(|report| report.report).unwrap_or_default().tests;
     let rubric = rubric::record(store, assignment)?;
+    let has_patterns = store.is_at_least(levels::V0_5)?;
 
     let mut given = BTreeMap::new();
     for criterion in &rubric.criteria {
         let Some(mapping) = settings.criteria.iter().find(|it| it.criterion == criterion.key) else { continue };
 
-        let is_named =
-            |test: &TestResult, name: &String| *name == test.name || *name == test.number || test.tags.contains(name);
-        if has_total && !mapping.tests.iter().all(|name| tests.iter().any(|test| is_named(test, name))) {
+        let selected: Vec<_> = mapping.tests.iter().map(|name| select_tests(&tests, name, has_patterns)).collect();
+        if has_total && selected.iter().any(Vec::is_empty) {
             continue;
         }
 
-        let meant = tests.iter().filter(|test| mapping.tests.iter().any(|name| is_named(test, name)));
+        let indices: BTreeSet<usize> = selected.into_iter().flatten().collect();
+        let meant = indices.iter().map(|&index| &tests[index]);
         let earned: i64 = meant.clone().map(|test| test.score).sum();
         let possible: i64 = meant.map(|test| test.max_score).sum();
 
@@ -284,6 +285,19 @@ fn criterion_points(
         }
     }
     Ok(given)
+}
+
+/// Returns the indices of the tests with this name, number or tag. If there are none, `name` is taken as a pattern.
+fn select_tests(tests: &[TestResult], name: &str, has_patterns: bool) -> Vec<usize> {
+    let labels = |index: usize| tests[index].tags.iter().chain([&tests[index].number]).map(String::as_str);
+
+    let is_named = |&index: &usize| tests[index].name == name || labels(index).any(|label| label == name);
+    let named: Vec<usize> = (0..tests.len()).filter(is_named).collect();
+    if !named.is_empty() || !has_patterns {
+        return named;
+    }
+
+    (0..tests.len()).filter(|&index| test_names::selects(name, &tests[index].name, labels(index))).collect()
 }
 
 /// Enters `score` as the grade. If `score` is `None`, removes the grade that the checker gave this attempt. Never

@@ -114,6 +114,11 @@ pub(crate) fn sweep_at(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, at_ms
     schedule_batch(tx, at_ms, sweep_of_all(assignment));
 }
 
+/// Schedules a sweep of one student at `at_ms`.
+pub(crate) fn sweep_student_at(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId, at_ms: i64) {
+    schedule_batch(tx, at_ms, ScheduledRecheck { user_ids: vec![user_id.into()], ..sweep_of_all(assignment) });
+}
+
 fn sweep_of_all(assignment: &AssignmentRecord) -> ScheduledRecheck {
     ScheduledRecheck {
         course_id: assignment.course_id.clone(),

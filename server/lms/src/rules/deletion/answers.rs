@@ -147,8 +147,17 @@ fn classify(
             if is_pledge(&bytes) {
                 return Ok(Action::Keep);
             }
-            if let Some((assignment_id, response)) = decode_submit(&bytes, caller_id) {
-                return classify_submit(store, subjects, AssignmentId::new(&assignment_id), response);
+            if let Ok(v1::PledgeResponse { pledge, submitted: Some(response) }) = v1::PledgeResponse::decode(&*bytes)
+                && let Some(assignment_id) = own_assignment(&response, caller_id)
+            {
+                let encode = |response| v1::PledgeResponse { pledge, submitted: Some(response) }.encode_to_vec();
+                return classify_submit(store, subjects, AssignmentId::new(&assignment_id), response, encode);
+            }
+            if let Ok(response) = v1::SubmitResponse::decode(&*bytes)
+                && let Some(assignment_id) = own_assignment(&response, caller_id)
+            {
+                let encode = |response: v1::SubmitResponse| response.encode_to_vec();
+                return classify_submit(store, subjects, AssignmentId::new(&assignment_id), response, encode);
             }
         }
         _ => {}
@@ -156,23 +165,21 @@ fn classify(
     Ok(if may_quote(store, subjects, caller_id, record)? { Action::Refuse } else { Action::Keep })
 }
 
-/// Returns true if the bytes are the response to a pledge. Such a response contains no names.
+/// Returns true if the bytes are the response to a pledge that opened an upload. Such a response contains no names.
 fn is_pledge(bytes: &[u8]) -> bool {
     let pledge = v1::PledgeResponse::decode(bytes).ok().and_then(|response| response.pledge);
     pledge.is_some_and(|it| is_id(&it.pledge_id) && it.upload.is_some_and(|upload| is_id(&upload.upload_id)))
 }
 
-/// Decodes `bytes` as the response to a submission by `caller_id`. Returns the assignment's id and the response, or
-/// `None` if the bytes are anything else.
-fn decode_submit(bytes: &[u8], caller_id: &UserId) -> Option<(String, v1::SubmitResponse)> {
-    let response = v1::SubmitResponse::decode(bytes).ok()?;
+/// Returns the assignment's id, if `response` really is the response to a submission by `caller_id`.
+fn own_assignment(response: &v1::SubmitResponse, caller_id: &UserId) -> Option<String> {
     let (person, assignment_id) = match (&response.submission, &response.extension_request) {
         (Some(submission), None) => (submission.submitter.as_ref()?, submission.assignment_id.clone()),
         (None, Some(request)) => (request.requester.as_ref()?, request.assignment_id.clone()),
         _ => return None,
     };
     let is_own = person.user_id == caller_id && is_id(&assignment_id);
-    is_own.then_some((assignment_id, response))
+    is_own.then_some(assignment_id)
 }
 
 /// Decides how to redact the response to a submission. If the course is deleted, the response is replaced with a
@@ -182,6 +189,7 @@ fn classify_submit(
     subjects: &RedactionSubjects,
     assignment_id: &AssignmentId,
     mut response: v1::SubmitResponse,
+    encode: impl FnOnce(v1::SubmitResponse) -> Vec<u8>,
 ) -> StoreResult<Action> {
     for course_id in &subjects.deleted_course_ids {
         if store.contains(tables::Assignments, (CourseId::new(course_id), assignment_id))? {
@@ -198,7 +206,7 @@ fn classify_submit(
             grade.grader = grade.grader.take().filter(|person| !is_erased(person));
         }
     }
-    Ok(if response.encoded_len() == length { Action::Keep } else { Action::Replace(response.encode_to_vec()) })
+    Ok(if response.encoded_len() == length { Action::Keep } else { Action::Replace(encode(response)) })
 }
 
 /// Returns true if a stored response may contain data about an erased person or a deleted course.

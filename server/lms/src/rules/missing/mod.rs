@@ -38,8 +38,22 @@ pub(crate) fn schedule_sweep(
     }
 
     let course = tx.store.get(tables::Courses, assignment.course_id())?.unwrap_or_default();
-    let grace_ms = i64::from(course.grace_seconds) * 1000;
+    let grace_ms = i64::from(dates::grace_seconds(&course, assignment)) * 1000;
     deadline_sweep::sweep_at(tx, assignment, due_at_ms.saturating_add(grace_ms + 1));
+    Ok(())
+}
+
+/// Schedules a check of one student whose own time ended at `ended_ms`, unless they have submitted.
+pub(crate) fn schedule_check(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    ended_ms: i64,
+) -> StoreResult<()> {
+    let policy = policy::read(&*tx.store, assignment.course_id())?.policy.unwrap_or_default();
+    if policy.missing_percent.is_some() && submission::attempts_used(&*tx.store, assignment.id(), user_id)? == 0 {
+        deadline_sweep::sweep_student_at(tx, assignment, user_id, ended_ms + 1);
+    }
     Ok(())
 }
 

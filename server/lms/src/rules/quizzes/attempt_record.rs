@@ -16,3 +16,8 @@ pub(crate) fn notify(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
     let audience = Audience::UserAndStaff(attempt.user_id.clone());
     tx.event(EventKind::Quiz, attempt.course_id(), &attempt.assignment_id, audience);
 }
+
+/// Tells a student's apps to reload a timed assignment, because its clock decides its content and dates.
+pub(crate) fn notify_of_dates(tx: &mut Tx<'_, '_>, clock: &QuizAttemptRecord) {
+    tx.event(EventKind::Assignment, clock.course_id(), &clock.assignment_id, Audience::User(clock.user_id.clone()));
+}

@@ -116,15 +116,25 @@ impl Permit {
         if tx.is_below(levels::REACH) {
             return handle(tx);
         }
-        let access = match (!course.is_empty()).then(|| CourseAccess::open_own(&*tx.store, &tx.actor, course)) {
-            None | Some(Err(Failure::Refused(_))) => None,
-            Some(access) => Some(access?),
-        };
+        let access = if course.is_empty() { None } else { Self::open_course(tx, course)? };
         let permit = Self { rules, access, earlier: tx.store.running.clone() };
         let response = handle(tx)?;
         permit.check_role(tx)?;
         permit.check_reach(tx)?;
         Ok(response)
+    }
+
+    /// Returns the caller's access, even as a former student. A current member's access is also left for the handler.
+    fn open_course(tx: &mut Tx<'_, '_>, course: &str) -> Result<Option<CourseAccess>> {
+        if let Ok(access) = CourseAccess::open(&*tx.store, &tx.actor, course) {
+            tx.opened_course = Some(access.clone());
+            return Ok(Some(access));
+        }
+
+        match CourseAccess::open_own(&*tx.store, &tx.actor, course) {
+            Err(Failure::Refused(_)) => Ok(None),
+            access => access.map(Some),
+        }
     }
 
     fn access(&self) -> Result<&CourseAccess> {

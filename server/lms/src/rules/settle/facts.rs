@@ -132,6 +132,8 @@ pub(super) struct Facts<'a> {
     pub given: Option<GradeRecord>,
     /// The curves of the given or stored grade.
     pub curved: Option<CurvedRecord>,
+    /// What curves add to the stored grade, after the deduction of [`Self::stored_score`].
+    stored_curve_points: i64,
     pub counted: Option<CountedRecord>,
     /// The submissions by attempt number. Always includes the latest, but may omit those that can't affect the grade.
     pub submissions: BTreeMap<u32, SubmissionRecord>,
@@ -168,6 +170,7 @@ impl<'a> Facts<'a> {
             grade: store.get(tables::Grades, key)?,
             given: if let Trigger::Given(record, _) = trigger { Some((*record).clone()) } else { None },
             curved: None,
+            stored_curve_points: 0,
             counted: store.get(tables::Counted, key)?,
             submissions: BTreeMap::new(),
             quiz_feedback: BTreeMap::new(),
@@ -220,7 +223,23 @@ impl<'a> Facts<'a> {
             facts.add_missing(view, rules, user_id, &mut work)?;
         }
 
+        facts.stored_curve_points = facts.curve_points(&work);
         Ok(Reading { facts, work })
+    }
+
+    /// Returns what curves add to the stored grade. Curves apply after the deduction, so if an earlier deduction returns
+    /// with the points possible, they are applied anew.
+    fn curve_points(&self, work: &Work) -> i64 {
+        let Some(grade) = &self.grade else { return 0 };
+        if grade.curved.is_some()
+            && grade::unscaled_deduction(grade, work.possible).is_some()
+            && let Some(stored) = self.stored_score()
+        {
+            let stored_work = Work { curves: curves::to_apply(grade.curved.as_ref()), ..work.clone() };
+            return stored_work.apply_curves(stored).curved;
+        }
+
+        curves::added_points(grade)
     }
 
     /// Returns the checker whose results apply to the student.
@@ -303,7 +322,7 @@ impl<'a> Facts<'a> {
             source: self.source(grade),
             attempt: grade.attempt,
             entered: curves::raw_score(grade),
-            curved: curves::added_points(grade),
+            curved: self.stored_curve_points,
             deducted: grade::unscaled_deduction(grade, points_possible(self.assignment))
                 .unwrap_or(grade.points_deducted),
             waived: grade.late_waived,
@@ -402,7 +421,7 @@ impl<'a> Facts<'a> {
             work.rule = rules.late_rule(store, self.assignment)?;
         }
 
-        work.grace_ms = i64::from(rules.course.grace_seconds) * 1000;
+        work.grace_ms = i64::from(dates::grace_seconds(rules.course, self.assignment)) * 1000;
         for submission in self.submissions.values() {
             let SubmissionRecord { team_id, member_user_ids, .. } = submission;
             let due_ms = match &dates {

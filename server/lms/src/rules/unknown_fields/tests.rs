@@ -75,6 +75,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("SetQuizRequest.lower", "an option of the action"),
     ("SetRubricRequest.lower", "an option of the action"),
     ("SetTeamRequest.lower", "an option of the action"),
+    ("StartQuizAttemptRequest.timed_assignment", "an option of the action"),
     ("UpdateAssignmentGroupRequest.lower", "an option of the action"),
     ("UpdateAssignmentRequest.forget_starters", "an option of the action"),
     ("UpdateAssignmentRequest.lower", "an option of the action"),

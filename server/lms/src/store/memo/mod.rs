@@ -24,8 +24,9 @@ use crate::store::refusal::Result;
 use crate::store::tables::Table;
 use crate::store::{Order, Rows, Store, StoreResult, prefix_end};
 
-/// The approximate size of all results together.
-const CAPACITY_BYTES: usize = 48 << 20;
+/// The approximate size of all results together. It must hold the homes of all clients of a full node: a class reloads
+/// in rounds, so a cache that is slightly too small evicts most results before their next use.
+const CAPACITY_BYTES: usize = 128 << 20;
 /// The approximate size of an entry without its result and scopes.
 const ENTRY_BYTES: usize = 256;
 /// The number of changed scopes in each of the two generations of [`Changes`].

@@ -67,6 +67,14 @@ impl<'a> Overlay<'a> {
         self.running.entry(table).or_default().insert(key, value);
     }
 
+    /// Undoes the running command's change to a key. A row that the command created then leaves no tombstone.
+    pub(crate) fn revert(&mut self, table: Table, key: &[u8]) {
+        debug_assert_ne!(table, Table::Cluster, "the cached feature level would be stale");
+        if let Some(rows) = self.running.get_mut(&table) {
+            rows.remove(key);
+        }
+    }
+
     /// Drops the running layer.
     pub fn discard(&mut self) {
         self.running.clear();

@@ -33,9 +33,9 @@ phrases! {
     work_on_paper(): "work on paper";
     work_quiz(): "only quiz answers. Run `quiz start`";
     work_nothing(): "nothing";
-    unlock_date(): "unlock date";
+    unlock_date(): "opening date";
     due_date(): "due date";
-    lock_date(): "lock date";
+    lock_date(): "closing date";
     the_file(): "the file";
     the_text(): "the text";
     the_comment(): "the comment";

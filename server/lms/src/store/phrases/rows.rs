@@ -35,6 +35,8 @@ phrases! {
     same_id(column, line): "has the {column} of line {line}", "keep one of them";
     bad_account_status(status): "the status `{status}` is not active, suspended or deleted";
     two_accounts(login): "user_id and login_id `{login}` belong to two different accounts";
+    email_has_account(email): "{email} already has an account under another username",
+        "ask its owner for that username, and add them by it";
     other_person(column): "an account with another name has this {column}",
         "correct the row, or ask an administrator to correct that account with `account update`";
     other_user_id(account): "the account `{account}` has another user_id";

@@ -158,7 +158,10 @@ fn class_with_late_team(level: u32) -> Class {
     class.send("ines", v1::CreateTeamSetRequest { name: "labs".into(), ..cs101() }).unwrap();
     let sets = class.world.store.records(crate::store::tables::TeamSets, (), None, Order::Ascending, 1).unwrap();
     let set_id = sets[0].1.set_id.clone();
-    let lab = class.assignment("lab", 10, |settings| settings.team_set.clone_from(&set_id));
+    let lab = class.assignment("lab", 10, |settings| {
+        settings.team_set.clone_from(&set_id);
+        settings.submission_types.push(v1::SubmissionType::Files.into());
+    });
     class.put_raw(TeamAssignments, lab.clone().into_bytes(), set_id.into_bytes());
     class.by("ada").save_draft("lab", "draft-of-ada-alone").unwrap();
     class.submit("ada", "lab", "words-of-ada-alone", "").unwrap();
@@ -410,14 +413,21 @@ fn upgrade_keeps_idempotency_records_of_undeleted_courses() {
 
 #[test]
 fn retried_submission_succeeds_after_teammate_is_erased() {
-    let mut class = class_with_late_team(levels::NEWEST);
-    class.world.run_with_key("ada", "submit", submit_body("lab", "more", ""));
-    assert!(tables_with(&class, "Name of bob").contains(&Idempotency));
-    erase(&mut class, "bob", false);
-    class.advance(0);
-    assert_gone(&class, &["Name of bob"]);
-    let repeated = class.world.run_with_key("ada", "submit", submit_body("lab", "more", ""));
-    assert!(matches!(repeated.result, Some(outcome::Result::Response(_))));
+    let content = Some(v1::PledgedContent { files: vec!["more".into()], ..Default::default() });
+    let small = v1::PledgeRequest { files: vec![declare("a", b"more")], content, ..on("lab") };
+
+    for body in [submit_body("lab", "more", ""), Body::Pledge(small)] {
+        let mut class = class_with_late_team(levels::NEWEST);
+        class.world.run_with_key("ada", "submit", body.clone());
+        assert!(tables_with(&class, "Name of bob").contains(&Idempotency));
+
+        erase(&mut class, "bob", false);
+        class.advance(0);
+        assert_gone(&class, &["Name of bob"]);
+
+        let repeated = class.world.run_with_key("ada", "submit", body);
+        assert!(matches!(repeated.result, Some(outcome::Result::Response(_))));
+    }
 }
 
 #[test]

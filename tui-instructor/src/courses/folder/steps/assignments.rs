@@ -48,7 +48,9 @@ impl Planner<'_> {
             }
         }
         for assignment in &target.assignments {
-            self.update(assignment, assignment.settings()?, false);
+            let mut settings = assignment.settings()?;
+            self.fill_access_code(&assignment.slug, &mut settings);
+            self.update(assignment, settings, false);
         }
         Ok(())
     }
@@ -72,6 +74,7 @@ impl Planner<'_> {
     /// prerequisite, and points that come from a rubric or quiz.
     fn create_or_update(&mut self, assignment: &Assignment) -> Planned {
         let (slug, mut settings) = (&assignment.slug, assignment.settings()?);
+        self.fill_access_code(slug, &mut settings);
         let current = self.settings.get(slug).cloned();
         let before = current.clone().unwrap_or_default();
         if assignment.is_quiz() {
@@ -108,6 +111,14 @@ impl Planner<'_> {
         self.push(&part, Write::CreateAssignment(request)).files =
             has_new_files.then(|| assignment.attachments.clone());
         Ok(())
+    }
+
+    /// Replaces a folder's placeholder with the assignment's current access code, or with a new one.
+    fn fill_access_code(&self, slug: &str, settings: &mut v1::AssignmentSettings) {
+        if settings.access_code == NEW_ACCESS_CODE {
+            let current = self.settings.get(slug).map(|it| it.access_code.clone());
+            settings.access_code = current.filter(|code| !code.is_empty()).unwrap_or_else(new_access_code);
+        }
     }
 
     fn update(&mut self, assignment: &Assignment, settings: v1::AssignmentSettings, has_new_files: bool) {
@@ -193,9 +204,7 @@ impl Planner<'_> {
             let current = self.live.course.quizzes.iter().find(|it| it.assignment == *slug);
             settings.access_code = current.map(Quiz::settings).transpose()?.unwrap_or_default().access_code;
             if settings.access_code.is_empty() {
-                // An idempotency key ends in random characters, so use those as the access code.
-                let mut key = lectern_client::new_key();
-                settings.access_code = key.split_off(key.len() - ACCESS_CODE_CHARS);
+                settings.access_code = new_access_code();
                 note = Some(format!("{slug} has a new access code. To see it: quiz file {}/{slug}", self.course));
             }
         }
@@ -275,4 +284,10 @@ impl Planner<'_> {
         };
         self.push(part, Write::SetOverride(request));
     }
+}
+
+/// Generates an access code from the random characters at the end of an idempotency key.
+fn new_access_code() -> String {
+    let mut key = lectern_client::new_key();
+    key.split_off(key.len() - ACCESS_CODE_CHARS)
 }

@@ -31,11 +31,11 @@ impl GradingScreen {
         cx.model.grading.toggle_waived(&work_ref);
         persist_drafts(&self.hw, cx);
         let is_waived = cx.model.grading.is_waived(&work_ref);
-        let notice = if is_waived { "Nothing is deducted for lateness." } else { "The late policy applies again." };
+        let notice = if is_waived { "Late penalty waived." } else { "The late penalty applies again." };
         cx.toast(Tone::Plain, notice);
     }
 
-    /// Renders the grade after the late deduction, such as `Grade 5, 0.5 off for lateness`.
+    /// Renders the grade after the late deduction, such as `Grade 5, 0.late penalty 5`.
     pub(super) fn lateness_line(
         &self,
         model: &Model,
@@ -57,11 +57,11 @@ impl GradingScreen {
             return Some(Line::styled(parts.join(", "), ctx.theme.info));
         }
         if model.grading.is_waived(work_ref) {
-            return Some(Line::styled("lateness is waived", ctx.theme.info));
+            return Some(Line::styled("penalty waived", ctx.theme.info));
         }
         let entered = self.entered_score(model, work_ref)?;
         let deducted = self.late_deduction(model, work_ref, entered)?;
-        let summary = format!("Grade {}, {} off for lateness", points(entered - deducted), points(deducted));
+        let summary = format!("Grade {}, late penalty {}", points(entered - deducted), points(deducted));
         Some(Line::styled(summary, ctx.theme.warn))
     }
 

@@ -7,6 +7,7 @@ use lectern_tui_kit::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READER_P
 use lectern_tui_kit::remote::Remote;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::markdown::without_backticks;
 
 use super::GradingScreen;
 use super::parts::{self, Note, Part};
@@ -139,12 +140,12 @@ impl GradingScreen {
             let author = it.author.clone().unwrap_or_default();
             let is_at = |spot: &LineRef| (spot.cell, spot.line) == (it.cell, it.line);
             let replaced = author.username == me && own.iter().any(|(spot, ..)| is_at(spot));
-            let label = format!("{}: {}", text::clean(&author.name), it.text);
+            let label = format!("{}: {}", text::clean(&author.name), without_backticks(&it.text));
             (!replaced).then(|| Note { line: line(it.cell, it.line), text: label })
         });
         let unsaved = own.iter().filter(|(_, text, _)| !text.is_empty()).map(|(spot, text, refused)| {
             let state = if *refused { "NOT saved" } else { "being saved" };
-            Note { line: line(spot.cell, spot.line), text: format!("{state}: {text}") }
+            Note { line: line(spot.cell, spot.line), text: format!("{state}: {}", without_backticks(text)) }
         });
         stored.chain(unsaved).collect()
     }

@@ -1,4 +1,4 @@
-//! Grading with a rubric. Digit keys toggle the levels of the selected criterion.
+//! Grading with a rubric. A digit selects a level of the selected criterion, and moves on unless several can apply.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use lectern_proto::v1::{self, Criterion};
@@ -39,6 +39,8 @@ pub struct Marking {
     pub typing_score: bool,
     /// The key of the criterion whose comment is being edited. `None` if the editor is used for something else.
     pub comment_on: Option<String>,
+    /// The key of the criterion that was just scored, if that moved the selection. Backspace applies to it.
+    advanced_from: Option<String>,
     held_at_ms: i64,
 }
 
@@ -46,6 +48,7 @@ impl Marking {
     /// Ends the number being typed, so that the next digit isn't appended to it.
     pub fn end_number(&mut self) {
         (self.typing_points, self.typing_score) = (false, false);
+        self.advanced_from = None;
     }
 }
 
@@ -74,7 +77,18 @@ impl GradingScreen {
         let key = rubric.criteria.get(next).map(|it| it.key.clone());
         self.marking.focus = key.map_or(Focus::Adjustment, Focus::Criterion);
         self.marking.typing_points = false;
+        self.marking.advanced_from = None;
         self.scroll_to_answer.set(true);
+    }
+
+    /// Moves on from a criterion that was just scored, unless it is the last or the user is grading by question.
+    fn advance(&mut self, model: &Model) {
+        let Some(rubric) = self.rubric(model) else { return };
+        let scored = self.criterion(model);
+        if !self.marking.across_students && scored != rubric.criteria.last() {
+            self.cycle_criterion(1, model);
+            self.marking.advanced_from = scored.map(|it| it.key.clone());
+        }
     }
 
     /// Records the selected criterion by its key, so that the criterion stays selected when a changed rubric is loaded.
@@ -163,6 +177,12 @@ impl GradingScreen {
     /// Handles a key press when grading with a rubric.
     pub(super) fn handle_rubric_key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
         self.reads_work = false;
+        if let Some(scored) = self.marking.advanced_from.take()
+            && key.code == KeyCode::Backspace
+        {
+            self.marking.focus = Focus::Criterion(scored);
+        }
+
         let work_ref = self.work_ref();
         if matches!(self.marking.focus, Focus::Adjustment) {
             return self.handle_adjustment_key(&work_ref, key, cx);
@@ -183,11 +203,9 @@ impl GradingScreen {
                 self.marking.typing_points = true;
                 sheet.type_points(&criterion, typed, attempt);
             }
-            KeyCode::Char('0') => sheet.select_no_level(&criterion, attempt),
             KeyCode::Char(ch) => {
-                let level = ch.to_digit(10).and_then(|digit| criterion.levels.get(digit as usize - 1));
-                if let Some(level) = level {
-                    sheet.toggle(&criterion, &level.key, attempt);
+                if let Some(digit) = ch.to_digit(10) {
+                    self.select_level(&criterion, digit as usize, cx);
                 }
             }
             KeyCode::Backspace if typing_points => {
@@ -198,6 +216,28 @@ impl GradingScreen {
             KeyCode::Backspace => sheet.type_points(&criterion, String::new(), attempt),
             _ => {}
         }
+    }
+
+    /// Selects the level with this number, or no level for 0.
+    fn select_level(&mut self, criterion: &Criterion, number: usize, cx: &mut Cx<'_>) {
+        let (sheet, attempt) = cx.model.grading.edit_sheet(&self.work_ref());
+        if number == 0 {
+            sheet.select_no_level(criterion, attempt);
+            return self.advance(cx.model);
+        }
+        let Some(level) = criterion.levels.get(number - 1) else {
+            return cx.toast(Tone::Bad, format!("There is no level {number}. Press # to type points."));
+        };
+        if criterion.scoring() != v1::Scoring::One {
+            return sheet.toggle(criterion, &level.key, attempt);
+        }
+
+        // Typing a row of digits again must not clear the levels that stay the same.
+        let mark = sheet.mark(&criterion.key);
+        if !mark.given || !mark.levels.contains(&level.key) {
+            sheet.toggle(criterion, &level.key, attempt);
+        }
+        self.advance(cx.model);
     }
 
     fn handle_adjustment_key(&mut self, work_ref: &WorkRef, key: KeyEvent, cx: &mut Cx<'_>) {
@@ -243,6 +283,7 @@ impl GradingScreen {
         if let Some(criterion) = self.criterion(cx.model).cloned() {
             let (sheet, attempt) = cx.model.grading.edit_sheet(&self.work_ref());
             sheet.give_full_points(&criterion, attempt);
+            self.advance(cx.model);
         }
     }
 }

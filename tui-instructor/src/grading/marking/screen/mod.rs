@@ -17,6 +17,7 @@ mod saving;
 mod students;
 mod team;
 mod view;
+mod work_pane;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -62,6 +63,7 @@ use marking::Marking;
 use parts::{Part, RowCache};
 pub use preview::Preview;
 use students::StudentsScreen;
+pub use work_pane::WorkPane;
 
 /// The number of upcoming submissions to prefetch. The previous submission is also prefetched.
 const PREFETCH_COUNT: usize = 3;

@@ -6,7 +6,7 @@ use lectern_text::format::points;
 use lectern_tui_kit::code::Kind;
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::widgets::preview;
+use lectern_tui_kit::widgets::{markdown, preview};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -126,7 +126,7 @@ impl Preview {
 }
 
 /// Renders the score for each criterion, or the overall score if there is no rubric, followed by the feedback.
-fn score_lines(model: &Model, work_ref: &WorkRef, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+pub(super) fn score_lines(model: &Model, work_ref: &WorkRef, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let theme = ctx.theme;
     let mut lines = vec![Line::default()];
     match (model.grading.rubric_of(work_ref), model.grading.grade(work_ref)) {
@@ -149,9 +149,11 @@ fn score_lines(model: &Model, work_ref: &WorkRef, width: u16, ctx: &RenderContex
         }
         (None, None) => lines.push(Line::styled("not graded", theme.accent)),
     }
-    let feedback = model.grading.feedback(work_ref);
+    let feedback = markdown::without_backticks(&model.grading.feedback(work_ref));
     lines.extend(
-        text::wrapped(&text::clean_body(feedback.trim()), width, theme.dim).take(4).filter(|line| line.width() > 0),
+        text::wrapped(&text::clean_body(&markdown::without_backticks(feedback.trim())), width, theme.dim)
+            .take(4)
+            .filter(|line| line.width() > 0),
     );
     lines
 }

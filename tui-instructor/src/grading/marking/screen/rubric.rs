@@ -18,16 +18,25 @@ use crate::grading::marking::sheet::{Mark, Sheet};
 
 /// The number of levels that can be selected with a digit key.
 const MAX_DIGIT_KEYS: usize = 9;
+/// The width of the digit and the check box before a level's title.
+const LEVEL_INDENT: usize = 8;
 
 impl GradingScreen {
     /// Returns the number of rows that the rubric needs at `width`, or `None` if there is no rubric.
     pub(super) fn rubric_height(&self, model: &Model, width: u16, ctx: &RenderContext) -> Option<u16> {
         let rubric = self.rubric(model)?;
-        let levels = self.criterion(model).map_or(0, |criterion| criterion.levels.len());
+        let levels = self.level_rows(model, width).len();
         // Always reserve a row for the save status, so that the layout doesn't jump when the status appears.
         let status_rows = self.rubric_status_lines(model, &self.work_ref(), width, ctx).len().max(1);
         // Three more rows: the total, the adjustment, and a comment or hint.
         u16::try_from(rubric.criteria.len() + levels + status_rows + 3).ok()
+    }
+
+    /// Returns the index of the level on each row below the selected criterion. A long title takes several rows.
+    fn level_rows(&self, model: &Model, width: u16) -> Vec<usize> {
+        let Some(criterion) = self.criterion(model) else { return Vec::new() };
+        let levels = criterion.levels.iter().enumerate();
+        levels.flat_map(|(at, level)| vec![at; level_title(criterion, level, width.into()).len()]).collect()
     }
 
     /// Renders the save status and late deduction shown below the total, wrapped to `width`.
@@ -56,16 +65,15 @@ impl GradingScreen {
         let (lines, selected_row) = self.criteria_lines(model, rubric, sheet, width.into(), ctx);
         // Scroll so that the selected criterion and its levels stay visible.
         let height = usize::from(below.height);
-        let end =
-            self.criterion(model).map_or(selected_row + 2, |it| selected_row + 2 + it.levels.len()).min(lines.len());
+        let levels = self.level_rows(model, width);
+        let end = (selected_row + 2 + levels.len()).min(lines.len());
         let skipped = end.saturating_sub(height).min(selected_row);
         // Each criterion has one row. The selected one is followed by its levels, and then by its details.
-        let levels = self.criterion(model).map_or(0, |it| it.levels.len());
         let inserted = lines.len() - rubric.criteria.len() - 1;
         for (row, at) in below.rows().zip(skipped..lines.len()) {
             let target = match at.checked_sub(selected_row + 1) {
                 None => Target::Criterion(at),
-                Some(level) if level < levels => Target::Level(level),
+                Some(offset) if offset < levels.len() => Target::Level(levels[offset]),
                 Some(detail) if detail < inserted => Target::Score,
                 Some(_) => Target::Criterion(at - inserted),
             };
@@ -157,22 +165,33 @@ fn criterion_line(
     Line::from(vec![pointer(is_selected, ctx), Span::styled(title, style), Span::raw(earned)])
 }
 
-/// Renders a criterion's levels, each with the digit key that toggles it.
+/// Wraps a level's title, so that it fits between the check box and the points.
+fn level_title(criterion: &Criterion, level: &v1::RatingLevel, width: usize) -> Vec<String> {
+    let taken = LEVEL_INDENT + text::width(&level_points(criterion, level)) + 1;
+    text::wrap(&text::clean(&level.title), width.saturating_sub(taken).max(1))
+}
+
+/// Renders a criterion's levels, each with the digit key that selects it.
 fn level_lines(criterion: &Criterion, mark: &Mark, width: usize, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let line = |(at, level): (usize, &v1::RatingLevel)| {
+    let mut lines = Vec::new();
+    for (at, level) in criterion.levels.iter().enumerate() {
         let ticked = mark.given && mark.levels.contains(&level.key);
         let digit = if at < MAX_DIGIT_KEYS { (at + 1).to_string() } else { " ".into() };
         let tick = if ticked { "[x]" } else { "[ ]" };
-        let worth = level_points(criterion, level);
-        let title = text::pad_before(&text::clean(&level.title), &worth, width.saturating_sub(8), ctx.glyphs.ellipsis);
         let style = if ticked { ctx.theme.good } else { ctx.theme.text };
-        Line::from(vec![
+        let worth = level_points(criterion, level);
+
+        let mut rows = level_title(criterion, level, width).into_iter();
+        let first = rows.next().unwrap_or_default();
+        let first = text::pad_before(&first, &worth, width.saturating_sub(LEVEL_INDENT), ctx.glyphs.ellipsis);
+        lines.push(Line::from(vec![
             Span::styled(format!("  {digit} "), ctx.theme.key),
-            Span::styled(format!("{tick} {title}"), style),
+            Span::styled(format!("{tick} {first}"), style),
             Span::styled(worth, ctx.theme.dim),
-        ])
-    };
-    criterion.levels.iter().enumerate().map(line).collect()
+        ]));
+        lines.extend(rows.map(|row| Line::styled(" ".repeat(LEVEL_INDENT) + &row, style)));
+    }
+    lines
 }
 
 /// Renders the first line of a criterion's comment, followed by the saved score and the grader who gave that score.
@@ -193,6 +212,13 @@ fn detail_lines(
         let grader = saved.grader.as_ref().map(|who| text::clean(&who.name)).unwrap_or_default();
         let label = format!("    {} by {grader}", points(saved.points));
         lines.push(Line::styled(text::pad(&label, width, ctx.glyphs.ellipsis), ctx.theme.dim));
+    }
+
+    // Digits don't move on from these criteria, so say what does.
+    if lines.is_empty() && criterion.levels.is_empty() {
+        lines.push(Line::styled("    type points, then down", ctx.theme.dim));
+    } else if lines.is_empty() && criterion.scoring() != v1::Scoring::One {
+        lines.push(Line::styled("    select any, then down", ctx.theme.dim));
     }
     lines
 }

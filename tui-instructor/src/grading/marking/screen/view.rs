@@ -65,6 +65,10 @@ impl GradingScreen {
         );
         let inner = canvas.pane(area, &heading, !self.writing && self.is_work_focused());
         self.clickable(area, Target::Work);
+        self.view_submission(model, inner, canvas);
+    }
+
+    pub(super) fn view_submission(&self, model: &Model, inner: Rect, canvas: &mut Canvas<'_>) {
         let not_loaded = Remote::default();
         let work = self.viewed_attempt(model).unwrap_or(&not_loaded);
         let Some(content_area) = placeholders::draw_load_state(work, "the submission", inner, canvas) else { return };
@@ -135,9 +139,7 @@ impl GradingScreen {
     fn view_paper(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let hint = match (self.rubric(model), self.marking.across_students) {
             (None, _) => "Type a score and press enter. To grade by question, add a rubric.",
-            (Some(_), false) => {
-                "Type a score, then c for the next question. Press b to grade one question for everybody."
-            }
+            (Some(_), false) => "Score each question in the rubric. Press b to grade one question for everybody.",
             (Some(_), true) => "Type this question's score and press enter. Press b to grade each student in full.",
         };
         let below = canvas.header(area, text::wrapped(hint, area.width, canvas.ctx.theme.dim));
@@ -262,7 +264,7 @@ impl GradingScreen {
             (Some(_), _) => "Rubric",
             (None, Some(true)) => "Individual score",
             (None, Some(false)) => "Team score",
-            (None, None) if self.work(model).is_some_and(|work| work.submission.late) => "Score before deductions",
+            (None, None) if self.work(model).is_some_and(|work| work.submission.late) => "Raw score",
             (None, None) => "Score",
         };
         let inner = canvas.pane(score, title, !self.writing && !self.is_work_focused());
@@ -289,7 +291,7 @@ impl GradingScreen {
         let mut lines = state_lines(model, work_ref, ctx);
         lines.extend(self.lateness_line(model, work_ref, ctx));
         if self.is_individual_grade(model) == Some(false) && self.work(model).is_some_and(|work| work.submission.late) {
-            lines.push(Line::styled("each member has their own deduction", ctx.theme.dim));
+            lines.push(Line::styled("each member has their own penalty", ctx.theme.dim));
         }
         if let Some(grade) = model.grading.grade(work_ref) {
             let grader = if grade.by_checker {
@@ -351,11 +353,11 @@ impl GradingScreen {
             return;
         }
         let title = match (&self.marking.comment_on, self.writing) {
-            _ if self.line_comment_edit.is_some() => "Comment on the line",
-            (Some(_), true) => "Comment on the criterion",
-            _ => "Feedback",
+            _ if self.line_comment_edit.is_some() => "Comment on the line".into(),
+            (Some(_), true) => format!("Comment: {}", text::clean(self.criterion(model).map_or("", |it| &it.title))),
+            _ => "Feedback".to_owned(),
         };
-        let inner = canvas.pane(area, title, self.writing);
+        let inner = canvas.pane(area, &title, self.writing);
         self.clickable(area, Target::Feedback);
         if self.writing {
             return self.feedback.view(inner, canvas, true);
@@ -366,7 +368,7 @@ impl GradingScreen {
             return canvas.lines(inner, text::wrapped(hint, inner.width, canvas.ctx.theme.accent));
         }
         if feedback.trim().is_empty() {
-            let or_line = if self.can_comment_on_lines(model) { ", or i to comment on a line" } else { "" };
+            let or_line = if self.can_comment_on_lines(model) { ", or i to select a line for a comment" } else { "" };
             let hint = format!("Press f to write feedback{or_line}.");
             return canvas.lines(inner, text::wrapped(&hint, inner.width, canvas.ctx.theme.dim));
         }
@@ -510,7 +512,7 @@ pub(super) fn state_lines(model: &Model, work_ref: &WorkRef, ctx: &RenderContext
         }
         _ => {}
     }
-    vec![Line::styled(label, status_style(status, ctx))]
+    vec![Line::styled(ctx.key_hint(&label), status_style(status, ctx))]
 }
 
 /// Draws the reason why a file is not shown, and how to open it instead.

@@ -96,9 +96,9 @@ fn late_deduction_is_toggled_by_waive_key() {
     keys(&mut program, &mut fake, "enter enter enter w");
     program.assert_shows("Give a score first.");
     keys(&mut program, &mut fake, "9 w ctrl-s");
-    program.assert_shows("lateness is waived");
+    program.assert_shows("penalty waived");
     keys(&mut program, &mut fake, "w ctrl-s");
-    program.assert_hides("lateness is waived");
+    program.assert_hides("penalty waived");
     let sent: Vec<(i64, bool)> = fake.grades.iter().map(|(_, it)| (it.score / POINT, it.waive_late)).collect();
     assert_eq!(sent, [(9, true), (9, false)]);
 }
@@ -128,7 +128,7 @@ fn posting_one_grade_needs_confirmation() {
 fn gives_extension_from_grading_queue() {
     let (mut program, mut fake) = start_and_press("enter enter j j j j j o");
     program.assert_shows("Extension for Fatima al-Fihri in hw1");
-    program.keys("tab");
+    program.keys("tab tab space tab");
     program.assert_shows("+3d counts from now; empty: 2026-11-25 00:00");
     program.type_text("+5d");
     program.keys("shift-tab shift-tab");

@@ -37,7 +37,7 @@ fn last_saved_marks(fake: &Fake) -> (String, Vec<Mark>) {
 #[test]
 fn hash_key_starts_manual_entry_of_points() {
     let (mut program, mut fake) = open_rubric_grading();
-    program.keys("2 # 3 ctrl-s");
+    program.keys("2 up # 3 ctrl-s");
     program.serve(&mut fake);
     assert_eq!(last_saved_marks(&fake).1, [("right".to_owned(), Vec::new(), Some(3 * POINT))]);
 }
@@ -45,7 +45,7 @@ fn hash_key_starts_manual_entry_of_points() {
 #[test]
 fn selected_levels_are_saved_when_moving_to_next_student() {
     let (mut program, mut fake) = open_rubric_grading();
-    program.keys("2 c 1 2 c . 5 n");
+    program.keys("2 1 2 c . 5 n");
     program.assert_shows("Blaise Pascal");
     program.serve(&mut fake);
     let expected = vec![
@@ -62,7 +62,7 @@ fn selected_levels_are_saved_when_moving_to_next_student() {
 #[test]
 fn unsaved_rubric_scores_survive_restart() {
     let (mut program, mut fake) = open_rubric_grading();
-    program.keys("1 c 2 m");
+    program.keys("1 2 m");
     program.type_text("Twice.");
     program.serve(&mut fake);
     program.keys("esc q");
@@ -118,12 +118,12 @@ fn marked_by_another(fake: &mut Fake, user: &str, level: &str) {
 }
 
 #[test]
-fn toggling_level_twice_sends_nothing() {
+fn backspace_takes_a_level_back() {
     let (mut program, mut fake) = open_rubric_grading();
-    program.keys("1 1 n");
+    program.keys("1 backspace n");
     program.serve(&mut fake);
     assert!(fake.rubric.mark_requests.is_empty());
-    program.keys("p 0 c 0 c = ctrl-s");
+    program.keys("p 0 0 = ctrl-s");
     program.serve(&mut fake);
     program.assert_shows("4 of 10");
     assert_eq!(fake.rubric.mark_requests.len(), 1);
@@ -164,7 +164,7 @@ fn late_waiver_is_sent_only_if_changed() {
     keys(&mut program, &mut fake, "w ctrl-s");
     let overall = fake.rubric.mark_requests.last().and_then(|request| request.overall.clone());
     assert!(overall.is_some_and(|overall| overall.waive_late));
-    program.assert_shows("lateness is waived");
+    program.assert_shows("penalty waived");
 }
 
 #[test]
@@ -216,7 +216,7 @@ fn digits_do_nothing_after_criterion_is_removed() {
 #[test]
 fn overwriting_scores_of_other_grader_requires_second_save() {
     let (mut program, mut fake) = open_rubric_grading();
-    program.keys("1");
+    program.keys("1 up");
     marked_by_another(&mut fake, "ada", "none");
     program.change(event(v1::EventKind::Grade));
     program.serve(&mut fake);
@@ -243,7 +243,7 @@ fn prefetched_work_shows_latest_rubric_scores() {
 #[test]
 fn saves_comments_and_feedback_with_scores() {
     let (mut program, mut fake) = open_rubric_grading();
-    program.keys("2 m");
+    program.keys("2 up m");
     program.type_text("Try 0.");
     program.keys("esc f");
     program.type_text("Well argued.");
@@ -472,7 +472,7 @@ fn written_quiz_answers_are_graded_like_rubric_criteria() {
 #[test]
 fn arrows_move_in_the_focused_panel() {
     let (mut program, mut fake) = open_rubric_grading();
-    keys(&mut program, &mut fake, "up 1 down left down down right 2 ctrl-s");
+    keys(&mut program, &mut fake, "up 1 up down left down down right 2 ctrl-s");
     assert_eq!(
         last_saved_marks(&fake).1,
         [("right".into(), vec!["all".into()], None), ("style".into(), vec!["twice".into()], None)]
@@ -507,4 +507,43 @@ fn click_selects_line_for_comment() {
     keys(&mut program, &mut fake, "esc");
     let request = fake.rubric.comment_requests.last().unwrap();
     assert_eq!((request.line, &*request.text), (3, "Why?"));
+}
+
+#[test]
+fn digits_score_one_criterion_each() {
+    let (mut program, mut fake) = open_rubric_grading();
+    change_rubric(&mut program, &mut fake, |criteria| {
+        *criteria = ["right", "b", "c"].map(|key| v1::Criterion { key: key.into(), ..criteria[0].clone() }).into();
+    });
+    // Typing the digits a second time changes nothing.
+    keys(&mut program, &mut fake, "1 2 3 up up 1 2 3 n");
+    let levels: Vec<String> = last_saved_marks(&fake).1.into_iter().flat_map(|mark| mark.1).collect();
+    assert_eq!(levels, ["all", "most", "none"]);
+}
+
+#[test]
+fn digit_stays_on_the_criterion_when_grading_by_question() {
+    let (mut program, mut fake) = open_rubric_grading();
+    keys(&mut program, &mut fake, "b 1 n 2 n");
+    assert_eq!(last_saved_marks(&fake).1, [("right".to_owned(), vec!["most".to_owned()], None)]);
+}
+
+#[test]
+fn long_level_is_wrapped_and_clickable() {
+    let (mut program, mut fake) = open_rubric_grading();
+    program.size = (80, 24);
+    change_rubric(&mut program, &mut fake, |criteria| {
+        criteria[0].levels[0].title = "Start and steps are right, and so is the conclusion".into();
+    });
+    program.assert_shows("ctrl-s save");
+    crate::tests::click_on(&mut program, "conclusion");
+    keys(&mut program, &mut fake, "ctrl-s");
+    assert_eq!(last_saved_marks(&fake).1[0].1, ["all"]);
+}
+
+#[test]
+fn backspace_after_a_digit_spares_the_next_score() {
+    let (mut program, mut fake) = open_rubric_grading();
+    keys(&mut program, &mut fake, "A ctrl-s 3 backspace 2 ctrl-s");
+    assert_eq!(last_saved_marks(&fake).1, [("right".to_owned(), vec!["most".to_owned()], None)]);
 }

@@ -69,7 +69,7 @@ fn grading_stays_responsive_on_slow_link() {
     let mut link = SlowLink { fake, now_ms: 0, started_ms: HashMap::new() };
     let mut longest = 0;
     for student in 1..STUDENTS {
-        program.keys("1 c 1 c 1 n");
+        program.keys("1 1 c 1 n");
         let name = person(student).username;
         // Student 5 submitted nothing.
         let expected = if student == 5 { "Nothing was submitted".into() } else { format!("I, {name}, began") };
@@ -84,7 +84,7 @@ fn grading_stays_responsive_on_slow_link() {
         link.advance(CALL_MS, &mut program);
     }
     assert_eq!(longest, 0, "prefetched work is shown without waiting");
-    program.keys("1 c 1 c 1 ctrl-s");
+    program.keys("1 1 c 1 ctrl-s");
     link.advance(4 * CALL_MS, &mut program);
     assert_eq!(link.fake.rubric.mark_requests.len(), STUDENTS);
     assert!(!program.app().is_saving());

@@ -7,8 +7,10 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
 use super::registrar_file::{Completed, Exported};
+use super::report::exams_to_post;
 use super::{FinalGrades, PostAll, Posted, Report, SetFinalGrade, Sources, Total};
 use crate::app::Instructor;
+use crate::grading::grades::running_exams::StillWorking;
 use crate::tests::fake::data::{assignments, gradebook, home};
 use crate::tests::fake::{Call, Fake};
 use crate::tests::{keys, start_and_press};
@@ -49,6 +51,28 @@ fn posting_all_grades_needs_confirmation() {
     assert_eq!(program.sent::<PostAll>(), []);
     keys(&mut program, &mut fake, "y");
     assert_eq!(program.sent::<PostAll>(), [PostAll { course: "cs101".into() }]);
+    program.assert_shows("Posted 3 grades.");
+}
+
+#[test]
+fn posting_all_grades_warns_of_running_exams() {
+    let mut all = assignments();
+    assert!(exams_to_post(&all).is_empty());
+    for assignment in &mut all {
+        assignment.settings.as_mut().unwrap().time_limit_seconds = 3_600;
+    }
+
+    let (mut program, mut fake) = start_and_press("enter 6");
+    program.keys("T");
+    program.answer_query::<FinalGrades>(Ok(Report { exams_to_post: exams_to_post(&all), ..report(&fake) }));
+    program.keys("P");
+    assert_eq!(program.last::<StillWorking>().assignments, ["hw1"], "the others have no hidden grades");
+
+    program.answer_query::<StillWorking>(Ok(Some("2 students are still working on hw1.".into())));
+    program.assert_shows("2 students are still working on hw1.");
+    assert_eq!(program.sent::<PostAll>(), []);
+
+    keys(&mut program, &mut fake, "y");
     program.assert_shows("Posted 3 grades.");
 }
 
@@ -117,9 +141,9 @@ fn edits_are_merged_after_conflict() {
 #[test]
 fn form_refreshes_calculated_grade() {
     let (mut program, _) = save_with_conflict(v1::CourseTotal { r#final: Some(8_750), ..Default::default() });
-    program.assert_shows("Calculated: 87.5 %.");
+    program.assert_shows("Calculated: 87.5%.");
     program.size = (40, 12);
-    program.assert_shows("Others changed this. The form now has");
+    program.assert_shows("Someone else changed this. The form");
 }
 
 #[test]

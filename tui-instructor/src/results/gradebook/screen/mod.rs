@@ -258,7 +258,7 @@ impl Screen<Instructor> for GradebookSection {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            EXPORT | REGISTRAR if self.exporting.is_running() => Some("The export is being fetched.".into()),
+            EXPORT | REGISTRAR if self.exporting.is_running() => Some("Downloading the export.".into()),
             OPEN if self.grid.selected().is_none() => Some("There are no students to grade.".into()),
             RECALCULATE if self.recalculation.is_running() => Some("The grades are being recalculated.".into()),
             TYPE_SCORES if self.columns.is_empty() => Some("No assignment is published yet.".into()),
@@ -433,7 +433,7 @@ impl Screen<Instructor> for GradebookSection {
         let legend =
             Rect { y: content_area.bottom().saturating_sub(1), height: content_area.height.min(1), ..content_area };
         let footer = match (self.exporting.is_running(), self.pages.all_loaded()) {
-            (true, _) => vec!["Fetching the export".into()],
+            (true, _) => vec!["Downloading the export".into()],
             (false, true) => LEGEND.map(String::from).to_vec(),
             (false, false) => {
                 vec![format!("{} loaded, more are coming", text::count(self.grid.rows().len() as u64, "student"))]

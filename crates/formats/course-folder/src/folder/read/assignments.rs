@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::{Reader, Table, assignment_rank, sort_parts, store};
 use crate::course::Course;
 use crate::folder::{ASSIGNMENTS, PUBLIC_TESTS, QUIZ, RUBRIC, STARTER, TASK, TESTS, file_name, schema};
-use crate::keys::slugify;
+use crate::keys::key_of_name;
 use crate::kinds::{Rubric, StoredFile};
 use crate::parts::{Fault, Fields, Kind, NEW_ACCESS_CODE, Part, PartId, Parts};
 use crate::{Problem, Result};
@@ -54,7 +54,9 @@ impl Reader<'_> {
             }
         }
         let (task, body) = self.markdown_file(&format!("{directory}{TASK}"))?;
-        let key = self.string(&task, "key")?.unwrap_or_else(|| slugify(file_name(directory.trim_end_matches('/'))));
+        let key = self
+            .string(&task, "key")?
+            .unwrap_or_else(|| key_of_name(file_name(directory.trim_end_matches('/')), Kind::Assignment));
         let (has_quiz, has_rubric) = (names.contains(QUIZ), names.contains(RUBRIC));
         let defaults = schema::defaults(Kind::Assignment, has_quiz);
         let mut part =

@@ -3,7 +3,7 @@
 use super::{Reader, sort_parts};
 use crate::Result;
 use crate::folder::{ANNOUNCEMENTS, QUESTIONS, extension, stem};
-use crate::keys::slugify;
+use crate::keys::key_of_name;
 use crate::parts::{Fields, Kind, Part, PartId};
 
 impl Reader<'_> {
@@ -42,9 +42,9 @@ impl Reader<'_> {
 
     fn announcement(&mut self, path: &str) -> Result<()> {
         let (table, body) = self.markdown_file(path)?;
-        let key = self.string(&table, "key")?.unwrap_or_else(|| slugify(stem(path)));
+        let key = self.string(&table, "key")?.unwrap_or_else(|| key_of_name(stem(path), Kind::Announcement));
         if key.is_empty() {
-            return Err(self.problem(&table, "key", "the file's name gives no key; set `key`"));
+            return Err(self.problem(&table, "key", "`key` is empty"));
         }
         let mut part = self.part(PartId::new(Kind::Announcement, &key), &table, &["key"], Fields::new())?;
         self.required(&table, "title")?;
@@ -59,7 +59,7 @@ impl Reader<'_> {
         let (paths, others): (Vec<String>, Vec<String>) = visible.partition(|path| extension(path) == wanted);
         self.folder
             .warnings
-            .extend(others.iter().map(|path| format!("{path} is left out, because it is no .{wanted} file")));
+            .extend(others.iter().map(|path| format!("{path} is left out, because it is not a .{wanted} file")));
         paths
     }
 }

@@ -9,8 +9,9 @@ use super::{Reader, Table, sort_parts, store};
 use crate::folder::links::{self, Link};
 use crate::folder::titles::{self, Titles};
 use crate::folder::{
-    ASSIGNMENTS, MATERIALS, ModuleDirectory, PlacedMaterial, TASK, file_name, material_path, naming, pages, stem,
+    ASSIGNMENTS, MATERIALS, ModuleDirectory, PlacedMaterial, TASK, drafts, file_name, material_path, naming, pages,
 };
+use crate::keys::title_from;
 use crate::parts::{Fields, Kind, Part, PartId};
 use crate::{Problem, Result};
 
@@ -115,7 +116,11 @@ impl Reader<'_> {
                 return Err(self.problem(&table, "file", message));
             }
             (Some(table), None) => table,
-            (None, Some(toml)) => self.toml(path, toml, 2)?,
+            (None, Some(toml)) => {
+                let mut table = self.toml(path, toml, 2)?;
+                table.fields.retain(|name, _| drafts::is_own_setting(name));
+                table
+            }
             (None, None) => Table::empty(path),
         };
         if front.yaml.is_some() {
@@ -135,11 +140,8 @@ impl Reader<'_> {
         self.links.extend(found.into_iter().map(|link| Link { page: name.into(), ..link }));
 
         let titles = self.folder.has_content_setting().then(|| Titles::read(path, &bytes));
-        let default_title = if let Some(titles) = &titles {
-            titles.plain.clone()
-        } else {
-            pages::yaml_value(yaml, "title").or_else(|| pages::heading(body)).unwrap_or_else(|| stem(path)).into()
-        };
+        let default_title =
+            titles.as_ref().map_or_else(|| titles::without_content(path, &bytes), |it| it.plain.clone());
         let placed = PlacedMaterial {
             path: path.into(),
             file: store(&mut self.folder, path, name, &bytes, front.len),
@@ -147,6 +149,8 @@ impl Reader<'_> {
             titles: titles.filter(|_| !table.fields.contains_key("title")),
             states_key: stated_key.is_some(),
             states_path: stated_path.is_some(),
+            hold: None,
+            implied_release: None,
         };
         Ok(Some(Found { placed, table, stated_key, is_listed }))
     }
@@ -173,8 +177,7 @@ impl Reader<'_> {
         for (path, key) in paths.iter().zip(naming::choose(&lists, BTreeSet::new())) {
             let has_namesake = paths.iter().any(|other| other != path && file_name(other) == file_name(path));
             let name = if has_namesake { material_path(path) } else { file_name(path) };
-            let name =
-                Some(name.replace('_', " ").trim().to_owned()).filter(|it| !it.is_empty()).unwrap_or(name.into());
+            let name = title_from(&name.replace('_', " "), name);
             layout.directories.push(ModuleDirectory { path: (*path).into(), key, name });
         }
     }

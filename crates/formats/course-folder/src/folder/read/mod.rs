@@ -19,7 +19,7 @@ use super::{
 use crate::check::{self, is_safe_path};
 use crate::kinds::StoredFile;
 use crate::parts::{Fault, Fields, Kind, Part, PartId, Parts};
-use crate::{Problem, Result, normalize};
+use crate::{Problem, Result, normalize, refusals};
 
 /// The maximum size of all TOML files, tasks and announcements together.
 const MAX_TEXT_BYTES: usize = 64 * 1024 * 1024;
@@ -221,7 +221,7 @@ impl Reader<'_> {
         match table.fields.get(name) {
             None => Ok(None),
             Some(Value::String(text)) => Ok(Some(text.clone())),
-            Some(_) => Err(self.problem(table, name, format!("`{name}`: write a text in quotes"))),
+            Some(_) => Err(self.problem(table, name, format!("`{name}`: write a string in quotes"))),
         }
     }
 
@@ -232,8 +232,9 @@ impl Reader<'_> {
 
     fn strings(&self, table: &Table, name: &str) -> Result<Vec<String>> {
         let Some(value) = table.fields.get(name) else { return Ok(Vec::new()) };
-        serde_json::from_value(value.clone())
-            .map_err(|_| self.problem(table, name, format!("`{name}`: write a list of texts, such as [\"a\", \"b\"]")))
+        serde_json::from_value(value.clone()).map_err(|_| {
+            self.problem(table, name, format!("`{name}`: write a list of strings, such as [\"a\", \"b\"]"))
+        })
     }
 
     /// Converts a table to a part. Skips the settings named in `others`, which the caller reads itself.
@@ -334,6 +335,10 @@ impl Reader<'_> {
         if !faults.is_empty() {
             return Err(faults.into_iter().map(|fault| self.locate(fault)).collect());
         }
+
+        let refused = refusals::predict(&course, &parts).into_iter();
+        self.folder.refusals = refused.map(|fault| (fault.part.clone(), self.locate(fault).to_string())).collect();
+
         let unselected = self.paths.iter().filter(|_| self.folder.has_content_setting());
         let left_out = unselected.map(|path| lectern_markdown::path_key(path)).collect();
         self.folder.warnings.extend(links::warnings(&self.links, &course, &left_out));
@@ -354,7 +359,7 @@ fn sort_parts<R: Ord>(parts: &mut [Part], kind: Kind, listed: &[String], rank: i
 
 pub(super) fn read_file(source: &mut dyn Source, path: &str) -> Result<Vec<u8>> {
     if !is_safe_path(path) {
-        let message = "the path is outside the course's folder, or has a name that no file can have";
+        let message = "the path is outside the course's folder, or has an invalid file name";
         return Err(Problem::new(path.escape_debug().to_string(), message));
     }
     source.read(path).map_err(|error| Problem::new(path, error.to_string()))

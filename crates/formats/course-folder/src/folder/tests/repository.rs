@@ -109,7 +109,27 @@ fn pull_writes_only_what_paths_do_not_say() {
 fn suggestion_leaves_out_answers_and_machinery() {
     let paths =
         ["README.md", "n/a/x.md", "n/b/examples.md", "n/b/hw1_sol.py", "Solutions/a.md", "_site/a.md", "w1/a.pdf"];
-    assert_eq!(suggest(&paths.map(String::from)).content, ["*.md", "n/*", "w1", "!hw1_sol.py"]);
+    assert_eq!(
+        suggest(&paths.map(String::from)).content,
+        ["*.md", "n/*", "w1", "!solution*", "!*{[!e],[!r]e,[a-z]re}solution*", "!hw[0-9]*_sol.py"]
+    );
+}
+
+#[test]
+fn suggestion_leaves_out_later_solutions() {
+    let first = ["w/examples.md", "w/resolution.md", "w/exam1.md", "w/solution1.py"];
+    let content = suggest(&first.map(String::from)).content;
+    let later = [first, ["w/exam12.md", "w/solution2.py", "w/hw3_Solution.pdf", "w/solutions/a.md"]].concat();
+    let folder = open(&repository(&format!("content = {content:?}"), &later));
+    assert_eq!(outline(&folder.course), "w/examples w/resolution");
+}
+
+#[test]
+fn later_resolution_is_no_solution() {
+    let content = suggest(&["w/a.md".to_owned()]).content;
+    let later = ["w/dns-resolution.md", "w/resolution.md", "w/SquareSolution.java", "w/samplesolution.py"];
+    let folder = open(&repository(&format!("content = {content:?}"), &later));
+    assert_eq!(outline(&folder.course), "w/dns-resolution w/resolution");
 }
 
 fn titles(course: &Course) -> Vec<&str> {
@@ -140,6 +160,20 @@ fn repeated_titles_become_distinct() {
         titles(&open(&files).course).join(", "),
         "Homework (a), Names, Loops, main.py (x), main.py (y), Exercises (ex1.md), Exercises (ex2.md), Homework (b)"
     );
+}
+
+#[test]
+fn derived_titles_and_keys_are_valid() {
+    for settings in ["", "content = ['materials']"] {
+        let mut files = repository(settings, &[]);
+        files.insert("materials/a.md".into(), "# \u{2067}שלום\u{2069}\tall".into());
+        files.insert("materials/b.md".into(), format!("# {}", "论".repeat(100)).into());
+        files.insert("materials/c.md".into(), b"# Un caf\xe9 tr\xe8s serr\xe9".to_vec());
+        files.insert("materials/d.md".into(), "# \u{202b}".into());
+        files.insert("assignments/作业/task.md".into(), "+++\ntitle = 'A'\npoints = 1\n+++\n".into());
+        files.insert("announcements/привет.md".into(), "+++\ntitle = 'A'\n+++\nHello.".into());
+        assert_eq!(titles(&open(&files).course)[..3], ["שלום all", "论".repeat(66).as_str(), "Un café très serré"]);
+    }
 }
 
 #[test]
@@ -185,9 +219,21 @@ fn task_has_its_own_warning_about_a_link() {
 }
 
 #[test]
+fn suggestion_includes_jekyll_collections() {
+    let paths = ["_config.yml", "_includes/a.md", "_lectures/a.md"];
+    assert_eq!(
+        suggest(&paths.map(String::from)).content,
+        ["_lectures", "!solution*", "!*{[!e],[!r]e,[a-z]re}solution*"]
+    );
+}
+
+#[test]
 fn suggestion_splits_a_term_but_not_a_week() {
     let paths = ["2025-spring/labs/a.md", "2025-spring/notes/a.md", "week1/labs/a.md", "week1/notes/a.md"];
-    assert_eq!(suggest(&paths.map(String::from)).content, ["2025-spring/*", "week1"]);
+    assert_eq!(
+        suggest(&paths.map(String::from)).content,
+        ["2025-spring/*", "week1", "!solution*", "!*{[!e],[!r]e,[a-z]re}solution*"]
+    );
 }
 
 proptest! {

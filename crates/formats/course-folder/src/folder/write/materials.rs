@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use jiff::Timestamp;
 use serde_json::Value;
 
 use super::{Entry, Renderer, stored_file};
@@ -32,6 +33,11 @@ impl<'a> Renderer<'a> {
             let states_path = unmoved.map_or(material_path(&path) != file.name, |it| it.states_path);
             let mut settings = self.settings(part, if states_key { "" } else { key }, false);
             settings.extend(states_path.then(|| ("path".into(), file.name.clone().into())));
+            let release = part.text("release_at").parse::<Timestamp>().ok().map(Timestamp::as_millisecond);
+            if release.is_some() && unmoved.is_some_and(|it| it.implied_release == release) {
+                settings.shift_remove("release");
+            }
+
             let position = layout.listed_materials.iter().position(|other| other == key);
             let has_yaml = layout.originals.get(&path).is_some_and(|original| !original.yaml.is_empty());
             let is_selected = layout.selection.has(&path);

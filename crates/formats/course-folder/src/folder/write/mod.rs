@@ -14,7 +14,7 @@ use super::{
 };
 use crate::check::is_safe_path;
 use crate::course::Course;
-use crate::keys::slugify;
+use crate::keys::key_of_name;
 use crate::kinds::StoredFile;
 use crate::parts::{Fields, Kind, Part, PartId, Parts};
 use crate::{Problem, Result, normalize};
@@ -227,7 +227,8 @@ impl<'a> Renderer<'a> {
         };
         let task = format!("{directory}{TASK}");
         let (quiz, rubric) = (self.find(Kind::Quiz, key), self.find(Kind::Rubric, key));
-        let mut settings = self.settings(part, &slugify(file_name(directory.trim_end_matches('/'))), quiz.is_some());
+        let implied_key = key_of_name(file_name(directory.trim_end_matches('/')), Kind::Assignment);
+        let mut settings = self.settings(part, &implied_key, quiz.is_some());
         if quiz.or(rubric).is_some() && !self.is_stated(&task, "points") {
             settings.shift_remove("points");
         }
@@ -295,7 +296,7 @@ impl<'a> Renderer<'a> {
             Some(path) => path,
             None => self.free_path(|number| format!("{ANNOUNCEMENTS}{}.md", numbered(&part.id.key, number))),
         };
-        let settings = self.settings(part, &slugify(stem(&path)), false);
+        let settings = self.settings(part, &key_of_name(stem(&path), Kind::Announcement), false);
         self.entries.insert(path, Entry::Markdown(settings, part.text("body").into()));
     }
 }

@@ -389,7 +389,7 @@ pub fn describe(root: &Path, files: &[(String, SyncOutcome)]) -> String {
         (SyncOutcome::Added, "new"),
         (SyncOutcome::Updated, "replaced"),
         (SyncOutcome::Removed, "removed"),
-        (SyncOutcome::Unchanged, "there already"),
+        (SyncOutcome::Unchanged, "unchanged"),
     ];
     let counts: Vec<String> = kinds
         .into_iter()
@@ -404,7 +404,10 @@ pub fn describe(root: &Path, files: &[(String, SyncOutcome)]) -> String {
         .map(|(path, _)| format!("  {}", text::clean(path)))
         .collect();
     if !modified.is_empty() {
-        lines.push(format!("You changed {}, which stayed as before:", text::count(modified.len(), "file", "files")));
+        lines.push(format!(
+            "You changed {}, which Lectern did not overwrite:",
+            text::count(modified.len(), "file", "files")
+        ));
         lines.extend(modified);
     }
     lines.join("\n")

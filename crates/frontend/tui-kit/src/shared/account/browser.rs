@@ -117,7 +117,10 @@ impl<P: SharedScreens> Screen<P> for BrowserSignIn {
         let Some(started) = &self.started else {
             let lines: Vec<_> = match &self.error {
                 Some(error) => wrap(&format!("{} {error}", canvas.ctx.glyphs.failed), theme.bad)
-                    .chain(wrap("Press ctrl-o to start over, or esc to use a password.", theme.dim))
+                    .chain(wrap(
+                        &canvas.ctx.key_hint("Press ctrl-o to start over, or esc to use a password."),
+                        theme.dim,
+                    ))
                     .collect(),
                 None => wrap("Asking your institution …", theme.info).collect(),
             };

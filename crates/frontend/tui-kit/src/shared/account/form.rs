@@ -62,7 +62,7 @@ impl AccountForm {
         let mut lines: Vec<Line<'_>> = Vec::new();
         for (at, sentence) in intro.iter().enumerate() {
             let style = if at == 0 { theme.title } else { theme.dim };
-            lines.extend(text::wrapped(sentence, width, style));
+            lines.extend(text::wrapped(&canvas.ctx.key_hint(sentence), width, style));
         }
         let used = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(1);
         canvas.lines(area, lines);

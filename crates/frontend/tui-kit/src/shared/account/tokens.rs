@@ -45,7 +45,7 @@ impl<P: SharedScreens> Listing<P> for Tokens {
 
     fn disabled(&self, action: &Action, rows: &Rows<P, Self>) -> Option<String> {
         match rows.selected().filter(|_| *action == REVOKE)? {
-            token if token.current => Some("This program uses it. Sign out instead.".into()),
+            token if token.current => Some("This app is using it. Sign out instead.".into()),
             _ if self.revocation.is_running() => Some("A token is being revoked.".into()),
             _ => None,
         }
@@ -70,7 +70,7 @@ fn columns() -> Vec<Column<v1::Token>> {
             .min_width(20)
             .sorted_by(|a, b| a.name.cmp(&b.name)),
         Column::new("", Width::Fixed(12), |token: &v1::Token, ctx| {
-            Line::styled(if token.current { "this program" } else { "" }, ctx.theme.info)
+            Line::styled(if token.current { "this app" } else { "" }, ctx.theme.info)
         })
         .drop_order(1),
         Column::new("last used", Width::Fixed(18), |token: &v1::Token, ctx| {
@@ -78,7 +78,7 @@ fn columns() -> Vec<Column<v1::Token>> {
         })
         .drop_order(2)
         .sorted_by(|a, b| a.last_used_at_ms.cmp(&b.last_used_at_ms)),
-        Column::new("works until", Width::Fixed(18), |token: &v1::Token, ctx| {
+        Column::new("expires", Width::Fixed(18), |token: &v1::Token, ctx| {
             Line::styled(ctx.time(token.expires_at_ms), ctx.theme.dim)
         })
         .drop_order(3)

@@ -33,7 +33,7 @@ pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Edit this announce
 pub const DELETE: Action = Action::new("delete", &["x"], "delete", "Delete this announcement.").in_bar();
 
 /// The toast shown after an announcement is deleted.
-const DELETED: &str = "The announcement is deleted.";
+const DELETED: &str = "Announcement deleted.";
 
 /// The staff actions on the announcement list.
 pub const STAFF_ANNOUNCEMENTS: Group =

@@ -101,7 +101,7 @@ impl ComposeDraft {
         match &self.saved {
             None => {}
             Some(_) if self.is_under_way() => {
-                cx.toast(Tone::Plain, "Your text is sent as soon as the server answers.");
+                cx.toast(Tone::Plain, "Your text is sent as soon as the server is back.");
             }
             Some((_, saved)) if saved == current => {
                 cx.toast(Tone::Plain, "Your text is saved on this machine until you come back.");

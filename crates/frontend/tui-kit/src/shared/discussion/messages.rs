@@ -65,7 +65,7 @@ fn regrade_line(regrade: &v1::Regrade, role: Role, ctx: &RenderContext) -> Line<
     }
     if active && role == Role::Staff {
         let who = if regrade.mine { "you".into() } else { regrade::reviewer(regrade) };
-        spans.push(Span::styled(format!("; waits for {who}"), ctx.theme.dim));
+        spans.push(Span::styled(format!("; assigned to {who}"), ctx.theme.dim));
     }
     let team = regrade::team(regrade);
     if !team.is_empty() {

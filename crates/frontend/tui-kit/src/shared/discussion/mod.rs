@@ -266,7 +266,7 @@ impl<P: SharedScreens> Cx<'_, P> {
 }
 
 /// Loads an announcement, and opens it.
-pub(super) fn open_announcement<P: SharedScreens>(course: &str, id: &str, cx: &mut Cx<'_, P>) {
+pub fn open_announcement<P: SharedScreens>(course: &str, id: &str, cx: &mut Cx<'_, P>) {
     let query = AnnouncementDetails { course: course.to_owned(), id: id.to_owned() };
     cx.start(Job::query(query, |announcement, cx| cx.push(AnnouncementScreen::new(announcement, P::ROLE))));
 }
@@ -288,7 +288,7 @@ async fn stream_tutor_answer<P: SharedScreens>(
                 let message = Message::Tutor(TutorUpdate::Event(event));
                 reply.send(P::message(super::Message::Discussion(message))).await;
             }
-            Ok(None) => return TutorUpdate::Failed(Failure::local("it went away before the answer was done")),
+            Ok(None) => return TutorUpdate::Failed(Failure::local("the connection was lost during the answer")),
             Err(error) => return TutorUpdate::Failed(error.into()),
         }
     }

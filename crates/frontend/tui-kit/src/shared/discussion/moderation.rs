@@ -36,7 +36,7 @@ pub const MAKE_PRIVATE: Action = Action::new(
     "make-private",
     &["p"],
     "make private",
-    "Make the thread private for good: only the author and the staff can see it then.",
+    "Make the thread permanently private: only the author and the staff can see it then.",
 )
 .in_bar();
 

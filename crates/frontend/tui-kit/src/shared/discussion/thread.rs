@@ -135,9 +135,19 @@ impl<P: SharedScreens> ThreadScreen<P> {
         }
     }
 
+    /// Opens the screen with the focus in the reply editor.
+    #[must_use]
+    pub fn replying(self) -> Self {
+        Self { writing: true, ..self }
+    }
+
     fn on_loaded(&mut self, cx: &mut Cx<'_, P>) {
-        let Some(Conversation { messages, .. }) = self.conversation.arrived() else { return };
+        let Some(Conversation { thread, messages }) = self.conversation.arrived() else { return };
         let shown = self.shown_messages.replace(messages.len());
+        // A notification or a search hit doesn't say that its thread is a regrade request.
+        if shown.is_none() && thread.regrade.is_some() && !self.writing && self.reply_editor.is_empty() {
+            P::regrade_opened(cx, thread);
+        }
         let newest = messages.get(shown.unwrap_or(0)..).and_then(<[_]>::last);
         if newest.and_then(|it| it.tutor.as_ref()).is_some_and(|it| it.end() == v1::TutorEnd::Quoted) {
             self.scrolls_to_answer.set(self.scroll.is_at_end());
@@ -350,8 +360,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
         citations.retain(has_page);
         let Some(citation) = citations.get(self.citations_opened % citations.len().max(1)) else { return };
         self.citations_opened += 1;
-        let page = citation.pages.first().copied().unwrap_or(1);
-        material::open(&self.course, &citation.material_id, page, cx);
+        material::open_citation(&self.course, citation, cx);
     }
 
     fn cites_nothing(&self) -> bool {
@@ -427,7 +436,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
         } else {
             "Your answer, not sent yet"
         };
-        let inner = canvas.pane(area, title, self.writing);
+        let inner = canvas.pane(area, &canvas.ctx.key_hint(title), self.writing);
         self.reply_editor.view(inner, canvas, self.writing);
     }
 }
@@ -453,16 +462,16 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             MODERATE if self.role == Role::Student => Some("Only the staff can hide messages.".into()),
             RESOLVE | MODERATE if self.conversation.value().is_none() => Some("The thread is not loaded yet.".into()),
             RESOLVE if self.is_regrade() && self.role == Role::Staff => {
-                Some("Grant or decline it in the list of regrade requests.".into())
+                Some("Grant or decline it on the request's page.".into())
             }
             HAND_OVER if !self.is_tutor_thread() => Some("This question is not with the tutor.".into()),
             WITH_EXAMPLE | LONGER | BRIEFER if !self.can_restyle() => {
-                Some("This works right after an answer of the tutor, before you write a reply.".into())
+                Some("This works right after the tutor answers, before you write a reply.".into())
             }
             CITED if self.cites_nothing() => Some("The tutor's answers cite no page.".into()),
             ENDORSE | CORRECT if self.role == Role::Student => Some("Only the staff can endorse answers.".into()),
             ENDORSE if self.endorsable_answer().is_none() => Some("There is no answer to endorse.".into()),
-            CORRECT if self.last_answer().is_none() => Some("There is no answer of the tutor.".into()),
+            CORRECT if self.last_answer().is_none() => Some("The tutor has not answered.".into()),
             PUBLISH if self.role == Role::Student => Some("Only the staff can publish answers.".into()),
             PUBLISH if self.publishable_answer().is_none() => Some("Endorse an answer first, or write one.".into()),
             _ => None,

@@ -82,7 +82,12 @@ impl PendingAnswer {
             return None;
         }
         *self = Self { last_asked: question.number, ..Self::default() };
-        Some(v1::AskRequest { course: thread.course_slug.clone(), number: thread.number, ..Default::default() })
+        Some(v1::AskRequest {
+            course: thread.course_slug.clone(),
+            number: thread.number,
+            time_zone: lectern_text::zone::name(),
+            ..Default::default()
+        })
     }
 
     /// Records the active request. Only updates from this request are accepted.
@@ -133,9 +138,9 @@ impl PendingAnswer {
             return Vec::new();
         }
         let state = match self.questions_ahead {
-            1 => "one question is before yours".into(),
-            2.. => format!("{} questions are before yours", self.questions_ahead),
-            0 if self.text.is_empty() && self.excerpts.is_empty() => "looking in the course".into(),
+            1 => "1 question is ahead of yours".into(),
+            2.. => format!("{} questions are ahead of yours", self.questions_ahead),
+            0 if self.text.is_empty() && self.excerpts.is_empty() => "searching the course".into(),
             0 if self.text.is_empty() => "reading".into(),
             0 => "writing".into(),
         };

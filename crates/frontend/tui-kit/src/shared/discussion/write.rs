@@ -261,7 +261,7 @@ impl<P: SharedScreens> WriteScreen<P> {
     }
 
     fn required_fields_message(&self) -> &'static str {
-        if self.is_regrade() { "Write a reason first." } else { "Write a title and a text first." }
+        if self.is_regrade() { "Write a reason first." } else { "Write a title and a message first." }
     }
 
     fn is_publication(&self) -> bool {
@@ -530,7 +530,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
                 Kind::Question { .. } => "Your question is posted.",
                 Kind::Publication { .. } => "The answer is published.",
                 Kind::Announcement => "The announcement is posted.",
-                Kind::Edit { .. } => "The announcement is changed.",
+                Kind::Edit { .. } => "Announcement saved.",
                 Kind::Regrade { .. } => "Your request is sent. You get the answer in its thread.",
             };
             cx.toast(Tone::Good, done);

@@ -3,6 +3,7 @@
 use std::marker::PhantomData;
 
 use lectern_features::courses::material::{Materials, file_to_save, path_of, without_pictures_of_pages};
+use lectern_features::courses::material_rows::{Entry, Folds};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -24,10 +25,10 @@ use crate::{shared, text};
 /// The width that the list needs beside the preview.
 const LIST_WIDTH: u16 = 72;
 
-/// A material with the name of its module.
+/// A material or a directory, with the name of its module.
 #[derive(Clone, Debug)]
 struct Row {
-    material: v1::Material,
+    entry: Entry,
     module: String,
 }
 
@@ -36,6 +37,7 @@ pub struct MaterialsScreen<P> {
     course: String,
     scope: &'static Scope,
     list: LiveTable<Materials, Row>,
+    folds: Folds,
     preview: MaterialPreview,
     saver: Saver,
     program: PhantomData<fn() -> P>,
@@ -47,7 +49,10 @@ impl<P: SharedScreens> MaterialsScreen<P> {
         Self {
             course: course.into(),
             scope,
-            list: LiveTable::with_rows(Materials::of(course), table(), "the materials", rows),
+            list: LiveTable::with_rows(Materials::of(course), table(), "the materials", |it: &Library| {
+                rows(it, &Folds::default())
+            }),
+            folds: Folds::default(),
             preview: MaterialPreview::default(),
             saver: Saver::default(),
             program: PhantomData,
@@ -60,35 +65,44 @@ impl<P: SharedScreens> MaterialsScreen<P> {
     }
 
     fn load_preview(&mut self, cx: &mut Cx<'_, P>) {
-        if let Some(row) = self.list.selected() {
-            self.preview.load(&self.course, &row.material, cx);
+        if let Some(material) = self.list.selected().and_then(|row| row.entry.material()) {
+            self.preview.load(&self.course, material, cx);
         }
     }
 
-    fn open(&self, cx: &mut Cx<'_, P>) {
-        if let Some(row) = self.list.selected() {
-            cx.push(ReaderScreen::new(&self.course, row.material.clone()));
+    fn open(&mut self, cx: &mut Cx<'_, P>) {
+        let Some(row) = self.list.selected() else { return };
+        if let Some(material) = row.entry.material() {
+            cx.push(ReaderScreen::new(&self.course, material.clone()));
+        } else {
+            self.folds.toggle(&row.entry);
+            let folds = self.folds.clone();
+            self.list.rearrange(move |it: &Library| rows(it, &folds));
         }
     }
 
     fn selected_file(&self) -> Option<&v1::FileRef> {
-        self.list.selected()?.material.file.as_ref()
+        self.list.selected()?.entry.material()?.file.as_ref()
     }
 }
 
-/// Builds one row per material, sorted by module and then by position.
-fn rows(library: &Library) -> Vec<Row> {
+/// Builds the rows, sorted by module and then by position.
+fn rows(library: &Library, folds: &Folds) -> Vec<Row> {
     let module_index = |id: &str| library.modules.iter().position(|module| module.module_id == id);
-    let mut rows: Vec<Row> = without_pictures_of_pages(&library.materials)
-        .into_iter()
-        .map(|material| Row {
-            material: material.clone(),
-            module: module_index(&material.module_id).map(|at| library.modules[at].name.clone()).unwrap_or_default(),
-        })
-        .collect();
+    let mut materials = without_pictures_of_pages(&library.materials);
     // Materials without a module come last.
-    rows.sort_by_key(|row| (module_index(&row.material.module_id).unwrap_or(usize::MAX), row.material.position));
-    rows
+    materials.sort_by_key(|it| (module_index(&it.module_id).unwrap_or(usize::MAX), it.position));
+
+    let row = |entry: Entry| {
+        let module = module_index(entry.module_id()).map(|at| library.modules[at].name.clone()).unwrap_or_default();
+        Row { entry, module }
+    };
+    folds.entries(&materials).into_iter().map(row).collect()
+}
+
+fn directory_preview(directory: &Entry, area: Rect) -> preview::Preview {
+    let shown = directory.files().iter().take(area.height.into());
+    preview::Preview { title: directory.title(), lines: shown.map(|it| Line::raw(text::clean(path_of(it)))).collect() }
 }
 
 impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
@@ -167,7 +181,10 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
         let mut area = self.saver.view(area, canvas);
         if let (Some(row), (left, Some(right))) = (self.list.selected(), preview::beside(area, LIST_WIDTH, canvas.ctx))
         {
-            self.preview.view(&row.material, right, canvas);
+            match row.entry.material() {
+                Some(material) => self.preview.view(material, right, canvas),
+                None => directory_preview(&row.entry, right).view(right, canvas),
+            }
             area = left;
         }
         let area = canvas.pane(area, "Materials", true);
@@ -199,27 +216,29 @@ pub fn kind(material: &v1::Material) -> &'static str {
 
 fn table() -> Table<Row> {
     let mark = |row: &Row, ctx: &RenderContext| {
-        let glyph = if row.material.opened { "" } else { ctx.glyphs.unread };
+        let glyph = if row.entry.material().is_none_or(|it| it.opened) { "" } else { ctx.glyphs.unread };
         Line::styled(glyph, ctx.theme.info)
     };
     let columns = vec![
         Column::new("", Width::Fixed(1), mark),
-        Column::new("title", Width::Fill(3), |row: &Row, _| Line::raw(row.material.title.clone()))
+        Column::new("title", Width::Fill(3), |row: &Row, _| Line::raw(row.entry.title()))
             .min_width(24)
-            .sorted_by(|a, b| a.material.title.cmp(&b.material.title)),
+            .sorted_by(|a, b| a.entry.title().cmp(&b.entry.title())),
         Column::new("module", Width::Fill(2), |row: &Row, ctx| Line::styled(row.module.clone(), ctx.theme.dim))
             .drop_order(2),
-        Column::new("kind", Width::Fixed(8), |row: &Row, _| Line::raw(kind(&row.material))).drop_order(1),
+        Column::new("kind", Width::Fixed(8), |row: &Row, _| Line::raw(row.entry.material().map_or("folder", kind)))
+            .drop_order(1),
         Column::new("size", Width::Fixed(9), |row: &Row, ctx| {
-            let size = row.material.file.as_ref().map_or(0, |file| file.size);
-            Line::styled(text::size(size), ctx.theme.dim)
+            Line::styled(text::size(row.entry.size()), ctx.theme.dim)
         })
         .right()
         .drop_order(3),
-        Column::new("state", Width::Fixed(6), |row: &Row, ctx| {
-            if row.material.opened { Line::styled("read", ctx.theme.dim) } else { Line::styled("new", ctx.theme.info) }
+        Column::new("state", Width::Fixed(6), |row: &Row, ctx| match row.entry.material() {
+            Some(material) if material.opened => Line::styled("read", ctx.theme.dim),
+            Some(_) => Line::styled("new", ctx.theme.info),
+            None => Line::default(),
         })
         .drop_order(4),
     ];
-    Table::new(columns, |row| row.material.slug.clone(), "This course has no materials yet.")
+    Table::new(columns, |row| row.entry.key(), "This course has no materials yet.")
 }

@@ -90,6 +90,14 @@ pub fn open<P: SharedScreens>(course: &str, material: &str, page: u32, cx: &mut 
     cx.start(Job::query(query, move |material, cx| cx.push(ReaderScreen::at_page(&course, material, page))));
 }
 
+/// Loads a cited material, and opens it at the passage's heading, or else at its page.
+pub fn open_citation<P: SharedScreens>(course: &str, citation: &v1::Citation, cx: &mut Cx<'_, P>) {
+    let course = course.to_owned();
+    let citation = citation.clone();
+    let query = MaterialDetails { course: course.clone(), material: citation.material_id.clone() };
+    cx.start(Job::query(query, move |material, cx| cx.push(ReaderScreen::at_citation(&course, material, &citation))));
+}
+
 /// Performs a material effect and sends the result to `reply`.
 pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
     let Effect::Save { file, to } = effect;

@@ -104,6 +104,8 @@ pub struct ReaderScreen<P> {
     start_page: Option<u32>,
     /// The heading to jump to once the text has loaded.
     start_anchor: String,
+    /// The page on which to look for that heading, if the text has pages.
+    anchor_page: Option<u32>,
     /// The picture that is shown in place of the text, if any.
     picture: Option<PagePicture>,
     inline_pictures: InlinePictures,
@@ -135,6 +137,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
             saver: Saver::default(),
             start_page: None,
             start_anchor: String::new(),
+            anchor_page: None,
             program: PhantomData,
         }
     }
@@ -148,6 +151,16 @@ impl<P: SharedScreens> ReaderScreen<P> {
     pub(super) fn at_anchor(course: &str, material: v1::Material, anchor: String) -> Self {
         let start_page = anchor.strip_prefix("page=").and_then(|page| page.parse().ok());
         Self { start_page, start_anchor: anchor, ..Self::new(course, material) }
+    }
+
+    /// Creates a reader that opens at a cited passage.
+    pub(super) fn at_citation(course: &str, material: v1::Material, citation: &v1::Citation) -> Self {
+        let page = citation.pages.first().copied().unwrap_or(1);
+        Self {
+            start_anchor: citation.heading.clone(),
+            anchor_page: Some(page),
+            ..Self::at_page(course, material, page)
+        }
     }
 
     /// Switches between the text and the picture of the current page.
@@ -198,6 +211,10 @@ impl<P: SharedScreens> ReaderScreen<P> {
                     let is_pdf = self.material.kind() == v1::MaterialKind::Pdf;
                     let text = if is_pdf { flow::paragraphs(&text) } else { text };
                     reader.put(&Page { number: page.number, text, scanned: page.scanned });
+                    if self.anchor_page == Some(page.number) {
+                        self.anchor_page = None;
+                        reader.go_to_heading(page.number, &self.start_anchor);
+                    }
                 }
             }
             (Text::Paged(reader), Err(failure)) => {

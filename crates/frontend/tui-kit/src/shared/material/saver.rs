@@ -21,7 +21,7 @@ use crate::{placeholders, shared, text};
 
 /// Save the file.
 pub const SAVE: Action =
-    Action::new("save", &["w"], "save", "Save the file on this machine, checked against its digest.").in_bar();
+    Action::new("save", &["w"], "save", "Save the file on this machine and verify its checksum.").in_bar();
 /// Open the file in an external viewer.
 pub const VIEW: Action = Action::new(
     "view",
@@ -79,7 +79,7 @@ impl Saver {
             return None;
         }
         match (&self.download, file) {
-            (Some(download), _) => Some(format!("{} is on its way.", download.name)),
+            (Some(download), _) => Some(format!("Still downloading {}.", download.name)),
             (None, None) => Some("No file is selected.".into()),
             (None, Some(_)) => None,
         }
@@ -130,7 +130,7 @@ impl Saver {
             }
             Message::Saved(Ok(path)) => {
                 self.download = None;
-                cx.toast(Tone::Good, format!("Saved {}. Its digest matches.", path.display()));
+                cx.toast(Tone::Good, format!("Saved {}. Checksum verified.", path.display()));
             }
             Message::Saved(Err(failure)) => {
                 let error = format!("{} is not saved: {}", under_way.name, placeholders::failure_message(&failure));
@@ -218,9 +218,8 @@ fn progress_text(download: &Download) -> String {
     let name = text::clean(&download.name);
     match download.progress {
         Some((done, total)) if total > 0 => {
-            format!("Fetching {name}: {} of {} ({} %)", text::size(done), text::size(total), done * 100 / total)
+            format!("Downloading {name}: {} of {} ({}%)", text::size(done), text::size(total), done * 100 / total)
         }
-        Some(_) => format!("Fetching {name} …"),
-        None => format!("{name} is on its way …"),
+        _ => format!("Downloading {name} …"),
     }
 }

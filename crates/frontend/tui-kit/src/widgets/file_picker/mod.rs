@@ -1,5 +1,8 @@
 //! A picker for local files. The user browses one directory at a time, or types a path.
 //!
+//! A path needs no key first. Any character that isn't a shortcut starts one. `/` and `.` are shortcuts, so they become
+//! part of a path only when the following keys show that they were meant as one.
+//!
 //! The picker does no I/O. The screen calls `wants` to learn which directory to list, and passes that directory's
 //! contents to `listed`.
 //!
@@ -18,7 +21,7 @@ use std::collections::BTreeMap;
 use std::path::{Component, MAIN_SEPARATOR_STR, Path, PathBuf, is_separator};
 use std::rc::Rc;
 
-use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
@@ -81,6 +84,8 @@ pub struct FilePicker {
     marks: Marks,
     path: LineInput,
     typing: bool,
+    /// How many times in a row the user has just pressed `.`, which may be the start of `./` or `../`.
+    dots: usize,
 }
 
 impl FilePicker {
@@ -99,6 +104,7 @@ impl FilePicker {
             marks,
             path: LineInput::default(),
             typing: false,
+            dots: 0,
         };
         picker.request_listing(std::path::absolute(&start).unwrap_or(start), AfterListing::Show);
         picker
@@ -260,6 +266,39 @@ impl FilePicker {
         normalize(&path)
     }
 
+    /// Opens the path input with `start` in it, and closes the filter.
+    fn start_path(&mut self, start: &str) {
+        if self.table.text_focus() {
+            self.table.act(&BACK);
+        }
+        self.typing = true;
+        self.path.set(start);
+    }
+
+    /// Returns the current directory with a trailing separator.
+    fn dir_prefix(&self) -> String {
+        let dir = self.listing.dir.to_string_lossy();
+        if dir.ends_with(is_separator) { dir.into_owned() } else { format!("{dir}{MAIN_SEPARATOR_STR}") }
+    }
+
+    /// Returns the new text of the path input if typing `letter` starts a path. `dots` were typed just before it.
+    fn path_started_by(&self, letter: char, dots: usize) -> Option<String> {
+        if self.typing {
+            let replaces_prefill = (letter == '~' || is_separator(letter)) && self.path.text() == self.dir_prefix();
+            return replaces_prefill.then(|| letter.to_string());
+        }
+        if !self.table.text_focus() {
+            return Some(format!("{}{letter}", ".".repeat(dots)));
+        }
+
+        // No name contains a separator, so the `/` that opened the filter was the root directory.
+        match self.table.typed_filter() {
+            _ if !is_separator(letter) => None,
+            start @ ("" | "~" | "." | "..") => Some(format!("{start}{letter}")),
+            name => Some(format!("/{name}{letter}")),
+        }
+    }
+
     fn go_to_typed(&mut self) -> Outcome {
         self.typing = false;
         let typed = self.path.text().to_owned();
@@ -378,24 +417,21 @@ impl Part for FilePicker {
     /// Handles an action of the [`PICKER`] group. `OPEN` enters the selected directory. If `OPEN` chooses files
     /// instead, this method returns false, and the screen gets the files from [`FilePicker::chosen`].
     fn act(&mut self, action: &Action) -> bool {
+        let dots = std::mem::take(&mut self.dots);
+        self.failure = None;
+
         match *action {
             BACK if self.typing => self.typing = false,
             OPEN => return self.enter(),
             PARENT => return self.go_up(),
             MARK => self.toggle_mark(),
             HIDDEN => {
+                self.dots = dots + 1;
                 self.show_hidden = !self.show_hidden;
                 self.show_rows();
             }
-            TYPE_PATH => {
-                self.typing = true;
-                let dir = self.listing.dir.to_string_lossy();
-                self.path.set(&if dir.ends_with(is_separator) {
-                    dir.into_owned()
-                } else {
-                    format!("{dir}{MAIN_SEPARATOR_STR}")
-                });
-            }
+            FILTER if matches!(dots, 1 | 2) => self.start_path(&format!("{}/", ".".repeat(dots))),
+            TYPE_PATH => self.start_path(&self.dir_prefix()),
             REFRESH => self.refresh(),
             _ => return self.table.act(action),
         }
@@ -410,6 +446,16 @@ impl Part for FilePicker {
     /// Handles a key in the path or filter input. Returns [`Outcome::Chosen`] if the user entered a path that names a
     /// file in the current directory.
     fn key(&mut self, key: KeyEvent) -> Outcome {
+        let dots = std::mem::take(&mut self.dots);
+        self.failure = None;
+
+        if let KeyCode::Char(letter) = key.code
+            && !key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT)
+            && let Some(start) = self.path_started_by(letter, dots)
+        {
+            self.start_path(&start);
+            return Outcome::Changed;
+        }
         if !self.typing {
             return self.table.key(key);
         }
@@ -420,16 +466,19 @@ impl Part for FilePicker {
         match self.path.key(key) {
             Outcome::Chosen => return self.go_to_typed(),
             Outcome::Left => self.typing = false,
-            Outcome::Changed => self.failure = None,
+            Outcome::Changed => {}
             Outcome::Ignored => return Outcome::Ignored,
         }
         Outcome::Changed
     }
 
-    /// Pastes into the filter if the filter is active. Otherwise, treats the text as a path, since dropping a file on a
-    /// terminal pastes the file's path.
+    /// Treats the text as a path, since dropping a file on a terminal pastes the file's path. A bare name goes into the
+    /// filter if the filter is active.
     fn paste(&mut self, pasted: &str) {
-        if self.table.text_focus() {
+        self.dots = 0;
+        self.failure = None;
+
+        if self.table.text_focus() && !pasted.contains(is_separator) {
             return self.table.paste(pasted);
         }
         let trimmed = pasted.trim();
@@ -438,15 +487,20 @@ impl Part for FilePicker {
         let path = path.map_or_else(|| trimmed.to_owned(), |path| path.to_string_lossy().into_owned());
         // A pasted absolute path replaces the prefilled directory instead of being appended to it.
         if !self.typing || (self.path.text().ends_with(is_separator) && is_from_root(&path)) {
-            self.typing = true;
-            self.path.set("");
+            self.start_path("");
         }
         self.path.paste(&path);
     }
 
     /// Handles a mouse event. The wheel moves the selection, a click selects an entry, and a second click opens it.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
-        match self.table.mouse(event) {
+        let outcome = self.table.mouse(event);
+        if outcome.was_used() {
+            self.dots = 0;
+            self.failure = None;
+        }
+
+        match outcome {
             Outcome::Chosen if self.enter() => Outcome::Changed,
             other => other,
         }

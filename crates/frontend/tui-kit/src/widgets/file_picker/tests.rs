@@ -171,6 +171,62 @@ fn shows_error_and_stays_in_directory_if_path_does_not_exist() {
 }
 
 #[test]
+fn error_disappears_with_the_next_input() {
+    let inputs: [fn(&mut FilePicker); 4] =
+        [|it| _ = it.act(&DOWN), |it| _ = it.act(&TYPE_PATH), |it| _ = press(it, "h"), |it| it.paste("hw1.md")];
+    for input in inputs {
+        let mut picker = at_home();
+        type_path(&mut picker, "hw9.md", "enter");
+        assert!(picker.failure.is_some());
+
+        input(&mut picker);
+        assert_eq!(picker.failure, None);
+    }
+}
+
+/// Types `text` as the app delivers it: outside a text input, a shortcut runs its action.
+fn type_with_shortcuts(picker: &mut FilePicker, text: &str) {
+    for letter in text.chars() {
+        let name = letter.to_string();
+        match PICKER.actions.iter().find(|action| action.keys.contains(&name.as_str())) {
+            Some(action) if !picker.text_focus() => _ = picker.act(action),
+            _ => _ = picker.key(KeyCode::Char(letter).into()),
+        }
+    }
+}
+
+#[test]
+fn path_needs_no_key_first() {
+    for typed in [
+        "/home/ada/course/slides.pdf",
+        "~/course/slides.pdf",
+        "./course/slides.pdf",
+        "../ada/course/slides.pdf",
+        ".config/../course/slides.pdf",
+        "course/slides.pdf",
+        "pcourse/slides.pdf",
+        "p/home/ada/course/slides.pdf",
+        "p~/course/slides.pdf",
+        "/~/course/slides.pdf",
+    ] {
+        let mut picker = at_home();
+        type_with_shortcuts(&mut picker, typed);
+        press(&mut picker, "enter");
+        settle(&mut picker);
+        assert_eq!(picker.chosen(), [PathBuf::from("/home/ada/course/slides.pdf")], "{typed}");
+    }
+}
+
+#[test]
+fn path_pasted_into_the_filter_is_a_path() {
+    let mut picker = at_home();
+    picker.act(&FILTER);
+    picker.paste("/home/ada/notes.txt");
+    assert_eq!(press(&mut picker, "enter"), Outcome::Chosen);
+    assert_eq!(picker.chosen(), [PathBuf::from("/home/ada/notes.txt")]);
+}
+
+#[test]
 fn tab_completes_typed_path() {
     let mut picker = at_home();
     type_path(&mut picker, "h", "tab");

@@ -10,6 +10,7 @@ use lectern_text::{dates, format};
 use ratatui::layout::Rect;
 
 use super::Form;
+use super::linked_dates::DateLink;
 use crate::chord::Chord;
 use crate::render_context::RenderContext;
 use crate::widgets::editor::Editor;
@@ -41,7 +42,7 @@ pub(super) enum LineKind {
 pub(super) enum Input {
     Line(LineKind, LineInput),
     Body(Box<Editor>),
-    /// The options as (value, label) pairs, and the index of the selected option.
+    /// The options as (value, label) pairs, and the index of the selected option. It is past the end if none is.
     Choice(Vec<(String, String)>, usize),
     Toggle(bool),
 }
@@ -57,7 +58,7 @@ pub struct Field {
     /// The minimum height of a multi-line field.
     pub(super) rows: u16,
     /// The initial or last saved value, used to detect edits.
-    initial: String,
+    pub(super) initial: String,
     /// The error shown below the field. Cleared when the field is edited.
     pub(super) error: Option<String>,
     /// The date parsed by the last validation, if this is a date field.
@@ -67,7 +68,8 @@ pub struct Field {
     /// Whether a single-line field still holds its untouched initial value, which typing replaces.
     pub(super) is_selected: bool,
     /// The date that applies until the form is saved.
-    current_date: Option<i64>,
+    pub(super) current_date: Option<i64>,
+    pub(super) link: Option<DateLink>,
     pub(super) condition: Option<Condition>,
     explanation: Option<Explanation>,
 }
@@ -88,6 +90,7 @@ impl Field {
             input_area: Cell::new(Rect::ZERO),
             is_selected: false,
             current_date: None,
+            link: None,
             condition: None,
             explanation: None,
         };
@@ -174,6 +177,16 @@ impl Field {
     pub fn required(mut self) -> Self {
         self.required = true;
         self
+    }
+
+    /// Starts a choice with no option selected, and makes the user select one.
+    #[must_use]
+    pub fn unselected(mut self) -> Self {
+        if let Input::Choice(options, chosen) = &mut self.input {
+            *chosen = options.len();
+        }
+        self.mark_saved();
+        self.required().hint("choose with left and right")
     }
 
     /// Sets a custom validator, whose error is shown below the field. The validator isn't called for an empty field.
@@ -293,7 +306,7 @@ impl Field {
         self.set(&old.raw());
         let is_changed_by_others = self.is_dirty() && self.initial != old.initial;
         if is_changed_by_others && matches!(self.input, Input::Line(..)) {
-            self.error = Some(format!("Others made it \"{}\".", text::clean(&self.initial)));
+            self.error = Some(format!("Someone changed it to \"{}\".", text::clean(&self.initial)));
         }
         is_changed_by_others || (self.is_dirty() && self.hint != old.hint)
     }
@@ -345,7 +358,7 @@ impl Field {
         match &mut self.input {
             Input::Choice(options, chosen) if !options.is_empty() => {
                 let count = options.len();
-                *chosen = chosen.checked_add_signed(step).map_or(count - 1, |at| at % count);
+                *chosen = chosen.checked_add_signed(step).map_or(count - 1, |at| if at < count { at } else { 0 });
             }
             Input::Toggle(on) => *on = !*on,
             _ => return Outcome::Ignored,
@@ -426,7 +439,7 @@ impl Field {
 }
 
 /// Formats a timestamp for a date field, using the shortest format that parses back to the same timestamp.
-fn format_date_input(ms: i64, zone: &TimeZone) -> String {
+pub(super) fn format_date_input(ms: i64, zone: &TimeZone) -> String {
     let Ok(time) = Timestamp::from_millisecond(ms) else { return String::new() };
     let local = time.to_zoned_datetime(zone.clone());
     ["%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M:%S"]

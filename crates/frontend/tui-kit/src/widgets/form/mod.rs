@@ -30,6 +30,7 @@
 //!   the input in [`crate::screen::Screen::unsaved`], so that the user is asked before it is discarded.
 
 mod field;
+mod linked_dates;
 #[cfg(test)]
 mod tests;
 mod view;
@@ -52,7 +53,7 @@ use crate::render_context::RenderContext;
 
 /// A validation error that names the first invalid field. That field now has the focus and shows its error message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the field `{field}` will not do")]
+#[error("the field `{field}` is invalid")]
 pub struct Invalid {
     /// The name of the invalid field.
     pub field: String,
@@ -220,7 +221,7 @@ impl Form {
     /// Returns the labels of the fields that both the user and someone else have changed.
     pub fn merge_edits(&mut self, old: &Self) -> Vec<String> {
         let mut conflicts = Vec::new();
-        for edited in old.fields.iter().filter(|field| field.is_dirty()) {
+        for edited in old.fields.iter().filter(|field| field.is_dirty() && field.leader().is_none()) {
             // The new form may have different fields.
             if let Some(field) = self.fields.iter_mut().find(|field| field.name == edited.name)
                 && field.merge_edit(edited)
@@ -246,6 +247,7 @@ impl Form {
     ///
     /// Dates are parsed with the time zone and current time of `ctx`.
     pub fn check(&mut self, ctx: &RenderContext) -> Result<(), Invalid> {
+        self.move_linked_dates(ctx);
         let invalid: Vec<usize> = (0..self.fields.len())
             .filter(|at| self.applies(&self.fields[*at]) && !self.fields[*at].validate(ctx))
             .collect();

@@ -125,7 +125,7 @@ fn conflicts_are_reported_when_edits_are_merged() {
     let mut now = form_with("Minutes", "9", "CS 102");
     assert_eq!(now.merge_edits(&before), ["Title", "New score"]);
     assert_eq!(["title", "score", "code", "term"].map(|field| now.text(field)), ["Loops!", "8", "CS 102", "2027"]);
-    assert!(render_form(&now, 80, 24).contains("Others made it \"Minutes\"."));
+    assert!(render_form(&now, 80, 24).contains("Someone changed it to \"Minutes\"."));
     assert!(now.check(&ctx(false)).is_ok(), "a merge conflict doesn't block submitting");
 }
 

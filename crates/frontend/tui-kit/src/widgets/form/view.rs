@@ -351,7 +351,9 @@ fn option_columns(options: &[(String, String)], width: usize) -> Option<Vec<Rang
 /// Returns the option that a click on `column` selects. If the options don't fit on one row, only the selected option
 /// is shown, and a click selects the next option.
 pub(super) fn clicked_option(options: &[(String, String)], chosen: usize, area: Rect, column: u16) -> Option<usize> {
-    let Some(columns) = option_columns(options, area.width.into()) else { return Some((chosen + 1) % options.len()) };
+    let Some(columns) = option_columns(options, area.width.into()) else {
+        return Some(if chosen + 1 < options.len() { chosen + 1 } else { 0 });
+    };
     let column = usize::from(column.checked_sub(area.x)?);
     columns.iter().position(|option| option.contains(&column))
 }
@@ -365,7 +367,9 @@ fn choice_line(
 ) -> Line<'static> {
     let style = |at: usize| if focused && at == chosen { ctx.theme.selected } else { Style::new() };
     if option_columns(options, width.into()).is_none() {
-        let label = options.get(chosen).map_or("", |(_, label)| label);
+        let Some((_, label)) = options.get(chosen) else {
+            return Line::from(Span::styled("< choose >", style(chosen)));
+        };
         let count = format!("  {} of {}", chosen + 1, options.len());
         return Line::from(vec![
             Span::styled(format!("< {label} >"), style(chosen)),

@@ -20,6 +20,7 @@ mod question;
 mod table;
 mod view;
 
+use pulldown_cmark::{Event, Parser};
 use ratatui::text::Line;
 
 use super::reading::ink::{Piece, Row, TextStyle, Tone};
@@ -42,6 +43,24 @@ pub fn lines(markdown: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'stati
 /// paragraphs.
 pub fn message(markdown: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     render_blocks(&parse::blocks(markdown, Style::Message), width, ctx)
+}
+
+/// Removes the backticks around inline code, and leaves all other text as typed. This suits comments on lines of code,
+/// where `*` and `_` are rarely Markdown.
+pub fn without_backticks(comment: &str) -> String {
+    let mut shown = String::new();
+    let mut copied = 0;
+    for (event, range) in Parser::new(comment).into_offset_iter() {
+        if let Event::Code(code) = event
+            && code.trim() == &*code
+        {
+            shown.push_str(&comment[copied..range.start]);
+            shown.push_str(&code);
+            copied = range.end;
+        }
+    }
+
+    shown + &comment[copied..]
 }
 
 fn render_blocks(blocks: &[Block], width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {

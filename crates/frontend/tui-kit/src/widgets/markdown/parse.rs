@@ -210,8 +210,8 @@ impl Builder {
             Event::Start(tag) => self.start(tag),
             Event::End(tag) => self.end(tag),
             Event::Text(content) => self.push(&content, Tone::Text),
-            // Messages keep their backticks, because they often quote output in which spaces matter.
-            Event::Code(content) if self.style != Style::Message && content.trim() == &*content => {
+            // Backticks stay only around leading or trailing spaces, which would otherwise be invisible.
+            Event::Code(content) if content.trim() == &*content => {
                 self.push(&content, Tone::Code);
             }
             Event::Code(content) | Event::InlineMath(content) | Event::DisplayMath(content) => {

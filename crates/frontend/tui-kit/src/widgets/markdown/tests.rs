@@ -366,3 +366,12 @@ fn html_anchors_are_links_and_targets() {
     assert_eq!(text_lines("<a name='x'></a>\n# A\nSee <a href=\"b.md\">b</a>.", 40, false), ["A", "", "See b <b.md>."]);
     assert!(hypertext("<a name='x'></a>\n# A").go_to_anchor("x"));
 }
+
+#[test]
+fn backticks_stay_only_around_spaces() {
+    let typed = "Use `//`, and print `Name: ` first.";
+    let shown = "Use //, and print `Name: ` first.";
+    assert_eq!(message(typed, 80, &dark())[0].to_string(), shown);
+    assert_eq!(without_backticks(typed), shown);
+    assert_eq!(without_backticks("__init__ has a*b*c and one `"), "__init__ has a*b*c and one `");
+}

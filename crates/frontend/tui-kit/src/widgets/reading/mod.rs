@@ -205,6 +205,12 @@ impl ReadingState {
         self.position.set(RowPosition { section, row: 0 });
     }
 
+    /// Scrolls to the row that has this byte of a section's text.
+    pub fn go_to_offset(&mut self, source: &impl Source, section: usize, offset: usize) {
+        let row = ink::row_of(&self.rows(source, section), offset);
+        self.position.set(RowPosition { section, row });
+    }
+
     fn move_by(&mut self, source: &impl Source, rows: isize) {
         if source.section_count() == 0 {
             return;

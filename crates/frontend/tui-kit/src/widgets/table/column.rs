@@ -41,6 +41,7 @@ pub struct Column<R> {
     pub(super) min_width: u16,
     /// If the table is too narrow, the columns with the highest `drop_order` are dropped first. 0 means never drop.
     pub(super) drop_order: u8,
+    is_needed: fn(&[R]) -> bool,
     pub(super) cell: CellFn<R>,
     pub(super) order: Option<CompareFn<R>>,
     /// The width of the widest cell drawn so far, including the title. This value never shrinks, so that columns don't
@@ -63,6 +64,7 @@ impl<R> Column<R> {
             align_right: false,
             min_width: MIN_FILL_WIDTH,
             drop_order: 0,
+            is_needed: |_| true,
             cell: Box::new(cell),
             order: None,
             widest,
@@ -88,6 +90,13 @@ impl<R> Column<R> {
     #[must_use]
     pub fn drop_order(mut self, drop_order: u8) -> Self {
         self.drop_order = drop_order;
+        self
+    }
+
+    /// Shows the column only if `is_needed` holds for the table's rows, for example if they differ in it.
+    #[must_use]
+    pub fn shown_if(mut self, is_needed: fn(&[R]) -> bool) -> Self {
+        self.is_needed = is_needed;
         self
     }
 
@@ -147,8 +156,8 @@ fn total_width(widths: impl Iterator<Item = u16>) -> u16 {
 }
 
 /// Returns the indexes of the columns to show in a table of the given width.
-pub(super) fn visible_columns<R>(columns: &[Column<R>], table_width: u16) -> Vec<usize> {
-    let mut visible: Vec<usize> = (0..columns.len()).collect();
+pub(super) fn visible_columns<R>(columns: &[Column<R>], rows: &[R], table_width: u16) -> Vec<usize> {
+    let mut visible: Vec<usize> = (0..columns.len()).filter(|at| (columns[*at].is_needed)(rows)).collect();
     while total_width(visible.iter().map(|at| columns[*at].planned_width(true))) > table_width {
         let droppable = visible.iter().copied().filter(|at| columns[*at].drop_order > 0);
         let Some(dropped) = droppable.max_by_key(|at| columns[*at].drop_order) else { break };

@@ -117,6 +117,11 @@ impl<R> Table<R> {
         self.refilter();
     }
 
+    /// Returns the text that the rows are filtered by.
+    pub(super) fn typed_filter(&self) -> &str {
+        self.filter.text()
+    }
+
     /// Sets the message shown when there are no rows.
     pub fn set_empty_message(&mut self, message: &str) {
         message.clone_into(&mut self.empty);
@@ -160,6 +165,20 @@ impl<R> Table<R> {
         let found = self.shown.iter().position(|index| (self.key)(&self.rows[*index]) == key);
         self.cursor.select(found.unwrap_or(self.cursor.selected()), self.shown.len());
         found.is_some()
+    }
+
+    /// Returns the keys of all rows, ignoring the filter.
+    pub fn keys(&self) -> BTreeSet<String> {
+        self.rows.iter().map(|row| (self.key)(row)).collect()
+    }
+
+    /// Selects the row whose key is not among `earlier`, if there is exactly one.
+    pub fn select_added(&mut self, earlier: &BTreeSet<String>) {
+        let keys = self.keys();
+        let mut added = keys.difference(earlier);
+        if let (Some(key), None) = (added.next(), added.next()) {
+            self.select_key(key);
+        }
     }
 
     /// Moves the selection by the given number of rows. Negative values move up.

@@ -29,7 +29,7 @@ impl<R> Table<R> {
         let body =
             Rect { y: area.y.saturating_add(1).min(area.bottom()), height: area.height.saturating_sub(1), ..area };
         let (visible, window) =
-            (visible_columns(&self.columns, area.width), self.cursor.window(body, self.shown.len()));
+            (visible_columns(&self.columns, &self.rows, area.width), self.cursor.window(body, self.shown.len()));
         let render_cells = |at: usize| {
             let row = &self.rows[self.shown[at]];
             visible.iter().map(|column| self.columns[*column].render_cell(row, canvas.ctx)).collect::<Vec<_>>()

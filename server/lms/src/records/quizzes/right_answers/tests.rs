@@ -2,6 +2,8 @@ use lectern_proto::v1::{self, AccountRights, AskedOf, ThreadVisibility};
 
 use super::*;
 use crate::fixture::{HOUR_MS, RunResult, cs101, on};
+use crate::requests::admin::tutors;
+use crate::requests::messages::threads;
 use crate::requests::quizzes::fixture::{Exam, settings, single};
 
 const KEY: [u8; 32] = [5; 32];
@@ -41,6 +43,24 @@ fn detects_quoted_quiz_question() {
 
     let number = ask(&mut exam, "", "What is a loop?", AskedOf::Tutor);
     assert_eq!(guarded(&exam, "owl", number).unwrap(), (Vec::new(), Fingerprint::new(KEY)));
+}
+
+#[test]
+fn preview_is_guarded_like_a_thread() {
+    let exam = exam();
+    let preview_text = "hello, what about ITEM_KIND_NUMERIC? thanks".into();
+    let request = v1::GuardAnswerRequest { preview_text, key: KEY.to_vec(), ..cs101() };
+    for who in ["ada", "ines", "owl"] {
+        assert!(exam.class.ask(who, &request).is_err(), "{who} has no token for a preview");
+    }
+
+    let found = exam.class.world.query("ines", |view| {
+        let delegation = tutors::delegation(view, &v1::ListTutorsRequest { preview: true, ..cs101() })?.unwrap();
+        threads::guard_answer(&View { actor: &view.actor.clone().with_delegation(delegation), ..*view }, &request)
+    });
+    let found = found.unwrap();
+    assert_eq!(found.quoted, ["q1"]);
+    assert!(Fingerprint::from_proto(KEY, &found.fingerprint.unwrap()).unwrap().has_number("3.14"));
 }
 
 #[test]

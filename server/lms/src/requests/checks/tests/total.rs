@@ -241,6 +241,45 @@ fn missing_tests_prevent_full_points_for_rubric_criterion() {
 }
 
 #[test]
+fn criterion_takes_patterns() {
+    for (names, level, expected) in [
+        (&["test_*"][..], levels::V0_5, Some(5)),
+        (&["*", "test_a"], levels::V0_5, Some(8)),
+        (&["test_*", "tset_*"], levels::V0_5, None),
+        (&["test_*"], levels::V0_4, None),
+    ] {
+        let mut checked = CheckFixture::without_checker();
+        checked.class.world.set_feature_level(level);
+        checked.set_rubric(&[("tests", 10)]);
+        checked.set_total(filling(names), Some(5), None).unwrap();
+
+        let tests = vec![scored("test_a", 1, 1), scored("B::test_b[1]", 0, 1), scored("style", 3, 3)];
+        assert_eq!(checked.grade_for(tests), expected, "{names:?} at level {level}");
+    }
+}
+
+#[test]
+fn student_sees_only_compiler_errors() {
+    for (level, expected) in [(levels::V0_5, "a.c:1: error"), (levels::V0_4, "")] {
+        let mut checked = CheckFixture::new(graded());
+        checked.class.world.set_feature_level(level);
+        checked.submit("ada", "7");
+
+        let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
+        let failed = v1::ReportCheckRequest { check_id, lease, failure: "secret".into(), ..Default::default() };
+        checked
+            .class
+            .send("robin", v1::ReportCheckRequest { compiler_errors: "a.c:1: error".into(), ..failed })
+            .unwrap();
+        checked.class.advance(0);
+
+        let seen = checked.check("ada", "").unwrap();
+        assert_eq!((&*seen.compiler_errors, &*seen.failure), (expected, ""));
+        assert_eq!(checked.score(&checked.class.ada), None);
+    }
+}
+
+#[test]
 fn failed_check_notifies_instructors() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");

@@ -24,7 +24,7 @@ pub(super) struct Candidate {
     /// The posted score.
     score: Option<i64>,
     is_submitted: bool,
-    is_taking_quiz: bool,
+    is_under_way: bool,
     has_pending_late_work: bool,
 }
 
@@ -42,7 +42,7 @@ impl Candidate {
             dates: dates::effective(view.store, &access.course, &assignment, user_id)?,
             score,
             is_submitted: submission::attempts_used(view.store, id, user_id)? > 0,
-            is_taking_quiz: quiz::is_quiz(&assignment) && attempt::has_open_attempt(view.store, id, user_id)?,
+            is_under_way: quiz::has_clock(&assignment) && attempt::has_open_attempt(view.store, id, user_id)?,
             has_pending_late_work,
             assignment,
         };
@@ -52,13 +52,13 @@ impl Candidate {
     /// Returns true if the caller isn't excused from the assignment, and:
     ///
     /// * it is due in the future,
-    /// * it is a quiz that the caller is currently taking, or
+    /// * it is a quiz or timed assignment that the caller is currently taking, or
     /// * it still accepts submissions and the caller hasn't submitted.
     ///
     /// An assignment with a pending late-work request stays listed after the assignment closes.
     fn is_due(&self, now_ms: i64) -> bool {
         let Some(settings) = self.assignment.settings.as_ref().filter(|_| !self.dates.excused) else { return false };
-        let is_upcoming = self.is_taking_quiz || self.dates.due_at_ms.is_some_and(|due_at_ms| due_at_ms >= now_ms);
+        let is_upcoming = self.is_under_way || self.dates.due_at_ms.is_some_and(|due_at_ms| due_at_ms >= now_ms);
         let is_closed = self.dates.is_past_lock(now_ms) && !self.has_pending_late_work;
         is_upcoming || (!is_closed && !self.is_submitted && dates::takes_submissions(settings))
     }
@@ -78,11 +78,11 @@ impl Candidate {
             due_at_ms: dates.due_at_ms,
             lock_at_ms: dates.lock_at_ms,
             submitted: self.is_submitted,
-            missing: is_overdue && !self.is_submitted && !uploading && !self.is_taking_quiz,
+            missing: is_overdue && !self.is_submitted && !uploading && !self.is_under_way,
             has_draft: drafts::has_any(view.store, id, user_id)?,
             uploading,
             score: self.score,
-            under_way: self.is_taking_quiz,
+            under_way: self.is_under_way,
             late_work_waits: self.has_pending_late_work,
             tests: if self.is_submitted { summary::of_caller(view, &access.course.slug, assignment)? } else { None },
         })

@@ -53,14 +53,14 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
         standings.extend(standing.map(|standing| (access, standing)));
     }
     let mut candidates = Vec::new();
-    let mut grades: Vec<(i64, v1::HomeGrade)> = Vec::new();
+    let mut grades: Vec<&(i64, v1::HomeGrade)> = Vec::new();
     for (access, standing) in &standings {
         candidates.extend(standing.due.iter().map(|candidate| (access, candidate)));
-        grades.extend_from_slice(&standing.grades);
+        grades.extend(&standing.grades);
     }
     home.due = due::soonest(view, candidates)?;
     grades.sort_by_key(|(changed_at_ms, _)| std::cmp::Reverse(*changed_at_ms));
-    home.grades = grades.into_iter().take(MAX_GRADES).map(|(_, grade)| grade).collect();
+    home.grades = grades.into_iter().take(MAX_GRADES).map(|(_, grade)| grade.clone()).collect();
     keep_newest(&mut home.unread);
     Ok(home)
 }

@@ -229,7 +229,8 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
     for (_, material) in &all {
         picture_keys.extend(pictures::key_of(view.store, material)?.map(|key| (material.material_id.clone(), key)));
     }
-    let uses = if picture_keys.is_empty() { PictureUses::default() } else { PictureUses::read(view, &access)? };
+    let uses =
+        if picture_keys.is_empty() { PictureUses::default() } else { PictureUses::read(view, &access, view.store)? };
     let mut sorted = Vec::new();
     for (_, material) in all {
         let module = modules.iter().find(|module| module.module_id == material.module_id);
@@ -318,7 +319,7 @@ pub(crate) fn open(view: &View<'_>, access: &CourseAccess, slug_or_id: &str) -> 
 
 fn is_hidden_picture(view: &View<'_>, access: &CourseAccess, material: &MaterialRecord) -> Result<bool> {
     match pictures::key_of(view.store, material)? {
-        Some(key) if !access.is_staff() => Ok(PictureUses::read(view, access)?.hides(&key)),
+        Some(key) if !access.is_staff() => pictures::is_hidden(view, access, &key),
         _ => Ok(false),
     }
 }

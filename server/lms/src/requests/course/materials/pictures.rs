@@ -6,8 +6,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_markdown::{Format, Pictures, is_picture, linked_path, picture_key};
-use lectern_proto::internal::v1::{AnnouncementRecord, AssignmentRecord, ItemRecord, MaterialRecord};
+use lectern_proto::internal::v1::{
+    AnnouncementRecord, AssignmentRecord, CourseRecord, EnrollmentRecord, ItemRecord, MaterialRecord,
+};
 use lectern_proto::v1::MaterialKind;
+use prost::Message as _;
 
 use super::released_with_module;
 use crate::access::actor::CourseAccess;
@@ -16,9 +19,14 @@ use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, results};
 use crate::records::{assignment, document, file};
 use crate::requests::messages::announcements;
+use crate::store::keys::Parts as _;
+use crate::store::memo::{self, Memo};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
+
+/// For how long a picture that a student could see stays visible to them without a new look at the clock.
+const REUSE_MS: i64 = 10_000;
 
 /// Returns the path by which texts refer to a material, or `None` if it isn't a picture.
 pub(super) fn key_of(store: &dyn Store, material: &MaterialRecord) -> StoreResult<Option<String>> {
@@ -27,6 +35,46 @@ pub(super) fn key_of(store: &dyn Store, material: &MaterialRecord) -> StoreResul
     }
     let name = file::file_ref(store, &material.file_id)?.name;
     Ok(is_picture(&name).then(|| linked_path("", &name)))
+}
+
+/// The pictures that one student couldn't see at one time.
+struct HiddenPictures {
+    keys: BTreeSet<String>,
+    at_ms: i64,
+    course: CourseRecord,
+    enrollment: Option<EnrollmentRecord>,
+}
+
+impl Memo for HiddenPictures {
+    fn bytes(&self) -> usize {
+        let keys: usize = self.keys.iter().map(|key| size_of::<String>() + key.len()).sum();
+        size_of::<Self>() + keys + self.course.encoded_len()
+    }
+}
+
+/// Returns true if the caller, a student, may not see the picture yet.
+///
+/// Finding out takes reading the whole course, so a node remembers the answers for a student who downloads many.
+pub(super) fn is_hidden(view: &View<'_>, access: &CourseAccess, key: &str) -> Result<bool> {
+    let is_usable = |known: &HiddenPictures| {
+        // A release date may have passed since a picture was found hidden.
+        let max_age_ms = if known.keys.contains(key) { 0 } else { REUSE_MS };
+        (0..=max_age_ms).contains(&(view.now_ms - known.at_ms))
+            && known.course == access.course
+            && known.enrollment == access.enrollment
+    };
+    let calculate = |store: &dyn Store| -> Result<HiddenPictures> {
+        let uses = PictureUses::read(&View { store, ..*view }, access, view.store)?;
+        Ok(HiddenPictures {
+            keys: uses.by_path.keys().filter(|path| uses.hides(path)).cloned().collect(),
+            at_ms: view.now_ms,
+            course: access.course.clone(),
+            enrollment: access.enrollment.clone(),
+        })
+    };
+
+    let student = (access.course.id(), view.actor.user_id()).encode();
+    Ok(memo::remember(view.store, &student, is_usable, calculate)?.keys.contains(key))
 }
 
 /// The uses of a course's pictures.
@@ -46,12 +94,13 @@ struct Uses {
 }
 
 impl PictureUses {
-    pub(super) fn read(view: &View<'_>, access: &CourseAccess) -> Result<Self> {
+    /// Reads the materials' files from `files`. They never change, so a memo needn't watch them.
+    pub(super) fn read(view: &View<'_>, access: &CourseAccess, files: &dyn Store) -> Result<Self> {
         let mut uses = Self::default();
         let store = view.store;
         let course = access.course.id();
         paging::each(store, tables::Materials, course, limits::MATERIALS_PER_COURSE, |it| {
-            uses.add_material(view, &it)
+            uses.add_material(view, &it, files)
         })?;
         uses.add("syllabus", &Pictures::of(&access.course.syllabus, Format::Page), true);
         paging::each(store, tables::Announcements, course, usize::MAX, |it: AnnouncementRecord| {
@@ -122,12 +171,12 @@ impl PictureUses {
         }
     }
 
-    fn add_material(&mut self, view: &View<'_>, material: &MaterialRecord) -> Result<()> {
-        let file = view.store.get(tables::Files, &material.file_id)?.unwrap_or_default();
+    fn add_material(&mut self, view: &View<'_>, material: &MaterialRecord, files: &dyn Store) -> Result<()> {
+        let file = files.get(tables::Files, &material.file_id)?.unwrap_or_default();
         if is_picture(&file.name) {
             self.by_name.entry(picture_key(&file.name)).or_default().materials += 1;
             self.by_path.entry(linked_path("", &file.name)).or_default().materials += 1;
-        } else if let Some(summary) = document::summary(view.store, &file)? {
+        } else if let Some(summary) = document::summary(files, &file)? {
             let name = format!("material/{}", material.slug);
             self.add_from(&file.name, &name, &summary.pictures, released_with_module(view, material)?);
         }

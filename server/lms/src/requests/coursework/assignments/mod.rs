@@ -16,7 +16,7 @@ use lectern_proto::v1::{self, EventKind, SubmissionType};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::sections;
-use crate::records::assignment_settings::{accepts_type, check_settings, format_dates};
+use crate::records::assignment_settings::{accepts_type, check_settings, format_dates, takes_folders};
 use crate::records::audience::{self, Headcount};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::former_students::FormerStudents;
@@ -24,15 +24,15 @@ use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
     admission, anonymous, assignment, assignment_counts, attempt_lock, document, effective_attempt, file, group,
-    late_settings, late_work, lateness, policy, rubric, submission, team,
+    late_settings, late_work, lateness, policy, rubric, submission, team, timed,
 };
 use crate::requests::coursework::{drafts, uploads};
 use crate::requests::people::teams;
 use crate::rules::late_cost::Terms;
 use crate::rules::quizzes::closing;
 use crate::rules::{
-    anonymity, audit, checks, deadline_sweep, formulas, missing, schedule, settle, starter_versions, stored_files,
-    unknown_fields,
+    self, anonymity, audit, checks, deadline_sweep, formulas, missing, schedule, settle, starter_versions,
+    stored_files, unknown_fields,
 };
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, because};
@@ -113,6 +113,7 @@ pub(crate) fn update_assignment(
     let mut settings = check_settings(settings.as_ref())?;
     settings.group = group::resolve_id(&*tx.store, access.course.id(), &settings.group)?;
     check_quiz(&*tx.store, Some(&before), &settings)?;
+    rules::timed::check_update(tx, &before, &settings)?;
     check_late_settings(&*tx.store, &access, before.settings.as_ref(), &settings)?;
     settings.sections = resolve_audience(&*tx.store, &access, audience::section_ids(&before), &settings.sections)?;
     settings.team_set = team::set_id(&*tx.store, &access.course, &settings.team_set)?;
@@ -324,8 +325,11 @@ fn my_submission_state(
     let unset = v1::AssignmentSettings::default();
     let settings = assignment.settings.as_ref().unwrap_or(&unset);
     let uploading = submission::is_uploading(view, assignment.id(), user_id)?;
-    let is_taking_quiz = quiz::is_quiz(assignment) && attempt::has_open_attempt(view.store, assignment.id(), user_id)?;
-    let can_be_late = dates.due_at_ms.is_some() && !dates.excused && dates::takes_submissions(settings);
+    let is_under_way = quiz::has_clock(assignment) && attempt::has_open_attempt(view.store, assignment.id(), user_id)?;
+    let can_be_late = dates.due_at_ms.is_some()
+        && !dates.excused
+        && dates::takes_submissions(settings)
+        && settings.time_limit_seconds == 0;
     let policy = if can_be_late { policy::read(view.store, assignment.course_id())?.policy } else { None };
     let policy = policy.unwrap_or_default();
     let late_work = late_work::pending_assignment_ids(view.store, assignment.course_id(), user_id)?;
@@ -335,7 +339,7 @@ fn my_submission_state(
         attempts_used: attempts,
         submitted_at_ms: submission.as_ref().map(|submission| submission.submitted_at_ms),
         late: submission.as_ref().is_some_and(lateness::is_late),
-        missing: attempts == 0 && !uploading && !is_taking_quiz && dates.is_missing(settings, view.now_ms),
+        missing: attempts == 0 && !uploading && !is_under_way && dates.is_missing(settings, view.now_ms),
         unlock_at_ms: dates.unlock_at_ms,
         due_at_ms: dates.due_at_ms,
         lock_at_ms: dates.lock_at_ms,
@@ -346,9 +350,10 @@ fn my_submission_state(
         allowed_attempts: dates.allowed_attempts(settings),
         late_policy: policy.late.filter(|late| late.deduct > 0),
         late_days_left: lateness::late_days_left(view.store, assignment.course_id(), user_id, &policy)?,
-        under_way: is_taking_quiz,
+        under_way: is_under_way,
         tests: None,
-        over: !is_taking_quiz && is_over(view, assignment, dates)?,
+        clock: timed::to_proto(view.store, assignment, user_id, dates)?,
+        over: !is_under_way && is_over(view, assignment, dates)?,
         joined_later: submission.is_none() && team::attempts_used(view.store, assignment.id(), user_id)? > 0,
     })
 }
@@ -359,6 +364,11 @@ fn my_submission_state(
 /// assignment without a due date is over when it closes.
 fn is_over(view: &View<'_>, assignment: &AssignmentRecord, dates: &EffectiveDates) -> StoreResult<bool> {
     let is_locked = dates.is_past_lock(view.now_ms);
+    if timed::is_timed(assignment) {
+        // Classmates may still be working after this student's end, so wait until the staff post the grade.
+        let grade = view.store.get(tables::Grades, (assignment.id(), view.actor.user_id()))?;
+        return Ok(is_locked && grade.is_some_and(|grade| grade.posted && grade.attempt > 0));
+    }
     if dates.due_at_ms.is_none() {
         return Ok(is_locked);
     }
@@ -471,6 +481,7 @@ fn audit_changes(
             late_settings::assignment_text(&old).to_words(),
             late_settings::assignment_text(&new).to_words(),
         ),
+        ("assignment.time-limit", rules::timed::audit_text(&old), rules::timed::audit_text(&new)),
         ("assignment.teams", old.team_set.to_words(), new.team_set.to_words()),
         ("assignment.anonymous", describe_anonymity(&old), describe_anonymity(&new)),
     ] {
@@ -537,7 +548,7 @@ fn to_proto_with(
         None
     };
     let admission = if mine.is_some() { admission::of(view.store, &assignment, view.actor.user_id())? } else { None };
-    let content_hidden = dates.is_some_and(|dates| !dates.is_unlocked(view.now_ms));
+    let content_hidden = dates.is_some_and(|dates| !dates.shows_content(view.now_ms));
     let names_hidden = access.is_staff() && anonymous::is_active(&assignment);
     let mut settings = assignment.settings.take();
     let mut attachments = std::mem::take(&mut assignment.attachment_file_ids);
@@ -546,6 +557,9 @@ fn to_proto_with(
         settings.description = document::text_for(access, &settings.description);
         if content_hidden || !(access.is_staff() || view.actor.is_delegated()) {
             settings.tutor_notes.clear();
+        }
+        if !access.is_staff() || view.actor.is_delegated() {
+            settings.access_code.clear();
         }
     }
     if content_hidden {
@@ -560,7 +574,9 @@ fn to_proto_with(
     } else {
         team::visible_team(view.store, access, assignment.id(), view.actor.user_id())?
     };
+    let feature_level = view.store.feature_level()?;
     Ok(v1::Assignment {
+        takes_folders: settings.as_ref().is_some_and(|it| takes_folders(it, feature_level)),
         team_set: team::set_name(view.store, access.course.id(), team_set)?,
         team,
         attachments: file::file_refs(view.store, &attachments)?,

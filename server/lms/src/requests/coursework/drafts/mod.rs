@@ -24,7 +24,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, limits, 
 
 /// Saves a revision of the caller's draft.
 pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) -> Result<v1::SaveDraftResponse> {
-    let access = CourseAccess::open(&*tx.store, &tx.actor, &request.course)?;
+    let access = tx.request_course(&request.course)?;
     let assignment_id = find_assignment(&*tx.store, &access, &request.assignment)?;
     access.require_open()?;
     validate::body(&names::the_draft(), &request.text, usize::try_from(limits::TEXT_BYTES).unwrap_or(usize::MAX))?;
@@ -75,6 +75,7 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
     Ok(v1::SaveDraftResponse {
         saved,
         conflicting_revision: (request.base_revision != previous_latest).then_some(previous_latest),
+        busy: false,
     })
 }
 

@@ -3,6 +3,7 @@
 //! * A *pledge* records the files' digests and the current time before the upload starts. The pledge also opens the
 //!   upload session. If the files arrive within the upload window, the pledge's time becomes the submission time, so a
 //!   slow connection doesn't make a student late. The window is extended while chunks keep arriving (`uploads/`).
+//! * A pledge of small work can carry the work itself, and is then submitted by the same command (`small/`).
 //! * A *submission* exists only once all of its data is stored. The same command creates the submission and its files.
 //! * Work sent after the assignment closes is never discarded. It is saved as a late-work request (`requests/messages/notifications/extensions.rs`).
 //! * Each submission is a new attempt and never replaces an earlier one. `rules/settle/` decides which attempt
@@ -11,13 +12,14 @@
 //! The queries for submissions are in `attempts.rs`.
 
 mod by_staff;
+mod small;
 
 use lectern_proto::internal::v1::{AssignmentRecord, FileUse, PledgeRecord, SubmissionRecord, UploadPurpose};
 use lectern_proto::v1::{self, AssignmentSettings, EventKind, FileDeclaration, SubmissionType};
 
-use crate::access::actor::{CourseAccess, Role};
+use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx};
-use crate::records::assignment_settings::{accepts_type, max_file_bytes, max_text_bytes};
+use crate::records::assignment_settings::{accepts_type, max_file_bytes, max_text_bytes, takes_folders};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{admission, assignment, attempt_lock, late_terms, submission, team};
 use crate::requests::coursework::uploads::{self, NewSession};
@@ -28,7 +30,7 @@ use crate::store::phrases::{because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables;
-use crate::store::{StoreExt, StoreResult, limits, validate};
+use crate::store::{StoreExt, StoreResult, levels, limits, validate};
 
 pub(crate) use by_staff::submit_for_student;
 
@@ -45,10 +47,9 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
     let target = load_target(tx, &request.course, &request.assignment)?;
     let now_ms = tx.now_ms();
     require_unlocked(&target, now_ms)?;
-    admission::require(&*tx.store, &target.assignment, tx.actor.user_id())?;
+    admission::require_to_submit(&*tx.store, &target.assignment, tx.actor.user_id())?;
     require_attempts_left(tx, &target)?;
-    let kind = if request.directory { SubmissionType::Directory } else { SubmissionType::Files };
-    require_type(&target, kind)?;
+    require_files(tx, &target, request.directory)?;
     check_files(&target, &request.files)?;
     for (field, digest) in [("text_digest", &request.text_digest), ("comment_digest", &request.comment_digest)] {
         if !matches!(digest.len(), 0 | blake3::OUT_LEN) {
@@ -68,7 +69,8 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
             files: &request.files,
         },
     )?;
-    let session = reused_files::add_to(tx, session)?;
+    let content = if tx.is_at_least(levels::V0_5) && request.push.is_none() { request.content.as_ref() } else { None };
+    let session = if content.is_some() { session } else { reused_files::add_to(tx, session)? };
     let session = pushes::add(tx, &target.access.course, session, request.push.as_ref())?;
     let pledge = PledgeRecord {
         course_id: target.assignment.course_id.clone(),
@@ -84,11 +86,15 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
         unconfirmed_at_ms: tx.context.unconfirmed_at_ms,
         pledge_id,
     };
+    if let Some(content) = content {
+        return small::submit(tx, &target, pledge, session, content);
+    }
+
     let key = (pledge.assignment_id(), &*user_id, &*pledge.pledge_id);
     tx.put_raw(tables::PledgesById, &pledge.pledge_id, tables::Pledges.key(key));
     tx.put(tables::Pledges, key, &pledge);
     tx.event(EventKind::Pledge, pledge.course_id(), &pledge.assignment_id, Audience::UserAndStaff(user_id.into()));
-    Ok(v1::PledgeResponse { pledge: Some(submission::pledge_to_proto(&*tx.store, &pledge)?) })
+    Ok(v1::PledgeResponse { pledge: Some(submission::pledge_to_proto(&*tx.store, &pledge)?), submitted: None })
 }
 
 /// Submits a text, the uploaded files of a pledge, or both. After the assignment has closed, this creates a late-work
@@ -96,19 +102,29 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
 pub(crate) fn submit(tx: &mut Tx<'_, '_>, request: &v1::SubmitRequest) -> Result<v1::SubmitResponse> {
     let target = load_target(tx, &request.course, &request.assignment)?;
     let (work, pledge) = check_work(tx, &target, request)?;
+    accept_work(tx, &target, work, pledge)
+}
+
+/// Stores valid work as an attempt or a late-work request, if the assignment's dates and attempt limit allow it.
+fn accept_work(
+    tx: &mut Tx<'_, '_>,
+    target: &SubmissionTarget,
+    work: Work,
+    pledge: Option<PledgeRecord>,
+) -> Result<v1::SubmitResponse> {
     pushes::require_latest(tx, work.session.as_ref())?;
-    require_unlocked(&target, work.at_ms)?;
+    require_unlocked(target, work.at_ms)?;
     if pledge.is_none() {
         // If there is a pledge, the assignment's prerequisite was already checked when the upload began.
-        admission::require(&*tx.store, &target.assignment, tx.actor.user_id())?;
+        admission::require_to_submit(&*tx.store, &target.assignment, tx.actor.user_id())?;
     }
-    require_attempts_left(tx, &target)?;
+    require_attempts_left(tx, target)?;
     if let Some(pledge) = &pledge {
         delete_pledge(tx, &pledge.pledge_id)?;
     }
     let user_id = tx.actor.user_id().to_owned();
     usage::charge_text(tx, &target.access.course, Some(&user_id), work.text.len() + work.comment.len())?;
-    if needs_consent(tx, &target, work.at_ms)? {
+    if needs_consent(tx, target, work.at_ms)? {
         let late_request = late_work::create_request(tx, &target.assignment, work)?;
         let extension_request = Some(late_work::to_proto(&tx.view(), &target.access, late_request)?);
         return Ok(v1::SubmitResponse { extension_request, ..v1::SubmitResponse::default() });
@@ -190,8 +206,11 @@ pub(crate) fn store_files(
     }
 }
 
-fn load_target(tx: &Tx<'_, '_>, course: &str, assignment: &str) -> Result<SubmissionTarget> {
-    let access = tx.course(course, Role::Student)?;
+fn load_target(tx: &mut Tx<'_, '_>, course: &str, assignment: &str) -> Result<SubmissionTarget> {
+    let access = tx.request_course(course)?;
+    access.require_student()?;
+    access.require_open()?;
+
     let assignment = assignment::open(&*tx.store, &access, assignment)?;
     let dates = dates::effective(&*tx.store, &access.course, &assignment, tx.actor.user_id())?;
     let settings = assignment.settings.clone().unwrap_or_default();
@@ -199,8 +218,11 @@ fn load_target(tx: &Tx<'_, '_>, course: &str, assignment: &str) -> Result<Submis
 }
 
 fn require_unlocked(target: &SubmissionTarget, at_ms: i64) -> Result<()> {
-    if target.dates.is_unlocked(at_ms) {
+    if target.dates.shows_content(at_ms) {
         return Ok(());
+    }
+    if target.dates.is_unlocked(at_ms) {
+        return refuse(because::timed_not_started(&target.assignment.slug));
     }
     let unlock = target.dates.unlock_at_ms.unwrap_or_default();
     let (slug, when) = (&target.assignment.slug, dates::rfc3339(unlock));
@@ -229,6 +251,13 @@ fn require_attempts_left(tx: &Tx<'_, '_>, target: &SubmissionTarget) -> Result<(
     }
     let slug = &target.assignment.slug;
     Err(because::no_attempts_left(&used, &allowed, &slug).with("used", used).with("allowed", allowed).into())
+}
+
+fn require_files(tx: &Tx<'_, '_>, target: &SubmissionTarget, is_directory: bool) -> Result<()> {
+    if is_directory && takes_folders(&target.settings, tx.context.feature_level) {
+        return Ok(());
+    }
+    require_type(target, if is_directory { SubmissionType::Directory } else { SubmissionType::Files })
 }
 
 fn require_type(target: &SubmissionTarget, kind: SubmissionType) -> Result<()> {
@@ -277,11 +306,7 @@ fn check_work(
     if request.text.is_empty() && request.pledge_id.is_empty() {
         return refuse(because::nothing_to_submit());
     }
-    if !request.text.is_empty() {
-        require_type(target, SubmissionType::Text)?;
-        validate::body(&names::the_text(), &request.text, max_text_bytes(&target.settings))?;
-    }
-    validate::body(&names::the_comment(), &request.comment, limits::BODY_BYTES)?;
+    check_texts(target, &request.text, &request.comment)?;
     let mut work = Work {
         text: request.text.clone(),
         session: None,
@@ -304,6 +329,15 @@ fn check_work(
     work.directory = pledge.directory;
     work.at_ms = pledge.pledged_at_ms;
     Ok((work, Some(pledge)))
+}
+
+fn check_texts(target: &SubmissionTarget, text: &str, comment: &str) -> Result<()> {
+    if !text.is_empty() {
+        require_type(target, SubmissionType::Text)?;
+        validate::body(&names::the_text(), text, max_text_bytes(&target.settings))?;
+    }
+    validate::body(&names::the_comment(), comment, limits::BODY_BYTES)?;
+    Ok(())
 }
 
 /// Refuses a non-empty text that doesn't match the pledged digest. The pledge's time becomes the submission time, so

@@ -13,7 +13,7 @@ use super::*;
 use crate::store::tables::Table;
 
 /// Returns a class whose `hw1` accepts text and files. `hw1` opens now, is due in one hour and closes in two hours.
-fn class() -> Class {
+pub(super) fn class() -> Class {
     class_with(|_| {})
 }
 
@@ -197,6 +197,8 @@ fn enforces_submission_type_and_file_limits() {
         directory: true,
         ..on("hw1")
     };
+    assert!(class.send("bob", directory.clone()).is_ok());
+    class.world.set_feature_level(crate::store::levels::V0_4);
     assert_eq!(class.send("ada", directory).unwrap_err(), "WRONG_TYPE");
 }
 

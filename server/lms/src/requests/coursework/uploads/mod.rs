@@ -16,6 +16,7 @@
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{CourseRecord, ScheduleRecord, UploadChunkRecord, UploadPurpose, UploadRecord};
 use lectern_proto::v1::{self, FileDeclaration};
+use prost::bytes::Bytes;
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
@@ -103,6 +104,26 @@ pub(crate) fn put_chunk(tx: &mut Tx<'_, '_>, request: &v1::PutChunkRequest) -> R
     let file_index = request.file_index as usize;
     let missing_in_file = chunk_count(session.files[file_index].size) - session.stored_chunks[file_index];
     Ok(v1::PutChunkResponse { missing_in_file })
+}
+
+/// Stores files of at most one chunk each in a new session, which the same command must finish.
+pub(crate) fn put_whole_files(tx: &mut Tx<'_, '_>, session: &mut UploadRecord, files: &[Bytes]) -> Result<()> {
+    for (file_index, data) in (0_u32..).zip(files) {
+        let Some(declaration) = session.files.get(file_index as usize) else {
+            return refuse(because::no_file_in_upload(&(file_index as usize)));
+        };
+        // An empty file has no chunk.
+        if data.is_empty() {
+            continue;
+        }
+
+        let digest = declaration.digest.clone();
+        let chunk = v1::PackedChunk { file_index, chunk_index: 0, data: data.clone(), digest };
+        check_chunk(declaration, &chunk, false)?;
+        store_chunk(tx, session, &chunk)?;
+        session.stored_chunks[file_index as usize] += 1;
+    }
+    Ok(())
 }
 
 /// Returns false if the session already has the chunk.

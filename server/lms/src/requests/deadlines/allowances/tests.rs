@@ -144,7 +144,7 @@ fn starting_quiz_retake_spends_retake_allowance() {
 fn invalid_late_settings_are_refused() {
     let mut class = Class::new();
     for (options, cause) in [
-        (&[("steps", "deduct=101")][..], "at most 100 %"),
+        (&[("steps", "deduct=101")][..], "at most 100%"),
         (&[("steps", "deduct=1; deduct=2")], "must begin later"),
         (&[("closes", "400d")], "at most 366 days"),
         (&[("allowance", "tokens")], "no allowance `tokens`"),

@@ -20,7 +20,7 @@ use crate::access::{enrollment, sections};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, attempt_lock, dates, extension};
 use crate::rules::quizzes::closing;
-use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, settle, unknown_fields};
+use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, settle, timed, unknown_fields};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, because, names};
 use crate::store::prelude::*;
@@ -261,8 +261,11 @@ fn validate_settings(assignment: &AssignmentRecord, settings: &OverrideSettings)
     if settings.extra_seconds > MAX_EXTRA_SECONDS {
         return refuse(because::too_much_quiz_time());
     }
-    if settings.extra_seconds > 0 && !quiz::is_quiz(assignment) {
+    if settings.extra_seconds > 0 && !quiz::has_clock(assignment) {
         return refuse(because::extra_time_is_for_quizzes());
+    }
+    if lectern_grading::timed::is_timed(&own) {
+        timed::require_fitting_extension(settings)?;
     }
     let named_dates = [
         (names::unlock_date(), settings.unlock, own.unlock_at_ms),
@@ -335,12 +338,12 @@ fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRe
 fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &UserId) -> StoreResult<u32> {
     // Responses are stored with their idempotency key, so they are part of the state. Below feature level
     // `EXTRA_TIME_ADDS_UP`, the response must therefore match the response of older releases.
-    if user_id.is_empty() || !quiz::is_quiz(assignment) || store.is_below(levels::EXTRA_TIME_ADDS_UP)? {
+    if user_id.is_empty() || !quiz::has_clock(assignment) || store.is_below(levels::EXTRA_TIME_ADDS_UP)? {
         return Ok(0);
     }
-    let settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
+    let limit = quiz::time_limit_seconds(store, assignment)?.unwrap_or(0);
     let extra_seconds = extension::in_effect(store, assignment, user_id)?.extra_seconds;
-    Ok(if settings.time_limit_seconds == 0 { 0 } else { settings.time_limit_seconds.saturating_add(extra_seconds) })
+    Ok(if limit == 0 { 0 } else { limit.saturating_add(extra_seconds) })
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, MarkingRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, CourseRecord, GradeRecord, MarkingRecord};
 use lectern_proto::v1::ClearScores;
 
 use crate::access::actor::CourseAccess;
@@ -138,6 +138,30 @@ fn share(
     let copy =
         GradeRecord { user_id: user_id.into(), frozen: None, given_revision: None, restored_revision: None, ..shared };
     settle::derived(view, course, assignment, curves::with_raw_score(copy, raw_score, curved), Cause::Grader)
+}
+
+/// Returns true if `change` cleared scores, and no person has scored this work since. The cleared score would have
+/// overridden whatever the rules, the tests or a quiz gave meanwhile, so an undo may replace that.
+pub(super) fn is_still_cleared(
+    store: &dyn Store,
+    change: &BulkChangeRecord,
+    assignment: &AssignmentRecord,
+    current: Option<&GradeRecord>,
+) -> StoreResult<bool> {
+    // A phrase's name never changes, so it identifies the kind of change.
+    let clearing = audit_messages::scores_cleared(&assignment.slug).phrase;
+    if change.what_words.as_ref().is_none_or(|words| words.phrase != clearing) {
+        return Ok(false);
+    }
+
+    let Some(current) = current else { return Ok(true) };
+    if Origin::of(current).is_person() {
+        return Ok(false);
+    }
+
+    // A quiz's grade is automatic even if a person has scored its written answers.
+    let marks = marking::read(store, assignment, current.user_id(), current.attempt)?.unwrap_or_default().marks;
+    Ok(marks.iter().all(|mark| mark.grader_user_id.is_empty() || mark.marked_at_ms <= change.at_ms))
 }
 
 /// Replaces the `typed` grade with `planned`, and returns the grade that the student has afterwards.

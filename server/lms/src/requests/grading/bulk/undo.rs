@@ -2,7 +2,7 @@
 //!
 //! Grades that someone has edited since the change are skipped. Automatic updates to the late deduction don't count as
 //! edits. Other undos don't count as edits either, so several changes can be undone in sequence. A curve is removed from
-//! every grade that still has it (`kept_curves.rs`).
+//! every grade that still has it (`kept_curves.rs`), and a cleared score returns over any automatic one (`clear.rs`).
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CourseRecord, FrozenRecord, GradeRecord,
@@ -11,7 +11,7 @@ use lectern_proto::internal::v1::{
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{anonymous, grade, lateness, team};
-use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, excuses, kept_curves};
+use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, excuses, kept_curves};
 use crate::rules::level9::quiz_grade;
 use crate::rules::settle::Cause;
 use crate::rules::{saved_grades, settle};
@@ -78,8 +78,10 @@ fn plan_restore(
         plan.assignments.len() - 1
     });
 
+    let is_untouched = saved_grades::is_untouched(&saved, current.as_ref())
+        || clear::is_still_cleared(view.store, undone, &plan.assignments[assignment_index], current.as_ref())?;
+
     // A curve can end a freeze, by lifting what the rules give. Only the saved grade brings that freeze back.
-    let is_untouched = saved_grades::is_untouched(&saved, current.as_ref());
     let was_frozen = saved.before.as_ref().is_some_and(|before| before.frozen.is_some());
     let has_thawed = was_frozen && current.as_ref().is_some_and(|now| now.frozen.is_none());
     let removes_curve = saved.added_curve && !(is_untouched && has_thawed);

@@ -9,7 +9,7 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::attempt;
-use crate::records::{dates, extension, grade, submission};
+use crate::records::{dates, extension, grade, reminder, submission};
 use crate::requests::messages::announcements;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -68,6 +68,24 @@ pub(super) fn reminder(
         return Ok(None);
     }
     ctx.email(user_id, Content::about(assignment, Topic::Due, ctx.subject.into(), due_at_ms))
+}
+
+/// Returns an email if the staff have reminded the student, who hasn't seen that yet.
+pub(super) fn staff_reminder(
+    ctx: &TaskContext<'_>,
+    assignment: &AssignmentRecord,
+    student: &EnrollmentRecord,
+) -> Result<Option<Email>> {
+    let user_id = student.user_id();
+    let Some(at_ms) = reminder::latest_at_ms(ctx.store, &ctx.course, assignment, student)? else {
+        return Ok(None);
+    };
+    if ctx.read_at_ms(user_id, ctx.subject)? >= Some(at_ms) {
+        return Ok(None);
+    }
+
+    let due_at_ms = dates::effective(ctx.store, &ctx.course, assignment, user_id)?.due_at_ms;
+    ctx.email_once(user_id, Content::about(assignment, Topic::Reminder { due_at_ms }, ctx.subject.into(), at_ms))
 }
 
 /// Returns an email if the assignment's dates or the student's extension changed.

@@ -65,6 +65,11 @@ pub enum Topic {
     ChangedGrade,
     /// An assignment is due within a day.
     Due,
+    /// The staff reminded the recipient to submit.
+    Reminder {
+        /// The recipient's due date.
+        due_at_ms: Option<i64>,
+    },
     /// The staff posted an announcement.
     Announcement,
     /// An assignment's dates changed.
@@ -97,7 +102,7 @@ impl Topic {
         match self {
             Self::Answer => MailKind::Answer,
             Self::Grade | Self::ChangedGrade => MailKind::Grade,
-            Self::Due => MailKind::Due,
+            Self::Due | Self::Reminder { .. } => MailKind::Due,
             Self::Announcement => MailKind::Announcement,
             Self::Dates { .. } => MailKind::Dates,
             Self::Decided(_) => MailKind::Decision,
@@ -192,6 +197,7 @@ pub fn emails(store: &dyn Store, now_ms: i64, task: &MailTask, after_user_id: &U
         "request" => return requests::emails(&ctx, id),
         "announcement" => return coursework::announcement_emails(&ctx, id),
         "due" => coursework::reminder,
+        "reminder" => coursework::staff_reminder,
         "dates" => coursework::moved_dates,
         _ => coursework::grade,
     };

@@ -320,3 +320,17 @@ fn extension_request_is_mailed_to_instructor_then_student() {
     class.send("ines", decline).unwrap();
     assert_eq!(topics(&class), ["ada Decided(Extension)"]);
 }
+
+#[test]
+fn each_staff_reminder_is_emailed_once() {
+    let mut class = class();
+    class.assignment("hw1", 10, |it| it.due_at_ms = None);
+    class.by("ada").submit("hw1", "Done.").unwrap();
+    for _ in 0..2 {
+        class.world.now_ms += 1;
+        class.send("tom", on::<v1::RemindStudentsRequest>("hw1")).unwrap();
+        assert_eq!(pending_emails(&class), [expected_email("bob", MailKind::Due, "hw1")]);
+        send(&mut class);
+        assert_eq!(pending_emails(&class), []);
+    }
+}

@@ -9,7 +9,7 @@ use lectern_proto::v1::{CourseState, Notification, NotificationKind};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::{dates, extension};
+use crate::records::{dates, extension, timed};
 use crate::requests::course::materials;
 use crate::requests::messages::notifications::{MAX_AGE_MS, id_prefix};
 use crate::store::keys::time_value;
@@ -55,7 +55,11 @@ pub(crate) fn starter_corrected_at_ms(
         return Ok(None);
     };
     let overrides = extension::in_effect(view.store, assignment, view.actor.user_id())?;
-    let was_open = dates::unlock_at_ms(assignment, &overrides).is_none_or(|unlock| unlock <= at_ms);
+    let was_open = if timed::is_timed(assignment) {
+        timed::clock(view.store, assignment, view.actor.user_id())?.is_some_and(|clock| clock.started_at_ms <= at_ms)
+    } else {
+        dates::unlock_at_ms(assignment, &overrides).is_none_or(|unlock| unlock <= at_ms)
+    };
     Ok((was_open && at_ms > since_ms).then_some(at_ms))
 }
 

@@ -18,7 +18,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
 use crate::records::assignment::{self, points_possible};
-use crate::records::{dates, extension, grade, policy};
+use crate::records::{dates, extension, grade, policy, reminder};
 use crate::requests::admin::retention;
 use crate::requests::grading::graders;
 use crate::requests::messages::{announcements, threads};
@@ -205,6 +205,10 @@ fn student_notifications(
             let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
             found.push(Notification { due_at_ms: dates.due_at_ms, ..notification(NotificationKind::Dates, at_ms) });
         }
+        if let Some(student) = &access.enrollment {
+            let at_ms = reminder::latest_at_ms(view.store, &access.course, assignment, student)?;
+            found.extend(at_ms.map(|at_ms| notification(NotificationKind::Reminder, at_ms)));
+        }
         let corrected_at_ms = fresh::starter_corrected_at_ms(view, access, assignment)?;
         found.extend(corrected_at_ms.map(|at_ms| notification(NotificationKind::Starter, at_ms)));
         let available_at_ms = fresh::assignment_available_at_ms(view, access, assignment)?;
@@ -321,6 +325,7 @@ fn id_prefix(kind: NotificationKind) -> &'static str {
         NotificationKind::Extension => "extension",
         NotificationKind::Dates => "dates",
         NotificationKind::Starter => "starter",
+        NotificationKind::Reminder => "reminder",
         NotificationKind::TimeRequested => "time-requested",
         NotificationKind::TimeDeclined => "time-declined",
         NotificationKind::Grading => "grading",

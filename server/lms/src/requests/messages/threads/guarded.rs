@@ -11,9 +11,11 @@ use lectern_markdown::without_comments;
 use lectern_proto::internal::v1::{CourseRecord, ThreadRecord};
 use lectern_proto::v1;
 
+use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::quizzes::right_answers;
 use crate::records::{assignment, audience};
+use crate::requests::messages::threads::check_message;
 use crate::requests::messages::threads::tutor::thread_for_tutor;
 use crate::rules::quizzes::exams;
 use crate::store::phrases::because;
@@ -29,6 +31,10 @@ const MAX_SCANNED_BYTES: usize = 2 * limits::BODY_BYTES;
 
 /// Returns the assignments that a question quotes, and digests of the correct answers that the tutor must not reveal.
 pub fn guard_answer(view: &View<'_>, request: &v1::GuardAnswerRequest) -> Result<v1::GuardAnswerResponse> {
+    if view.actor.is_previewing() {
+        return guard_preview(view, request);
+    }
+
     view.actor.require_tutor()?;
     let (course, thread) = thread_for_tutor(view.store, &request.course, request.number)?;
     // Check for a running exam now. The answer is streamed to the student before it is saved, so a check at saving time
@@ -43,8 +49,22 @@ pub fn guard_answer(view: &View<'_>, request: &v1::GuardAnswerRequest) -> Result
     let assignment_slug = about.map(|assignment| assignment.slug).unwrap_or_default();
     let right_answers::GuardedAnswers { fingerprint, quoted } =
         right_answers::guard(view, &course, &quotes, &assignment_slug, key)?;
-    let quoted_slugs = quoted_assignments(view, &course, thread.author_user_id(), &quotes, &quoted)?;
+    let quoted_slugs = quoted_assignments(view, &course, Some(thread.author_user_id()), &quotes, &quoted)?;
     Ok(v1::GuardAnswerResponse { quoted: quoted_slugs, fingerprint: Some(fingerprint.to_proto()) })
+}
+
+/// Guards the question of a staff member's imaginary student, who has no thread and no section.
+fn guard_preview(view: &View<'_>, request: &v1::GuardAnswerRequest) -> Result<v1::GuardAnswerResponse> {
+    let course = CourseAccess::open(view.store, view.actor, &request.course)?.course;
+    check_message(&request.preview_text)?;
+    let key = <[u8; 32]>::try_from(&*request.key).map_err(|_| because::bad_key_length())?;
+
+    let quotes = Quotes::new(&request.preview_text);
+    let guarded = right_answers::guard(view, &course, &quotes, &request.preview_assignment, key)?;
+    Ok(v1::GuardAnswerResponse {
+        quoted: quoted_assignments(view, &course, None, &quotes, &guarded.quoted)?,
+        fingerprint: Some(guarded.fingerprint.to_proto()),
+    })
 }
 
 /// Joins the thread's title and the asker's recent messages in order, so that a quote split across two messages is
@@ -74,7 +94,7 @@ fn question_text(view: &View<'_>, thread: &ThreadRecord) -> Result<String> {
 fn quoted_assignments(
     view: &View<'_>,
     course: &CourseRecord,
-    asker_id: &UserId,
+    asker_id: Option<&UserId>,
     quotes: &Quotes,
     quizzes: &BTreeSet<String>,
 ) -> Result<Vec<String>> {
@@ -86,7 +106,7 @@ fn quoted_assignments(
         if !assignment.deleted
             && assignment::is_published(&assignment)
             && is_quoted
-            && audience::includes(view.store, &assignment, asker_id)?
+            && asker_id.map_or(Ok(true), |id| audience::includes(view.store, &assignment, id))?
         {
             found.push(assignment.slug);
         }

@@ -167,7 +167,7 @@ pub(crate) fn sections_differ(before: &EnrollmentRecord, after: &EnrollmentRecor
 fn on_extra_time_changed(tx: &mut Tx<'_, '_>, course_id: &CourseId, students: &BTreeSet<UserIdBuf>) -> Result<()> {
     let Some(course) = lookup::course(tx.store, course_id)? else { return Ok(()) };
     let published = assignment::published_assignments(tx.store, course_id)?;
-    for quiz in published.iter().filter(|assignment| quiz::is_quiz(assignment)) {
+    for quiz in published.iter().filter(|assignment| quiz::has_clock(assignment)) {
         closing::reschedule(tx, &course, quiz, Some(students))?;
     }
     Ok(())
@@ -208,7 +208,7 @@ pub(crate) fn on_sections_changed(
         if !assignment.excused_section_ids.is_empty() {
             settle::refunds_changed(tx, assignment, students)?;
         }
-        if quiz::is_quiz(assignment) {
+        if quiz::has_clock(assignment) {
             closing::reschedule(tx, &course, assignment, students)?;
         }
     }

@@ -261,10 +261,12 @@ fn plan_roster(store: &dyn Store, actor: &Actor, request: &ImportRosterRequest) 
     access.require_instructor()?;
     access.require_open()?;
     let partial = request.partial && store.is_at_least(levels::SECTIONS)?;
-    let people = match &request.users_csv[..] {
+    let mut people = match &request.users_csv[..] {
         [] => PlannedUsers::default(),
         users => sis_users::plan(store, users, partial)?,
     };
+    sis_users::refuse_second_account(store, &mut people)?;
+
     let columns = if partial { COLUMNS } else { &COLUMNS[..NON_PARTIAL_COLUMNS] };
     let sheet = sis::import(&FILE, &request.enrollments_csv, columns)?;
     let id_column = if sheet.missing.contains(&"user_login_id") { "user_id" } else { "user_login_id" };

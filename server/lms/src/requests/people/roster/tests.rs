@@ -195,7 +195,7 @@ fn reports_all_bad_rows_and_imports_nothing() {
             (enrollments, 7)
         ]
     );
-    for expected in ["user_id is empty", "username", "name is empty", "e-mail"] {
+    for expected in ["user_id is empty", "username", "name is empty", "email"] {
         assert!(refusal.rows[1].message.contains(expected), "{expected}: {}", refusal.rows[1].message);
     }
     assert!(refusal.rows[4].message.contains("observer") && refusal.rows[4].message.contains("nobody is known"));
@@ -457,5 +457,23 @@ fn refuses_row_that_matches_somebody_else() {
             let rows = import(&mut world, &request).unwrap().rows;
             assert_eq!(rows.last().unwrap().action(), action, "{person} at level {level}");
         }
+    }
+}
+
+#[test]
+fn adding_by_email_makes_no_second_account() {
+    let add = |world: &mut World, login: &str, email: &str| {
+        let users = format!("user_id,login_id,full_name,email\n,{login},Jo March,{email}\n");
+        let enrollments = format!("user_id,login_id,role\n,{login},student\n");
+        let request = ImportRosterRequest { partial: true, ..roster(&enrollments, &users) };
+        import(world, &request).unwrap().rows[0].action()
+    };
+
+    for (level, action) in [(levels::V0_5, ImportAction::Refused), (levels::SAME_PERSON, ImportAction::Create)] {
+        let mut world = world();
+        world.set_feature_level(level);
+
+        assert_eq!(add(&mut world, "jmarch", "jo@example.org"), ImportAction::Create);
+        assert_eq!(add(&mut world, "jo@example.org", "Jo@example.org"), action, "level {level}");
     }
 }

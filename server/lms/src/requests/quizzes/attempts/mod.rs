@@ -11,9 +11,9 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::{attempt, bank, quiz, results, time};
 use crate::records::submission::resolve_user;
-use crate::records::{admission, dates, late_terms};
+use crate::records::{admission, dates, late_terms, timed};
 use crate::rules::late_cost;
-use crate::rules::quizzes::{attempt_record, closing, completion, exams, reserve};
+use crate::rules::quizzes::{attempt_record, closing, completion, reserve};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -27,7 +27,11 @@ pub(crate) fn start_quiz_attempt(
     request: &v1::StartQuizAttemptRequest,
 ) -> Result<v1::StartQuizAttemptResponse> {
     let access = open_as_student(tx, &request.course)?;
-    let assignment = quiz::open(&*tx.store, &access, &request.assignment)?;
+    let assignment = quiz::open_with_clock(&*tx.store, &access, &request.assignment)?;
+    if timed::is_timed(&assignment) {
+        return start_timed(tx, &access, &assignment, request);
+    }
+
     let user_id = tx.actor.user_id().to_owned();
     let latest = attempt::latest(&*tx.store, assignment.id(), &user_id)?;
     let used = latest.as_ref().map_or(0, |latest| latest.attempt);
@@ -69,12 +73,54 @@ pub(crate) fn start_quiz_attempt(
         user_id: user_id.into(),
         ..QuizAttemptRecord::default()
     };
-    attempt_record::put(tx, &attempt);
-    tx.put_raw(tables::OpenQuizAttempts, attempt::open_attempt_key(&attempt), attempt.attempt.to_be_bytes().to_vec());
-    exams::begin(tx, &attempt);
-    let ends_at_ms = closing::schedule_close(tx, &access.course, &assignment, &attempt)?;
-    attempt_record::notify(tx, &attempt);
+    let ends_at_ms = closing::start_clock(tx, &access.course, &assignment, &attempt)?;
     Ok(v1::StartQuizAttemptResponse { attempt: attempt.attempt, resumed: false, ends_at_ms, now_ms: tx.now_ms() })
+}
+
+/// Starts the caller's clock in a timed assignment. If it is running already, no access code is needed.
+fn start_timed(
+    tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
+    assignment: &AssignmentRecord,
+    request: &v1::StartQuizAttemptRequest,
+) -> Result<v1::StartQuizAttemptResponse> {
+    let slug = &assignment.slug;
+    if !request.timed_assignment {
+        return refuse(because::timed_is_not_a_quiz(&slug));
+    }
+
+    let now_ms = tx.now_ms();
+    let user_id = tx.actor.user_id().to_owned();
+    let dates = dates::effective(&*tx.store, &access.course, assignment, &user_id)?;
+    if let Some(clock) = timed::clock(&*tx.store, assignment, &user_id)? {
+        let ends_at_ms = dates.lock_at_ms;
+        if !attempt::is_in_progress(&clock) || dates.is_past_lock(now_ms) {
+            let ended_ms = ends_at_ms.unwrap_or(now_ms);
+            return refuse(because::timed_is_over(&slug, &dates::rfc3339(ended_ms)).with("ended_at_ms", ended_ms));
+        }
+        return Ok(v1::StartQuizAttemptResponse { attempt: clock.attempt, resumed: true, ends_at_ms, now_ms });
+    }
+
+    require_quiz_open(assignment, &dates, now_ms)?;
+    admission::require(&*tx.store, assignment, &user_id)?;
+    let settings = assignment.settings.clone().unwrap_or_default();
+    if !settings.access_code.is_empty() && settings.access_code != request.access_code.trim() {
+        return refuse(because::wrong_access_code(&slug));
+    }
+
+    let clock = QuizAttemptRecord {
+        course_id: assignment.course_id.clone(),
+        assignment_id: assignment.assignment_id.clone(),
+        user_id: user_id.into(),
+        attempt: 1,
+        state: QuizAttemptState::InProgress.into(),
+        started_at_ms: now_ms,
+        time_limit_seconds: settings.time_limit_seconds,
+        exam: settings.exam,
+        ..QuizAttemptRecord::default()
+    };
+    let ends_at_ms = closing::start_clock(tx, &access.course, assignment, &clock)?;
+    Ok(v1::StartQuizAttemptResponse { attempt: clock.attempt, resumed: false, ends_at_ms, now_ms })
 }
 
 /// Saves the answer to one question of an attempt in progress.
@@ -104,13 +150,13 @@ pub(crate) fn save_answer(tx: &mut Tx<'_, '_>, request: &v1::SaveAnswerRequest) 
     Ok(v1::SaveAnswerResponse { revision, saved_at_ms: now_ms, ends_at_ms })
 }
 
-/// Submits an attempt. Submitting it again returns the same result.
+/// Submits an attempt, or stops the clock of a timed assignment. Doing so again returns the same result.
 pub(crate) fn finish_quiz_attempt(
     tx: &mut Tx<'_, '_>,
     request: &v1::FinishQuizAttemptRequest,
 ) -> Result<v1::FinishQuizAttemptResponse> {
     let access = open_as_student(tx, &request.course)?;
-    let assignment = quiz::open(&*tx.store, &access, &request.assignment)?;
+    let assignment = quiz::open_with_clock(&*tx.store, &access, &request.assignment)?;
     let mut attempt = own_attempt(tx, &assignment, request.attempt)?;
     if attempt::is_in_progress(&attempt) {
         let ends_at_ms = time::ends_at(&*tx.store, &access.course, &assignment, &attempt)?;

@@ -2,7 +2,7 @@
 //!
 //! Reopening never changes a submission or its receipt. It starts a *continuation*: a new attempt with the same
 //! questions and answers. A continuation doesn't count towards the attempt limit. When it ends, its score replaces the
-//! score of the reopened attempt.
+//! score of the reopened attempt. A timed assignment has no answers to copy, so its one clock just runs again.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, AttemptQuestionRecord, ContinuationRecord, EnrollmentRecord, QuizAttemptRecord, Words,
@@ -13,9 +13,9 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::access::{enrollment, sections};
 use crate::records::quizzes::{attempt, quiz, results, score, time};
-use crate::records::{audience, extension, grade};
-use crate::rules::audit;
-use crate::rules::quizzes::{attempt_record, closing, completion, exams};
+use crate::records::{anonymous, audience, extension, grade, submission, timed};
+use crate::rules::quizzes::{attempt_record, closing, completion};
+use crate::rules::{audit, deadline_sweep};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
@@ -29,7 +29,7 @@ const MAX_SECONDS: u32 = 7 * 24 * 60 * 60;
 pub fn list_examinees(view: &View<'_>, request: &v1::ListExamineesRequest) -> Result<v1::ListExamineesResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
-    let quiz = quiz::open(view.store, &access, &request.assignment)?;
+    let quiz = open_to_proctor(view.store, &access, &request.assignment)?;
     let section_id = sections::resolve_optional(view.store, &access.course, &request.section)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let rows = (tables::Enrollments, access.course.id(), Order::Ascending);
@@ -46,7 +46,7 @@ pub fn list_examinees(view: &View<'_>, request: &v1::ListExamineesRequest) -> Re
 /// Adds time to attempts in progress.
 pub(crate) fn add_quiz_time(tx: &mut Tx<'_, '_>, request: &v1::AddQuizTimeRequest) -> Result<v1::AddQuizTimeResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let quiz = quiz::open(&*tx.store, &access, &request.assignment)?;
+    let quiz = open_to_proctor(&*tx.store, &access, &request.assignment)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     if !(1..=MAX_SECONDS).contains(&request.seconds) {
         return refuse(because::bad_added_time());
@@ -84,7 +84,7 @@ pub(crate) fn reopen_quiz_attempts(
     request: &v1::ReopenQuizAttemptsRequest,
 ) -> Result<v1::ReopenQuizAttemptsResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let quiz = AssignmentRecord { has_reopened: true, ..quiz::open(&*tx.store, &access, &request.assignment)? };
+    let quiz = AssignmentRecord { has_reopened: true, ..open_to_proctor(&*tx.store, &access, &request.assignment)? };
     let reason = validate::optional_line("reason", &request.reason)?;
     if request.seconds > MAX_SECONDS {
         return refuse(because::bad_added_time());
@@ -105,12 +105,18 @@ pub(crate) fn reopen_quiz_attempts(
             }
             ended = completion::complete(tx, &access.course, &quiz, ended, ends_at_ms)?;
         }
-        let sees_results = results::are_scores_shown(&tx.view(), &access.course, &quiz, student.user_id())?;
+        let sees_results = can_see_results(&tx.view(), &access, &quiz, student.user_id())?;
         continue_attempt(tx, &access, &quiz, ended, request.seconds)?;
         examinees.push(v1::Examinee { sees_results, ..examinee(&tx.view(), &access, &quiz, student)? });
     }
     if examinees.is_empty() {
         return refuse(because::no_attempts_to_reopen(&quiz.slug));
+    }
+    if timed::is_timed(&quiz) {
+        // These students have a new due date, so their work is no longer missing.
+        let students =
+            examinees.iter().filter_map(|it| it.student.as_ref()).map(|it| it.user_id().to_owned()).collect();
+        deadline_sweep::sweep_assignment(tx, &quiz, Some(&students))?;
     }
     let names = names(&*tx.store, &examinees)?;
     let change = match request.seconds {
@@ -143,6 +149,22 @@ fn continue_attempt(
     if duration_ms.is_some_and(|duration_ms| duration_ms <= 0) {
         return refuse(because::no_time_was_left(&username));
     }
+    let extra_seconds = extension::in_effect(store, quiz, user_id)?.extra_seconds;
+    let mut continuation = ContinuationRecord { reopened_at_ms: now_ms, duration_ms, extra_seconds, overdue_ms: None };
+
+    if timed::is_timed(quiz) {
+        let clock = QuizAttemptRecord {
+            state: QuizAttemptState::InProgress.into(),
+            completed_at_ms: None,
+            timed_out: false,
+            added_seconds: 0,
+            continuation: Some(continuation),
+            ..ended
+        };
+        closing::start_clock(tx, &access.course, quiz, &clock)?;
+        return Ok(());
+    }
+
     let submission = store.get(tables::Submissions, (quiz.id(), user_id, ended.attempt))?;
     // An attempt that was left open can count as submitted before it ended.
     let submitted_ms = if tx.is_at_least(levels::V0_4)
@@ -153,12 +175,8 @@ fn continue_attempt(
         ended_ms
     };
     let due_at_ms = submission.and_then(|it| it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms));
-    let continuation = ContinuationRecord {
-        reopened_at_ms: now_ms,
-        duration_ms,
-        extra_seconds: extension::in_effect(store, quiz, user_id)?.extra_seconds,
-        overdue_ms: due_at_ms.map(|due_ms| submitted_ms - due_ms),
-    };
+    continuation.overdue_ms = due_at_ms.map(|due_ms| submitted_ms - due_ms);
+
     let unscored = |question: &AttemptQuestionRecord| AttemptQuestionRecord {
         score: 0,
         right: false,
@@ -181,12 +199,26 @@ fn continue_attempt(
         ..ended.clone()
     };
     attempt_record::put(tx, &QuizAttemptRecord { reopened: true, ..ended });
-    attempt_record::put(tx, &next);
-    tx.put_raw(tables::OpenQuizAttempts, attempt::open_attempt_key(&next), next.attempt.to_be_bytes().to_vec());
-    exams::begin(tx, &next);
-    closing::schedule_close(tx, &access.course, quiz, &next)?;
-    attempt_record::notify(tx, &next);
+    closing::start_clock(tx, &access.course, quiz, &next)?;
     Ok(())
+}
+
+/// Looks up a quiz or timed assignment for a member of the staff.
+fn open_to_proctor(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
+    let assignment = quiz::open_with_clock(store, access, name)?;
+    if timed::is_timed(&assignment) && anonymous::is_active(&assignment) {
+        // A student's times would tell a grader which anonymous submission is theirs.
+        access.require_instructor()?;
+    }
+    Ok(assignment)
+}
+
+/// Returns true if a student whose attempt has ended can see its score.
+fn can_see_results(view: &View<'_>, access: &CourseAccess, quiz: &AssignmentRecord, user_id: &UserId) -> Result<bool> {
+    if timed::is_timed(quiz) {
+        return Ok(grade::grade(view.store, quiz.id(), user_id)?.is_some_and(|grade| grade.posted && grade.attempt > 0));
+    }
+    results::are_scores_shown(view, &access.course, quiz, user_id)
 }
 
 /// The students whose quiz attempts are to get more time or be reopened.
@@ -246,6 +278,12 @@ fn examinee(
         sections: sections::names(store, student.course_id(), sections::ids(student))?,
         ..v1::Examinee::default()
     };
+    if timed::is_timed(quiz) {
+        let last = submission::latest(store, quiz.id(), user_id)?;
+        shown.submissions = Some(last.as_ref().map_or(0, |last| last.attempt));
+        shown.last_submitted_at_ms = last.map(|last| last.submitted_at_ms);
+    }
+
     let Some(latest) = attempt::latest(store, quiz.assignment_id(), user_id)? else {
         let is_excused = extension::in_effect(store, quiz, user_id)?.excused;
         shown.set_state(if is_excused { ExamineeState::Excused } else { ExamineeState::NotStarted });
@@ -257,7 +295,7 @@ fn examinee(
     } else {
         shown.set_state(if latest.timed_out { ExamineeState::TimedOut } else { ExamineeState::Submitted });
         shown.ends_at_ms = latest.completed_at_ms;
-        shown.sees_results = results::are_scores_shown(view, &access.course, quiz, user_id)?;
+        shown.sees_results = can_see_results(view, access, quiz, user_id)?;
     }
     let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
     Ok(v1::Examinee {

@@ -43,6 +43,7 @@ use crate::records::course_totals::{self, Ledger};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{
     absence, anonymous, assignment_counts, audience, extension, final_grade, missed_work, recalculation, submission,
+    timed,
 };
 use crate::store::hex::from_hex;
 use crate::store::paging::{self, PageRequest};
@@ -354,7 +355,7 @@ impl<'a> Gradebook<'a> {
         assignment: &AssignmentRecord,
         student: &EnrollmentRecord,
     ) -> Result<bool> {
-        let due_ms = if column.overrides.is_empty() {
+        let due_ms = if column.overrides.is_empty() && !timed::is_timed(assignment) {
             column.dates.due_at_ms
         } else {
             self.dates(column, assignment, student)?.due_at_ms
@@ -369,7 +370,7 @@ impl<'a> Gradebook<'a> {
         assignment: &AssignmentRecord,
         enrollment: &EnrollmentRecord,
     ) -> Result<EffectiveDates> {
-        if audience::depends_on_sections(assignment) {
+        if audience::depends_on_sections(assignment) || timed::is_timed(assignment) {
             return Ok(dates::effective(self.view.store, &self.access.course, assignment, enrollment.user_id())?);
         }
         if column.overrides.is_empty() {

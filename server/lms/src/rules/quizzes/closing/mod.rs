@@ -18,9 +18,9 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
-use crate::records::assignment;
 use crate::records::quizzes::{attempt, quiz, time};
-use crate::rules::quizzes::completion;
+use crate::records::{assignment, timed};
+use crate::rules::quizzes::{attempt_record, completion, exams};
 use crate::rules::schedule;
 use crate::store::keys::{ID_BYTES, Parts as _};
 use crate::store::prelude::*;
@@ -32,6 +32,22 @@ use crate::store::{Order, Store, StoreExt, StoreResult};
 const BATCH: usize = 200;
 /// The maximum number of quizzes whose students are notified of an outage. The newest quizzes come first.
 const MAX_NOTIFIED_QUIZZES: usize = 1_000;
+
+/// Stores an attempt as in progress, and starts its clock. Returns the end time, or `None` if the attempt has no end.
+pub(crate) fn start_clock(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    attempt: &QuizAttemptRecord,
+) -> StoreResult<Option<i64>> {
+    attempt_record::put(tx, attempt);
+    tx.put_raw(tables::OpenQuizAttempts, attempt::open_attempt_key(attempt), attempt.attempt.to_be_bytes().to_vec());
+    exams::begin(tx, attempt);
+
+    let ends_at_ms = schedule_close(tx, course, assignment, attempt)?;
+    attempt_record::notify(tx, attempt);
+    Ok(ends_at_ms)
+}
 
 /// Schedules a job that closes the attempt when its time runs out. Returns the end time, or `None` if the attempt has
 /// no end.
@@ -57,6 +73,9 @@ pub(crate) fn schedule_close(
             ScheduleRecord { what: Some(What::QuizEnd(entry)) },
         );
     }
+    if timed::is_timed(assignment) {
+        attempt_record::notify_of_dates(tx, attempt);
+    }
     Ok(end)
 }
 
@@ -68,7 +87,9 @@ pub(crate) fn notify_of_outage(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
         let Some((mut owner, number)) = last else { break };
         let open = tx.store.get(tables::QuizAttempts, tables::QuizAttempts.parts(&[&*owner, &*number].concat()))?;
         if let Some(open) = open {
-            tx.event(EventKind::Quiz, open.course_id(), &open.assignment_id, Audience::Course);
+            // Only the clock of a timed assignment has no questions.
+            let kind = if open.questions.is_empty() { EventKind::Assignment } else { EventKind::Quiz };
+            tx.event(kind, open.course_id(), &open.assignment_id, Audience::Course);
         }
         // Skip to the next quiz, so that each quiz gets one event however many students are taking it.
         owner.truncate(ID_BYTES);
@@ -139,11 +160,11 @@ fn reschedule_students<'u>(
     Ok(())
 }
 
-/// Reschedules the open attempts of every quiz in a course that has just been completed.
+/// Reschedules the open attempts of all quizzes and timed work in a course that has just been completed.
 pub(crate) fn reschedule_completed_course(tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
     let published = assignment::published_assignments(&*tx.store, course.id())?;
-    for quiz in published.iter().filter(|assignment| quiz::is_quiz(assignment)) {
-        reschedule(tx, course, quiz, None)?;
+    for timed in published.iter().filter(|assignment| quiz::has_clock(assignment)) {
+        reschedule(tx, course, timed, None)?;
     }
     Ok(())
 }

@@ -19,12 +19,12 @@ use crate::access::context::Tx;
 use crate::records::curves::raw_score;
 use crate::records::quizzes::{attempt, quiz, regrade, score, time, written};
 use crate::records::submission::{by_user, text_digest};
-use crate::records::{effective_attempt, grade};
+use crate::records::{effective_attempt, grade, timed};
 use crate::rules::level9::quiz_grade;
 use crate::rules::new_attempt::add_attempt;
 use crate::rules::quizzes::{attempt_record, curves, exams, quiz_evidence};
 use crate::rules::settle::Cause;
-use crate::rules::{counts, settle, usage};
+use crate::rules::{counts, missing, settle, usage};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreResult, levels, tables};
@@ -45,11 +45,21 @@ pub(crate) fn complete(
     };
     attempt.completed_at_ms = Some(ended);
     attempt.set_state(QuizAttemptState::Complete);
-    score_attempt(&*tx.store, &quiz, &mut attempt)?;
+    if !timed::is_timed(assignment) {
+        score_attempt(&*tx.store, &quiz, &mut attempt)?;
+    }
 
     attempt_record::put(tx, &attempt);
     tx.delete(tables::OpenQuizAttempts, attempt::open_attempt_key(&attempt));
     exams::end(tx, &attempt);
+
+    if timed::is_timed(assignment) {
+        // The student's own submissions count. The end of their time adds none.
+        missing::schedule_check(tx, assignment, attempt.user_id(), ended)?;
+        attempt_record::notify_of_dates(tx, &attempt);
+        attempt_record::notify(tx, &attempt);
+        return Ok(attempt);
+    }
 
     submit(tx, course, assignment, &attempt, ended)?;
     let cause = if may_lower(&quiz, &attempt) { Cause::Attempt } else { Cause::Rules };

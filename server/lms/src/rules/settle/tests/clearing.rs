@@ -46,6 +46,25 @@ fn undo_restores_score_and_feedback() {
 }
 
 #[test]
+fn undo_replaces_later_score_unless_typed() {
+    for (typed_later, expected) in [(None, 6), (Some(9), 9)] {
+        let mut checked = CheckFixture::new(graded());
+        checked.submit("ada", "5");
+        checked.check_all();
+        set_grade(&mut checked.class, "hw1", "ada", 1, 6, false);
+        let change_id = checked.class.change_grades("hw1", clear("ada")).change_id;
+
+        rerun(&mut checked, graded(), 8);
+        if let Some(typed) = typed_later {
+            set_grade(&mut checked.class, "hw1", "ada", 1, typed, false);
+        }
+
+        checked.class.change_grades("hw1", What::Undo(change_id));
+        assert_eq!(points(&checked.class, "ada"), Some(expected));
+    }
+}
+
+#[test]
 fn latest_test_result_returns() {
     for (mut checked, settings) in [(CheckFixture::new(graded()), graded()), rubric_by_tests()] {
         checked.submit("ada", "5");

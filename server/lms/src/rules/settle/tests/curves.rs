@@ -154,6 +154,27 @@ fn curve_is_scaled_with_its_score() {
     assert_eq!(both(class), [(60, false), (80, false)]);
 }
 
+/// The deduction shrinks with the points, which changes what each of these curves adds.
+#[test]
+fn restoring_points_restores_curved_late_score() {
+    for how in [How::Highest(77 * POINT), How::Highest(35 * POINT), How::AtLeast(75 * POINT)] {
+        for later_percent in [20, 50] {
+            let mut class = late_class(levels::V0_5);
+            send(&mut class, rule(how));
+            apply(&mut class, |class| new_policy(class, daily(later_percent, 0), false));
+            let before = grade::score(&stored(&class, "hw1", "ada").unwrap());
+
+            for possible in [10, 100] {
+                let request = update(&class, "hw1", false, |it| it.points_possible = possible * POINT);
+                send(&mut class, request);
+            }
+
+            let after = grade::score(&stored(&class, "hw1", "ada").unwrap());
+            assert_eq!(after, before, "{how:?} {later_percent}");
+        }
+    }
+}
+
 #[test]
 fn undo_restores_freeze_that_curve_ended() {
     let mut class = late_class(levels::V0_5);

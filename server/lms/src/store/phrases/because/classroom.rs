@@ -10,7 +10,7 @@ refusals! {
     beyond_your_sections(slug) WrongRole: "`{slug}` is also for students outside your sections", "ask an instructor";
     in_shared_formula(slug) WrongRole: "`{slug}` has a place in a formula for the whole class", "ask an instructor";
     beyond_reach() WrongRole: "this would change coursework that you may not change", "ask an instructor";
-    room_needs_section() InvalidArgument: "you assist in several sections", "name the one that meets";
+    room_needs_section() InvalidArgument: "you are a TA in several sections", "name the one that meets";
     no_attendance_for(slug) WrongType: "`{slug}` is a quiz, has a rubric or is graded anonymously",
         "take attendance in an assignment that has only points";
     room_code_too_long(hours) InvalidArgument: "a room code can last at most {hours} hours";
@@ -23,7 +23,7 @@ refusals! {
     extra_credit_for_guest(student) WrongRole: "{student} is a guest, and can get at most the meeting's points";
     guest_has_grade(student) WrongRole: "{student} is in another section, whose staff have recorded a result",
         "ask an instructor";
-    grade_is_not_attendance(student, slug) WrongState: "{student} has a grade in `{slug}` that is no check-in",
+    grade_is_not_attendance(student, slug) WrongState: "{student} has a grade in `{slug}` that is not from attendance",
         "change it as a grade";
     name_some_students(limit) InvalidArgument: "name from 1 to {limit} students";
     bad_presence() InvalidArgument: "the presence is unknown", "choose present or absent";

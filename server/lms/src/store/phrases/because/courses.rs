@@ -20,7 +20,7 @@ refusals! {
     not_enrolled(user, course) NotFound: "{user} is not enrolled in {course}", "enrol them first";
     no_enrollment_state() InvalidArgument: "the state is missing", "choose active, completed, inactive or deleted";
     no_first_section() InvalidArgument: "more sections are given, but no first one", "name the first section, too";
-    too_much_extra_time(most) InvalidArgument: "at most {most} % can be added to the time of each quiz";
+    too_much_extra_time(most) InvalidArgument: "at most {most}% can be added to the time of each quiz";
     no_observers() InvalidArgument: "observers are not supported";
     no_role() InvalidArgument: "the role is missing", "choose student, ta or instructor";
     last_instructor(course) WrongState: "{course} would have no instructor left", "add another one first";
@@ -46,7 +46,7 @@ refusals! {
         "move them first";
     section_has_join_code(section, number) WrongState: "join code {number} leads to {section}", "revoke it first";
     section_has_dates(section, assignment) WrongState: "`{assignment}` has other dates for {section}",
-        "end that extension first";
+        "delete that extension first";
     no_term(name) NotFound: "there is no term `{name}`", "list the terms for their names";
     no_term_among(name, known) NotFound: "there is no term `{name}`", "choose one of: {known}";
     no_retention() InvalidArgument: "the retention period is missing",

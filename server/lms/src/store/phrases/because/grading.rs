@@ -10,8 +10,8 @@ refusals! {
     unknown_rule_change() InvalidArgument: "this server can't preview one of the changes";
     too_many_rule_changes(most) InvalidArgument: "a preview takes at most {most} changes";
     too_many_to_recalculate(most) InvalidArgument: "at most {most} students can be named",
-        "name nobody to recalculate the whole course";
-    two_regrade_scores() InvalidArgument: "the new score is given both before and after the late deduction",
+        "leave out the names to recalculate the whole course";
+    two_regrade_scores() InvalidArgument: "the new score is given both before and after the late penalty",
         "give only one";
     scaled_from_nothing() InvalidArgument: "scores out of 0 points can't be scaled";
     no_new_key(number) WrongState: "question {number} has no such corrected version",
@@ -60,15 +60,15 @@ refusals! {
         "add a row with only a label, for the students who meet no condition";
     scheme_unused(label) WrongState: "the result table gives the course grade, so the scheme would have no effect",
         "clear the table, or give it a row with the label `{label}`";
-    scheme_out_of_reach(level, percent) InvalidArgument: "nobody can reach the {percent} % that {level} needs",
+    scheme_out_of_reach(level, percent) InvalidArgument: "nobody can reach the {percent}% that {level} needs",
         "if these are points, add the word points to the scheme";
     not_admitted(assignment, conditions) NotAdmitted:
         "you are not admitted to `{assignment}`, because your posted grades don't meet {conditions}",
         "ask your instructor";
     no_prerequisite(assignment) WrongState: "`{assignment}` has no prerequisite, so everybody is admitted";
     no_group(name) NotFound: "there is no assignment group `{name}`", "create it first";
-    more_than_all_points() InvalidArgument: "late deductions and limits can be at most 100 % of the points";
-    no_late_interval() InvalidArgument: "the interval of late deductions is missing", "choose hour or day";
+    more_than_all_points() InvalidArgument: "late penalties and limits can be at most 100% of the points";
+    no_late_interval() InvalidArgument: "the interval of late penalties is missing", "choose hour or day";
     too_many_late_days(most) InvalidArgument: "at most {most} late days can be given";
     quiz_has_no_rubric(slug) WrongState: "`{slug}` has a rubric, and a quiz can't have one", "remove the rubric first";
     points_of_rubric(slug, possible) InvalidArgument: "`{slug}` gives the points of its rubric, which are {possible}",
@@ -90,7 +90,7 @@ refusals! {
     no_rule() InvalidArgument: "the kind of curve is missing", "choose to add, scale, lift or fill in";
     scaled_to_nothing() InvalidArgument: "scores can't be scaled to 0 points";
     too_many_named_for_rule(most) TooMany: "at most {most} students can be named at once",
-        "name nobody to include everyone";
+        "leave out the names to include everyone";
     no_grade_change_to_undo(id, course) NotFound: "{course} has no change `{id}` that can be undone",
         "list the changes for their ids";
     undone_already() WrongState: "this change is undone already", "to redo it, undo the change that undid it";
@@ -112,7 +112,7 @@ refusals! {
     named_twice() DuplicateName: "is named twice", "keep one of the two";
     feedback_without_score() InvalidArgument: "there is no score yet", "give a score with the feedback";
     other_feedback_files() InvalidArgument: "the upload has other files than the feedback names", "upload them again";
-    bad_final_grade() InvalidArgument: "a final grade must be from 0 to 1000 %";
+    bad_final_grade() InvalidArgument: "a final grade must be from 0 to 1000%";
     several_final_grades() InvalidArgument: "a final grade is a percentage, a label or a scheme", "give only one";
     long_final_label(max) InvalidArgument: "a final grade can have at most {max} characters";
     grades_not_calculable(students) WrongState: "the final grade cannot be calculated for {students}",
@@ -127,9 +127,9 @@ refusals! {
         "list the sections for their names";
     anonymous_is_posted_together(assignment) WrongState:
         "`{assignment}` is graded anonymously, so all its grades are posted together",
-        "name nobody";
+        "leave out the names";
     too_many_to_post(limit) TooMany: "at most {limit} students can be named at once",
-        "name nobody to include everyone with a grade";
+        "leave out the names to include everyone with a grade";
     nothing_to_post(student, assignment) NotFound: "{student} has no grade for {assignment}", "set it first";
     no_policy() InvalidArgument: "the grading policy is missing";
     group_exists(course, slug) DuplicateName: "{course} has an assignment group `{slug}` already",
@@ -138,7 +138,7 @@ refusals! {
     group_in_use(slug, members) WrongState: "the group `{slug}` has assignments: {members}",
         "move them to another group first";
     no_group_in(name, course) NotFound: "{course} has no assignment group `{name}`", "list the groups for their names";
-    group_weight() InvalidArgument: "a group's weight can be at most 100 %";
+    group_weight() InvalidArgument: "a group's weight can be at most 100%";
     too_many_dropped(most) InvalidArgument: "a course has at most {most} assignments to drop or to keep";
     unknown_never_drop(name) NotFound: "never_drop names `{name}`, which is not an assignment";
     anonymous_totals(assignments) WrongState: "{assignments}: graded anonymously and not posted",
@@ -147,13 +147,13 @@ refusals! {
     too_late_for_regrade(assignment, at) WrongState: "regrades of `{assignment}` could be requested until {at}";
     too_many_regrades(most) TooMany: "{most} regrades of this work were requested, which is the limit",
         "write to your instructor";
-    denied_with_score() InvalidArgument: "a denied request leaves the grade as it is", "give no score";
-    same_score(score) InvalidArgument: "the score is {score} already", "give a new one, or deny the request";
+    denied_with_score() InvalidArgument: "a declined request leaves the grade as it is", "give no score";
+    same_score(score) InvalidArgument: "the score is {score} already", "give a new one, or decline the request";
     cannot_route_to(name, course) NotFound:
         "`{name}` is not on the staff of {course}, or doesn't see everyone whose grade it is",
         "look at the roster";
     regrade_decided() WrongState: "this request is decided, which is final", "request another regrade";
-    not_yours_to_withdraw() WrongRole: "only the person who made a request can withdraw it", "grant or deny it";
+    not_yours_to_withdraw() WrongRole: "only the person who made a request can withdraw it", "grant or decline it";
     not_a_regrade(course, number) NotFound: "{course}/{number} is not a regrade request", "reply to it instead";
     regrade_already(outcome) WrongState: "this request was {outcome} already, which is final";
     no_rubric(assignment) WrongState: "`{assignment}` has no rubric",

@@ -28,12 +28,12 @@ refusals! {
     no_due_date_to_move(slug) WrongState: "`{slug}` has no due date to extend";
     no_time_given() InvalidArgument: "the length of the extension is missing", "give a time, such as 2d";
     no_assignments_to_postpone(most) InvalidArgument: "name between 1 and {most} assignments";
-    time_requests_off(slug) WrongState: "`{slug}` takes no requests for an extension", "ask your instructor";
+    time_requests_off(slug) WrongState: "`{slug}` doesn't accept extension requests", "ask your instructor";
     too_late_to_ask(slug) WrongState: "`{slug}` is past its due date, so you can't ask for an extension here",
         "ask your instructor";
     time_request_needs_reason() InvalidArgument: "your instructor decides on this request and needs a reason",
         "say why you need more time";
-    no_pending_time_request(name, slug) NotFound: "{name} has no open request for an extension of `{slug}`",
+    no_pending_time_request(name, slug) NotFound: "{name} has no pending extension request for `{slug}`",
         "list the requests to see their state";
     time_request_changed(name) StaleRevision: "{name} has changed the request", "read it again";
 }

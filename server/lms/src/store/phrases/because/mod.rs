@@ -13,6 +13,7 @@ mod people;
 mod quizzes;
 mod ssh;
 mod threads;
+mod timed;
 mod work;
 
 pub(crate) use checks::*;
@@ -26,6 +27,7 @@ pub(crate) use people::*;
 pub(crate) use quizzes::*;
 pub(crate) use ssh::*;
 pub(crate) use threads::*;
+pub(crate) use timed::*;
 pub(crate) use work::*;
 
 use crate::store::phrases::Phrase;
@@ -42,6 +44,7 @@ const SUBJECTS: &[&[Phrase]] = &[
     quizzes::PHRASES,
     ssh::PHRASES,
     threads::PHRASES,
+    timed::PHRASES,
     work::PHRASES,
 ];
 

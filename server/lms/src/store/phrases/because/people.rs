@@ -23,7 +23,7 @@ refusals! {
     no_account(name) NotFound: "no account `{name}`", "check the spelling";
     bad_username(name, limit) InvalidArgument: "`{name}` can't be a username",
         "use 1 to {limit} of a-z, 0-9 and . _ @ + -, beginning with a letter or digit";
-    bad_email(email) InvalidArgument: "`{email}` is not an e-mail address", "write it like ada@example.org";
+    bad_email(email) InvalidArgument: "`{email}` is not an email address", "write it like ada@example.org";
     tutors_join_no_course(user) InvalidArgument: "{user} is a tutor's account, which serves all courses and joins none";
     account_is(user, state) AccountInactive: "the account {user} is {state}", "ask an administrator";
     already_founded(cluster_id) WrongState: "this cluster exists already, as {cluster_id}";
@@ -77,7 +77,7 @@ refusals! {
     sis_id_of_deleted(id, username) DuplicateName: "the deleted account `{username}` has the SIS id `{id}`",
         "erase that account permanently to free the id";
     no_subject() InvalidArgument: "the identity provider did not say who this is";
-    nobody_added_you(user) NotFound: "your institution knows you, but `{user}` has no account here yet",
+    nobody_added_you(user) NotFound: "you signed in at your institution, but `{user}` has no account here yet",
         "ask your instructor or an administrator to add you";
     account_of_another(user) WrongState: "the account `{user}` belongs to another person at your institution",
         "if it is yours, ask an administrator to link it to you with `account link`";

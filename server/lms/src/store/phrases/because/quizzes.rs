@@ -9,12 +9,12 @@ refusals! {
     wrong_access_code(slug) WrongAccessCode: "the access code for `{slug}` is missing or wrong",
         "ask your instructor";
     no_question_in_attempt(attempt, number) NotFound: "attempt {attempt} has no question {number}";
-    no_quiz_attempt(assignment) NotFound: "there is no such attempt at `{assignment}`", "begin one first";
+    no_quiz_attempt(assignment) NotFound: "there is no such attempt at `{assignment}`", "start one first";
     no_attempt_to_answer(attempt, assignment) NotFound: "you have no attempt {attempt} at `{assignment}`";
-    quiz_not_open(slug, at) NotUnlocked: "`{slug}` opens at {at}", "begin it after that";
+    quiz_not_open(slug, at) NotUnlocked: "`{slug}` opens at {at}", "start it after that";
     quiz_closed(slug, at) PastLockDate: "`{slug}` closed at {at}", "ask your instructor whether you can still take it";
-    too_many_quiz_attempts(assignment, used) TooMany: "you have begun `{assignment}` {used} times, which is the limit";
-    cannot_draw_questions(slug) WrongState: "`{slug}` has archived questions, so no attempt can begin",
+    too_many_quiz_attempts(assignment, used) TooMany: "you have started `{assignment}` {used} times, which is the limit";
+    cannot_draw_questions(slug) WrongState: "`{slug}` has archived questions, so it can't be started",
         "tell your instructor";
     question_changed(number, version) StaleRevision:
         "somebody else changed question {number}, which is at version {version} now",
@@ -26,7 +26,7 @@ refusals! {
         "at most {limit} fit";
     bad_questions(problems, questions) BadRows: "{problems} of {questions} questions can't be used, and none was added",
         "correct them and add all of them again";
-    empty_prompt() InvalidArgument: "the question's text is empty", "write what is asked";
+    empty_prompt() InvalidArgument: "the question's text is empty", "type the question";
     bad_difficulty(most) InvalidArgument: "difficulty must be from 1 to {most}";
     too_many_topics(most) TooMany: "a question can have at most {most} topics";
     too_many_options(most) TooMany: "a question can have at most {most} options";
@@ -62,11 +62,11 @@ refusals! {
     pool_too_small(draw, left) InvalidArgument:
         "a pool draws {draw} questions, and the bank has only {left} for it that the quiz doesn't use already";
     points_are_fixed(slug, now, then) WrongState:
-        "attempts at `{slug}` were begun for {now} points, and these questions give {then}",
+        "attempts at `{slug}` were started for {now} points, and these questions give {then}",
         "keep them at {now}";
     exam_running(course, exam) ExamRunning:
         "your exam {course}/{exam} is running, so you can't post, practise or ask the tutor",
-        "submit it first";
+        "finish it first";
     attempt_timed_out(number, slug, at) AttemptOver:
         "the time of attempt {number} at `{slug}` ended at {at}, and the answers saved by then count";
     attempt_submitted(number, slug, at) AttemptOver:
@@ -81,7 +81,7 @@ refusals! {
     no_such_option() InvalidArgument: "there is no such option";
     option_named_twice() InvalidArgument: "an option is named twice";
     order_all_options() InvalidArgument: "options are missing", "put all of them in order";
-    two_options() InvalidArgument: "a question to choose from needs at least two options";
+    two_options() InvalidArgument: "a multiple-choice question needs at least two options";
     no_right_option() InvalidArgument: "no option is marked as right";
     two_options_in_order() InvalidArgument: "an ordering needs at least two options, in the right order";
     ordering_has_no_marks() InvalidArgument: "the options of an ordering are not right or wrong", "leave the marks out";
@@ -94,14 +94,14 @@ refusals! {
         "choose choice, choices, numeric, short_text, ordering or essay";
     no_right_essay() InvalidArgument: "a written answer is not just right or wrong",
         "write one feedback for everybody";
-    essay_regrade() InvalidArgument: "this answer is graded by hand", "mark it again, give all points, or drop the question";
+    essay_regrade() InvalidArgument: "this answer is graded by hand", "grade it again, give all points, or drop the question";
     essay_in_practice(number) WrongType: "question {number} is graded by hand, so it can't be practised";
-    no_written_answers(slug) WrongState: "this attempt at `{slug}` has no written answers to mark",
+    no_written_answers(slug) WrongState: "this attempt at `{slug}` has no written answers to grade",
         "set its grade as a whole";
     only_text_has_wildcards() InvalidArgument: "only questions with a short text have wildcards";
     only_choices_have_weights() InvalidArgument: "only the options of choice questions have weights";
     bad_option_weight(option, allowed) InvalidArgument: "the weight of the option `{option}` must be {allowed} percent", "change the weight, or whether the option is right";
-    no_partial_credit() InvalidArgument: "only questions with several choices and orderings give part of the points";
+    no_partial_credit() InvalidArgument: "only questions with several choices and orderings give partial credit";
     one_right_order() InvalidArgument: "an ordering can't be right in two ways",
         "give all points, or drop the question";
     no_text_also_right() InvalidArgument: "the answer that is also right is missing";

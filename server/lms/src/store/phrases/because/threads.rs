@@ -42,7 +42,7 @@ refusals! {
         "ask your instructor";
     too_many_threads(limit, course, minutes) TooMany:
         "you have started {limit} threads in {course} within an hour, which is the limit",
-        "try again in {minutes minute}";
+        "continue one of them (with the tutor: `ask --tutor --thread NUMBER`), or try again in {minutes minute}";
     too_many_messages(limit, course, minutes) TooMany:
         "you have written {limit} messages in {course} within an hour, which is the limit",
         "try again in {minutes minute}";
@@ -50,5 +50,5 @@ refusals! {
         "open it again and repeat your change";
     answer_corrected(by, revision) StaleRevision: "{by} has corrected this answer (revision {revision})",
         "read it again, then decide";
-    no_such_mail() InvalidArgument: "there is no such kind of mail", "`mail show` lists the kinds";
+    no_such_mail() InvalidArgument: "there is no such kind of email", "`mail show` lists the kinds";
 }

@@ -32,6 +32,9 @@ refusals! {
     assignment_exists(course, slug) DuplicateName: "{course} has an assignment `{slug}` already",
         "choose another short name";
     too_many_assignments(course, limit) TooMany: "{course} has {limit} assignments, which is the limit";
+    nothing_to_remind_of(slug) WrongState: "students can't submit `{slug}`, because it is not published or takes no submissions";
+    reminder_tells_names(slug) WrongState: "`{slug}` is graded anonymously, and a section would show who has submitted",
+        "remind all sections";
     cannot_unpublish(slug) WrongState: "students have worked on `{slug}`, so it can't be unpublished";
     cannot_delete_assignment(slug) WrongState: "`{slug}` has students' work or grades, so it can't be deleted";
     kind_is_fixed(slug) WrongState: "students have worked on `{slug}`, so it can't become a quiz or stop being one";
@@ -59,14 +62,14 @@ refusals! {
     too_many_late_work_requests(requests, assignment) TooMany:
         "you have made {requests} late-work requests for `{assignment}`",
         "wait for the decision";
-    newer_work_counts(attempt) WrongState: "attempt {attempt} is newer and would still count", "deny this request";
+    newer_work_counts(attempt) WrongState: "attempt {attempt} is newer and would still count", "decline this request";
     no_file(file_id) NotFound: "there is no file `{file_id}` that you can read";
     dates_changed() StaleRevision: "dates of the course have changed since you looked", "look at the plan again";
     bad_outage_time() InvalidArgument: "the extra time must be between one second and four weeks";
     no_outage() NotFound: "no outage began then", "list the outages for their times";
     too_many_dates_to_move(most) TooMany: "this would move more than {most} dates at once",
         "choose a shorter time after the outage, and change the rest by hand";
-    no_override_to_end(name) NotFound: "{name} has no extension here to end";
+    no_override_to_end(name) NotFound: "{name} has no extension here";
     extension_for_nobody() InvalidArgument: "the student or the section is missing", "name who the extension is for";
     extension_for_both() InvalidArgument: "both a student and a section are named", "name one of them";
     no_section_in_roster(name, course) NotFound: "{course} has no section `{name}`", "look at the roster for the names";
@@ -74,7 +77,7 @@ refusals! {
         "excuse its students one by one";
     too_many_extra_attempts(most) InvalidArgument: "at most {most} attempts can be added";
     too_much_quiz_time() InvalidArgument: "at most a week can be added to the time of a quiz";
-    extra_time_is_for_quizzes() InvalidArgument: "only quizzes have extra time",
+    extra_time_is_for_quizzes() InvalidArgument: "only quizzes and timed assignments have extra time",
         "give this assignment another due date";
     extended_dates_out_of_order(earlier, later) InvalidArgument:
         "with this extension the {earlier} is after the {later}",
@@ -126,9 +129,9 @@ refusals! {
     no_chunk(name, index) InvalidArgument: "`{name}` has no chunk {index}", "they count from 0";
     bad_chunk_length(index, name, size, length) InvalidArgument:
         "chunk {index} of `{name}` has {size byte} and must have {length}";
-    chunk_digest(index, name) DigestMismatch: "chunk {index} of `{name}` doesn't match its digest", "send it again";
+    chunk_digest(index, name) DigestMismatch: "chunk {index} of `{name}` doesn't match its checksum", "send it again";
     chunks_missing(missing, of) ChunksMissing: "{missing} of {of chunk} are missing", "send them, then try again";
-    file_digest(name) DigestMismatch: "`{name}` doesn't match its digest, so it has changed", "start again";
+    file_digest(name) DigestMismatch: "`{name}` doesn't match its checksum, so it has changed", "start again";
     too_many_uploads(limit, course) TooMany: "you have {limit} open uploads in {course}",
         "finish or withdraw one first";
     file_name_control(name) InvalidArgument: "file name `{name}` has control characters", "rename the file";

@@ -55,6 +55,30 @@ fn picture_is_released_with_its_page() {
     assert_eq!(seen(&class, "ada"), [true, true, false, true]);
 }
 
+/// Large pictures are downloaded one by one, so the cost must stay linear across requests.
+#[test]
+fn downloading_all_pictures_is_linear() {
+    let rows_read = |pages: usize| {
+        let mut class = Class::new();
+        let mut file_ids = Vec::new();
+        for number in 0..pages {
+            add(&mut class, &format!("page{number}"), "page.md", format!("![](p{number}.png)").as_bytes(), None);
+            file_ids.push(picture(&mut class, &format!("p{number}")).file.unwrap().file_id);
+        }
+
+        // A mirror lists first. That also fills the cache of parsed pages, which all tests share.
+        class.view_of("ada").materials().unwrap();
+        class.world.store.probe.take_rows();
+        for file_id in &file_ids {
+            class.world.now_ms += 1;
+            class.world.query("ada", |view| files::open_download(view, file_id)).unwrap();
+        }
+        class.world.store.probe.take_rows()
+    };
+    let [few, many] = [5, 20].map(rows_read);
+    assert!(many <= 5 * few, "{few} rows for 5 pictures, and {many} for 20");
+}
+
 #[test]
 fn namesake_does_not_release_a_picture() {
     let mut class = Class::new();

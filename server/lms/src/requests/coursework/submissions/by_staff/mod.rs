@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::{FileUse, StaffSubmissionRecord, SubmissionRecord};
 use lectern_proto::v1::{self, SubmissionType};
 
-use super::{SubmissionTarget, check_files, require_type};
+use super::{SubmissionTarget, check_files, require_files, require_type};
 use crate::access::actor::Role;
 use crate::access::context::Tx;
 use crate::access::enrollment;
@@ -104,7 +104,7 @@ fn store_upload(
     }
     let session = uploads::course_session(tx, target.assignment.course_id(), &request.upload_id)?;
     let directory = request.directory || session.files.iter().any(|file| file.name.contains('/'));
-    require_type(target, if directory { SubmissionType::Directory } else { SubmissionType::Files })?;
+    require_files(tx, target, directory)?;
     check_files(target, &session.files)?;
     let mut file_ids = Vec::new();
     for file in stored_files::finish_upload(tx, &session, FileUse::Submission, &target.assignment.assignment_id)? {

@@ -243,8 +243,10 @@ fn validate_metadata(answer: Option<TutorAnswer>) -> Result<TutorAnswer> {
         return refuse(because::no_answer_end());
     }
     let lines = [&answer.model, &answer.level, &answer.template_digest, &answer.style, &answer.topic];
-    let citation_fields =
-        answer.citations.iter().flat_map(|it| [&it.material_id, &it.material_slug, &it.material_title, &it.hash]);
+    let citation_fields = answer
+        .citations
+        .iter()
+        .flat_map(|it| [&it.material_id, &it.material_slug, &it.material_title, &it.hash, &it.heading]);
     let too_long = lines.into_iter().chain(citation_fields).any(|line| line.len() > limits::NAME_BYTES);
     let too_many =
         answer.citations.len() > MAX_CITATIONS || answer.citations.iter().any(|it| it.pages.len() > MAX_PAGES);

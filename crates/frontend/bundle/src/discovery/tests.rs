@@ -1,0 +1,82 @@
+use super::*;
+
+fn found(files: &[(&str, &str)]) -> String {
+    let mut discovery = Discovery::default();
+    for (path, text) in files {
+        discovery.add(path, text);
+    }
+
+    let tests = discovery.tests().map(|(_, tests)| tests).unwrap_or_default();
+    tests.into_values().flatten().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn fixtures_and_skipped_tests_have_no_points() {
+    let text = "@pytest.fixture\ndef test_data(): pass\n@unittest.skip(\n  'later')\nclass A:\n  def test_a(s): pass\n\
+                class B:\n  @pytest.mark.skip\n  def test_b(s): pass\n  @pytest.mark.skipif(x)\n  def test_c(s): pass\n\
+                async def test_d(): pass";
+    assert_eq!(found(&[("test_a.py", text)]), "B::test_c test_d");
+}
+
+/// Beside pytest's own names they don't count, because that would change the scores of stored tests.
+#[test]
+fn finds_python_files_by_other_names() {
+    let text = "def test_a(): assert f()";
+    for path in ["test.py", "tests.py", "lab1_tests.py", "testcalc.py", "CalcTest.py", "tests/q1.py"] {
+        assert_eq!(found(&[(path, text)]), "test_a", "{path}");
+        assert_eq!(found(&[(path, text), ("test_b.py", "def test_b(): pass")]), "test_b");
+    }
+    assert_eq!(found(&[("solution.py", text)]), "");
+}
+
+#[test]
+fn follows_pytest_settings() {
+    for settings in [
+        ("pytest.ini", "[pytest]\npython_files = a.py\n  check_*.py\npython_functions = *_check"),
+        ("pyproject.toml", "python_files = [\n  \"check_*.py\",\n]\npython_functions = [\"sum\"] # helper"),
+    ] {
+        assert_eq!(found(&[("check_a.py", "def sum_check(): pass\ndef helper(): pass"), settings]), "sum_check");
+    }
+}
+
+#[test]
+fn finds_junit_methods_by_annotation() {
+    let text = r#"package a.b; import org.junit.jupiter.api.*;
+        @ExtendWith({X.class}) class Checks {
+            Class<?> type = Checks.class; char brace = '{'; String text = "\" @Test void quoted() {";
+            // @Test void commented() {}
+            @org.junit.Test(timeout = 1) public void plain() throws Exception { new X() { @Test void local() {} }; }
+            @ParameterizedTest @ValueSource(ints = {1, 2}) void each(int n) {}
+            @Disabled("later") @Test void off() {}
+            @BeforeEach void testSetup() {}
+            @Nested class In { @Test void deep() {} }
+            class Helper { @Test void never() {} }
+        }"#;
+    assert_eq!(found(&[("Checks.java", text)]), "a.b.Checks$In::deep a.b.Checks::plain a.b.Checks::each");
+}
+
+#[test]
+fn junit_tests_are_inherited() {
+    let files = [
+        ("Base.java", "abstract class Base<T> { @Graded void shared() {} } @Test @interface Graded {}"),
+        ("A.java", "class A extends Base<Old> {}"),
+        ("Old.java", "class Old extends junit.framework.TestCase { public void testIt() {} public void setUp() {} }"),
+        ("Loop.java", "class Loop extends Loop {"),
+    ];
+    assert_eq!(found(&files), "A::shared Old::testIt");
+}
+
+#[test]
+fn finds_c_tests() {
+    for (text, expected) in [
+        ("#include \"unity.h\"\nvoid b(void) { TEST_IGNORE(); } int main() { RUN_TEST(a); RUN_TEST(b); }", "a"),
+        ("#include <criterion/criterion.h>\nTest(s, a) {} Test(s, b, .disabled = true) {}", "s::a"),
+        ("int main() { assert(f()); }", "test_list"),
+        ("void check(int ok) { if (!ok) exit(1); } int main() { check(f()); }", "test_list"),
+        ("char *all() { mu_run_test(a); } RUN_TESTS(all);", "test_list"),
+        ("int main() { return failures > 0; }", "test_list"),
+        ("int main() { puts(f() ? \"ok\" : \"FAIL\"); return 0; } int g() { return 1; }", ""),
+    ] {
+        assert_eq!(found(&[("test_list.c", text), ("greatest.c", "int main() { assert(1); }")]), expected, "{text}");
+    }
+}

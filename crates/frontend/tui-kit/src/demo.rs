@@ -1,0 +1,149 @@
+//! Runs `lectern-demo`, the launcher that owns the demo's servers. Only an app that it has started knows the demo's
+//! folder, so no key can kill a real server.
+
+use std::io;
+use std::path::PathBuf;
+use std::process::{Output, Stdio};
+use std::time::Duration;
+
+use tokio::io::{AsyncBufReadExt as _, BufReader};
+use tokio::process::Command;
+use tokio::sync::Notify;
+
+use crate::program::{Feed, Incoming, Program};
+use crate::remote::Failure;
+
+/// How often to check whether the first build has finished the monitor.
+const BUILD_POLL_INTERVAL: Duration = Duration::from_secs(2);
+
+/// One of the three apps that a visitor can switch between.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DemoApp {
+    /// `lectern-student`.
+    Student,
+    /// `lectern-instructor`.
+    Instructor,
+    /// `lectern-monitor`.
+    Monitor,
+}
+
+impl DemoApp {
+    /// Returns the app whose program has this name.
+    pub(crate) fn of(program: &str) -> Option<Self> {
+        let name = program.strip_prefix("lectern-")?;
+        [Self::Student, Self::Instructor, Self::Monitor].into_iter().find(|app| app.name() == name)
+    }
+
+    fn name(self) -> &'static str {
+        match self {
+            Self::Student => "student",
+            Self::Instructor => "instructor",
+            Self::Monitor => "monitor",
+        }
+    }
+}
+
+/// A report from the launcher to the app.
+#[derive(Clone, Debug, PartialEq)]
+pub enum DemoEvent {
+    /// The monitor can be opened. A first build compiles it in the background.
+    MonitorBuilt,
+    /// The current step of the failover.
+    FailoverProgress(String),
+    /// What became of the submissions during the failover.
+    FailoverEnded(Result<String, Failure>),
+}
+
+/// The launcher of the demo that this app belongs to.
+#[derive(Clone, Debug)]
+pub struct Launcher {
+    program: PathBuf,
+    dir: PathBuf,
+}
+
+impl Launcher {
+    /// Returns the launcher that started this app, if one did.
+    pub fn find() -> Option<Self> {
+        if lectern_session::guest::is_on() {
+            return None;
+        }
+
+        let dir = std::env::var_os("LECTERN_DEMO_DIR").filter(|dir| !dir.is_empty())?;
+        let program = std::env::current_exe().ok()?.with_file_name("lectern-demo");
+        Some(Self { program, dir: dir.into() })
+    }
+
+    fn command(&self, arguments: &[&str]) -> std::process::Command {
+        let mut command = std::process::Command::new(&self.program);
+        command.args(arguments).arg("--dir").arg(&self.dir).env_remove("QUIET");
+        command
+    }
+
+    fn spawn(&self, arguments: &[&str]) -> io::Result<tokio::process::Child> {
+        let mut command = Command::from(self.command(arguments));
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()
+    }
+
+    /// Runs the launcher, and returns the last line of its report.
+    pub async fn run(&self, arguments: &[&str]) -> Result<String, Failure> {
+        let output = async { self.spawn(arguments)?.wait_with_output().await };
+        report(output.await)
+    }
+
+    /// Runs the launcher, and passes each line of its output to `progress`. Returns the last line.
+    ///
+    /// The launcher finishes early when its input closes, which happens on `stop` and when this app ends.
+    pub async fn follow(&self, option: &str, stop: &Notify, progress: impl Fn(String)) -> Result<String, Failure> {
+        let mut last = String::new();
+        let output = async {
+            let mut child = self.spawn(&[option])?;
+            let mut lines = BufReader::new(child.stdout.take().expect("the output is piped")).lines();
+            loop {
+                tokio::select! {
+                    () = stop.notified() => drop(child.stdin.take()),
+                    line = lines.next_line() => {
+                        let Some(line) = line? else { return child.wait_with_output().await };
+                        last.clone_from(&line);
+                        progress(line);
+                    }
+                }
+            }
+        };
+
+        report(output.await)?;
+        Ok(last)
+    }
+
+    /// Kills the leader while the class submits, and reports each step to the app.
+    pub(crate) async fn fail_over<P: Program>(self, feed: Feed<P>) {
+        let progress = |line| feed.try_send(Incoming::Demo(DemoEvent::FailoverProgress(line)));
+        let outcome = self.follow("--kill-leader", &Notify::new(), progress).await;
+        feed.send(Incoming::Demo(DemoEvent::FailoverEnded(outcome))).await;
+    }
+
+    /// Tells the app once the monitor's program exists.
+    pub(crate) async fn await_monitor<P: Program>(self, feed: Feed<P>) {
+        while !self.program.with_file_name("lectern-monitor").exists() {
+            tokio::time::sleep(BUILD_POLL_INTERVAL).await;
+        }
+        feed.send(Incoming::Demo(DemoEvent::MonitorBuilt)).await;
+    }
+
+    /// Replaces this process with another app, so that the shell still has one job to suspend or end.
+    pub(crate) fn switch_to(&self, app: DemoApp) -> io::Result<()> {
+        let mut command = self.command(&["--switch", "--open", app.name()]);
+        #[cfg(unix)]
+        return Err(std::os::unix::process::CommandExt::exec(&mut command));
+        #[cfg(not(unix))]
+        return command.status().map(drop);
+    }
+}
+
+fn report(output: io::Result<Output>) -> Result<String, Failure> {
+    let output = output.map_err(|error| Failure::local(format!("cannot run lectern-demo: {error}")))?;
+    let said = String::from_utf8_lossy(&output.stderr);
+    if output.status.success() {
+        return Ok(said.lines().last().unwrap_or_default().to_owned());
+    }
+    Err(Failure::local(said.split_once("error: ").map_or("lectern-demo has stopped", |(_, why)| why.trim())))
+}

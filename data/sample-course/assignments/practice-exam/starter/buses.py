@@ -1,0 +1,4 @@
+SEATS = 40
+
+people = int(input("People: "))
+print("Buses:", people // SEATS)

@@ -1,0 +1,7 @@
+package shapes;
+
+class Square {
+    static int of(int n) {
+        return 0;
+    }
+}

@@ -1,0 +1,118 @@
+//! Tests a real node and the real client library at a deadline: overload, and submitting in one call.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use lectern_client::{Client, ClientOptions, Link, Secret, v1};
+use lectern_lms::levels;
+use tokio::sync::RwLock;
+use tokio::task::JoinSet;
+
+use crate::single_node::{TestNode, start};
+
+const TIMEOUT: Duration = Duration::from_mins(5);
+/// A node has at most this many threads for queries.
+const QUERY_THREADS: usize = 32;
+
+async fn activate(client: &Client, username: &str, code: String) -> Client {
+    let new_password = "correct horse battery".into();
+    let request = v1::ActivateRequest { username: username.into(), code, new_password, ..Default::default() };
+    client.on_behalf_of(Secret::new(client.call(request).await.unwrap().token))
+}
+
+/// Starts the node with the assignment `cs101/hw1`, and returns a student's client.
+async fn student(test_node: &TestNode) -> Client {
+    let (address, code) = start(test_node).await;
+    while test_node.node().status().feature_level < levels::V0_5 {
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+
+    let mut options = ClientOptions::new([address.trim_start_matches("http://")]);
+    options.attempt_timeout = TIMEOUT;
+    options.call_deadline = TIMEOUT;
+    options.first_contact_deadline = TIMEOUT;
+    let admin = activate(&Client::connect(options).unwrap(), "admin", code).await;
+
+    let course = || "cs101".to_owned();
+    admin.call(v1::CreateCourseRequest { slug: course(), title: course(), ..Default::default() }).await.unwrap();
+    let state = Some(v1::CourseState::Available.into());
+    admin.call(v1::UpdateCourseRequest { course: course(), state, ..Default::default() }).await.unwrap();
+    let settings = Some(v1::AssignmentSettings {
+        title: "Homework".into(),
+        submission_types: vec![v1::SubmissionType::Text.into(), v1::SubmissionType::Files.into()],
+        published: true,
+        ..Default::default()
+    });
+    let assignment =
+        v1::CreateAssignmentRequest { course: course(), slug: "hw1".into(), settings, ..Default::default() };
+    admin.call(assignment).await.unwrap();
+
+    let ada = || "ada".to_owned();
+    admin.call(v1::CreateUserRequest { username: ada(), name: ada(), ..Default::default() }).await.unwrap();
+    let r#type = v1::EnrollmentType::Student.into();
+    admin.call(v1::EnrollRequest { course: course(), user: ada(), r#type, ..Default::default() }).await.unwrap();
+    let mut issued = admin.call(v1::IssueCodesRequest { users: vec![ada()], ..Default::default() }).await.unwrap();
+    activate(&admin, "ada", issued.codes.remove(0).code).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn overloaded_node_takes_submissions_and_recovers() {
+    let test_node = TestNode::new();
+    let student = tokio::time::timeout(TIMEOUT, Box::pin(student(&test_node))).await.unwrap();
+    let draft = v1::SaveDraftRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    assert!(!student.call(draft.clone()).await.unwrap().busy);
+
+    // Blocking the query threads overloads the node without using the CPU.
+    let gate = Arc::new(RwLock::new(()));
+    let closed = gate.write().await;
+    let node = test_node.node();
+    let block_thread = |_| {
+        let gate = Arc::clone(&gate);
+        node.read_stale(move |_, _| drop(gate.blocking_read()))
+    };
+    let _blocked: Vec<_> = (0..QUERY_THREADS).map(block_thread).collect();
+
+    let mut screens = JoinSet::new();
+    while !matches!(*student.link().borrow(), Link::Busy { .. }) {
+        assert!(screens.len() < 1_000, "nothing is shed");
+        let student = student.clone();
+        screens.spawn(async move { student.call(v1::GetHomeRequest {}).await });
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+
+    assert!(student.call(draft).await.unwrap().busy);
+    let work = v1::SubmitRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        text: "done".into(),
+        ..Default::default()
+    };
+    assert_eq!(student.call(work).await.unwrap().submission.unwrap().attempt, 1);
+
+    drop(closed);
+    for screen in screens.join_all().await {
+        screen.unwrap();
+    }
+    assert!(matches!(*student.link().borrow(), Link::Up { .. }));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn pledge_takes_effect_once_with_or_without_content() {
+    let test_node = TestNode::new();
+    let student = tokio::time::timeout(TIMEOUT, Box::pin(student(&test_node))).await.unwrap();
+    let digest = blake3::hash(b"pass").as_bytes().to_vec();
+    let files = vec![v1::FileDeclaration { name: "a.py".into(), size: 4, digest, executable: false }];
+    let bare = v1::PledgeRequest { course: "cs101".into(), assignment: "hw1".into(), files, ..Default::default() };
+    let content = Some(v1::PledgedContent { files: vec!["pass".into()], ..Default::default() });
+    let full = v1::PledgeRequest { content, ..bare.clone() };
+
+    let first = student.call_with_key("full-first", full.clone()).await.unwrap();
+    assert_eq!(student.call_with_key("full-first", bare.clone()).await.unwrap(), first);
+
+    let wanted = v1::GetReceiptRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    assert_eq!(first.submitted.unwrap().submission.unwrap().receipt, student.call(wanted).await.unwrap().receipt);
+
+    let second = student.call_with_key("bare-first", bare).await.unwrap();
+    assert_eq!(second.submitted, None);
+    assert_eq!(student.call_with_key("bare-first", full).await.unwrap(), second);
+}

@@ -1,0 +1,101 @@
+//! The cluster that a class uses: three nodes on this machine, or the user's own test cluster.
+
+use lectern_client::{Client, Secret, new_key, now_ms, v1};
+use lectern_proto::internal::v1::command::Body;
+use lectern_tests::{Class, Cluster};
+use tokio::task::JoinSet;
+
+use crate::history::{HOUR_MS, Term};
+use crate::release::{Release, client};
+use crate::seeder::{Seeder, actor, roster_request};
+use crate::system::NODES;
+use crate::{BenchResult, print_line};
+
+/// Hashing a password is deliberately slow, so only a few accounts are activated at once.
+const CONCURRENT_ACTIVATIONS: usize = 8;
+
+/// A running cluster with a class.
+pub struct Site {
+    /// The name in reports.
+    pub name: &'static str,
+    /// The nodes, unless they belong to the user.
+    pub cluster: Option<Cluster>,
+    /// The address of each node. Students only know the first.
+    pub endpoints: Vec<String>,
+    pub admin: Client,
+    pub term: Term,
+    /// The token of each student.
+    pub tokens: Vec<Secret>,
+}
+
+impl Site {
+    /// Starts a cluster with TLS in week 12.
+    pub fn local(release: &Release, students: u32) -> BenchResult<Self> {
+        print_line(&format!("{}, {students} students", release.name));
+        let Class { mut cluster, admin, .. } = release.start(release.cluster(true));
+        let token = Secret::new(admin.token("bench"));
+
+        let term = Term::WEEK_12;
+        let mut seeder = Seeder::open(&mut cluster)?;
+        let people = term.write(&mut seeder, &actor(&token)?, students as usize)?;
+        seeder.close(&cluster)?;
+
+        cluster.start_all();
+        cluster.await_caught_up();
+        Ok(Self {
+            name: release.name,
+            endpoints: (1..=NODES).map(|node| cluster.endpoint(node)).collect(),
+            admin: client(&cluster.endpoint(1), &token)?,
+            cluster: Some(cluster),
+            term,
+            tokens: people.into_iter().map(|person| person.token).collect(),
+        })
+    }
+
+    /// Adds a course in its first week to a running cluster, through the API.
+    pub async fn remote(endpoint: &str, token: &Secret, students: u32) -> BenchResult<Self> {
+        let admin = client(endpoint, token)?;
+        let term = Term::unique();
+        let (course, _) = term.due_next();
+        print_line(&format!("{students} students in the new course {course}"));
+        for command in term.course_commands(&course, now_ms() + HOUR_MS) {
+            match command {
+                Body::CreateCourse(request) => drop(admin.call(request).await?),
+                Body::UpdateCourse(request) => drop(admin.call(request).await?),
+                Body::CreateAssignment(request) => drop(admin.call(request).await?),
+                Body::CreateAnnouncement(request) => drop(admin.call(request).await?),
+                _ => unreachable!("a course is made of the commands above"),
+            }
+        }
+
+        let names: Vec<String> = (0..students).map(|number| format!("{course}-{number}")).collect();
+        let mut tokens = Vec::new();
+        admin.call(roster_request(&course, &names)).await?;
+        for names in names.chunks(CONCURRENT_ACTIVATIONS) {
+            tokens.extend(activate(&admin, names).await?);
+        }
+
+        Ok(Self { name: "your cluster", cluster: None, endpoints: vec![endpoint.into()], admin, term, tokens })
+    }
+
+    /// Returns the process ids of the running nodes on this machine.
+    pub fn processes(&self) -> Vec<u32> {
+        (1..=NODES).filter_map(|node| self.cluster.as_ref()?.pid(node)).collect()
+    }
+}
+
+/// Gives the accounts random passwords, and returns their tokens.
+async fn activate(admin: &Client, names: &[String]) -> BenchResult<Vec<Secret>> {
+    let mut activations = JoinSet::new();
+    for issued in admin.call(v1::IssueCodesRequest { users: names.to_vec(), ..Default::default() }).await?.codes {
+        let request = v1::ActivateRequest {
+            username: issued.person.unwrap_or_default().username,
+            code: issued.code,
+            new_password: new_key(),
+            device_label: "bench".into(),
+        };
+        let admin = admin.clone();
+        activations.spawn(async move { admin.call(request).await });
+    }
+    activations.join_all().await.into_iter().map(|response| Ok(Secret::new(response?.token))).collect()
+}

@@ -1,0 +1,84 @@
+//! The forms for granting, declining and reassigning a regrade request.
+
+use lectern_features::grading::regrade::{reviewer, team};
+use lectern_proto::v1;
+use lectern_text::format::{parse_points, points, regrade_state};
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::{Decide, Decision, RegradeRequests, open_regrade, reassign};
+use crate::app::Job;
+use crate::app::model::AssignmentRef;
+use crate::grading::score_notes::{self, WithNote};
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::labels;
+
+/// Builds the form for granting or declining a regrade request. Either decision requires a message to the student.
+pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {
+    let who = labels::name(thread.author.as_ref());
+    let mut fields = Vec::new();
+    if grant {
+        let before = regrade.entered_score.or(regrade.score_before).map(points).unwrap_or_default();
+        let basis = match regrade.entered_score {
+            Some(_) if regrade.points_deducted == 0 => String::new(),
+            Some(_) => format!(", before a late penalty of {}", points(regrade.points_deducted)),
+            None => ", after any late penalty".into(),
+        };
+        let hint = format!("currently {before} of {}{basis}", points(regrade.points_possible));
+        fields.push(Field::points("score", "New score").required().hint(hint));
+    }
+    fields.push(Field::body("body", "Reply").required().hint("for the student (Markdown)").rows(2));
+    let (course, number, current) = (thread.course_slug.clone(), thread.number, regrade.clone());
+    // Servers before 0.3 take only the score after the deduction.
+    let is_before_deduction = regrade.entered_score.is_some();
+    let hw = AssignmentRef::new(&course, &thread.assignment_slug);
+    let user = thread.author.as_ref().map(|author| author.username.clone());
+    let verb = if grant { "Grant" } else { "Decline" };
+    FormScreen::new(
+        format!("{verb}: {} for {who}", thread.assignment_slug),
+        "your decision",
+        Form::new(fields),
+        move |form| {
+            let score = if grant {
+                Some(parse_points(&form.text("score")).map_err(|message| FieldError { field: "score", message })?)
+            } else {
+                None
+            };
+            let decision = Decision {
+                grant,
+                body: form.text("body"),
+                entered_score: score.filter(|_| is_before_deduction),
+                score: score.filter(|_| !is_before_deduction),
+            };
+            let change = Decide { course: course.clone(), number, current: current.clone(), decision };
+            Ok(Job::change(WithNote { change, hw: hw.clone(), user: user.clone() }, |(thread, note), cx| {
+                let regrade = thread.regrade.unwrap_or_default();
+                cx.toast(
+                    Tone::Good,
+                    score_notes::append(format!("{}: {}.", text::clean(&thread.title), regrade_state(&regrade)), note),
+                );
+            }))
+        },
+    )
+    .on_conflict(RegradeRequests { course: thread.course_slug.clone() }, move |latest, _, _| {
+        let thread = latest.iter().find(|it| it.number == number)?;
+        Some(decision_form(thread, open_regrade(thread)?, grant))
+    })
+    .note(match team(regrade) {
+        team if grant && !team.is_empty() => format!("A decision is final. The new score is also that of {team}."),
+        _ => "A decision is final. The student sees it with the score before and after.".into(),
+    })
+}
+
+/// Builds the form for reassigning a regrade request to another staff member.
+pub(super) fn reassign_form(thread: &v1::Thread) -> FormScreen {
+    let field = Field::text("user", "To").hint("a username of the staff; empty: the course's instructors");
+    let (course, number) = (thread.course_slug.clone(), thread.number);
+    FormScreen::new(format!("Reassign: {}", thread.title), "this", Form::new([field]), move |form| {
+        Ok(Job::change(reassign(&course, number, form.text("user")), |done, cx| {
+            let regrade = done.thread.and_then(|thread| thread.regrade).unwrap_or_default();
+            cx.toast(Tone::Good, format!("Reassigned to {}.", reviewer(&regrade)));
+        }))
+    })
+}

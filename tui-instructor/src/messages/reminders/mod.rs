@@ -1,0 +1,24 @@
+//! Reminders to the students who haven't submitted an assignment.
+
+pub mod command;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+
+fn request(hw: &AssignmentRef, section: Option<&str>) -> v1::RemindStudentsRequest {
+    v1::RemindStudentsRequest {
+        course: hw.course.clone(),
+        assignment: hw.assignment.clone(),
+        section: section.unwrap_or_default().to_owned(),
+    }
+}
+
+fn describe(students: u32) -> String {
+    if students == 0 {
+        return "Nobody was reminded: everyone has submitted, is excused or can't submit now.".into();
+    }
+    format!("Reminded {}.", lectern_text::count(students, "student", "students"))
+}

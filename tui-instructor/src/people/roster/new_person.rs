@@ -1,0 +1,143 @@
+//! Adds one person by name and email. Instructors can create accounts only by importing, so this imports one row.
+
+use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
+use lectern_session::{Change, Error, Query as _, Result, Session};
+use lectern_sis::{Enrollment, People, Person, Role};
+
+use super::{Roster, update};
+use crate::ui::import_rows::is_refused;
+
+/// The line of a CSV file's first row, below the header.
+const FIRST_LINE: u64 = 2;
+
+/// Creates an account and enrols it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct AddNewPerson {
+    /// The full name.
+    pub name: String,
+    /// The email address.
+    pub email: String,
+    /// The course, role and sections. Its `user` is the new username, which may be the email address.
+    pub enroll: v1::EnrollRequest,
+}
+
+impl Change for AddNewPerson {
+    type Output = v1::Enrollment;
+
+    async fn apply(self, session: &Session) -> Result<v1::Enrollment> {
+        let course = self.enroll.course.clone();
+        let username = self.enroll.user.clone();
+        self.check_email(&Roster::of(&course).run(session).await?)?;
+        self.check_section_limit(session).await?;
+
+        if self.has_account(session).await? {
+            // An address identifies its owner, but a username may be a stranger's.
+            if !username.eq_ignore_ascii_case(&self.email) {
+                return Err(Error::usage(format!(
+                    "the username {username} is taken; choose another, or give only the username to add that account"
+                )));
+            }
+            return Ok(session.call(self.enroll).await?.enrollment.unwrap_or_default());
+        }
+
+        let response = session.call(self.import_request()).await?;
+        if let Some(row) = response.rows.iter().find(|row| is_refused(row)) {
+            return Err(Error::usage(row.message.clone()));
+        }
+
+        if self.enroll.only_sections.is_some() {
+            let only_sections = self.enroll.only_sections;
+            let limit = v1::UpdateEnrollmentRequest { only_sections, ..update(&course, &username, String::new()) };
+            let advice = "the person was added, but is not limited to any section yet";
+            session.call(limit).await.map_err(|error| error.with_advice(advice).if_refused(advice))?;
+        }
+
+        let members = Roster::of(&course).run(session).await?;
+        Ok(members.into_iter().find(|it| username_of(it).eq_ignore_ascii_case(&username)).unwrap_or_default())
+    }
+}
+
+impl AddNewPerson {
+    /// Refuses a limit that couldn't be set after the import, which would leave a TA who sees every student.
+    async fn check_section_limit(&self, session: &Session) -> Result<()> {
+        let Some(limit) = &self.enroll.only_sections else { return Ok(()) };
+        if self.enroll.r#type() != EnrollmentType::Ta {
+            return Err(Error::usage("only a teaching assistant can be limited to sections"));
+        }
+
+        let course = &self.enroll.course;
+        let sections = session.call(v1::ListSectionsRequest { course: course.clone() }).await?.sections;
+        for name in &limit.sections {
+            let exists = sections.iter().any(|it| it.name == *name || it.sis_section_id == *name);
+            if !exists && *name != self.enroll.section {
+                return Err(Error::usage(format!("{course} has no section `{name}`")));
+            }
+        }
+        Ok(())
+    }
+
+    /// Refuses a second account for a member of the course.
+    fn check_email(&self, members: &[v1::Enrollment]) -> Result<()> {
+        let Some(member) = members.iter().find(|it| it.email.eq_ignore_ascii_case(&self.email)) else { return Ok(()) };
+        let advice = match member.state() {
+            EnrollmentState::Active | EnrollmentState::Invited => "who is already in the course",
+            _ => "who was in the course; give only that username to bring them back",
+        };
+        Err(Error::usage(format!("{} belongs to {}, {advice}", self.email, username_of(member))))
+    }
+
+    /// Returns true if the username could be enrolled without creating an account.
+    async fn has_account(&self, session: &Session) -> Result<bool> {
+        let request = v1::ImportRosterRequest { users_csv: Vec::new(), preview: true, ..self.import_request() };
+        Ok(!session.call(request).await?.rows.iter().any(is_refused))
+    }
+
+    fn import_request(&self) -> v1::ImportRosterRequest {
+        v1::ImportRosterRequest {
+            course: self.enroll.course.clone(),
+            enrollments_csv: self.enrollments_csv(),
+            users_csv: self.users_csv(),
+            // Only a partial import accepts a person without an id from the registrar.
+            partial: true,
+            ..Default::default()
+        }
+    }
+
+    fn users_csv(&self) -> Vec<u8> {
+        let person = Person {
+            line: FIRST_LINE,
+            login: self.enroll.user.clone(),
+            name: self.name.clone(),
+            email: self.email.clone(),
+            ..Person::default()
+        };
+        People { people: vec![person], notes: Vec::new() }.to_csv(|_| true)
+    }
+
+    fn enrollments_csv(&self) -> Vec<u8> {
+        let role = match self.enroll.r#type() {
+            EnrollmentType::Instructor => Role::Teacher,
+            EnrollmentType::Ta => Role::Ta,
+            _ => Role::Student,
+        };
+        let row = |(line, section): (u64, &String)| Enrollment {
+            line,
+            course_id: String::new(),
+            user_id: String::new(),
+            login: self.enroll.user.clone(),
+            role: Some(role),
+            section_id: section.clone(),
+            section_name: String::new(),
+            status: "active",
+            limited: String::new(),
+        };
+
+        let sections = std::iter::once(&self.enroll.section).chain(&self.enroll.more_sections);
+        let rows: Vec<Enrollment> = (FIRST_LINE..).zip(sections).map(row).collect();
+        lectern_sis::Roster::enrollments_csv(&rows)
+    }
+}
+
+fn username_of(member: &v1::Enrollment) -> &str {
+    member.person.as_ref().map_or("", |person| &person.username)
+}

@@ -1,0 +1,28 @@
+//! Describes connection errors for operators.
+
+/// Says why a connection failed, without the names of libraries and their error numbers.
+pub fn describe_failure(reason: &str) -> String {
+    const LOST: [&str; 6] = ["http2", "h2 protocol", "transport error", "connection reset", "broken pipe", "canceled"];
+
+    let lowercase = reason.to_lowercase();
+    if lowercase.contains("connection refused") {
+        "connection refused".into()
+    } else if LOST.iter().any(|sign| lowercase.contains(sign)) && !lowercase.contains("certificate") {
+        "connection lost".into()
+    } else {
+        reason.split_once(" (os error").map_or(reason, |(cause, _)| cause).into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn failures_are_described_plainly() {
+        assert_eq!(describe_failure("Connection refused (os error 111)"), "connection refused");
+        assert_eq!(describe_failure("h2 protocol error: http2 error"), "connection lost");
+        assert_eq!(describe_failure("No route to host (os error 113)"), "No route to host");
+        assert_eq!(describe_failure("http2 error: CertificateExpired"), "http2 error: CertificateExpired");
+    }
+}
