@@ -174,8 +174,20 @@ build_targets() {
 # `--workspace` has shared crates compiled with the same features each time, whichever targets are wanted.
 compile() { run_cargo build --workspace --features "$BUILD_FEATURES" "$@"; }
 
+# Compilers run faster on huge pages, which most systems give only on request. rustc reads the first variable (`opt.thp` in
+# jemalloc's manual), and GCC the second ("Memory Allocation Tunables" in glibc's). Servers must not inherit them.
+with_huge_pages() {
+  if [ -d /sys/kernel/mm/transparent_hugepage ]; then
+    MALLOC_CONF=${MALLOC_CONF-thp:always,metadata_thp:always,narenas:1} GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1} "$@"
+  else
+    "$@"
+  fi
+}
+
 # cargo may start a compiler cache, which stays: it must not inherit a script's lock (9).
-run_cargo() { (cd "$ROOT" && cargo "$1" --profile "$BUILD_PROFILE" --locked "${@:2}") >&2 9>&- || fail 'the build failed: see above'; }
+run_cargo() {
+  (cd "$ROOT" && with_huge_pages cargo "$1" --profile "$BUILD_PROFILE" --locked "${@:2}") >&2 9>&- || fail 'the build failed: see above'
+}
 
 # Answers --help and refuses unknown words from the launcher's help text, so that nobody waits for a build to see either.
 check_launcher_arguments() {
