@@ -5,8 +5,10 @@ use std::net::{Shutdown, TcpListener, TcpStream};
 use std::thread;
 use std::time::Duration;
 
-use lectern_tests::cluster::{QUICK_MEMBERSHIP, STEADY_LEADER, make_file};
-use lectern_tests::{Class, Cluster};
+use lectern_client::{Client, ClientOptions};
+use lectern_tests::cluster::{QUICK_MEMBERSHIP, STEADY_LEADER, TIMEOUT, make_file};
+use lectern_tests::{Class, Cluster, wait};
+use tokio::runtime::Runtime;
 
 /// The node can call the others, so it keeps asking for votes.
 #[test]
@@ -26,6 +28,26 @@ fn voter_that_hears_nobody_is_reported_and_replaced() {
     cluster.await_doctor("Node 3 runs, but does not replicate");
     cluster.add_node();
     cluster.await_voters(&[1, 2, 4]);
+}
+
+/// The demo's relay forwards to the reported address. If that were the relay's own, it would connect to itself.
+#[test]
+fn node_reports_advertised_address_of_peer_that_it_has_not_met() {
+    let mut cluster = Cluster::bootstrap(3);
+    let advertised = cluster.peer_address(2);
+    let relay = advertised.replace(":7601", ":7701");
+    cluster.node_config.push((1, format!("[peers]\n2 = {relay:?}\n")));
+    cluster.start_node(1);
+
+    let runtime = Runtime::new().unwrap();
+    let _context = runtime.enter();
+    let client = Client::connect(ClientOptions::new([cluster.address(1)])).unwrap();
+    let peer = wait::until("node 1 to list node 2", TIMEOUT, || {
+        let status = runtime.block_on(client.status()).ok()?;
+        status.nodes.into_iter().find(|node| node.node_id == 2)
+    });
+
+    assert_eq!(peer.peer_address, advertised);
 }
 
 /// Forwards each connection at 40 kB/s, so that a file's chunk takes longer than the shortest election timeout.

@@ -112,8 +112,9 @@ impl Hub {
         let wanted: BTreeMap<NodeId, String> = present
             .into_iter()
             // Don't dial a peer that isn't in the Raft configuration yet. That peer dials this node instead.
-            .filter(|(_, (stage, member))| *stage != Stage::Enrolled && !member.peer_address.is_empty())
-            .map(|(node, (_, member))| (node, member.peer_address))
+            .filter(|(_, (stage, _))| *stage != Stage::Enrolled)
+            .map(|(node, (_, member))| (node, self.address_to_dial(node, &member.peer_address).to_owned()))
+            .filter(|(_, address)| !address.is_empty())
             .collect();
         let mut links = self.links_mut();
         links.retain(|peer, link| {
@@ -139,7 +140,7 @@ impl Hub {
     /// node couldn't reply if the peer became leader.
     pub(super) fn dial_back(self: &Arc<Self>, hello: &wire::Hello) {
         let peer = hello.node_id;
-        let address = self.addresses.configured.get(&peer).unwrap_or(&hello.peer_address);
+        let address = self.address_to_dial(peer, &hello.peer_address);
         if address.is_empty() {
             return;
         }
@@ -147,8 +148,14 @@ impl Hub {
         if let Some(link) = links.get(&peer) {
             link.set_address(address);
         } else if !self.shared.members.borrow().has_left(peer) {
-            links.insert(peer, Link { listed_address: String::new(), ..self.spawn_link(peer, address.clone()) });
+            links.insert(peer, Link { listed_address: String::new(), ..self.spawn_link(peer, address.to_owned()) });
         }
+    }
+
+    /// Returns the peer's address in `[peers]`, or else the advertised one. A configured address may work only from this
+    /// node, so it is never reported to others.
+    fn address_to_dial<'a>(&'a self, peer: NodeId, advertised: &'a str) -> &'a str {
+        self.addresses.configured.get(&peer).map_or(advertised, String::as_str)
     }
 
     /// Creates a link to a peer and spawns its dialer task.
@@ -161,9 +168,9 @@ impl Hub {
         link
     }
 
-    /// Returns all other members, with the best known address for each.
+    /// Returns all other members, with the addresses that they advertise.
     fn resolve_peers(&self, members: &Members) -> BTreeMap<NodeId, (Stage, Member)> {
-        let PeerAddresses { known, configured } = &self.addresses;
+        let known = &self.addresses.known;
         let mut present = members.present();
         if present.is_empty() {
             present = known.iter().map(|(node, member)| (*node, (Stage::Member, member.clone()))).collect();
@@ -173,9 +180,6 @@ impl Hub {
             // If the member hasn't reported its own details yet, use the details that this node started with.
             if let Some(known) = known.get(node).filter(|_| member.peer_address.is_empty()) {
                 *member = known.clone();
-            }
-            if let Some(address) = configured.get(node) {
-                member.peer_address.clone_from(address);
             }
         }
         present
