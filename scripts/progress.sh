@@ -6,18 +6,20 @@
 
 # Each total is the sum of `look_up_cost` over the crates of that build.
 # shellcheck disable=SC2034 # the scripts that build use these
-FIRST_SCREEN_COST=1480 ALL_PROGRAMS_COST=1740 TESTS_COST=2330
-ROCKSDB_COST=550
+FIRST_SCREEN_COST=1300 ALL_PROGRAMS_COST=1560 TESTS_COST=2600
+ROCKSDB_COST=650
 
 # Sets `cost` for a crate.
 look_up_cost() {
   case $1 in
-    lectern_instructor | lectern_server | pdf_oxide) cost=75 ;;
-    lectern_lms) cost=60 ;;
-    lectern_proto | lectern_raft | lectern_student | moxcms | office_oxide | tantivy | end_to_end) cost=30 ;;
-    lectern_features | lectern_rpc | lectern_tui_kit | lectern_tutor | ring | tokio) cost=20 ;;
+    lectern_instructor) cost=110 ;;
+    lectern_lms | lectern_server | pdf_oxide) cost=70 ;;
+    lectern_raft | lectern_student | office_oxide | tantivy) cost=40 ;;
+    lectern_course_folder | lectern_features | lectern_proto | lectern_tui_kit | lectern_tutor | end_to_end) cost=24 ;;
+    bitpacking | clap_builder | ring | tokio | vello_cpu | write_fonts) cost=24 ;;
+    lectern_* | integration) cost=8 ;;
     build-script-*) cost=0 ;;
-    *) cost=2 ;;
+    *) cost=1 ;;
   esac
 }
 
@@ -27,6 +29,19 @@ look_up_rocksdb() {
   rocksdb_done=0
   if links_system_rocksdb || [ ! -f "${marks[0]}" ]; then return 0; fi
   rocksdb_done=$((${#marks[@]} < groups ? ${#marks[@]} * ROCKSDB_COST / groups : ROCKSDB_COST))
+}
+
+# head_start TOTAL_COST: prints the cost of the smaller build that this one continues. Cargo reports a finished crate only when its
+# turn comes, which is too late for the first estimates.
+head_start() {
+  local built=0
+  [ ! -x "$BIN/lectern-server" ] || built=$FIRST_SCREEN_COST
+  [ ! -x "$BIN/lectern-extract" ] || built=$ALL_PROGRAMS_COST
+  ! compgen -G "$BIN/deps/end_to_end-*" >/dev/null || built=$TESTS_COST
+
+  # If this build has run before, any part of it may be out of date.
+  [ "$built" -lt "$1" ] || built=0
+  echo "$built"
 }
 
 # progress_line PERCENT SECONDS_LEFT
@@ -41,6 +56,7 @@ progress_line() {
 show_progress() {
   local total=$1 line='' piece crate='' cost cores percent erase='' timeout=()
   local finished=0 compiled=0 logged_tenth=0 start=$SECONDS end=0 counted='' estimated_at='' rocksdb_done rocksdb_before
+  local built_before progress
   local artifact='^\{"reason":"compiler-artifact".*"name":"([^"]+)".*"test":([a-z]+)\},"features".*"fresh":([a-z]+)'
   local status='^ *(Compiling|Downloading|Downloaded|Updating|Finished) ([^ ]+)'
   # Until this much is compiled, the number of cores says more about the speed than the first small crates do.
@@ -50,6 +66,7 @@ show_progress() {
   links_system_rocksdb || total=$((total + ROCKSDB_COST))
   look_up_rocksdb
   finished=$rocksdb_done
+  built_before=$(($(head_start "$1") + rocksdb_done))
   if [ -t 2 ] && [ "${TERM:-dumb}" != dumb ]; then erase=$'\r\033[K'; fi
   # Older shells can't tell a timeout from the end of the input.
   [ "${BASH_VERSINFO[0]}" -lt 4 ] || timeout=(-t 1)
@@ -58,8 +75,8 @@ show_progress() {
     if IFS= read -r ${timeout[@]+"${timeout[@]}"} piece; then
       line+=$piece
       if [[ $line =~ $artifact ]]; then
-        # A crate that build scripts use too is reported twice.
-        if [[ $counted != *" ${BASH_REMATCH[1]}:${BASH_REMATCH[2]} "* ]]; then
+        # A crate that build scripts use too is reported twice. Many test programs share a name.
+        if [[ ${BASH_REMATCH[2]} = true || $counted != *" ${BASH_REMATCH[1]}:false "* ]]; then
           counted+=" ${BASH_REMATCH[1]}:${BASH_REMATCH[2]} "
           look_up_cost "${BASH_REMATCH[1]}"
           finished=$((finished + cost))
@@ -87,11 +104,12 @@ show_progress() {
     compiled=$((compiled + rocksdb_done - rocksdb_before))
     if [ -z "$crate" ] || [ -n "$QUIET" ]; then continue; fi
 
-    if [ "$finished" != "$estimated_at" ]; then
-      estimated_at=$finished
-      end=$((SECONDS + (total - finished) * (SECONDS - start + assumed / cores) / (compiled + assumed)))
+    progress=$((finished > built_before + compiled ? finished : built_before + compiled))
+    if [ "$progress" != "$estimated_at" ]; then
+      estimated_at=$progress
+      end=$((SECONDS + (total - progress) * (SECONDS - start + assumed / cores) / (compiled + assumed)))
     fi
-    percent=$((finished < total ? finished * 100 / total : 99))
+    percent=$((progress < total ? progress * 100 / total : 99))
     if [ -n "$erase" ]; then
       printf '%s' "$erase"
       progress_line "$percent" $((end - SECONDS))

@@ -52,6 +52,25 @@ fn system_rocksdb_is_chosen_only_if_it_fits() {
 }
 
 #[test]
+fn estimate_counts_only_a_smaller_earlier_build() {
+    for (files, total, built) in [
+        ("none", "TESTS_COST", "0"),
+        ("lectern-server", "ALL_PROGRAMS_COST", "$FIRST_SCREEN_COST"),
+        ("lectern-server lectern-extract", "TESTS_COST", "$ALL_PROGRAMS_COST"),
+        ("lectern-server lectern-extract", "ALL_PROGRAMS_COST", "0"),
+        ("lectern-server lectern-extract deps/end_to_end-1", "TESTS_COST", "0"),
+    ] {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let commands = format!("mkdir deps; touch {files}; chmod +x {files}; echo $(head_start ${total}) {built}");
+
+        let output = bash(folder.path(), &commands).stdout;
+
+        let (counted, expected) = output.trim().split_once(' ').expect("two numbers");
+        assert_eq!(counted, expected, "{files}");
+    }
+}
+
+#[test]
 fn log_gets_plain_progress_and_all_errors() {
     let mut lines = Vec::new();
     for number in 0..100 {
@@ -69,7 +88,7 @@ fn log_gets_plain_progress_and_all_errors() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     fs::write(folder.path().join("output"), lines.join("\n")).expect("the folder is writable");
 
-    let log = bash(folder.path(), "choose_rocksdb; show_progress 200 <output").stderr;
+    let log = bash(folder.path(), "choose_rocksdb; show_progress 100 <output").stderr;
 
     assert_eq!(log.lines().filter(|line| line.starts_with("Building: ")).count(), 10, "{log}");
     assert!(log.contains("Building: 50%, about ") && !log.contains(['\r', '\x1b']), "{log}");
