@@ -17,7 +17,8 @@ use crate::services::secrets::NoRandomness;
 
 const KEY_BYTES: usize = 32;
 /// The argon2id parameters that RFC 9106 recommends when memory is limited. A backup runs argon2id only once.
-const MEMORY_KIB: u32 = 64 << 10;
+/// The unit tests open many repositories, so they use less memory. The end-to-end tests use the real value.
+const MEMORY_KIB: u32 = if cfg!(test) { 64 } else { 64 << 10 };
 const PASSES: u32 = 3;
 const LANES: u32 = 4;
 /// Limits on the stored argon2id parameters. This program never writes larger values.

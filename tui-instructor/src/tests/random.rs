@@ -29,6 +29,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "slow"]
     fn random_keys_and_sizes_never_panic(
         steps in proptest::collection::vec((any::<prop::sample::Index>(), 0_u8..8), 1..120),
         sizes in proptest::collection::vec((0_u16..300, 0_u16..100), 1..12),

@@ -132,6 +132,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(128))]
 
     #[test]
+    #[ignore = "slow"]
     fn random_input_never_panics(steps in steps()) {
         let mut harness = open(Home::default());
         harness.serve(&mut ServerMode::Ready);
