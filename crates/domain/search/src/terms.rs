@@ -160,6 +160,13 @@ mod tests {
     }
 
     #[test]
+    fn wish_for_a_length_is_not_the_subject() {
+        for wish in ["answer in two sentences", "keep it short", "briefly", "in depth", "step by step"] {
+            assert_eq!(main_terms(&format!("what is a heap {wish}")), ["heap"], "{wish}");
+        }
+    }
+
+    #[test]
     fn every_entry_can_match() {
         for (said, related) in &*RELATED {
             assert!((1..=MAX_PHRASE_WORDS).contains(&said.split_whitespace().count()), "{said}");
