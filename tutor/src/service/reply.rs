@@ -68,7 +68,7 @@ impl Replier<'_> {
     async fn converse(&self, ticket: &mut Ticket) -> Result<(String, v1::TutorAnswer), Outcome> {
         let Replier { asked, level, grounding, adaptation, .. } = self;
         self.send_excerpts();
-        let preface = self.preface().map(|text| text + "\n\n").unwrap_or_default();
+        let preface = preface(asked).map(|text| text + "\n\n").unwrap_or_default();
         if !preface.is_empty() {
             self.send_piece(preface.clone());
         }
@@ -108,16 +108,6 @@ impl Replier<'_> {
             && asked.previous_style != adaptation.style.name();
         let line = compose::source_line(&answer.citations, is_news.then(|| adaptation.explain()).as_deref());
         Ok((format!("{text}\n\n{line}"), answer))
-    }
-
-    /// Explains the student's test results, or an error that they pasted. A question that only names an error is the
-    /// model's to answer, in the student's language.
-    fn preface(&self) -> Option<String> {
-        let asked = self.asked;
-        match own_work::tests_asked_about(asked, asked.in_english(&asked.text)) {
-            Some(assignment) => Some(own_work::explain_tests(asked, assignment)),
-            None => explain_error(&asked.text).filter(grounding::is_pasted).map(|error| compose::error_help(&error)),
-        }
     }
 
     /// Returns the sources of a model's answer: the passage that the search is sure of, and the graded task.
@@ -253,7 +243,7 @@ impl Replier<'_> {
         let is_follow_up = !asked.history.is_empty() && asked.says(intent::is_follow_up);
         if !answer.citations.is_empty() {
             answer.set_confidence(v1::TutorConfidence::Sure);
-        } else if !is_follow_up && self.preface().is_none() && situation::answer(asked).is_none() {
+        } else if !is_follow_up && diagnosis(asked).is_none() && situation::answer(asked).is_none() {
             answer.set_confidence(v1::TutorConfidence::Unsure);
         }
     }
@@ -282,6 +272,22 @@ impl Replier<'_> {
         // An error means that the student has left, and the caller then drops the reply's future.
         let _ = self.out.send(Ok(v1::AskEvent { event: Some(event) }));
     }
+}
+
+/// Explains the student's test results, or an error that they pasted. A question that only names an error is the
+/// model's to answer, in the student's language.
+fn diagnosis(asked: &QuestionContext) -> Option<String> {
+    match own_work::tests_asked_about(asked, asked.in_english(&asked.text)) {
+        Some(assignment) => Some(own_work::explain_tests(asked, assignment)),
+        None => explain_error(&asked.text).filter(grounding::is_pasted).map(|error| compose::error_help(&error)),
+    }
+}
+
+/// Returns the diagnosis to show above the model's answer, unless the conversation already has it.
+pub(super) fn preface(asked: &QuestionContext) -> Option<String> {
+    let text = diagnosis(asked)?;
+    let is_repeated = asked.earlier_answers.iter().any(|answer| answer.contains(&text));
+    if is_repeated { None } else { Some(text) }
 }
 
 /// Builds the leak check for the answer to this question.

@@ -14,6 +14,7 @@ use crate::service::grounding::Grounding;
 use crate::service::open_work::OpenWork;
 use crate::service::own_work;
 use crate::service::question::ready_answer;
+use crate::service::reply::preface;
 use crate::task::Vocabulary;
 
 /// A student who fails a test of Sheet 2, and got a late penalty on the essay.
@@ -103,6 +104,18 @@ fn late_rule_comes_from_the_records() {
         let answer = answer(&asked);
         assert!(answer.contains("If you submit it late: 2 late days left"), "{question}: {answer}");
     }
+}
+
+#[test]
+fn diagnosis_is_repeated_only_for_a_new_attempt() {
+    let mut asked = student("why do my tests fail?");
+    let diagnosis = preface(&asked).unwrap();
+
+    asked.earlier_answers.push(format!("{diagnosis}\n\nCheck the rounding."));
+    assert_eq!(preface(&asked), None);
+
+    asked.own_work[1].check.as_mut().unwrap().attempt = 3;
+    assert!(preface(&asked).unwrap().contains("attempt 3"));
 }
 
 #[test]
