@@ -60,7 +60,7 @@ offer_system_rocksdb() {
     local LECTERN_INSTALL=${LECTERN_INSTALL:-yes}
   fi
   command=$(apt_command librocksdb-dev)
-  may_install "RocksDB, which saves about five minutes of compiling, with \`$command\`" || return 0
+  may_install "RocksDB, which saves about six minutes of compiling, with \`$command\`" || return 0
   bash -c "$command" >&2 || say 'RocksDB could not be installed.'
 }
 
