@@ -81,6 +81,8 @@ show_progress() {
           look_up_cost "${BASH_REMATCH[1]}"
           finished=$((finished + cost))
           [ "${BASH_REMATCH[3]}" = true ] || compiled=$((compiled + cost))
+          # Most crates depend on these, so little of the earlier build is left.
+          case ${BASH_REMATCH[1]}:${BASH_REMATCH[3]} in cfg_if:false | lectern_proto:false) built_before=0 ;; esac
         fi
       elif [[ $line =~ $status ]]; then
         case ${BASH_REMATCH[1]} in
