@@ -58,6 +58,13 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new("Create a quiz", COURSE, "quiz create {}/NAME FILE", "new add make write exam midterm test")
         .then(&ADD_QUIZ),
     Task::new(
+        "Create a programming exam",
+        COURSE,
+        "assignment create {}/NAME --time-limit 60m --exam",
+        "new add make set up timed coding midterm",
+    )
+    .opens(|it, cx| cx.push(assignment::form::create_exam(&it.name, cx.model))),
+    Task::new(
         "Edit an assignment",
         ASSIGNMENT,
         "assignment edit {}",
@@ -202,7 +209,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     .opens(|it, cx| cx.push(StatisticsScreen::new(hw(it)))),
     Task::new("Curve scores", ASSIGNMENT, "grade curve {} --add 2 --reason TEXT", "scale bonus points exam")
         .opens(curve),
-    Task::new("Watch a running quiz", PROCTORED, "quiz live {}", "proctor monitor exam add time reopen")
+    Task::new("Watch a running quiz or exam", PROCTORED, "quiz live {}", "proctor monitor programming add time reopen")
         .opens(|it, cx| cx.push(LiveQuizScreen::new(hw(it)))),
     Task::new(
         "Tell students during a quiz",

@@ -28,6 +28,9 @@ fn everyday_words_find_their_task() {
         ("tests", "Edit tests"),
         ("postpone deadline", "Move a deadline"),
         ("release the marks", "Post grades"),
+        ("programming exam", "Create a programming exam"),
+        ("create an exam", "Create a programming exam"),
+        ("proctor exam", "Watch a running quiz or exam"),
     ] {
         find(query).0.assert_shows(&format!("▸ {title}"));
     }
@@ -56,6 +59,18 @@ fn task_asks_for_its_place_and_waits_for_the_screen() {
     program.assert_shows("$ lectern-instructor grade post cs101/hw1");
     keys(&mut program, &mut fake, "enter");
     program.assert_shows("Post the grades of hw1");
+}
+
+#[test]
+fn exam_form_shows_the_exam_settings() {
+    let (mut program, mut fake) = find("programming exam");
+    keys(&mut program, &mut fake, "enter");
+    if program.screen().contains(": which ") {
+        keys(&mut program, &mut fake, "enter");
+    }
+
+    program.assert_shows("New programming exam");
+    program.assert_shows("Time limit");
 }
 
 /// Otherwise a late dialog could take a `y` that was meant for something else.

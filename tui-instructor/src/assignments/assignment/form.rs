@@ -30,10 +30,29 @@ const SUBMISSION_TYPES: [(&str, &str); 6] = [
 const MAIN_FIELDS: [&str; 9] =
     ["title", "due", "points", "group", "types", "published", "slug", "description", "reason"];
 
+/// The fields that are always visible for a new programming exam.
+const EXAM_FIELDS: [&str; 9] =
+    ["title", "opens", "due", "time_limit", "access_code", "points", "published", "starter", "description"];
+
+/// The time limit that the form for a new exam suggests.
+const EXAM_SECONDS: u32 = 3600;
+
 /// Creates an assignment. It starts as a draft, because it has no rubric or tests yet.
 pub fn create(course: &str, model: &Model) -> FormScreen {
     let defaults = v1::AssignmentSettings { published: false, ..default_settings("") };
     create_from(course, defaults, model).note("Rubric and tests come next. For a quiz, press Q in the list instead.")
+}
+
+/// Creates a programming exam, which is an assignment with a time limit.
+pub fn create_exam(course: &str, model: &Model) -> FormScreen {
+    let defaults = v1::AssignmentSettings {
+        published: false,
+        submission_types: vec![SubmissionType::Files.into()],
+        time_limit_seconds: EXAM_SECONDS,
+        exam: true,
+        ..default_settings("")
+    };
+    create_from(course, defaults, model).note("Each student's time begins when they start. Rubric and tests come next.")
 }
 
 /// Creates a quiz. It stays unpublished, because it has no questions yet.
@@ -48,14 +67,21 @@ fn is_quiz(settings: &v1::AssignmentSettings) -> bool {
 
 fn create_from(course: &str, defaults: v1::AssignmentSettings, model: &Model) -> FormScreen {
     let is_quiz = is_quiz(&defaults);
-    let (title, unsaved) =
-        if is_quiz { ("New quiz", "the new quiz") } else { ("New assignment", "the new assignment") };
+    let (title, unsaved) = if is_quiz {
+        ("New quiz", "the new quiz")
+    } else if defaults.exam {
+        ("New programming exam", "the new exam")
+    } else {
+        ("New assignment", "the new assignment")
+    };
+    let main: &[&str] = if defaults.exam { &EXAM_FIELDS } else { &MAIN_FIELDS };
+
     let slug_hint = "such as hw1; it never changes. Empty: made from the title";
     let mut fields = vec![Field::text("slug", "Short name").hint(slug_hint).check(check_slug)];
     fields.extend(settings_fields(&defaults, model, course));
     fields.extend([starter_field(), files_field(&[])]);
     let slug = course.to_owned();
-    FormScreen::new(title, unsaved, Form::with_more(fields, &MAIN_FIELDS), move |form| {
+    FormScreen::new(title, unsaved, Form::with_more(fields, main), move |form| {
         let create = Create {
             hw: AssignmentRef::new(&slug, &short_name(form)?),
             settings: fields::read(form, &defaults)?,
