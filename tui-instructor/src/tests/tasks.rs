@@ -73,6 +73,15 @@ fn exam_form_shows_the_exam_settings() {
     program.assert_shows("Time limit");
 }
 
+#[test]
+fn question_leaves_no_words_in_the_list_of_places() {
+    let (mut program, _) = find("who is late");
+    program.keys("enter");
+
+    program.assert_shows("Show who has submitted: which");
+    program.assert_hides("No results.");
+}
+
 /// Otherwise a late dialog could take a `y` that was meant for something else.
 #[test]
 fn key_cancels_the_waiting_action() {

@@ -26,7 +26,8 @@ const MIN_STACKED_HEIGHT: u16 = 15;
 const MAX_PREVIEW_LINES: usize = 60;
 
 /// Words that say nothing about which task the user means.
-const FILLERS: [&str; 12] = ["a", "an", "the", "my", "to", "for", "of", "in", "on", "i", "do", "how"];
+const FILLERS: [&str; 15] =
+    ["a", "an", "the", "my", "to", "for", "of", "in", "on", "i", "do", "how", "is", "are", "was"];
 
 /// The finder's state.
 pub(super) struct Finder {
