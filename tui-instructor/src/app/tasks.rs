@@ -260,6 +260,13 @@ pub const TASKS: &[Task<Instructor>] = &[
         .then(&POLICY),
     Task::new("Edit the late rules", COURSE, "late show {}", "change set penalty policy deduction")
         .opens(|it, cx| cx.push(crate::deadlines::late_rules::screen::list(&it.name))),
+    Task::new(
+        "Waive a student's penalty",
+        ASSIGNMENT,
+        "grade set {} STUDENT 10 --waive-late true",
+        "forgive remove late deduction",
+    )
+    .opens(waive_penalty),
     Task::new("Excuse a student", STUDENT, "roster show {}", "sick ill exempt absence work"),
     Task::new(
         "Give extra time in all quizzes",
@@ -352,6 +359,11 @@ fn curve(place: &Place, cx: &mut Cx<'_>) {
 fn submit_for(place: &Place, cx: &mut Cx<'_>) {
     visit(place, cx);
     cx.toast(Tone::Plain, "Select the student, and press U.");
+}
+
+fn waive_penalty(place: &Place, cx: &mut Cx<'_>) {
+    visit(place, cx);
+    cx.toast(Tone::Plain, "Open the student's submission, and press w.");
 }
 
 #[cfg(test)]

@@ -28,6 +28,8 @@ fn everyday_words_find_their_task() {
         ("tests", "Edit tests"),
         ("postpone deadline", "Move a deadline"),
         ("release the marks", "Post grades"),
+        ("waive late penalty", "Waive a student's penalty"),
+        ("late penalty", "Edit the late rules"),
         ("programming exam", "Create a programming exam"),
         ("create an exam", "Create a programming exam"),
         ("proctor exam", "Watch a running quiz or exam"),
