@@ -279,7 +279,8 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new("Add a person", COURSE, "roster add {} USERNAME", "new enroll invite student ta teaching assistant")
         .opens(people)
         .then(&ADD),
-    Task::new("Change a role or section", COURSE, "roster list {}", "remove drop move student ta").opens(people),
+    Task::new("Change a role or section", COURSE, "roster list {}", "remove drop move student ta create second")
+        .opens(people),
     Task::new(
         "Import a class list",
         COURSE,

@@ -28,6 +28,7 @@ fn everyday_words_find_their_task() {
         ("tests", "Edit tests"),
         ("postpone deadline", "Move a deadline"),
         ("release the marks", "Post grades"),
+        ("create a section", "Change a role or section"),
         ("waive late penalty", "Waive a student's penalty"),
         ("late penalty", "Edit the late rules"),
         ("programming exam", "Create a programming exam"),
