@@ -109,7 +109,7 @@ impl Overview {
             if is_wanted(index, &course.slug) && !self.agendas.contains_key(&course.slug) {
                 self.agendas.insert(course.slug.clone(), Live::new(Agenda { course: course.slug.clone() }));
             }
-            let time_requests = self.agendas.get(&course.slug).and_then(Live::value).map_or(0, |it| it.time_requests);
+            let time_requests = self.time_requests(&course.slug);
             let assignments = cx.model.cache.assignments.get(&course.slug).map(Vec::as_slice);
             if course.state() != v1::CourseState::Completed {
                 all_tasks.extend(tasks::of_course(course, assignments, time_requests, cx.now_ms));
@@ -134,6 +134,11 @@ impl Overview {
         if let Some(slug) = current(self.assignments.rows(), cx.now_ms).filter(|_| is_new) {
             self.assignments.select_key(&slug);
         }
+    }
+
+    /// Returns the number of a course's undecided extension requests, or 0 if it isn't loaded yet.
+    pub fn time_requests(&self, course: &str) -> u32 {
+        self.agendas.get(course).and_then(Live::value).map_or(0, |it| it.time_requests)
     }
 
     /// Returns the assignment whose charts are shown. If `of_task` is set and the selected task has an assignment,

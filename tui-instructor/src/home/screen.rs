@@ -198,6 +198,18 @@ impl HomeScreen {
         self.list.selected().and_then(CourseRow::invitation)
     }
 
+    /// Opens the late-work requests, and mentions any extension requests, which have a list of their own.
+    fn open_requests(&mut self, cx: &mut Cx<'_>) {
+        let waiting = self.selected_course().map_or(0, |course| self.overview.time_requests(&course.slug));
+        self.open(open::late_work_requests, cx);
+
+        match waiting {
+            0 => {}
+            1 => cx.toast(Tone::Plain, "1 extension request is waiting. Press E to see it."),
+            _ => cx.toast(Tone::Plain, format!("{waiting} extension requests are waiting. Press E to see them.")),
+        }
+    }
+
     fn open_work_to_grade(&self, cx: &mut Cx<'_>) {
         // Wait until the courses are loaded. Otherwise the list of work to grade would be empty, and wrongly suggest
         // that nothing needs grading.
@@ -340,7 +352,7 @@ impl Screen<Instructor> for HomeScreen {
                 Some(course) => open::unanswered_threads(&course.slug, cx),
                 None => self.open(open::threads, cx),
             },
-            REQUESTS => self.open(open::late_work_requests, cx),
+            REQUESTS => self.open_requests(cx),
             REGRADES => {
                 if let Some(course) = self.course_for_regrades() {
                     cx.push(ListScreen::new(Regrades::new(&course.slug)));

@@ -96,6 +96,13 @@ fn loads_data_and_subscribes_concurrently() {
 }
 
 #[test]
+fn requests_key_mentions_extension_requests() {
+    let (program, _) = start_and_press("r");
+    program.assert_shows("Late-work requests");
+    program.assert_shows("1 extension request is waiting.");
+}
+
+#[test]
 fn empty_home_suggests_creating_course() {
     let mut program = at_home();
     serve_as(&mut program, &mut Fake::new(Scenario::Empty), true);
