@@ -182,6 +182,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
     fields::build(settings, &zone_of(course, model), &["teams", "topics"], |name, field| match name {
         "points" | "points_for_submitting" | "time_limit" | "access_code" | "exam" => field.shown_if(move |_| !is_quiz),
         "types" => types_field(settings).shown_if(move |_| !is_quiz),
+        "teams" => field.hint("a team set's name, from T in People; empty: individual work"),
         "closes" => field.moves_with("due"),
         "group" => group_field(&settings.group, model, course),
         "published" if is_new => field.hint("if yes, students see it as soon as you save").shown_if(move |_| !is_quiz),
