@@ -123,9 +123,15 @@ impl Part {
             Self::Task => {
                 return settings.map(|it| (it.title.clone(), with_points(it.points_possible))).unwrap_or_default();
             }
-            Self::Dates => settings
-                .and_then(|it| it.due_at_ms)
-                .map_or_else(|| "no due date".into(), |due| format!("due {}", ctx.time_and_zone(due))),
+            Self::Dates => {
+                let due = settings
+                    .and_then(|it| it.due_at_ms)
+                    .map_or_else(|| "no due date".into(), |due| format!("due {}", ctx.time_and_zone(due)));
+                match settings.map_or(0, |it| it.time_limit_seconds) {
+                    0 => due,
+                    seconds => format!("{}, {due}", text::span(seconds.into())),
+                }
+            }
             Self::Rules => match blueprint.quiz_settings().time_limit_seconds {
                 0 => "no time limit".into(),
                 seconds => text::span(seconds.into()),

@@ -55,6 +55,18 @@ fn saved_rubric(program: &Harness<Instructor>) -> v1::SetRubricRequest {
 }
 
 #[test]
+fn dates_row_shows_the_time_limit() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let hw = AssignmentRef::new("cs101", "hw1");
+    let mut timed = blueprint(&hw, &fake);
+    timed.assignment.settings.as_mut().expect("settings").time_limit_seconds = 45 * 60;
+
+    let mut program = Harness::new(signed_in(), BuilderScreen::new(hw, Part::Task), NOW);
+    program.serve_with(&mut fake, |call| call.query(|_: &Load| timed.clone()));
+    program.assert_shows("45 minutes, due");
+}
+
+#[test]
 fn renaming_keeps_the_keys_that_scores_use() {
     let (mut program, mut fake) = open("hw1", Part::Criterion("right".into()), "e");
     fill(&mut program, &["Correct", "", "Always"]);
