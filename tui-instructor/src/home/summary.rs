@@ -79,17 +79,20 @@ fn describe_submissions(assignment: &v1::Assignment, activity: Option<&v1::GetAc
     format!("{} of {} submitted{late}", counts.submitted, counts.students)
 }
 
-fn describe_scores(statistics: &v1::GetStatisticsResponse) -> String {
+/// Describes the scores. The number of grades is left out if it doesn't fit in `width`.
+fn describe_scores(statistics: &v1::GetStatisticsResponse, width: u16) -> String {
     if statistics.count == 0 {
         return "No scores yet.".into();
     }
     let (median, possible) = (labels::rounded(statistics.median), text::points(statistics.points_possible));
-    format!("median {median}/{possible}, {} graded", statistics.count)
+    let short = format!("median {median}/{possible}");
+    let long = format!("{short}, {} graded", statistics.count);
+    if text::width(&long) <= usize::from(width) { long } else { short }
 }
 
 fn view_scores(statistics: &v1::GetStatisticsResponse, area: Rect, canvas: &mut Canvas<'_>) {
     let theme = canvas.ctx.theme;
-    canvas.line(area, Line::styled(describe_scores(statistics), theme.dim));
+    canvas.line(area, Line::styled(describe_scores(statistics, area.width), theme.dim));
     if statistics.count > 0 {
         charts::columns(&statistics.histogram, ["0%", "100%"], theme.info, below(area), canvas);
     }
@@ -159,7 +162,7 @@ fn plain_lines(assignment: &v1::Assignment, data: &ChartData, ctx: &RenderContex
     let days = activity.map(|activity| per_day(&activity.submitted_at_ms, PLAIN_DAYS, ctx)).unwrap_or_default();
     let days = days.iter().filter(|(_, count)| *count > 0).map(|(day, count)| format!("{}: {count}", day_label(*day)));
     let submissions: Vec<String> = [describe_submissions(assignment, activity)].into_iter().chain(days).collect();
-    let mut lines = vec![submissions.join("; "), format!("Scores: {}", describe_scores(&data.statistics))];
+    let mut lines = vec![submissions.join("; "), format!("Scores: {}", describe_scores(&data.statistics, u16::MAX))];
     let failed = activity.iter().flat_map(|activity| &activity.failed_tests).take(3);
     let failed: Vec<String> = failed.map(|test| format!("{} ({})", text::clean(&test.name), test.students)).collect();
     lines.extend((!failed.is_empty()).then(|| format!("Most failed tests: {}", failed.join(", "))));
