@@ -174,7 +174,7 @@ impl AssignmentScreen {
         if let Some(settings) = self.settings().cloned() {
             let takes_files = labels::accepts(&settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
             let hint = match (labels::text_not_accepted_message(&settings), takes_files) {
-                _ if self.awaits_start() => "",
+                _ if self.awaits_start() || self.assignment().is_some_and(|it| it.content_hidden) => "",
                 (None, true) if lectern_session::guest::is_on() => " Press e to write. Files: ssh me@HOST submit",
                 (Some(_), true) if lectern_session::guest::is_on() => " To send files: ssh me@HOST submit",
                 (None, true) => " Press e to write, or f to choose files.",

@@ -9,11 +9,12 @@ use crate::app::course_screen::Course;
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
-use crate::courses::{AssignmentList, SavedAssignment};
+use crate::courses::{AssignmentDetails, AssignmentList, SavedAssignment};
 use crate::home::HomeData;
 use crate::home::screen::Home;
 use crate::quizzes;
 use crate::quizzes::QuizOverview;
+use crate::submissions::{Attempts, MyAttempts};
 use crate::tests::fixtures::{assignments, home};
 use crate::tests::flows::settle;
 use crate::tests::server::{ServerMode, WithEffects, respond, unreachable};
@@ -80,6 +81,19 @@ fn finder_previews_and_opens_material() {
     harness.keys("enter");
     harness.assert_hides("Search pages");
     assert!(harness.screen().starts_with("home / "), "{}", harness.screen());
+}
+
+#[test]
+fn unopened_assignment_does_not_invite_a_submission() {
+    let unopened = v1::Assignment { content_hidden: true, attachments: Vec::new(), ..assignments().remove(2) };
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    harness.serve_with(&mut ServerMode::Ready, |call| {
+        call.query(|_: &AssignmentDetails| (unopened.clone(), NOW_MS));
+        call.query(|_: &MyAttempts| Attempts::default());
+    });
+
+    harness.assert_shows("No submissions yet.");
+    harness.assert_hides("to choose files");
 }
 
 #[test]
