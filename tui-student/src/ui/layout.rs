@@ -51,12 +51,35 @@ pub fn table_height(rows: usize) -> u16 {
 
 /// Breaks a line of code or output into rows of `width` columns. Unlike word wrapping, this keeps every space.
 pub fn hard_wrap(spans: &[Span<'_>], width: usize) -> Vec<Vec<Span<'static>>> {
+    wrap(spans, width, false)
+}
+
+/// Breaks a line of code into rows of `width` columns. It keeps every space, and splits only words longer than a row.
+pub fn wrap_code(spans: &[Span<'_>], width: usize) -> Vec<Vec<Span<'static>>> {
+    wrap(spans, width, true)
+}
+
+/// Returns the width of the word that starts at byte `at`, or 0 if none starts there.
+fn word_width(content: &str, at: usize) -> usize {
+    let (before, after) = content.split_at(at);
+    if before.ends_with(char::is_alphanumeric) {
+        return 0;
+    }
+
+    let end = after.find(|letter: char| !letter.is_alphanumeric()).unwrap_or(after.len());
+    text::width(&after[..end])
+}
+
+fn wrap(spans: &[Span<'_>], width: usize, keeps_words: bool) -> Vec<Vec<Span<'static>>> {
     let (mut rows, mut row, mut used) = (Vec::new(), Vec::new(), 0);
     for span in spans {
         let mut piece = String::new();
-        for letter in span.content.replace('\t', "    ").chars() {
+        let content = span.content.replace('\t', "    ");
+        for (at, letter) in content.char_indices() {
             let cells = text::width(letter.encode_utf8(&mut [0; 4]));
-            if used > 0 && used + cells > width {
+            let word = if keeps_words { word_width(&content, at) } else { 0 };
+            let needed = if word <= width { word.max(cells) } else { cells };
+            if used > 0 && used + needed > width {
                 row.push(Span::styled(std::mem::take(&mut piece), span.style));
                 rows.push(std::mem::take(&mut row));
                 used = 0;
@@ -82,6 +105,13 @@ mod tests {
         let rows = hard_wrap(&[Span::raw("a  "), Span::raw("漢字 ")], 4);
         let rows: Vec<String> = rows.into_iter().map(|row| Line::from(row).to_string()).collect();
         assert_eq!(rows, ["a  ", "漢字", " "]);
+    }
+
+    #[test]
+    fn wrap_code_splits_only_long_words() {
+        let rows = wrap_code(&[Span::raw("f(a, letters) abcdefghij")], 8);
+        let rows: Vec<String> = rows.into_iter().map(|row| Line::from(row).to_string()).collect();
+        assert_eq!(rows, ["f(a, ", "letters)", " abcdefg", "hij"]);
     }
 
     proptest! {

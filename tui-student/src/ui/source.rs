@@ -22,7 +22,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::keys::{ATTEMPT_TEXT_SCOPE, NEXT_COMMENT, PREVIOUS_COMMENT};
-use super::layout::hard_wrap;
+use super::layout::wrap_code;
 use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::ui::in_background;
@@ -186,7 +186,7 @@ fn lay_out(source: &Source, name: &str, width: u16, ctx: &RenderContext) -> Rows
     let mut comments = source.comments.iter().peekable();
     for (index, line) in content.lines().enumerate() {
         let wrapped = match tokens.as_ref().and_then(|tokens| tokens.get(index)) {
-            Some(tokens) => hard_wrap(&coloured(line, tokens, &theme), body_width),
+            Some(tokens) => wrap_code(&coloured(line, tokens, &theme), body_width),
             None => text::wrap(line, body_width).into_iter().map(|row| vec![Span::raw(row)]).collect(),
         };
         let is_commented = comments.peek().is_some_and(|(line, _)| *line <= index + 1);
