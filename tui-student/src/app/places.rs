@@ -33,6 +33,8 @@ pub const ASSIGNMENT: &str = "assignment";
 const FEEDBACK: &str = "feedback";
 const TESTS: &str = "tests";
 pub const QUIZ: &str = "quiz";
+/// The tag of an assignment that students submit in teams.
+pub const TEAM_WORK: &str = "team assignment";
 const TAB: &str = "tab";
 const SCREEN: &str = "screen";
 /// The name, title and keywords of each course screen that isn't a tab.
@@ -178,13 +180,12 @@ fn assignments(home: &v1::GetHomeResponse, model: &Model) -> Vec<Place> {
     places.retain(|place| seen.insert(place.name.clone()));
     for place in &mut places {
         let (course, slug) = place.split();
-        let is_quiz = model
-            .assignments
-            .get(course)
-            .into_iter()
-            .flatten()
-            .any(|it| it.slug == slug && lectern_features::quizzes::quiz::is_quiz(it));
+        let found = model.assignments.get(course).into_iter().flatten().find(|it| it.slug == slug);
+        let is_quiz = found.is_some_and(lectern_features::quizzes::quiz::is_quiz);
+        let has_teams = found.is_some_and(|it| !it.team_set.is_empty());
+
         place.tags.extend(is_quiz.then_some(QUIZ));
+        place.tags.extend(has_teams.then_some(TEAM_WORK));
     }
     places.extend(details);
     places

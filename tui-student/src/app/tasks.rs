@@ -8,7 +8,7 @@ use lectern_tui_kit::shared::discussion::WriteScreen;
 
 use crate::app::course_screen::{Course, TITLES};
 use crate::app::model::AssignmentRef;
-use crate::app::places::{ASSIGNMENT, QUIZ};
+use crate::app::places::{ASSIGNMENT, QUIZ, TEAM_WORK};
 use crate::app::program::Student;
 use crate::assignments::keys::{FEEDBACK, PICK_FILES, TEAM, WRITE};
 use crate::grades::keys::REGRADE;
@@ -54,7 +54,7 @@ pub const TASKS: &[Task<Student>] = &[
         .opens(|it, cx| open_tab(it, "Materials", cx)),
     Task::new("Practise a topic", COURSE, "practice next {}", "study revise exercises")
         .opens(|it, cx| cx.push(ListScreen::new(Mastery::new(&it.name)))),
-    Task::new("Join a team", ASSIGNMENT, "team list COURSE", "leave group partner").then(&TEAM),
+    Task::new("Join a team", TEAM_WORK, "team list COURSE", "leave group partner").then(&TEAM),
     Task::new("Show submissions and receipts", ASSIGNMENT, "submission list {}", "see attempts proof"),
     Task::new("Show deadlines", "", "calendar list", "see due dates export ics")
         .opens(|_, cx| cx.push(CalendarScreen::default())),

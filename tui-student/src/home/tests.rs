@@ -97,6 +97,18 @@ fn unopened_assignment_does_not_invite_a_submission() {
 }
 
 #[test]
+fn joining_a_team_offers_no_individual_work() {
+    let mut harness = open_home(&home());
+    harness.keys(":");
+    settle(&mut harness);
+    harness.type_text("join a team");
+    harness.keys("enter");
+
+    harness.assert_shows("which team assignment?");
+    harness.assert_hides("A first program");
+}
+
+#[test]
 fn saved_assignment_is_shown_offline() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     harness
