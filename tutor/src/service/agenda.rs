@@ -21,6 +21,8 @@ const NEXT_STEP: &str = "do next,do first,do now,work on next,work on first,work
                          am i missing,coming up,read first";
 /// The maximum number of entries in each list of an answer, such as "Due this week" or "Overdue".
 const MAX_ENTRIES: usize = 10;
+/// Work that is due within this time is listed even if the question asks about an earlier period.
+const SOON_MS: i64 = 7 * 24 * 60 * 60 * 1000;
 
 /// Answers a question that only asks about today, tomorrow, this week or next week, or about what to do next.
 /// Returns `None` for any other.
@@ -52,8 +54,10 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
     if paragraphs.is_empty() {
         paragraphs.push(format!("Nothing is due {name}."));
     }
-    let later = coming.iter().find(|(due, _)| dates::date(*due, &zone) > *days.end());
-    paragraphs.extend(list("After that:", later.map(describe).into_iter()));
+    let mut later = coming.iter().filter(|(due, _)| dates::date(*due, &zone) > *days.end());
+    let next = later.next();
+    let soon = later.take_while(|(due, _)| *due <= asked.now_ms + SOON_MS);
+    paragraphs.extend(list("After that:", next.into_iter().chain(soon).map(describe)));
     let is_open =
         |mine: v1::MySubmissionState| mine.missing && mine.lock_at_ms.is_none_or(|closes| closes > asked.now_ms);
     let overdue = past.iter().filter(|(_, assignment)| assignment.mine.is_some_and(is_open));
@@ -136,6 +140,12 @@ mod tests {
     fn agenda_shows_work_due_tomorrow_or_next_week() {
         assert!(ask("anything due next week").expect("an agenda").starts_with("Due next week:\n\n- **Two**"));
         assert!(ask("homework for tomorrow?").expect("an agenda").starts_with("Nothing is due tomorrow."));
+    }
+
+    #[test]
+    fn agenda_shows_all_work_of_the_next_seven_days() {
+        let text = ask("homework for tomorrow?").expect("an agenda");
+        assert!(text.contains("**One**") && text.contains("**Two**") && !text.contains("Three"), "{text}");
     }
 
     #[test]
