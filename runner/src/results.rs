@@ -92,9 +92,11 @@ impl Test {
         Self { name: name.into(), score, max_score, status, output: output.into(), ..Self::default() }
     }
 
-    /// Tags the test, so that patterns can select it by its file.
+    /// Adds a tag, such as the test's file, by which patterns can select the test.
     pub(crate) fn with_tag(mut self, tag: &str) -> Self {
-        self.extra_fields.insert("tags".into(), json!([tag]));
+        let mut tags = self.extra_fields.get("tags").and_then(Value::as_array).cloned().unwrap_or_default();
+        tags.push(json!(tag));
+        self.extra_fields.insert("tags".into(), Value::Array(tags));
         self
     }
 

@@ -148,3 +148,22 @@ fn unit_tests_list_only_the_solutions_failures() {
     let detail = step["detail"].as_str().unwrap();
     assert!(detail.contains("✗ bad") && !detail.contains("good"), "{detail}");
 }
+
+/// A plugin may give two tests the same title. Titles also bypass patterns that name the functions.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn pytest_plugin_cannot_rename_tests() {
+    if !system_can("python3 -c 'import pytest'") {
+        return skip("this machine has no pytest");
+    }
+
+    let fixture = Fixture::new()
+        .bundle("conftest.py", "def pytest_itemcollected(item): item._nodeid = 'it works'")
+        .bundle("test_a.py", "def test_open(): pass\ndef test_secret(): pass")
+        .bundle("visibility.toml", "test_secret = 'after_published'");
+    let run = fixture.check(&[]);
+
+    assert_eq!(run.score(), "2", "{}", run.last_line);
+    assert_eq!(run.outcome["tests"][0]["name"], "test_open");
+    assert_eq!(run.outcome["tests"][1]["visibility"], "after_published");
+}

@@ -30,7 +30,7 @@ const MAX_REPORT_BYTES: u64 = 16 << 20;
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum Event {
-    Collected { cases: Vec<String> },
+    Collected { cases: Vec<String>, titles: BTreeMap<String, String> },
     Finished { case: String, passed: bool, output: String },
     Failed { error: String },
 }
@@ -109,9 +109,13 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
 /// Splits a file's points among its functions, and a function's points among its parameters.
 fn score(functions: &[String], report: &str, points: i64, fallback: &str) -> Vec<Test> {
     let (mut collected, mut results, mut first_error) = (Vec::new(), BTreeMap::new(), None);
+    let mut renamed = BTreeMap::new();
     for event in report.lines().filter_map(|line| serde_json::from_str(line).ok()) {
         match event {
-            Event::Collected { cases } => collected = cases,
+            Event::Collected { cases, titles } => {
+                collected = cases;
+                renamed = titles;
+            }
             Event::Finished { case, passed, output } => drop(results.insert(case, (passed, output))),
             Event::Failed { error } => first_error = first_error.or(Some(error)),
         }
@@ -132,10 +136,20 @@ fn score(functions: &[String], report: &str, points: i64, fallback: &str) -> Vec
     let to_test = |case: &String| {
         let (passed, output) = results.remove(case).unwrap_or_else(|| (false, why_missing.clone()));
         let share = worth.get_mut(function(case)).and_then(Vec::pop).unwrap_or_default();
-        let name = case.split_once("::").map_or(case.as_str(), |(_, name)| name);
-        Test::new(name, share, if passed { Status::Passed } else { Status::Failed }, output)
+        let test = Test::new(without_file(case), share, if passed { Status::Passed } else { Status::Failed }, output);
+
+        // Release 0.4 named the test after its title, so a course's criteria and hints may use that.
+        match renamed.get(case) {
+            Some(title) => test.with_tag(without_file(title)),
+            None => test,
+        }
     };
     collected.iter().map(to_test).collect()
+}
+
+/// Returns a test's id without its file.
+fn without_file(case: &str) -> &str {
+    case.split_once("::").map_or(case, |(_, name)| name)
 }
 
 /// Returns a test's id without its parameters.
@@ -151,11 +165,20 @@ mod tests {
 
     use super::*;
 
+    #[test]
+    fn renamed_test_matches_function_and_title() {
+        let collected = json!({"cases": ["a.py::test_a"], "titles": {"a.py::test_a": "adds numbers"}});
+        let test = score(&["test_a".into()], &collected.to_string(), POINT, "").remove(0).with_tag("a.py");
+
+        assert_eq!(test.name, "test_a");
+        assert!(test.matches("adds numbers") && test.matches("a.py"));
+    }
+
     proptest! {
         #[test]
         fn report_cannot_change_the_maximum(cases in prop::collection::vec("[ab:\\[é]{0,4}", 0..9), noise in ".*") {
             let passed = json!({"case": cases.first(), "passed": true, "output": ""});
-            let lines = format!("{}\n{passed}\n{noise}\n{passed}", json!({"cases": cases}));
+            let lines = format!("{}\n{passed}\n{noise}\n{passed}", json!({"cases": cases, "titles": {}}));
             let report = Report::from_tests(score(&["test_a".into()], &lines, 7 * POINT, ""));
             prop_assert_eq!(report.max_score, 7 * POINT);
             prop_assert_eq!(report.score == report.max_score, cases.len() == 1);

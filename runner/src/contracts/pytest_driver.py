@@ -2,6 +2,7 @@
 
 pytest runs in a child process. If a test hangs or kills it, a new child continues with the next test.
 Each line of the report is JSON: the collected `cases`, the result of one `case`, or an `error` of the whole file.
+The line with the `cases` also has `titles`: the names that the course's plugins gave to some of them.
 
 Arguments: the report's path, the test file, and options for pytest.
 """
@@ -46,6 +47,11 @@ def is_switched_off(item: Any) -> bool:
     return bool(item.get_closest_marker("skip"))
 
 
+def case_id(item: Any) -> str:
+    """Returns the id that pytest gave a test, even if a plugin has renamed it since."""
+    return str(getattr(item, "lectern_id", item.nodeid))
+
+
 def describe(report: Any) -> str:
     text: str = LIBRARY_FRAME.sub("", report.longreprtext).replace(os.getcwd() + "/", "")[-MAX_OUTPUT:]
     if report.skipped:
@@ -72,23 +78,33 @@ class Plugin:
         if not report.passed:
             self.pipe.send({"error": describe(report)})
 
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_itemcollected(self, item: Any) -> Generator[None, Any, None]:
+        # A conftest.py may rename tests after their docstrings. Such names needn't be unique, and are unknown if the
+        # file fails to load.
+        item.lectern_id = item.nodeid
+        yield
+
     @pytest.hookimpl(trylast=True)
     def pytest_collection_modifyitems(self, items: Any) -> None:
         wanted = [item for item in items if not is_switched_off(item)]
         if not self.done:
-            self.pipe.send({"cases": [item.nodeid for item in wanted]})
-        items[:] = [item for item in wanted if item.nodeid not in self.done]
+            titles = {case_id(item): item.nodeid for item in wanted if item.nodeid != case_id(item)}
+            self.pipe.send({"cases": [case_id(item) for item in wanted], "titles": titles})
+        items[:] = [item for item in wanted if case_id(item) not in self.done]
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_runtest_protocol(self, item: Any) -> Generator[None, Any, None]:
         mark = item.get_closest_marker("timeout")
         seconds = mark and (mark.args[0] if mark.args else mark.kwargs.get("timeout"))
         self.problems = []
-        self.start(item.nodeid, float(seconds or CPU_SECONDS))
+        self.start(case_id(item), float(seconds or CPU_SECONDS))
         outcome = yield
         if outcome.excinfo:
             self.problems.append("The test was interrupted.")
-        self.pipe.send({"case": item.nodeid, "passed": not self.problems, "output": "\n".join(self.problems)})
+        if self.problems and item.nodeid != case_id(item):
+            self.problems.insert(0, item.nodeid)
+        self.pipe.send({"case": case_id(item), "passed": not self.problems, "output": "\n".join(self.problems)})
         self.start(None, CPU_SECONDS)
 
     def pytest_runtest_logreport(self, report: Any) -> None:
