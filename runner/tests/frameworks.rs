@@ -167,3 +167,21 @@ fn pytest_plugin_cannot_rename_tests() {
     assert_eq!(run.outcome["tests"][0]["name"], "test_open");
     assert_eq!(run.outcome["tests"][1]["visibility"], "after_published");
 }
+
+/// The files' alphabetical order must not decide which definition is tested.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn c_test_prefers_the_students_function() {
+    let fixture = Fixture::new()
+        .bundle("src/lab.c", "int f(void) { return 0; }")
+        .bundle("tests/f.c", "int f(void); int main() { return f() != 1; }")
+        .submission("work.c", "int f(void) { return 1; }");
+    let run = fixture.check(&[]);
+    assert_eq!(run.score(), "1", "{}", run.last_line);
+
+    let run = fixture
+        .submission("src/lab.c", "int f(void) { return 1; }")
+        .submission("backup.c", "int f(void) { return 2; }")
+        .check(&[]);
+    assert_eq!(run.score(), "1", "{}", run.last_line);
+}

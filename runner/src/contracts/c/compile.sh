@@ -1,10 +1,10 @@
 #!/bin/bash
 # Compiles the C files in the working folder into /tmp/build/objects. The arguments are the tests' own C files.
 #
-# Standard input lists the starter files that the student hasn't changed. One of those may belong to a later task, so it
-# is left out if it doesn't compile. The script then succeeds, and prints that file's errors.
+# Standard input has a line `edited PATH` or `unchanged PATH` for each starter file. An unchanged one may belong to a
+# later task, so it is left out if it doesn't compile. The script then succeeds, and prints that file's errors.
 mkdir -p /tmp/build/include /tmp/build/objects
-cat >/tmp/build/unchanged
+cat >/tmp/build/starter
 : >/tmp/build/left-out
 
 # Succeeds if the tests mean the project's header $1.h rather than the system's. They include it in angle brackets, or
@@ -31,12 +31,21 @@ while IFS= read -r -d '' file; do
     # The student's own tests don't count.
     [[ /$file =~ [/_-][Tt]ests?[/_.-] ]] && grep -Eq '\<main *\(|criterion\.h|RUN_TESTS' "./$file" && continue
 
+    # If several files define a function, link.sh takes it from the first of these groups.
+    if grep -qxF -- "edited $file" /tmp/build/starter; then
+        group=1-edited
+    elif grep -qxF -- "unchanged $file" /tmp/build/starter; then
+        group=3-unchanged
+    else
+        group=2-added
+    fi
+
     count=$((count + 1))
-    object=/tmp/build/objects/${file%.c}.o
+    object=/tmp/build/objects/$group/${file%.c}.o
     mkdir -p "${object%/*}"
     errors=$(gcc @/tmp/build/options -Dmain=program_main_$count -c "${file/#[-@]/./${file:0:1}}" -o "$object" 2>&1) && continue
 
-    if ! grep -qxF -- "$file" /tmp/build/unchanged; then
+    if [ "$group" != 3-unchanged ]; then
         printf '%s\n' "$errors"
         exit 1
     fi

@@ -3,11 +3,12 @@
 
 # From an archive, the linker takes only what a test needs. So a test may also include a C file.
 # The files nearest to the test come first, because two exercises may define the same function.
+# Among equally near files, the groups of compile.sh decide.
 rm -f /tmp/build/work.a
 folder=/$1
 while [ -n "$folder" ]; do
     folder=${folder%/*}
-    find "/tmp/build/objects$folder" -type f -print0 2>/dev/null | sort -z
+    find /tmp/build/objects/*"$folder" -type f -print0 2>/dev/null | sort -z
 done | xargs -0 ar qcs /tmp/build/work.a
 
 # The tests' code is not quoted in errors, because it may be hidden.

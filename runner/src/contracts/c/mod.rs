@@ -33,7 +33,7 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
     }
 
     let own: Vec<&str> = bundle.files.paths().filter(|path| bundle.files.discovery.is_c_program(path)).collect();
-    let starter = unchanged_sources(workspace)?.join("\n");
+    let starter = list_starter(workspace)?;
     let compiled = run(workspace, include_str!("compile.sh"), &own, &starter, None)?;
     if let Some(reached) = compiled.limit_reached {
         return Ok(Outcome::Failed { reason: format!("The C compiler failed. {reached}"), output: String::new() });
@@ -68,8 +68,8 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
     Ok(results.score(workspace))
 }
 
-/// Returns the C files of the starter code that the student hasn't changed, apart from their line ends.
-fn unchanged_sources<'a>(workspace: &Workspace<'a>) -> Result<Vec<&'a str>> {
+/// Returns a line for each C file of the starter code, which says whether the student changed more than its line ends.
+fn list_starter(workspace: &Workspace) -> Result<String> {
     let bundle = workspace.bundle;
     let given = Folder::open(bundle.folder()).map_err(|error| Error::io(bundle.folder(), error))?;
     let submitted = workspace.mounted_submission()?;
@@ -79,8 +79,13 @@ fn unchanged_sources<'a>(workspace: &Workspace<'a>) -> Result<Vec<&'a str>> {
         Some(bytes)
     };
 
-    let sources = bundle.files.paths().filter(|path| matches!(path.rsplit_once('.'), Some((_, "c"))));
-    Ok(sources.filter(|path| read(&given, path).is_some_and(|text| read(&submitted, path) == Some(text))).collect())
+    let mut lines = Vec::new();
+    for path in bundle.files.paths().filter(|path| matches!(path.rsplit_once('.'), Some((_, "c")))) {
+        let is_unchanged = read(&given, path).is_some_and(|text| read(&submitted, path) == Some(text));
+        let state = if is_unchanged { "unchanged" } else { "edited" };
+        lines.push(format!("{state} {path}"));
+    }
+    Ok(lines.join("\n"))
 }
 
 fn link_options(library: CLibrary) -> &'static [&'static str] {
