@@ -3,6 +3,7 @@
 use std::fs;
 use std::process::Command;
 
+use lectern_runner::{Bundle, Limits, Machine, Runner, System};
 use serde_json::json;
 
 use crate::common::{Fixture, RunOutput};
@@ -184,4 +185,26 @@ fn c_test_prefers_the_students_function() {
         .submission("backup.c", "int f(void) { return 2; }")
         .check(&[]);
     assert_eq!(run.score(), "1", "{}", run.last_line);
+}
+
+/// With a solution in the tests' folder, a student who submits any unrelated file gets full points.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn trial_finds_solution_beside_unit_tests() {
+    for (result, is_solved) in [(0, false), (1, true)] {
+        let fixture = Fixture::new()
+            .bundle("src/lab.c", &format!("int f(void) {{ return {result}; }}"))
+            .bundle("tests/f.c", "int f(void); int main() { return f() != 1; }")
+            .submission("src/lab.c", "int f(void) { return 1; }");
+        let runner = Runner::new(Machine::find().unwrap(), &fixture.path("state"), System::Host).unwrap();
+        let bundle = Bundle::read(&fixture.path("bundle"), runner.state()).unwrap();
+        let environment = runner.environment(&bundle, &System::Host).unwrap();
+
+        let solution = fixture.path("submission");
+        let samples = (Some(solution.as_path()), None);
+        let findings = runner.try_checker(&bundle, &environment, samples, &[], &Limits::default()).unwrap();
+
+        assert!(findings.problems.is_empty(), "{findings:?}");
+        assert_eq!(findings.notes.iter().any(|note| note.contains("gets full points")), is_solved, "{findings:?}");
+    }
 }

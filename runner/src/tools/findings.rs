@@ -11,6 +11,8 @@ use crate::{Bundle, Environment, Limits, Outcome, Report, Runner, Work, truncate
 
 /// The maximum length of the test output that is quoted in a problem's description.
 const MAX_OUTPUT_BYTES: usize = 1_000;
+/// The note about tests that pass without any work.
+const ALREADY_SOLVED: &str = "Work without any changes gets full points. Is a solution in the bundle?";
 
 /// The results of a checker's trial run.
 #[derive(Debug, Default)]
@@ -100,12 +102,19 @@ impl Runner {
                          name the same --image."
                     ));
                 } else if solution.is_none() && report.max_score > 0 && is_full(&outcome, 0) {
-                    findings
-                        .notes
-                        .push("Work without any changes gets full points. Is a solution in the bundle?".into());
+                    findings.notes.push(ALREADY_SOLVED.into());
                 }
             }
         }
+
+        // The files beside unit tests stand in for those that a submission lacks, even if they solve the task.
+        if findings.problems.is_empty() && solution.is_some() && !bundle.unit_tests.is_empty() {
+            let unsolved = self.check(bundle, environment, &Work::of(empty.path()), limits)?;
+            if is_full(&unsolved, 0) {
+                findings.notes.push(ALREADY_SOLVED.into());
+            }
+        }
+
         if findings.problems.is_empty() {
             let missing = Tools::probe(self, bundle, environment)?.missing;
             findings.notes.extend(missing.iter().filter(|_| solution.is_none()).take(5).map(|name| {
