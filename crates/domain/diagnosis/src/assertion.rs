@@ -1,4 +1,4 @@
-//! Explains a failed assertion of plain Python, pytest, unittest or gradescope-utils.
+//! Explains a failed assertion of plain Python, pytest, unittest, gradescope-utils, JUnit or Unity.
 
 use std::collections::BTreeSet;
 
@@ -60,6 +60,46 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
         suspect.add_to(&mut found);
     }
     Some(found)
+}
+
+/// Explains a failed assertion in Java or C. Its output doesn't name the function that was tested, so the diagnosis has
+/// no lines.
+pub(crate) fn diagnose_compiled(output: &str) -> Option<Diagnosis> {
+    let line = output.lines().find(|line| junit_message(line).is_some() || unity_message(line).is_some())?;
+    let message = junit_message(line).or_else(|| unity_message(line))?;
+
+    let mut explanation = String::from("Your code's result differs from what the test expects.");
+    if line.contains("ComparisonFailure: ") && message.contains('[') {
+        explanation += " Square brackets mark the part that differs.";
+    }
+
+    Some(Diagnosis {
+        cause: Cause::Assertion,
+        summary: "An assertion failed:".into(),
+        evidence: vec![clip(message)],
+        explanation,
+        question: "Work out a small case by hand. At which step does your code get something else?".into(),
+        ..Diagnosis::default()
+    })
+}
+
+/// Returns the message of a comparison that failed in JUnit, without the name of its exception.
+fn junit_message(line: &str) -> Option<&str> {
+    let is_comparison = line.contains("expected:") && line.contains(" but was:") && line.trim_end().ends_with('>');
+    // If the wrong exception was thrown, that exception explains more than the assertion does.
+    if !is_comparison || line.contains("Unexpected exception") {
+        return None;
+    }
+
+    match line.trim().split_once(": ") {
+        Some((class, message)) if class.ends_with("Error") || class.ends_with("Failure") => Some(message),
+        _ => Some(line.trim()),
+    }
+}
+
+/// Returns the message in a line such as `test.c:9:test_sum:FAIL: Expected 3 Was 4`.
+fn unity_message(line: &str) -> Option<&str> {
+    line.split_once(":FAIL: ").map(|(_, message)| message)
 }
 
 /// Returns the statements of the function defined at `head` and of the functions that it calls, most suspicious first.

@@ -152,6 +152,7 @@ pub fn diagnose(output: &str, files: &[SourceFile]) -> Diagnosis {
     let found = missing_file::diagnose(messages, files)
         .or_else(|| crash::diagnose_limit(messages, &program))
         .or_else(|| assertion::diagnose(messages, &program))
+        .or_else(|| assertion::diagnose_compiled(messages))
         .or_else(|| crash::diagnose_error(messages, &program))
         .or_else(|| comparison.as_ref().and_then(|comparison| wrong_output::diagnose(comparison, &program)))
         .or_else(|| crash::diagnose_exit_code(output, &program));

@@ -172,6 +172,30 @@ fn pytest_assertion_points_at_function() {
 }
 
 #[test]
+fn recognises_junit_and_unity_assertions() {
+    for (prefix, message) in [
+        ("org.junit.ComparisonFailure: ", "expected:<[red]> but was:<[blue]>"),
+        ("java.lang.AssertionError: ", "expected:<3> but was:<4>"),
+        ("org.opentest4j.AssertionFailedError: ", "expected: <9> but was: <-9>"),
+        ("", "arrays first differed at element [0]; expected:<1> but was:<2>"),
+        ("Starting\ntests/sum.c:9:test_sum:FAIL: ", "Expected 3 Was 4"),
+    ] {
+        let diagnosis = diagnose(&format!("{prefix}{message}\n"), &[]);
+
+        assert_eq!(diagnosis.cause, Cause::Assertion, "{diagnosis}");
+        assert_eq!(diagnosis.evidence, [message]);
+        assert_eq!(diagnosis.explanation.contains("Square brackets"), prefix.contains("ComparisonFailure"));
+    }
+}
+
+#[test]
+fn wrong_exception_is_explained_as_an_error() {
+    let output = "org.opentest4j.AssertionFailedError: Unexpected exception type thrown, expected: <A> but was: <B>\n\
+                  Caused by: java.lang.NullPointerException\n    at A.f(A.java:1)";
+    assert_eq!(explain("A.java", "class A {}", output).cause, Cause::Error);
+}
+
+#[test]
 fn suggests_similar_name_for_missing_file() {
     let output = "python3: can't open file '/autograder/submission/a.py': [Errno 2] No such file or directory";
     assert!(explain("hw1/a.py", "", output).explanation.contains("inside that folder"));
