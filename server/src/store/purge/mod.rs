@@ -4,13 +4,14 @@
 //! manifest and the info log. RocksDB's C API doesn't report errors from manual compactions, so each step of a purge
 //! checks that the old files are gone.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use lectern_raft::OpenError;
-use rocksdb::{BottommostLevelCompaction, CompactOptions, DB};
+use rocksdb::{BottommostLevelCompaction, CompactOptions, DB, LiveFile};
 
 use super::caches::BLOB_FILE_BYTES;
 use super::record_files::{blob_keys, files, is_blob_file};
@@ -26,6 +27,8 @@ const MIN_FREE_BYTES: u64 = 4 * BLOB_FILE_BYTES;
 /// Rewritten chunks are flushed after this many bytes. Otherwise, write buffers could fill up and stall the apply
 /// thread.
 const FLUSH_BYTES: usize = 8 << 20;
+/// How often a compaction is repeated before it counts as failed.
+const COMPACTION_TRIES: usize = 5;
 
 /// The reason why a purge did not finish.
 #[derive(Debug, thiserror::Error)]
@@ -97,9 +100,6 @@ impl StateDb {
     }
 
     /// Rewrites all table files of a column family.
-    ///
-    /// Compacts the key range of one file at a time, to keep each compaction short. All databases share one compaction
-    /// thread, and writes would stall if that thread were busy for long.
     fn compact(&self, column: &str, pace: Pace<'_>) -> Result<(), PurgeError> {
         // Wait for older snapshots to close, because a compaction keeps the values that an open snapshot can see.
         let sequence = self.db.latest_sequence_number();
@@ -109,22 +109,33 @@ impl StateDb {
             let oldest = property("rocksdb.oldest-snapshot-sequence")?;
             Ok(oldest >= Some(sequence) || property("rocksdb.num-snapshots")? == Some(0))
         })?;
-        let mut live = self.db.live_files().map_err(self.wrap_error("cannot list the files of the state"))?;
-        live.retain(|file| file.column_family_name == column);
+
+        let list = || {
+            let mut live = self.db.live_files().map_err(self.wrap_error("cannot list the files of the state"))?;
+            live.retain(|file| file.column_family_name == column);
+            Ok(live)
+        };
+        let old = rewrite_all(self.path(), list, |live| self.compact_by_range(column, live, pace))?;
+        wait_for_removal(&old, pace)
+    }
+
+    /// Compacts the key range of one file at a time, to keep each compaction short. All databases share one compaction
+    /// thread, and writes would stall if that thread were busy for long.
+    fn compact_by_range(&self, column: &str, live: &[LiveFile], pace: Pace<'_>) -> Result<(), PurgeError> {
         let bottom = live.iter().map(|file| file.level).max();
         let in_bottom = live.iter().filter(|file| Some(file.level) == bottom);
         let mut ends: Vec<&[u8]> = in_bottom.filter_map(|file| file.end_key.as_deref()).collect();
         ends.sort_unstable();
         // Leave the last range open-ended.
         ends.pop();
+
         let mut from: Option<Vec<u8>> = None;
         for to in ends.into_iter().map(Some).chain([None]) {
             pace(0)?;
             self.db.compact_range_cf_opt(self.column(column), from.as_deref(), to, &forced());
             from = to.map(|to| [to, &[0]].concat());
         }
-        let old: Vec<_> = live.iter().map(|file| self.path().join(file.name.trim_start_matches('/'))).collect();
-        wait_for_removal(&old, pace)
+        Ok(())
     }
 
     /// Empties each blob file that holds a deleted chunk, by rewriting its remaining chunks to a new file.
@@ -185,11 +196,37 @@ impl LogDb {
         truncate(last)?;
         wait_until(pace, || Ok(lectern_raft::inspect(self)?.truncated.0 >= last))?;
         self.db.flush().map_err(failed(&self.db))?;
-        let live = self.db.live_files().map_err(failed(&self.db))?;
-        old.extend(live.iter().map(|file| self.db.path().join(file.name.trim_start_matches('/'))));
-        self.db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &forced());
+
+        let list = || Ok(self.db.live_files().map_err(failed(&self.db))?);
+        let compact = |_: &[LiveFile]| {
+            self.db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &forced());
+            Ok(())
+        };
+        old.extend(rewrite_all(self.db.path(), list, compact)?);
         wait_for_removal(&old, pace)
     }
+}
+
+/// Calls `compact` until it has rewritten every table file that `list` names at first. Returns the paths of those files.
+///
+/// One call may not be enough, because an automatic compaction can move a file to a level that the manual one skips.
+fn rewrite_all(
+    dir: &Path,
+    list: impl Fn() -> Result<Vec<LiveFile>, PurgeError>,
+    compact: impl Fn(&[LiveFile]) -> Result<(), PurgeError>,
+) -> Result<Vec<PathBuf>, PurgeError> {
+    let mut live = list()?;
+    let old: BTreeSet<String> = live.iter().map(|file| file.name.clone()).collect();
+
+    for _ in 0..COMPACTION_TRIES {
+        compact(&live)?;
+        live = list()?;
+        if !live.iter().any(|file| old.contains(&file.name)) {
+            break;
+        }
+    }
+
+    Ok(old.iter().map(|name| dir.join(name.trim_start_matches('/'))).collect())
 }
 
 fn failed(db: &DB) -> impl FnOnce(rocksdb::Error) -> StoreProblem {

@@ -90,6 +90,31 @@ fn only_affected_blob_files_are_copied_by_purge() {
     }
 }
 
+/// The first compaction skips the file, as it does if an automatic compaction has just moved that file.
+#[test]
+fn skipped_file_is_compacted_again() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    write(&state, Table::Users, b"ada", Some(random(1, SMALL)));
+    state.sync().unwrap();
+
+    let list = || {
+        let mut live = state.db.live_files().unwrap();
+        live.retain(|file| file.column_family_name == TABLES);
+        Ok(live)
+    };
+    let tries = Cell::new(0);
+    let compact = |live: &[LiveFile]| {
+        tries.set(tries.get() + 1);
+        if tries.get() == 1 { Ok(()) } else { state.compact_by_range(TABLES, live, &|_| Ok(())) }
+    };
+    let old = rewrite_all(temp.path(), list, compact).unwrap();
+
+    assert_eq!(old.len(), 1);
+    assert_eq!(tries.get(), 2);
+    wait_for_removal(&old, &|_| Ok(())).unwrap();
+}
+
 /// If the purge didn't wait, its compaction would keep the old value for the reader.
 #[test]
 fn purge_waits_for_older_readers() {
