@@ -208,3 +208,22 @@ fn trial_finds_solution_beside_unit_tests() {
         assert_eq!(findings.notes.iter().any(|note| note.contains("gets full points")), is_solved, "{findings:?}");
     }
 }
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn misnamed_python_file_is_pointed_out() {
+    if !system_can("python3 -c 'import pytest'") {
+        return skip("this machine has no pytest");
+    }
+
+    let fixture = Fixture::new()
+        .bundle("cash_box.py", "total = 0")
+        .bundle("test_box.py", "import cash_box\ndef test_total(): assert cash_box.total == 1")
+        .submission("CashBox.py", "total = 1");
+    let run = fixture.check(&["--as-student"]);
+    assert!(run.last_line.contains("The tests use cash_box.py, but you submitted CashBox.py"), "{}", run.last_line);
+
+    let run = fixture.submission("cash_box.py", "total = 1").check(&[]);
+    assert_eq!(run.score(), "1", "{}", run.last_line);
+    assert!(!run.last_line.contains("Rename"), "{}", run.last_line);
+}

@@ -138,7 +138,7 @@ pub enum Language {
 }
 
 impl Language {
-    fn is_source(self, name: &str) -> bool {
+    pub fn is_source(self, name: &str) -> bool {
         let Some((stem, extension)) = name.rsplit_once('.') else { return false };
         match self {
             Self::Compiled => matches!(extension, "java" | "c" | "h"),
