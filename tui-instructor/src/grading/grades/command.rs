@@ -12,7 +12,9 @@ use serde_json::json;
 
 use super::args::SetGradeArgs;
 use super::running_exams::StillWorking;
-use super::{CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, set_score};
+use super::{
+    CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, late_penalty_note, set_score,
+};
 use crate::grading::score_notes;
 use crate::people::teams::latecomers;
 
@@ -110,12 +112,7 @@ fn is_above_maximum(grade: &v1::Grade) -> bool {
 fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     let shown = if grade.posted { "the student sees it" } else { "hidden until you post it" };
     let above = if is_above_maximum(grade) { ". This is above the maximum" } else { "" };
-    let late = match grade.points_deducted {
-        0 => String::new(),
-        points => {
-            format!(": raw score {}, late penalty {}", text::points(grade.entered_score), text::points(points))
-        }
-    };
+    let late = late_penalty_note(grade);
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
     let frozen = if grade.frozen { " The grade is frozen above what the current rules give." } else { "" };
     let automatic = if grade.automatic || grade.by_checker { " The score stays automatic." } else { "" };
@@ -164,6 +161,13 @@ mod tests {
             "ada: 25 of 20 (hidden until you post it). This is above the maximum."
         );
         assert_eq!(describe_grade("ada", &grade(200_000)), "ada: 20 of 20 (hidden until you post it).");
+    }
+
+    #[test]
+    fn explains_score_lowered_by_lateness() {
+        let grade = v1::Grade { entered_score: 80_000, points_deducted: 20_000, ..v1::Grade::default() };
+        assert_eq!(late_penalty_note(&grade), ": raw score 8, late penalty 2");
+        assert_eq!(late_penalty_note(&v1::Grade::default()), "");
     }
 
     #[test]

@@ -9,7 +9,7 @@ use lectern_text as text;
 use serde_json::json;
 
 use super::args::{MarkArg, MarkArgs};
-use crate::grading::grades::{excused_warning, graded_attempt};
+use crate::grading::grades::{excused_warning, graded_attempt, late_penalty_note};
 use crate::grading::{rubrics, score_notes};
 
 /// Runs `grade mark`, which scores the rubric criteria of an attempt. By default, it uses the attempt that counts. Each
@@ -62,8 +62,9 @@ pub async fn run(args: MarkArgs, session: &Session) -> Result<()> {
         }
         lines.push(match &response.grade {
             Some(grade) => {
-                format!("{user}: {} of {}.", text::points(grade.score), text::points(grade.points_possible))
-                    + excused_warning(grade)
+                let score = text::points(grade.score);
+                let possible = text::points(grade.points_possible);
+                format!("{user}: {score} of {possible}{}.{}", late_penalty_note(grade), excused_warning(grade))
             }
             None if marking.of_answers => format!("{user} gets a grade when every written answer has a score."),
             None => format!("{user} gets a grade when every criterion has a score."),
