@@ -55,8 +55,9 @@ pub fn run(dir: &Path, session: &Session) -> Result<()> {
     }
     folder::save(dir, &files, |_| Ok(Vec::new())).map_err(invalid)?;
     session.show(json!({"course": slug, "files": files.keys().collect::<Vec<_>>()}), || {
+        let place = if dir == Path::new(".") { "this folder".into() } else { dir.display().to_string() };
         let dir = dir.display();
-        format!("Wrote an example course to {dir}. Edit it, then run: course apply {dir}\nIt will hold answers and hidden tests, so keep it from students.")
+        format!("Wrote an example course to {place}. Edit it, then run: course apply {dir}\nIt will hold answers and hidden tests, so keep it from students.")
     })
 }
 
