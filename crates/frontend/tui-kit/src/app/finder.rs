@@ -1,6 +1,8 @@
 //! The finder: a search box for the current screen's commands and for *places*, which are destinations such as courses
 //! and assignments. It previews the selected result. It also lists the program's tasks, and asks which place one is for.
 
+use std::collections::BTreeMap;
+
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
 use nucleo_matcher::pattern::{AtomKind, CaseMatching, Normalization, Pattern};
 use nucleo_matcher::{Config, Matcher, Utf32Str};
@@ -28,6 +30,8 @@ const MAX_PREVIEW_LINES: usize = 60;
 /// Words that say nothing about which task the user means.
 const FILLERS: [&str; 15] =
     ["a", "an", "the", "my", "to", "for", "of", "in", "on", "i", "do", "how", "is", "are", "was"];
+/// A shorter word starts too many others to suggest a task by itself.
+const MIN_TELLING_BYTES: usize = 3;
 
 /// The finder's state.
 pub(super) struct Finder {
@@ -215,8 +219,29 @@ fn search(query: &str, items: &[Item]) -> Vec<usize> {
         let score = pattern.score(Utf32Str::new(&both, &mut buffer), &mut matcher);
         scored.extend(score.map(|score| (std::cmp::Reverse(score), at)));
     }
+    if scored.is_empty() {
+        return closest_tasks(&query, items);
+    }
+
     scored.sort_unstable();
     scored.into_iter().map(|(_, at)| at).collect()
+}
+
+/// Returns the tasks that have some of the query's words, best first. People use words that no task has, as in `forgive
+/// late penalty`. A word counts for more if few tasks have it.
+fn closest_tasks(query: &str, items: &[Item]) -> Vec<usize> {
+    let mut scores: BTreeMap<usize, usize> = BTreeMap::new();
+    for word in query.split_whitespace().filter(|word| word.len() >= MIN_TELLING_BYTES) {
+        let has_word = |at: &usize| matches!(items[*at].choice, Choice::Task(_)) && items[*at].rank(word).is_some();
+        let tasks: Vec<usize> = (0..items.len()).filter(has_word).collect();
+        for at in &tasks {
+            *scores.entry(*at).or_default() += items.len() / tasks.len();
+        }
+    }
+
+    let mut closest: Vec<usize> = scores.keys().copied().collect();
+    closest.sort_by_key(|at| std::cmp::Reverse(scores[at]));
+    closest
 }
 
 impl Finder {
@@ -544,6 +569,21 @@ mod tests {
         finder.paste("read notes 2");
         assert_eq!(finder.words_for(&items()), "notes 2");
         assert_eq!(finder.words_for(&[]), "2");
+    }
+
+    #[test]
+    fn unknown_word_does_not_hide_tasks() {
+        let task = |title: &str| Item {
+            choice: Choice::Task(0),
+            title: title.into(),
+            detail: String::new(),
+            hint: String::new(),
+            folded: [title, "", ""].map(text::folded),
+        };
+        let tasks = ["Edit a quiz", "Edit the late rules", "Waive a penalty", "Post grades"].map(task);
+
+        assert_eq!(search("kindly edit this penalty", &tasks), [2, 0, 1]);
+        assert!(search("order a pizza", &tasks).is_empty());
     }
 
     #[test]
