@@ -197,12 +197,12 @@ impl LogDb {
         wait_until(pace, || Ok(lectern_raft::inspect(self)?.truncated.0 >= last))?;
         self.db.flush().map_err(failed(&self.db))?;
 
-        let list = || Ok(self.db.live_files().map_err(failed(&self.db))?);
+        let list_files = || Ok(self.db.live_files().map_err(failed(&self.db))?);
         let compact = |_: &[LiveFile]| {
             self.db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &forced());
             Ok(())
         };
-        old.extend(rewrite_all(self.db.path(), list, compact)?);
+        old.extend(rewrite_all(self.db.path(), list_files, compact)?);
         wait_for_removal(&old, pace)
     }
 }
