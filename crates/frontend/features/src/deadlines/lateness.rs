@@ -23,7 +23,7 @@ pub fn describe_penalty(late: Option<v1::LatePolicy>, days_left: Option<u32>) ->
     }
 }
 
-/// Describes a grade's late deduction, such as `10 given, 0.late penalty 5`. Returns `None` if nothing was
+/// Describes a grade's late deduction, such as `Raw score 10, late penalty 0.5`. Returns `None` if nothing was
 /// deducted.
 pub fn describe_deduction(grade: &v1::Grade) -> Option<String> {
     (grade.points_deducted > 0).then(|| {

@@ -35,7 +35,7 @@ impl GradingScreen {
         cx.toast(Tone::Plain, notice);
     }
 
-    /// Renders the grade after the late deduction, such as `Grade 5, 0.late penalty 5`.
+    /// Renders the grade after the late deduction, such as `Grade 5, late penalty 0.5`.
     pub(super) fn lateness_line(
         &self,
         model: &Model,
