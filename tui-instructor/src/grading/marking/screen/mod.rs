@@ -99,6 +99,8 @@ pub struct GradingScreen {
     scroll_to_answer: Cell<bool>,
     /// The line selected for a line comment.
     selected_line: Option<usize>,
+    /// True from pressing the key that selects a line until commenting. Enter then means the line, not the next student.
+    is_choosing_line: bool,
     /// The position of the line comment being edited, and the user's existing comment there, if any.
     line_comment_edit: Option<(LineRef, Option<v1::LineComment>)>,
     /// A comment picked from the comment library, waiting to be inserted into the feedback.
@@ -135,6 +137,7 @@ impl GradingScreen {
             targets: RefCell::default(),
             scroll_to_answer: Cell::new(true),
             selected_line: None,
+            is_choosing_line: false,
             line_comment_edit: None,
             comment_to_insert: ChosenComment::default(),
             submissions: Live::default(),
@@ -386,6 +389,9 @@ impl Screen<Instructor> for GradingScreen {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        if *action == NEXT && self.is_choosing_line && self.selected_line.is_some() {
+            return self.act(&COMMENT, cx);
+        }
         if self.ask_about_extra_credit(action, cx) {
             return true;
         }
@@ -408,7 +414,10 @@ impl Screen<Instructor> for GradingScreen {
                 self.reads_work = !self.is_work_focused();
                 self.selected_line = None;
             }
-            SELECT_LINE => self.toggle_line_selection(),
+            SELECT_LINE => {
+                self.toggle_line_selection();
+                self.is_choosing_line = self.selected_line.is_some();
+            }
             SAVED_COMMENTS => {
                 let draft = if self.writing { self.feedback.text() } else { String::new() };
                 cx.push(ListScreen::new(Comments::new(
@@ -417,7 +426,10 @@ impl Screen<Instructor> for GradingScreen {
                     ChosenComment::clone(&self.comment_to_insert),
                 )));
             }
-            COMMENT if self.selected_line.is_some() => self.edit_line_comment(cx),
+            COMMENT if self.selected_line.is_some() => {
+                self.is_choosing_line = false;
+                self.edit_line_comment(cx);
+            }
             COMMENT => {
                 let criterion = self.criterion(cx.model).map(|criterion| criterion.key.clone());
                 self.start_writing(criterion, cx);

@@ -292,6 +292,21 @@ fn shows_other_grader_until_hold_expires() {
     assert!(released);
 }
 
+/// Enter otherwise saves a half-finished grade, and leaves the student.
+#[test]
+fn enter_comments_on_the_chosen_line() {
+    let (mut program, mut fake) = open_rubric_grading();
+    program.keys("i j j enter");
+    program.type_text("Why?");
+    keys(&mut program, &mut fake, "esc");
+
+    let request = fake.rubric.comment_requests.last().unwrap();
+    assert_eq!((request.line, &*request.text), (3, "Why?"));
+
+    keys(&mut program, &mut fake, "n");
+    program.assert_hides("Why?");
+}
+
 #[test]
 fn adds_and_deletes_line_comment() {
     let (mut program, mut fake) = open_rubric_grading();
