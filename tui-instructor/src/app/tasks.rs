@@ -137,7 +137,7 @@ pub const TASKS: &[Task<Instructor>] = &[
         "Write an announcement",
         COURSE,
         "announcement create {} --title TEXT --body TEXT",
-        "new make send tell email message class students news",
+        "new make post publish send tell email message class students news",
     )
     .opens(|it, cx| cx.push(WriteScreen::announcement(&it.name))),
     Task::new("Answer questions", COURSE, "thread list {}", "reply forum discussion unanswered open students")
@@ -275,12 +275,13 @@ pub const TASKS: &[Task<Instructor>] = &[
         "accommodation disability exams student",
     )
     .then(&EXTRA_TIME),
+    Task::new("Show a student's scores", STUDENT, "roster show {}", "see look up view grades marks record"),
     Task::new("Explain a student's grade", STUDENT, "grade explain {}", "why total").then(&EXPLAIN_GRADE),
     Task::new("Add a person", COURSE, "roster add {} USERNAME", "new enroll invite student ta teaching assistant")
         .opens(people)
         .then(&ADD),
-    Task::new("Change a role or section", COURSE, "roster list {}", "remove drop move student ta create second")
-        .opens(people),
+    Task::new("Remove a person", COURSE, "roster remove {} USERNAME", "drop unenroll student ta").opens(people),
+    Task::new("Change a role or section", COURSE, "roster list {}", "move student ta create second").opens(people),
     Task::new(
         "Import a class list",
         COURSE,
