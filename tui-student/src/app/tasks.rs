@@ -50,7 +50,7 @@ pub const TASKS: &[Task<Student>] = &[
         .then(&ATTEND),
     Task::new("Show your grades", COURSE, "grade list {}", "see marks scores total what if")
         .opens(|it, cx| open_tab(it, "Grades", cx)),
-    Task::new("Show your late days", COURSE, "grade list {}", "see how many left remaining balance tokens")
+    Task::new("Show the late rule and your late days", COURSE, "grade list {}", "see how many left penalty balance")
         .opens(|it, cx| open_tab(it, "Grades", cx)),
     Task::new("Read the materials", COURSE, "material list {}", "download lecture slides handouts")
         .opens(|it, cx| open_tab(it, "Materials", cx)),

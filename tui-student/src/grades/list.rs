@@ -105,9 +105,9 @@ impl GradesTab {
         let total = projection.and_then(|it| it.total.as_ref()).unwrap_or(&grades.total);
         let groups = grades.groups.iter().zip(projection.map_or(&grades.group_totals, |it| &it.group_totals));
         lines.extend(groups.flat_map(|(group, total)| ctx.facts(group_facts(group, total, ctx), width)));
-        if let Some(cost) = late_rule::describe_for_course(&grades.policy, grades.late_days_left) {
-            lines.extend(text::wrapped(&format!("Late: {cost}"), width, theme.dim));
-        }
+        let cost = late_rule::describe_for_course(&grades.policy, grades.late_days_left);
+        let cost = cost.unwrap_or_else(|| "no late days; each assignment shows its own rule".into());
+        lines.extend(text::wrapped(&format!("Late: {cost}"), width, theme.dim));
         if let Some(left) = late_rule::other_balances(&grades.allowances) {
             lines.extend(text::wrapped(&left, width, theme.dim));
         }
