@@ -24,6 +24,7 @@ use crate::assignments::screen::AssignmentScreen;
 use crate::courses;
 use crate::courses::syllabus::SyllabusScreen;
 use crate::grades::screen::GradeScreen;
+use crate::home::screen::open_unread;
 use crate::practice::screen::Mastery;
 use crate::ssh_keys::screen::Keys;
 use crate::submit::outbox::screen::OutboxListing;
@@ -35,6 +36,7 @@ const TESTS: &str = "tests";
 pub const QUIZ: &str = "quiz";
 /// The tag of an assignment that students submit in teams.
 pub const TEAM_WORK: &str = "team assignment";
+const UNREAD: &str = "unread";
 const TAB: &str = "tab";
 const SCREEN: &str = "screen";
 /// The name, title and keywords of each course screen that isn't a tab.
@@ -127,7 +129,7 @@ fn plain_text_as_markdown(page: &str) -> String {
     markdown
 }
 
-/// Lists all destinations: assignments, materials, courses, their screens, and last the other screens.
+/// Lists all destinations: assignments, materials, courses, their screens, unread items, and last the other screens.
 pub fn all(model: &Model) -> Vec<Place> {
     let empty = v1::GetHomeResponse::default();
     let home = model.home.as_ref().unwrap_or(&empty);
@@ -145,9 +147,23 @@ pub fn all(model: &Model) -> Vec<Place> {
         places.extend(TITLES.iter().map(|title| place(&title.to_lowercase(), title, TAB)));
         places.extend(COURSE_SCREENS.map(|(name, title, words)| place(name, title, SCREEN).with_keywords(words)));
     }
+    for item in &home.unread {
+        places.extend(unread_name(item).map(|name| Place::new(name, &*item.title, UNREAD)));
+    }
     let screens = SCREENS.into_iter().filter(|(name, _)| *name != "outbox" || !lectern_session::guest::is_on());
     places.extend(screens.map(|(name, title)| Place::new(name, title, SCREEN)));
     places
+}
+
+/// Returns the name of an unread announcement or thread. Other unread items have destinations already.
+fn unread_name(item: &v1::UnreadItem) -> Option<String> {
+    if !item.announcement_id.is_empty() {
+        Some(format!("{}/announcements", item.course_slug))
+    } else if item.thread_number > 0 {
+        Some(format!("{}/#{}", item.course_slug, item.thread_number))
+    } else {
+        None
+    }
 }
 
 /// Lists a destination for each assignment, starting with those that are due. The destinations for test results and
@@ -202,6 +218,15 @@ pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
         (PAGE, _) => {
             if let Some(material) = material_of(place, cx.model).cloned() {
                 cx.push(ReaderScreen::new(course, material));
+            }
+        }
+        (UNREAD, _) => {
+            let mut unread = cx.model.home.iter().flat_map(|home| &home.unread);
+            let found = unread
+                .find(|item| item.title == place.title && unread_name(item).as_ref() == Some(&place.name))
+                .cloned();
+            if let Some(item) = found {
+                open_unread(&item, cx);
             }
         }
         (COURSE, _) => cx.push(Course::new(course)),

@@ -72,6 +72,18 @@ fn digits_focus_panels() {
 }
 
 #[test]
+fn finder_opens_unread_thread_by_its_title() {
+    let mut harness = open_home(&home());
+    harness.keys(":");
+    harness.type_text("heap sort");
+    settle(&mut harness);
+    harness.assert_shows("▸ Is heap sort stable?");
+
+    harness.keys("enter");
+    assert!(harness.screen().starts_with("home / "), "{}", harness.screen());
+}
+
+#[test]
 fn finder_previews_and_opens_material() {
     let mut harness = open_home(&home());
     harness.keys(":");

@@ -636,7 +636,7 @@ impl Screen<Student> for Home {
 
 /// Opens an unread item. Threads, announcements, grades and assignments have their own screens. For a material, opens
 /// the matching tab of the course screen.
-fn open_unread(item: &v1::UnreadItem, cx: &mut Cx<'_, Student>) {
+pub fn open_unread(item: &v1::UnreadItem, cx: &mut Cx<'_, Student>) {
     let assignment_ref = AssignmentRef::new(&item.course_slug, &item.assignment_slug);
     match item.kind() {
         v1::NotificationKind::Grade => return cx.push(GradeScreen::new(assignment_ref)),
