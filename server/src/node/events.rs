@@ -3,11 +3,16 @@
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use lectern_lms::Event;
 use lectern_lms::watch::Topic;
+use lectern_lms::{Audience, Event};
+use lectern_proto::v1::EventKind;
 use tokio::sync::watch;
 
-use super::wakers::{Waker, Wakers};
+use super::wakers::{GROUPS, Waker, Wakers};
+
+/// If more students of a course watch on this node, a forum post doesn't wake them. They would all reload together, and
+/// delay submissions. Each gets the post with their next heartbeat, or sooner with another event.
+const CROWD: usize = 600;
 
 /// A ring buffer of recent events. A subscriber that needs an event that is no longer buffered gets `Feed::Resync` and
 /// must reload its data.
@@ -27,8 +32,10 @@ struct Ring {
     first_number: u64,
     /// The ring holds all events from log entries after this index.
     complete_after_index: u64,
-    /// The number of events since all watchers were woken.
-    since_all_woke: usize,
+    /// The number of events since a group of watchers was last due, multiplied by `GROUPS`.
+    group_progress: usize,
+    /// The group of watchers that is due next.
+    next_group: usize,
 }
 
 impl Ring {
@@ -56,6 +63,17 @@ impl Ring {
         self.complete_after_index = dropped.index;
     }
 
+    /// Counts new events, and returns the groups of watchers that are due. Each group is due once in `period` events.
+    fn take_due_groups(&mut self, events: usize, period: usize) -> Vec<usize> {
+        self.group_progress += events * GROUPS;
+        let due = (self.group_progress / period).min(GROUPS);
+        self.group_progress %= period;
+
+        let first = self.next_group;
+        self.next_group = (first + due) % GROUPS;
+        (first..first + due).map(|group| group % GROUPS).collect()
+    }
+
     /// Returns the sequence number of the first event from `number` on that has one of `topics`.
     fn next_for(&self, topics: &[Topic], number: u64) -> Option<u64> {
         let lists = topics.iter().filter_map(|topic| self.by_topic.get(topic));
@@ -81,24 +99,33 @@ impl Events {
 
     /// Publishes the events of newly applied entries, and advances the applied index to `applied`.
     pub(crate) fn publish(&self, events: Vec<Event>, applied: u64) {
-        let mut topics: HashSet<Topic> = events.iter().flat_map(Topic::of_event).collect();
-        {
-            let mut ring = self.lock();
-            // A watcher must also pass other people's events before they leave the ring, or it would have to resync.
-            ring.since_all_woke += events.len();
-            if ring.since_all_woke > self.capacity / 4 {
-                ring.since_all_woke = 0;
-                topics.insert(Topic::Everybody);
-            }
-            for event in events {
-                ring.push(event);
-            }
-            while ring.events.len() > self.capacity {
-                ring.drop_oldest();
-            }
+        let topics: HashSet<Topic> = events.iter().flat_map(|event| self.topics_to_wake(event)).collect();
+
+        let mut ring = self.lock();
+        // A watcher must also pass other people's events before they leave the ring, or it would have to resync.
+        let groups = ring.take_due_groups(events.len(), self.capacity.div_ceil(4));
+        for event in events {
+            ring.push(event);
         }
+        while ring.events.len() > self.capacity {
+            ring.drop_oldest();
+        }
+        drop(ring);
+
         self.applied.send_replace(applied);
         self.wakers.wake(&topics);
+        for group in groups {
+            self.wakers.wake_group(group);
+        }
+    }
+
+    /// Returns the topics whose watchers get an event at once.
+    fn topics_to_wake(&self, event: &Event) -> Vec<Topic> {
+        let is_forum_post = event.kind == EventKind::Thread && event.audience == Audience::Course;
+        if is_forum_post && self.wakers.count(&Topic::Course(event.course_id.clone())) > CROWD {
+            return vec![Topic::Admins, Topic::Staff(event.course_id.clone())];
+        }
+        Topic::of_event(event)
     }
 
     /// Makes all subscribers resync. Called after the state has been replaced with a newer state at index `applied`.
@@ -221,9 +248,6 @@ impl Subscription {
 
 #[cfg(test)]
 mod tests {
-    use lectern_lms::Audience;
-    use lectern_proto::v1::EventKind;
-
     use super::*;
 
     fn event(index: u64) -> Event {
@@ -276,6 +300,52 @@ mod tests {
         events.publish(vec![of_course(11), of_course(12), enrolment.clone(), of_course(13)], 13);
         assert_eq!(subscription.try_next(&topics[..1]), Some(Feed::Event(Arc::new(enrolment))));
         assert_eq!(subscription.missed_in_entry(&topics[..1], &topics), [Arc::new(of_course(12))]);
+    }
+
+    fn students(events: &Events, count: usize) -> Vec<Waker> {
+        (0..count).map(|_| events.wakers.register(vec![Topic::Everybody, Topic::Course("c".into())])).collect()
+    }
+
+    fn count_woken(wakers: &[Waker]) -> usize {
+        wakers.iter().filter(|waker| waker.was_woken()).count()
+    }
+
+    #[test]
+    fn forum_post_wakes_only_the_staff_of_a_crowd() {
+        let of_course = |index, kind| Event { kind, course_id: "c".into(), audience: Audience::Course, ..event(index) };
+        let events = Arc::new(Events::new(10, 10_000));
+        let ta = events.wakers.register(vec![Topic::Staff("c".into())]);
+        let mut class = students(&events, CROWD);
+        events.publish(vec![of_course(11, EventKind::Thread)], 11);
+        assert_eq!(count_woken(&class), CROWD);
+
+        class.extend(students(&events, 1));
+        events.publish(vec![of_course(12, EventKind::Thread)], 12);
+        assert_eq!(count_woken(&class), 0);
+        assert!(ta.was_woken());
+
+        let delivered = Subscription::new(events.clone(), 11).try_next(class[0].topics());
+        assert_eq!(delivered, Some(Feed::Event(Arc::new(of_course(12, EventKind::Thread)))));
+
+        events.publish(vec![of_course(13, EventKind::Announcement)], 13);
+        assert_eq!(count_woken(&class), CROWD + 1);
+    }
+
+    #[test]
+    fn idle_watchers_wake_in_turns_within_a_quarter_of_the_ring() {
+        let events = Events::new(0, 4 * GROUPS);
+        let class = students(&events, 3 * GROUPS);
+        let mut woken = HashSet::new();
+        for index in (1..).take(GROUPS) {
+            events.publish(vec![event(index)], index);
+            let turn: Vec<usize> = (0..class.len()).filter(|student| class[*student].was_woken()).collect();
+            assert_eq!(turn.len(), 3);
+            woken.extend(turn);
+        }
+        assert_eq!(woken.len(), class.len());
+
+        events.publish(vec![event(100); 2 * GROUPS], 100);
+        assert_eq!(count_woken(&class), class.len());
     }
 
     #[tokio::test]
