@@ -18,8 +18,8 @@ const RESERVED_CALLS: usize = 16;
 const BUSY_BACKLOG: Duration = Duration::from_millis(100);
 /// The backlog at which autosaves are shed too.
 const SEVERE_BACKLOG: Duration = Duration::from_millis(400);
-/// How long a backlog is remembered. Slower autosaves end it, and it would return if they sped up at once.
-const BUSY_MEMORY: Duration = Duration::from_secs(30);
+/// How long a backlog is remembered. Slower autosaves end it, and it returns whenever they speed up during the rush.
+const BUSY_MEMORY: Duration = Duration::from_mins(2);
 /// Shed calls are asked back one by one at this interval, so that refusing them doesn't become the load.
 const RETRY_SPACING: Duration = Duration::from_millis(4);
 const MIN_RETRY: Duration = Duration::from_millis(200);
