@@ -183,7 +183,7 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
     };
     let mut busy = None;
     loop {
-        let node = client.nodes().pick(raw.kind != Kind::Read, &state.avoid);
+        let node = pick_node(client, raw, &state.avoid);
         client.nodes().resolve(&node, state.deadline.saturating_duration_since(Instant::now())).await;
         let time_limit = next_attempt_timeout(client, raw, &state);
         let attempt_began = Instant::now();
@@ -219,6 +219,17 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
         }
         busy = Some(failure).filter(|failure| failure.reason == Reason::Busy.as_str());
         tokio::time::sleep(pause).await;
+    }
+}
+
+/// Picks the node for the next attempt.
+fn pick_node(client: &Client, raw: &RawRequest, avoid: &[String]) -> Arc<Node> {
+    // Autosaves repeat, so a connection to the leader costs less than forwarding them all.
+    let is_autosave = raw.path == crate::v1::SaveDraftRequest::PATH;
+    if raw.kind == Kind::Keyed && raw.request.len() < LARGE_REQUEST_BYTES && !is_autosave {
+        client.nodes().pick_connected(avoid)
+    } else {
+        client.nodes().pick(raw.kind != Kind::Read, avoid)
     }
 }
 

@@ -21,9 +21,12 @@ use crate::{ClientError, ClientOptions, ClusterAddress};
 const REDISCOVER_AFTER: Duration = Duration::from_secs(30);
 /// A lookup that takes longer than this suggests a silent name server.
 const SLOW_LOOKUP: Duration = Duration::from_millis(200);
-/// An open app pings a silent node after this many times the timeout of an attempt, and waits as long for the answer.
-/// Quicker pings would be most of a class's traffic, and would break the connections to a node that is merely busy.
-const OPEN_APP_PING_FACTOR: u32 = 3;
+/// An open app pings a silent node after this many times the timeout of an attempt. By default, the watch's heartbeat
+/// is overdue by then. Quicker pings would be most of a class's traffic.
+const OPEN_APP_PING_FACTOR: u32 = 8;
+/// An open app waits this many times the timeout of an attempt for the answer to a ping. Less would break the
+/// connections to a node that is merely busy.
+const OPEN_APP_PONG_FACTOR: u32 = 3;
 
 /// A cluster node, with a connection that is opened on first use.
 #[derive(Debug)]
@@ -63,12 +66,13 @@ impl Node {
 
     /// A stopped or partitioned node doesn't answer keep-alive pings, so streams from it fail instead of hanging.
     fn endpoint_with_pings(&self) -> Endpoint {
-        let factor = if self.stays_open.load(Ordering::Relaxed) { OPEN_APP_PING_FACTOR } else { 1 };
-        let interval = self.attempt_timeout * factor;
-        self.endpoint
-            .clone()
-            .http2_keep_alive_interval(interval)
-            .keep_alive_timeout(interval.max(Duration::from_secs(1)))
+        let (interval, timeout) = if self.stays_open.load(Ordering::Relaxed) {
+            (self.attempt_timeout * OPEN_APP_PING_FACTOR, self.attempt_timeout * OPEN_APP_PONG_FACTOR)
+        } else {
+            (self.attempt_timeout, self.attempt_timeout)
+        };
+        let endpoint = self.endpoint.clone().http2_keep_alive_interval(interval);
+        endpoint.keep_alive_timeout(timeout.max(Duration::from_secs(1)))
     }
 
     /// Waits for the first lookup of the node's name.
@@ -387,6 +391,18 @@ impl Nodes {
         state.nodes[address].clone()
     }
 
+    /// Picks the node for a small write that a user waits for. Unless the leader is connected, that is the reader, which
+    /// forwards the write. Connecting would take three more round trips, and cost the leader a handshake.
+    pub(crate) fn pick_connected(&self, avoid: &[String]) -> Arc<Node> {
+        let leader = self.pick(true, avoid);
+        let state = self.state();
+        let reader = state.reader.as_ref().filter(|address| !avoid.contains(address));
+        match reader.map(|address| &state.nodes[address]) {
+            Some(reader) if reader.is_connected() && !leader.is_connected() => Arc::clone(reader),
+            _ => leader,
+        }
+    }
+
     /// Returns all nodes, in the order they were added.
     pub(crate) fn all(&self) -> Vec<Arc<Node>> {
         let state = self.state();
@@ -488,6 +504,22 @@ mod tests {
 
     async fn connect(node: &Node) {
         *node.channel.lock().await = (1, Some(node.endpoint.connect_lazy()));
+    }
+
+    #[tokio::test]
+    async fn small_write_uses_the_open_connection() {
+        let (nodes, options) = nodes();
+        let all = nodes.all();
+        nodes.set_leader("127.0.0.1:3", &options);
+        nodes.set_reader("127.0.0.1:2");
+        assert_eq!(nodes.pick_connected(&[]).address, "127.0.0.1:3", "nothing is connected");
+
+        connect(&all[1]).await;
+        assert_eq!(nodes.pick_connected(&[]).address, "127.0.0.1:2");
+        assert_eq!(nodes.pick_connected(&["127.0.0.1:2".into()]).address, "127.0.0.1:3");
+
+        connect(&all[2]).await;
+        assert_eq!(nodes.pick_connected(&[]).address, "127.0.0.1:3");
     }
 
     #[tokio::test]

@@ -130,6 +130,9 @@ impl Stream for StatusStream {
 trait Subscription: Send + Sync {
     type Message: Send;
 
+    /// An open app that has lost its node waits for up to this many times the longest backoff before it reconnects.
+    const RETURN_FACTOR: u32 = 1;
+
     /// Opens the stream on `node`.
     fn open(
         &self,
@@ -183,7 +186,7 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
         subscription.on_disconnect();
         if delivered && client.stays_open() {
             // All of the node's clients have lost it at this moment. Spread them over time and over the other members.
-            tokio::time::sleep(jitter(client.options().max_backoff)).await;
+            tokio::time::sleep(jitter(client.options().max_backoff * F::RETURN_FACTOR)).await;
             random_member = client.nodes().shuffled_members().into_iter().find(|it| it.address != node.address);
             avoid.clear();
         }
@@ -323,6 +326,9 @@ struct EventSubscription {
 
 impl Subscription for EventSubscription {
     type Message = v1::WatchEvent;
+
+    // A class's handshakes would otherwise delay its submissions. The events wait in the node's buffer.
+    const RETURN_FACTOR: u32 = 3;
 
     async fn open(&self, client: &Client, node: &Node) -> Result<Streaming<v1::WatchEvent>, Status> {
         let request = v1::WatchRequest { after_index: self.position, courses: self.courses.clone(), epoch: self.epoch };
