@@ -14,7 +14,7 @@ use lectern_tui_kit::screen::{Screen, Tone, Unsaved};
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::{placeholders, text};
-use ratatui::layout::Rect;
+use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
 use super::keys::{QUIZ_SCOPE, REGRADE_ITEM, SWITCH_RESULTS};
@@ -28,6 +28,10 @@ use crate::ui::labels;
 use crate::ui::labels::first_line;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::writing::ExternalEdit;
+
+/// Explains the column whose full name is too wide for its heading.
+const DISCRIMINATION_NOTE: &str = "discrim. (discrimination) says whether students who did well on the other \
+    questions also got this one right. If it is negative, check the answer key.";
 
 /// Shows a quiz's results, either by question or by attempt.
 pub struct QuizScreen {
@@ -103,6 +107,20 @@ impl QuizScreen {
         let mut lines = ctx.facts(first, width);
         lines.extend(ctx.facts(second.map(|fact| Span::styled(fact, theme.dim)), width));
         lines
+    }
+
+    /// Draws the questions. The note on discrimination goes below them, unless it would crowd them out.
+    fn view_questions(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let note: Vec<_> = text::wrapped(DISCRIMINATION_NOTE, area.width, canvas.ctx.theme.dim).collect();
+        let note_rows = u16::try_from(note.len()).unwrap_or(u16::MAX);
+        if self.items.selected().is_none() || note_rows > area.height / 3 {
+            self.items.view(area, canvas, true);
+            return;
+        }
+
+        let [table, footer] = Layout::vertical([Constraint::Fill(1), Constraint::Length(note_rows)]).areas(area);
+        self.items.view(table, canvas, true);
+        canvas.lines(footer, note);
     }
 }
 
@@ -206,7 +224,7 @@ impl Screen<Instructor> for QuizScreen {
         if self.showing_attempts {
             self.attempts.view(below, canvas, true);
         } else {
-            self.items.view(below, canvas, true);
+            self.view_questions(below, canvas);
         }
     }
 }

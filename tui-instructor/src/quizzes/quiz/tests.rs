@@ -71,6 +71,17 @@ fn open_quiz_results(fake: &mut Fake) -> Harness<Instructor> {
 }
 
 #[test]
+fn discrimination_is_explained_below_the_questions() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = open_quiz_results(&mut fake);
+    program.assert_shows("discrim. (discrimination) says whether");
+    program.assert_shows("check the answer key.");
+
+    keys(&mut program, &mut fake, "tab");
+    program.assert_hides("discrim.");
+}
+
+#[test]
 fn opened_attempt_shows_answers() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = open_quiz_results(&mut fake);
