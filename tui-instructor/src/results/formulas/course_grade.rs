@@ -1,15 +1,16 @@
 //! The screen that explains one student's course grade.
 
 use crossterm::event::MouseEvent;
+use lectern_features::grading::course_grade::{explain, explain_during_term};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
-use lectern_tui_kit::placeholders;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::widgets::course_grade;
 use lectern_tui_kit::widgets::scroll::Scroll;
-use ratatui::layout::Rect;
+use lectern_tui_kit::{placeholders, text};
+use ratatui::layout::{Constraint, Layout, Rect};
 
 use super::keys::{AS_STUDENT, COURSE_GRADE_SCOPE};
 use crate::app::model::Model;
@@ -36,6 +37,17 @@ impl CourseGradeScreen {
             query,
             scroll: Scroll::default(),
         }
+    }
+
+    /// Returns the line about the final grade, if the explanation leaves it out. The student's view has no such line.
+    fn final_grade_note(&self, explanation: &v1::ExplainCourseGradeResponse) -> Option<String> {
+        if self.query.posted_only {
+            return None;
+        }
+
+        let final_grade = explain(explanation).into_iter().next()?;
+        let is_shown = explain_during_term(explanation).contains(&final_grade);
+        if is_shown { None } else { Some(final_grade.text) }
     }
 }
 
@@ -69,8 +81,17 @@ impl Screen<Instructor> for CourseGradeScreen {
         let basis = if self.query.posted_only { "as the student sees it" } else { "with hidden grades" };
         let inner = canvas.pane(area, &format!("{}, {basis}", self.name), true);
         let area = placeholders::draw_load_state(self.explanation.remote(), "the course grade", inner, canvas);
-        if let (Some(area), Some(explanation)) = (area, self.explanation.value()) {
-            course_grade::view(explanation, self.query.posted_only, &self.scroll, area, canvas);
+        let (Some(area), Some(explanation)) = (area, self.explanation.value()) else { return };
+
+        let mut note = Vec::new();
+        if let Some(final_grade) = self.final_grade_note(explanation) {
+            note.extend(text::wrapped(&final_grade, area.width, canvas.ctx.theme.dim));
         }
+        let note_rows = u16::try_from(note.len()).unwrap_or(u16::MAX).min(area.height / 2);
+        let [body, footer] = Layout::vertical([Constraint::Fill(1), Constraint::Length(note_rows)]).areas(area);
+
+        // This leads with the final grade anyway once no work is open or the course is completed.
+        course_grade::view(explanation, true, &self.scroll, body, canvas);
+        canvas.lines(footer, note);
     }
 }

@@ -4,14 +4,16 @@
 use lectern_proto::v1;
 use lectern_tui_kit::testkit::Harness;
 
+use super::course_grade::CourseGradeScreen;
 use super::{Admissions, add_hurdle, parse_rows, rename_column, set_column};
 use crate::app::Instructor;
 use crate::assignments::assignment::Assignments;
+use crate::grading::grades::CourseGrade;
 use crate::results::policy::{column_lines, result_lines};
 use crate::rule_change::Reviewed;
 use crate::tests::fake::formulas::admissions;
-use crate::tests::fake::{Call, Fake, data};
-use crate::tests::{keys, start_and_press};
+use crate::tests::fake::{Call, Fake, NOW, data, person};
+use crate::tests::{keys, signed_in, start_and_press};
 
 type SavePolicy = Reviewed<v1::UpdateGradingPolicyRequest>;
 
@@ -72,6 +74,33 @@ fn grade_explanation_can_switch_to_student_view() {
     keys(&mut program, &mut fake, "v");
     program.assert_shows("as the student sees it");
     program.assert_shows("open    percent(exam) is 0");
+}
+
+/// Opens the explanation for a student who has a B so far, and an F if the open exam scores 0.
+fn explain_with_open_exam(completed: bool) -> Harness<Instructor> {
+    let total = v1::CourseTotal { current_level: "B".into(), final_level: "F".into(), ..Default::default() };
+    let open = vec!["exam".into()];
+    let explanation = v1::ExplainCourseGradeResponse { total: Some(total), open, completed, ..Default::default() };
+
+    let mut program = Harness::new(signed_in(), CourseGradeScreen::new("cs101", &person(0)), NOW);
+    program.answer_query::<CourseGrade>(Ok(explanation));
+    program
+}
+
+#[test]
+fn grade_explanation_leads_with_current_grade() {
+    let screen = explain_with_open_exam(false).screen();
+    let current_at = screen.find("Current grade: B").unwrap();
+    let final_at = screen.find("Final grade: F, if all open work scores 0").unwrap();
+    assert!(current_at < final_at, "{screen}");
+}
+
+#[test]
+fn completed_course_leads_with_final_grade() {
+    let screen = explain_with_open_exam(true).screen();
+    let current_at = screen.find("Current grade: B").unwrap();
+    let final_at = screen.rfind("Final grade: F").unwrap();
+    assert!(final_at < current_at, "{screen}");
 }
 
 #[test]
