@@ -33,6 +33,16 @@ impl Batch {
     pub fn append(&mut self, mut other: Batch) {
         self.ops.append(&mut other.ops);
     }
+
+    /// Returns the total size of the keys and values.
+    #[must_use]
+    pub fn bytes(&self) -> usize {
+        let bytes = |op: &Op| match op {
+            Op::Put(key, value) => key.len() + value.len(),
+            Op::DeleteRange(from, to) => from.len() + to.len(),
+        };
+        self.ops.iter().map(bytes).sum()
+    }
 }
 
 /// A storage failure, with the underlying error message. After a failed write or sync the disk's contents can't be

@@ -2,7 +2,7 @@
 
 use raft::eraftpb::{ConfState, Entry, HardState};
 
-use crate::{Hello, HelloRejection, NodeId, RequestId, disk::Batch};
+use crate::{Hello, HelloRejection, NodeId, Op, RequestId, disk::Batch, format};
 
 /// An action that the replica's driver must execute.
 #[derive(Clone, Debug)]
@@ -117,14 +117,29 @@ pub struct Persist {
     pub number: u64,
     /// Before appending, delete the entry at this index and all later entries.
     pub truncate_from: Option<u64>,
-    /// Entries to append.
-    pub entries: Vec<Entry>,
     /// The new hard state, if it changed.
     pub hard_state: Option<HardState>,
     /// True if the write must be synced before it is reported as persisted.
     pub must_sync: bool,
-    /// The changes above, encoded in the log's format. They must be written atomically (trap 8 in `tests/README.md`).
+    /// The changes above and the new entries, encoded in the log's format. They must be written atomically (trap 8 in
+    /// `tests/README.md`).
     pub batch: Batch,
+}
+
+impl Persist {
+    /// Decodes the entries that the write appends. Only tests need them, so the write carries no second copy.
+    #[must_use]
+    pub fn entries(&self) -> Vec<Entry> {
+        let first_key = format::entry_key(0);
+        let entry_keys = first_key.as_slice()..format::ENTRIES_END;
+        let decode = |op: &Op| match op {
+            Op::Put(key, value) if entry_keys.contains(&key.as_slice()) => {
+                Some(format::decode_entry(key, value).expect("the log encoded this entry"))
+            }
+            _ => None,
+        };
+        self.batch.ops.iter().filter_map(decode).collect()
+    }
 }
 
 /// A committed entry for the state machine.

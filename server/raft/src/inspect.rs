@@ -89,7 +89,7 @@ mod tests {
         let applied: Applied = bootstrap_state(&disk).unwrap();
         let mut log = Log::open(disk.clone(), &identity, &applied, 0, 0).unwrap();
         let entry = |index| Entry { index, term: 1, data: vec![7; 100], ..Entry::default() };
-        let (_, batch) = log.append(1, &[entry(2), entry(3), entry(4)], None);
+        let (_, batch) = log.append(1, vec![entry(2), entry(3), entry(4)], None);
         disk.write(&batch).unwrap();
         disk.sync().unwrap();
         disk

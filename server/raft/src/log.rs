@@ -229,7 +229,7 @@ impl<D: Disk> Log<D> {
     pub(crate) fn append(
         &mut self,
         write: u64,
-        entries: &[Entry],
+        entries: Vec<Entry>,
         hard_state: Option<&HardState>,
     ) -> (Option<u64>, Batch) {
         let mut batch = Batch::default();
@@ -247,12 +247,12 @@ impl<D: Disk> Log<D> {
                 self.truncate_from(first);
             }
             for entry in entries {
-                let value = format::encode_entry(entry);
+                let value = format::encode_entry(&entry);
                 let bytes = value.len() as u64;
-                index_entry(&mut self.term_index, entry, bytes, self.now);
-                self.cached_bytes += bytes;
-                self.cache.push_back(Cached { write, entry: entry.clone(), bytes });
+                index_entry(&mut self.term_index, &entry, bytes, self.now);
                 batch.put(entry_key(entry.index), value);
+                self.cached_bytes += bytes;
+                self.cache.push_back(Cached { write, entry, bytes });
             }
             batch.put(format::LAST, format::encode_numbers(&[self.term_index.last()]));
         }
@@ -551,9 +551,9 @@ mod tests {
     fn entries_stay_cached_until_durable() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
-        let (_, first) = log.append(1, &entries(2..=4, 1), None);
+        let (_, first) = log.append(1, entries(2..=4, 1), None);
         assert_eq!(terms(&log), [1, 1, 1], "nothing is on the disk yet");
-        let (truncated, second) = log.append(2, &entries(3..=3, 2), None);
+        let (truncated, second) = log.append(2, entries(3..=3, 2), None);
         assert_eq!(truncated, Some(3));
         disk.write(&first).unwrap();
         log.persisted(1);
@@ -571,8 +571,8 @@ mod tests {
         let disk = SimDisk::new();
         let mut log = log(&disk);
         let hard_state = HardState { term: 2, vote: 0, commit: 1 };
-        let (_, first) = log.append(1, &entries(2..=6, 1), None);
-        let (_, second) = log.append(2, &entries(3..=4, 2), Some(&hard_state));
+        let (_, first) = log.append(1, entries(2..=6, 1), None);
+        let (_, second) = log.append(2, entries(3..=4, 2), Some(&hard_state));
         disk.write(&first).unwrap();
         disk.write(&second).unwrap();
         let reopened = Log::open(disk.clone(), &identity(), &bootstrap_state(&disk).unwrap(), 0, 0).unwrap();
@@ -583,7 +583,7 @@ mod tests {
     fn compaction_deletes_entries_and_read_obeys_size_limit() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
-        let (_, batch) = log.append(1, &entries(2..=9, 1), None);
+        let (_, batch) = log.append(1, entries(2..=9, 1), None);
         disk.write(&batch).unwrap();
         log.persisted(1);
         disk.write(&log.compact(5)).unwrap();
@@ -601,7 +601,7 @@ mod tests {
         let mut log = log(&disk);
         let mut many = entries(2..=5, 1);
         many[1].set_entry_type(EntryType::EntryConfChange);
-        log.append(1, &many, None);
+        log.append(1, many, None);
         log.persisted(1);
         let returned = log.entries(2, 6, None, GetEntriesContext::empty(false)).unwrap();
         let changes = returned.iter().map(|entry| entry.get_entry_type() != EntryType::EntryNormal);
@@ -614,7 +614,7 @@ mod tests {
     fn read_error_is_recorded() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
-        let (_, batch) = log.append(1, &entries(2..=3, 1), None);
+        let (_, batch) = log.append(1, entries(2..=3, 1), None);
         disk.write(&batch).unwrap();
         log.persisted(1);
         disk.delete_record(&entry_key(2));

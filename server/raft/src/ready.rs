@@ -158,10 +158,10 @@ impl<D: Disk> Replica<D> {
         if new_term {
             self.writes.record_vote_write(number, self.now);
         }
-        let (truncate_from, batch) = self.raw.mut_store().append(number, &entries, hard_state.as_ref());
+        let (truncate_from, batch) = self.raw.mut_store().append(number, entries, hard_state.as_ref());
         self.writes.hold(number, Some(ready.number()), held);
         let must_sync = ready.must_sync();
-        self.effects.push(Effect::Persist(Persist { number, truncate_from, entries, hard_state, must_sync, batch }));
+        self.effects.push(Effect::Persist(Persist { number, truncate_from, hard_state, must_sync, batch }));
     }
 
     /// Writes the commit index, if it hasn't already been written along with an append.
@@ -170,9 +170,8 @@ impl<D: Disk> Replica<D> {
             return;
         };
         let number = self.writes.issue();
-        let (truncate_from, batch) = self.raw.mut_store().append(number, &[], Some(&hard_state));
-        let (entries, hard_state) = (Vec::new(), Some(hard_state));
-        let persist = Persist { number, truncate_from, entries, hard_state, must_sync: false, batch };
+        let (truncate_from, batch) = self.raw.mut_store().append(number, Vec::new(), Some(&hard_state));
+        let persist = Persist { number, truncate_from, hard_state: Some(hard_state), must_sync: false, batch };
         self.effects.push(Effect::Persist(persist));
     }
 
@@ -331,8 +330,7 @@ impl<D: Disk> Replica<D> {
         let answers = std::mem::take(&mut self.writes.peer_replies);
         let number = self.writes.issue();
         self.writes.hold(number, None, answers);
-        let persist =
-            Persist { number, truncate_from: None, entries: Vec::new(), hard_state: None, must_sync: true, batch };
+        let persist = Persist { number, truncate_from: None, hard_state: None, must_sync: true, batch };
         self.effects.push(Effect::Persist(persist));
     }
 
@@ -418,7 +416,7 @@ mod tests {
         let entries_written = |message: Message| {
             let input = Input::Message { from: 2, bytes: codec::encode(&message) };
             let effects = node(&[]).step([input], 0);
-            let written = |effect: &Effect| matches!(effect, Effect::Persist(persist) if !persist.entries.is_empty());
+            let written = |effect: &Effect| matches!(effect, Effect::Persist(persist) if !persist.entries().is_empty());
             effects.iter().any(written)
         };
         let right = Message { log_term: 0, ..append(0, &[1, 2]) };

@@ -226,7 +226,7 @@ mod tests {
         let joins = crate::membership::Change::Promote { nodes: vec![9] }.to_conf_change().unwrap();
         let mut change = Entry { data: crate::codec::encode(&joins), ..command(3, "") };
         change.set_entry_type(EntryType::EntryConfChangeV2);
-        let (_, batch) = log.append(1, &[command(2, "a"), change, command(4, "b")], None);
+        let (_, batch) = log.append(1, vec![command(2, "a"), change, command(4, "b")], None);
         disk.write(&batch).unwrap();
         disk.sync().unwrap();
         (disk, applied)

@@ -51,14 +51,14 @@ impl LogWriter {
 
     fn persist(&self, first: Persist, waiting: &mut VecDeque<LogWork>) {
         let Persist { mut number, mut must_sync, mut batch, .. } = first;
-        let mut bytes = batch_bytes(&batch);
+        let mut bytes = batch.bytes();
         while bytes < MAX_MERGED_BYTES
             && let Some(LogWork::Persist(_)) = waiting.front()
             && let Some(LogWork::Persist(next)) = waiting.pop_front()
         {
             number = next.number;
             must_sync |= next.must_sync;
-            bytes += batch_bytes(&next.batch);
+            bytes += next.batch.bytes();
             batch.append(next.batch);
         }
         if !batch.ops.is_empty() {
@@ -116,12 +116,4 @@ impl LogWriter {
         metrics::histogram!("lectern_log_fsync_seconds").record(took.as_secs_f64());
         self.shared.board.stats().record_log_sync(took);
     }
-}
-
-fn batch_bytes(batch: &Batch) -> usize {
-    let bytes = |op: &lectern_raft::Op| match op {
-        lectern_raft::Op::Put(key, value) => key.len() + value.len(),
-        lectern_raft::Op::DeleteRange(from, to) => from.len() + to.len(),
-    };
-    batch.ops.iter().map(bytes).sum()
 }

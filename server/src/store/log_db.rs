@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use lectern_raft::{Batch, Disk, DiskError, Op};
 use rocksdb::{
     BottommostLevelCompaction, ColumnFamilyDescriptor, CompactOptions, DB, DBRecoveryMode, DEFAULT_COLUMN_FAMILY_NAME,
-    ReadOptions, WriteBatch,
+    ReadOptions,
 };
 
 use super::record_files::require_current;
@@ -120,7 +120,7 @@ impl Disk for LogDb {
     }
 
     fn write(&self, batch: &Batch) -> Result<(), DiskError> {
-        let mut rocks = WriteBatch::default();
+        let mut rocks = super::batch_for(batch.ops.len(), batch.bytes());
         for op in &batch.ops {
             match op {
                 Op::Put(key, value) => rocks.put(key, value),

@@ -137,6 +137,15 @@ impl StoreProblem {
     }
 }
 
+/// Creates a write batch with room for `rows` rows, whose keys and values have `bytes` in all. A batch that grows
+/// copies the file chunks that it already holds.
+fn batch_for(rows: usize, bytes: usize) -> rocksdb::WriteBatch {
+    // These leave room for each row's lengths and index row, and for the batch's metadata.
+    const ROW_OVERHEAD: usize = 64;
+    const BATCH_OVERHEAD: usize = 1 << 10;
+    rocksdb::WriteBatch::with_capacity_bytes(bytes + rows * ROW_OVERHEAD + BATCH_OVERHEAD)
+}
+
 /// Returns advice to append to a RocksDB error message, with a leading space. Returns an empty string if there is none.
 fn advice(error: &rocksdb::Error) -> Cow<'static, str> {
     let text = error.as_ref();

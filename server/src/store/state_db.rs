@@ -185,7 +185,8 @@ impl StateDb {
     }
 
     fn write_batch(&self, write: &StateWrite) -> Result<(), StoreProblem> {
-        let mut batch = WriteBatch::default();
+        let bytes = |change: &Change| change.key.len() + change.value.as_ref().map_or(0, Vec::len);
+        let mut batch = super::batch_for(write.changes.len(), write.changes.iter().map(bytes).sum());
         for Change { table, key, value } in &write.changes {
             let (table, column) = (*table, self.column(column_of(*table)));
             if table == Table::Chunks {

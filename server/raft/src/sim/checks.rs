@@ -146,7 +146,7 @@ impl Checks {
                 format!("node {node} gives up entry {}, which was applied", committed.unwrap_or_default())
             })?;
         }
-        for entry in &persist.entries {
+        for entry in &persist.entries() {
             let contents = digest(&entry.data) ^ u64::from(entry.entry_type.unsigned_abs());
             let before = entry.index.checked_sub(1).and_then(|before| log.get(&before).copied());
             log.insert(entry.index, entry.term);

@@ -216,7 +216,8 @@ impl<M: Machine> World<M> {
     pub(crate) fn check_changes(&self, id: NodeId, effect: &Effect) -> Outcome {
         let (Effect::Persist(persist), Some(churn)) = (effect, &self.plan.churn) else { return Ok(()) };
         let node = &self.nodes[&id];
-        let changes = persist.entries.iter().filter(|entry| entry.entry_type != EntryType::EntryNormal as i32);
+        let entries = persist.entries();
+        let changes = entries.iter().filter(|entry| entry.entry_type != EntryType::EntryNormal as i32);
         for entry in changes.filter(|entry| node.leads_in(entry.term)) {
             let Some(status) = node.replica.as_ref().map(Replica::<SimDisk>::status) else { return Ok(()) };
             let proposed = ProposedChange {

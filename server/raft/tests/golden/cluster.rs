@@ -293,7 +293,7 @@ impl Cluster {
             }
             return Some(Input::Persisted(persist.number));
         }
-        let entries = persist.entries.iter().map(|entry| entry.index.to_string()).collect::<Vec<_>>().join(" ");
+        let entries = persist.entries().iter().map(|entry| entry.index.to_string()).collect::<Vec<_>>().join(" ");
         let vote =
             persist.hard_state.as_ref().map_or(String::new(), |hard| format!(" term {} vote {}", hard.term, hard.vote));
         let line = format!("n{id} writes entries [{entries}]{vote}{}", if persist.must_sync { " (sync)" } else { "" });
