@@ -1,6 +1,6 @@
 //! The `add` subcommand. It prints the command to run on a new machine to make it join the cluster.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum};
 use lectern_client::{Code, CreatedSecret, Reason};
@@ -18,6 +18,9 @@ use crate::{orders, tokens};
 /// The first feature level that supports join tokens for tutors and runners. An older leader would issue a token for a
 /// node instead.
 const MIN_FEATURE_LEVEL: u32 = 10;
+/// A new cluster starts at the oldest feature level, and raises it within this time.
+const LEVEL_TIMEOUT: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The maximum number of node addresses included in a join token.
 const MAX_CONTACTS: usize = 3;
 
@@ -60,7 +63,7 @@ fn parse_host(text: &str) -> std::result::Result<String, String> {
 
 /// Creates a join token, and prints the command that uses it.
 pub async fn run(AddArgs { kind, host, expires, print_token_only }: AddArgs, session: &Session) -> Result<()> {
-    let cluster = Cluster::fetch(session.client()).await?;
+    let cluster = fetch_once_started(session).await?;
     check(&cluster, kind)?;
     let (name, program, worker_kind) = match kind {
         Kind::Node => ("node", "server", None),
@@ -98,6 +101,18 @@ pub async fn run(AddArgs { kind, host, expires, print_token_only }: AddArgs, ses
     ));
     output::verbatim(&command);
     Ok(())
+}
+
+/// Fetches the cluster's status, after giving a new cluster time to raise its feature level.
+async fn fetch_once_started(session: &Session) -> Result<Cluster> {
+    let began = Instant::now();
+    loop {
+        let cluster = Cluster::fetch(session.client()).await?;
+        if cluster.feature_level >= MIN_FEATURE_LEVEL || began.elapsed() >= LEVEL_TIMEOUT {
+            return Ok(cluster);
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
 }
 
 /// Returns an error if the cluster can't currently add a machine of this kind.
