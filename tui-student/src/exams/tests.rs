@@ -148,6 +148,7 @@ fn starting_without_a_code_asks_first() {
 fn key_bar_offers_the_workbench_once_started() {
     let mut sitting = Sitting::new();
     sitting.app.assert_shows("b start");
+    sitting.app.assert_hides("enter start");
 
     sitting.clock.started_at_ms = Some(NOW_MS);
     sitting.is_running = true;

@@ -200,7 +200,10 @@ impl<P: Program> App<P> {
         // There is nothing to go back to from the home.
         let quits = layer.screen.is_home() && !typing;
         let actions = scope.actions().filter(|it| it.bar).map(|it| if quits && *it == BACK { &QUIT } else { it });
-        for entry in entries_that_fit(actions.filter_map(entry).collect(), area.width) {
+        let mut entries: Vec<Entry> = actions.filter_map(entry).collect();
+        // Two keys can do the same thing, and the first is enough.
+        entries.dedup_by(|next, previous| next.label == previous.label);
+        for entry in entries_that_fit(entries, area.width) {
             let cell = Rect { x, width: entry.width(), ..area };
             x = cell.right().saturating_add(GAP);
             self.click_targets.borrow_mut().push((cell, entry.action));
