@@ -105,8 +105,12 @@ fn can_fail(tokens: &[&str], main: usize) -> bool {
     let is_result =
         |words: &[&str]| words[0] == "return" && !matches!(words[1..], ["0" | "EXIT_SUCCESS", ";"] | ["(", "0"]);
 
-    let stops =
-        |call: &[&str]| matches!(call, ["assert" | "abort", "(", _] | ["exit", "(", "1" | "-" | "EXIT_FAILURE"]);
+    let stops = |call: &[&str]| match call {
+        ["assert" | "abort", "(", _] => true,
+        // `int` begins a declaration of the function.
+        ["exit", "(", code] => !matches!(*code, "0" | "EXIT_SUCCESS" | "int"),
+        _ => false,
+    };
 
     tokens.windows(3).any(stops) || body.windows(3).any(is_result)
 }

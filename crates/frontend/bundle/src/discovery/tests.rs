@@ -73,6 +73,8 @@ fn finds_c_tests() {
         ("#include <criterion/criterion.h>\nTest(s, a) {} Test(s, b, .disabled = true) {}", "s::a"),
         ("int main() { assert(f()); }", "test_list"),
         ("void check(int ok) { if (!ok) exit(1); } int main() { check(f()); }", "test_list"),
+        ("int main() { int failures = run(); exit(failures); }", "test_list"),
+        ("int main() { if (!f()) exit(2); }", "test_list"),
         ("char *all() { mu_run_test(a); } RUN_TESTS(all);", "test_list"),
         ("int main() { return failures > 0; }", "test_list"),
         ("int main() { puts(f() ? \"ok\" : \"FAIL\"); return 0; } int g() { return 1; }", ""),
