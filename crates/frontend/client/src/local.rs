@@ -11,6 +11,7 @@ use ignore::WalkBuilder;
 use lectern_platform::fs::{canonicalize, change_mode, is_executable};
 use lectern_proto::v1::FileDeclaration;
 use lectern_proto::{MAX_FILE_BYTES, MAX_FILES, MAX_UPLOAD_BYTES};
+use tokio::sync::mpsc::Sender;
 use tonic::Code;
 use unicode_normalization::UnicodeNormalization as _;
 
@@ -18,6 +19,8 @@ use crate::{ClientError, Reason};
 
 /// The buffer size for reading a file.
 const READ_BUFFER_BYTES: usize = 256 * 1024;
+/// The number of progress updates that may wait. Later ones are dropped, so only a few are stale.
+const PROGRESS_CAPACITY: usize = 16;
 
 /// The file that marks a directory as belonging to an assignment. It is never submitted.
 pub const STARTER_FILE: &str = ".lectern.toml";
@@ -281,13 +284,33 @@ pub async fn declare(
     progress: &(dyn Fn(u64) + Send + Sync),
 ) -> Result<Vec<FileDeclaration>, ClientError> {
     check_limits(files)?;
+    let Some(first) = files.first() else { return Ok(Vec::new()) };
+
+    // One task reads all files. Changing threads for each would delay the pledge on a busy machine.
+    let (sender, mut updates) = tokio::sync::mpsc::channel(PROGRESS_CAPACITY);
+    let owned = files.to_vec();
+    let task = tokio::task::spawn_blocking(move || declare_blocking(owned, &sender));
+    while let Some(read) = updates.recv().await {
+        progress(read);
+    }
+    task.await.unwrap_or_else(|error| Err(ClientError::io(&first.path, io::Error::other(error))))
+}
+
+/// Declares files until `progress` is closed, which means that nobody waits for them any more.
+fn declare_blocking(files: Vec<LocalFile>, progress: &Sender<u64>) -> Result<Vec<FileDeclaration>, ClientError> {
     let mut declarations = Vec::with_capacity(files.len());
+    let mut buffer = vec![0; READ_BUFFER_BYTES];
     let mut read_before = 0;
-    for file in files {
-        let (size, digest) = digest_file(&file.path, &|read| progress(read_before + read)).await?;
+    for file in files.into_iter().take_while(|_| !progress.is_closed()) {
+        // Each update holds the total so far, so it's fine to drop one if the channel is full.
+        let report = |read| {
+            let _ = progress.try_send(read_before + read);
+        };
+        let (size, digest) = digest_blocking(&file.path, &mut buffer, &report)?;
         read_before += size;
+
         let executable = is_executable(&file.path);
-        declarations.push(FileDeclaration { name: file.name.clone(), size, digest: digest.to_vec(), executable });
+        declarations.push(FileDeclaration { name: file.name, size, digest: digest.to_vec(), executable });
     }
     Ok(declarations)
 }
@@ -302,34 +325,23 @@ pub fn make_executable(path: &Path) -> Result<(), ClientError> {
     }
 }
 
-/// Returns a file's size and BLAKE3 digest. The file is read on a blocking thread.
-pub(crate) async fn digest_file(
-    path: &Path,
-    progress: &(dyn Fn(u64) + Send + Sync),
-) -> Result<(u64, [u8; 32]), ClientError> {
-    let (sender, mut updates) = tokio::sync::mpsc::channel::<u64>(16);
+/// Returns a file's BLAKE3 digest. The file is read on a blocking thread.
+pub(crate) async fn digest_file(path: &Path) -> Result<[u8; 32], ClientError> {
     let owned = path.to_owned();
-    let task = tokio::task::spawn_blocking(move || {
-        digest_blocking(&owned, &|read| {
-            // Each progress update holds the total so far, so it's fine to drop an update if the channel is full.
-            let _ = sender.try_send(read);
-        })
-    });
-    while let Some(read) = updates.recv().await {
-        progress(read);
-    }
-    task.await.unwrap_or_else(|error| Err(ClientError::io(path, io::Error::other(error))))
+    let task = tokio::task::spawn_blocking(move || digest_blocking(&owned, &mut vec![0; READ_BUFFER_BYTES], &|_| {}));
+    let (_, digest) = task.await.map_err(|error| ClientError::io(path, io::Error::other(error)))??;
+    Ok(digest)
 }
 
-fn digest_blocking(path: &Path, progress: &dyn Fn(u64)) -> Result<(u64, [u8; 32]), ClientError> {
+/// Returns a file's size and digest.
+fn digest_blocking(path: &Path, buffer: &mut [u8], progress: &dyn Fn(u64)) -> Result<(u64, [u8; 32]), ClientError> {
     let io_error = |error| ClientError::io(path, error);
     let mut file = open_regular(path).map_err(io_error)?;
     let mut hasher = blake3::Hasher::new();
-    let mut buffer = vec![0; READ_BUFFER_BYTES];
     let mut size = 0;
     // The file may be too large, or grow while it is read.
     while size <= MAX_FILE_BYTES {
-        let read = file.read(&mut buffer).map_err(io_error)?;
+        let read = file.read(buffer).map_err(io_error)?;
         if read == 0 {
             return Ok((size, *hasher.finalize().as_bytes()));
         }

@@ -66,7 +66,7 @@ impl Destination {
             return Ok(false);
         }
         let size = self.path.metadata().map_err(|error| ClientError::io(&self.path, error))?.len();
-        Ok(size == file.size && digest_file(&self.path, &|_| {}).await?.1[..] == file.digest[..])
+        Ok(size == file.size && digest_file(&self.path).await?[..] == file.digest[..])
     }
 
     /// Returns an error if a file exists and `replace` is false.
