@@ -1,8 +1,8 @@
 //! Tracks a listener's connections, and decides which one to evict when there are too many.
 //!
 //! A connection is *idle* while it has no open call. When the listener is full, a new connection evicts an idle one.
-//! Connections that have never made a call are evicted first. Ties are broken by picking the address with the most
-//! connections, then the connection that has been idle longest. If no connection is idle, the new one is refused.
+//! [`Usefulness`] decides which. Ties are broken by picking the address with the most connections, then the connection
+//! that has been idle longest. If no connection is idle, the new one is refused.
 //!
 //! A listener can also limit *newcomers*, which are connections that have not made a call yet. A peer's call only
 //! counts once the peer has authenticated, so this limit keeps unauthenticated clients from taking every slot.
@@ -23,6 +23,10 @@ use tokio::sync::oneshot;
 
 /// How long a new connection is protected from eviction.
 const GRACE_PERIOD: Duration = Duration::from_millis(100);
+/// How long a handshake and the first call may take on a busy node.
+const OPENING_TIME: Duration = Duration::from_secs(5);
+/// A connection counts as spare after this long without a call. Autosaves come more often.
+const SPARE_AFTER: Duration = Duration::from_secs(10);
 /// Connections that are idle for this long are closed, even if the listener is not full. Clients reconnect
 /// automatically.
 const IDLE_TIMEOUT: Duration = Duration::from_mins(5);
@@ -78,6 +82,19 @@ struct Connection {
     activity: Arc<Activity>,
     /// Signals the connection to close.
     close_tx: oneshot::Sender<()>,
+}
+
+/// How useful an idle connection is, from least to most. The least useful one is evicted first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Usefulness {
+    /// It has never made a call, although it has had time to.
+    Silent,
+    /// Its last call was a while ago.
+    Spare,
+    /// It may still be in its handshake. If these went first, a crowd would evict each other, and nobody would connect.
+    Opening,
+    /// It has made a call recently.
+    Active,
 }
 
 /// The activity on a connection.
@@ -218,9 +235,9 @@ impl Connections {
             if now_ms.saturating_sub(connection.connected_at_ms) < ms(GRACE_PERIOD) {
                 return None;
             }
-            let called = !connection.is_newcomer();
+            let usefulness = connection.usefulness(idle_ms);
             let network_count = self.by_network.get(&connection.network).copied().unwrap_or_default();
-            Some(((called, Reverse(network_count), Reverse(idle_ms)), *id))
+            Some(((usefulness, Reverse(network_count), Reverse(idle_ms)), *id))
         });
         idle.min().map(|(_, id)| id)
     }
@@ -251,6 +268,15 @@ impl Connections {
 impl Connection {
     fn is_newcomer(&self) -> bool {
         !self.activity.has_called.load(Ordering::Relaxed)
+    }
+
+    fn usefulness(&self, idle_ms: u64) -> Usefulness {
+        match self.is_newcomer() {
+            true if idle_ms >= ms(OPENING_TIME) => Usefulness::Silent,
+            true => Usefulness::Opening,
+            false if idle_ms >= ms(SPARE_AFTER) => Usefulness::Spare,
+            false => Usefulness::Active,
+        }
     }
 }
 
@@ -375,6 +401,25 @@ mod tests {
         drop(open);
         let _sixth = enter(6, LATER_MS).unwrap();
         assert!(was_closed(&mut calling));
+    }
+
+    #[test]
+    fn slow_handshake_outlives_spare_connection_but_not_active_one() {
+        let limit = limit(3, 3);
+        let enter = |now_ms| limit.admit_at(address("10.0.0.1"), now_ms).unwrap();
+        let call_at = |admitted: &Admitted, now_ms| {
+            drop(admitted.slot.calls().begin());
+            admitted.slot.activity.idle_since_ms.store(now_ms, Ordering::Relaxed);
+        };
+        let (mut spare, mut active, mut opening) = (enter(0), enter(0), enter(LATER_MS - 2_000));
+        call_at(&spare, 0);
+        call_at(&active, LATER_MS - 3_000);
+
+        let _fourth = enter(LATER_MS);
+        assert!(was_closed(&mut spare) && !was_closed(&mut opening));
+
+        let _fifth = enter(LATER_MS);
+        assert!(was_closed(&mut opening) && !was_closed(&mut active));
     }
 
     #[test]
