@@ -27,7 +27,7 @@ use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, UNKNOWN_CALL, classify_failure, final_error, server_reason};
 use crate::issuer::{TokenDecision, other_cluster_status};
 use crate::nodes::Node;
-use crate::{AnyResponse, Client, ClientError, EncodedCall, Reason, Secret};
+use crate::{AnyResponse, Client, ClientError, EncodedCall, Reason, Secret, patience};
 
 /// The response header that holds the leader's client address.
 const LEADER_HEADER: &str = "lectern-leader";
@@ -192,11 +192,12 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
             Err(failure) => failure,
         };
         tracing::debug!(method = raw.path, node = node.address, message = failure.message, "an attempt failed");
-        if let Some(retry_after) = failure.retry_after()
-            && wait_for_turn(client, retry_after, &mut state).await
-        {
-            busy = Some(failure);
-            continue;
+        if let Some(retry_after) = failure.retry_after() {
+            node.record_shed_call();
+            if wait_for_turn(client, retry_after, &mut state).await {
+                busy = Some(failure);
+                continue;
+            }
         }
 
         if let Some(error) = fatal_error(&mut state, &failure, raw) {
@@ -429,7 +430,12 @@ async fn attempt(
             _ => AttemptError::from_status(status, &node.address),
         })
     };
-    let Ok(result) = tokio::time::timeout(time_limit, sent).await else {
+    let result = tokio::select! {
+        biased;
+        result = sent => Some(result),
+        () = patience::run_out(client, node, &channel, time_limit) => None,
+    };
+    let Some(result) = result else {
         if raw.request.len() < LARGE_REQUEST_BYTES {
             node.drop_connection_if_dead(connection_id, channel, client.options().attempt_timeout * 2);
         } else {

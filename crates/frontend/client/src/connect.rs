@@ -44,7 +44,12 @@ impl TimedConnector {
         if result.is_err() && !self.is_network_fast.load(Ordering::Relaxed) {
             result = timeout(self.limit * (SLOW_NETWORK_FACTOR - 1), connecting).await;
         }
-        let connection = result.map_err(|_| io::Error::new(io::ErrorKind::TimedOut, "no connection in time"))??;
+        let Ok(connected) = result else {
+            // The node may be busy. If every try were as short, none of its handshakes would ever finish.
+            self.forget_speed();
+            return Err(io::Error::new(io::ErrorKind::TimedOut, "no connection in time"));
+        };
+        let connection = connected?;
 
         self.is_network_fast.store(started.elapsed() < self.limit / 2, Ordering::Relaxed);
         Ok(connection)

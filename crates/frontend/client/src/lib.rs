@@ -48,6 +48,7 @@ mod operator;
 mod options;
 pub mod outbox;
 mod partial_file;
+mod patience;
 pub mod private_file;
 mod profile;
 mod reason;

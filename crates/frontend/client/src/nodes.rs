@@ -41,6 +41,8 @@ pub(crate) struct Node {
     cluster_ids: tokio::sync::Mutex<(u64, Vec<String>)>,
     /// True while a probe tests the connection.
     is_probing: AtomicBool,
+    /// When the node last shed a call of this client.
+    shed_at: Mutex<Option<Instant>>,
     attempt_timeout: Duration,
     /// True if the client belongs to an open app. Shared by all nodes.
     stays_open: Arc<AtomicBool>,
@@ -59,6 +61,7 @@ impl Node {
             channel: Arc::default(),
             cluster_ids: tokio::sync::Mutex::default(),
             is_probing: AtomicBool::new(false),
+            shed_at: Mutex::default(),
             attempt_timeout: options.attempt_timeout,
             stays_open: Arc::clone(&state.stays_open),
         }))
@@ -121,6 +124,22 @@ impl Node {
 
     fn is_connected(&self) -> bool {
         self.channel.try_lock().is_ok_and(|slot| slot.1.is_some())
+    }
+
+    pub(crate) fn record_shed_call(&self) {
+        *self.shed_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
+    }
+
+    /// Returns true if the node has shed a call of this client within `time`.
+    pub(crate) fn has_shed_within(&self, time: Duration) -> bool {
+        self.shed_at.lock().unwrap_or_else(PoisonError::into_inner).is_some_and(|at| at.elapsed() < time)
+    }
+
+    /// Closes the connection once its calls have ended. The next call opens a new one.
+    pub(crate) fn release_connection(&self) {
+        if let Ok(mut slot) = self.channel.try_lock() {
+            slot.1 = None;
+        }
     }
 
     /// Probes a connection in the background after a call timed out, and drops it unless the node answers in time.

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_proto::v1::{GetStatusResponse, Member};
+use lectern_proto::v1::{GetStatusResponse, Member, NodeStatus};
 
 use crate::{Client, ClientError};
 
@@ -19,6 +19,11 @@ pub fn is_replicating(member: &Member) -> bool {
     member.silent_ms.is_none_or(|ms| ms < MAX_SILENCE_MS)
 }
 
+/// Returns the leader, if the node that sent `status` is in contact with one.
+pub(crate) fn leader_of(status: &GetStatusResponse) -> Option<&NodeStatus> {
+    status.nodes.iter().find(|node| node.node_id == status.leader_id && node.reachable)
+}
+
 /// One node's view of the cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StatusSample {
@@ -31,8 +36,7 @@ pub struct StatusSample {
 impl StatusSample {
     /// Returns the leader, if the node that answered is in contact with one.
     pub fn leader(&self) -> Option<u64> {
-        let mut nodes = self.status.nodes.iter();
-        nodes.any(|node| node.node_id == self.status.leader_id && node.reachable).then_some(self.status.leader_id)
+        leader_of(&self.status).map(|leader| leader.node_id)
     }
 
     fn reachable_nodes(&self) -> usize {

@@ -235,8 +235,9 @@ async fn read_from<F: Subscription>(
             // A message cancels a slow move, which starts again after the next heartbeat.
             message = within(IDLE_TIMEOUT, node, next_message(&mut stream, is_moving)) => message?,
             moved = open_on_random_member(client, node, subscription), if is_moving => {
-                if let Some(moved) = moved {
-                    (*node, stream) = moved;
+                if let Some((member, moved_stream)) = moved {
+                    leave(client, node);
+                    (*node, stream) = (member, moved_stream);
                 }
                 has_chosen = true;
                 has_just_tried = true;
@@ -257,6 +258,14 @@ async fn read_from<F: Subscription>(
         if has_chosen && subscription.can_spread() {
             client.nodes().set_reader(&node.address);
         }
+    }
+}
+
+/// Closes the connection to a member that the stream has left. Otherwise the one whose address a class was given would
+/// keep a connection for everybody.
+fn leave(client: &Client, node: &Node) {
+    if client.nodes().members().contains(&node.address) {
+        node.release_connection();
     }
 }
 

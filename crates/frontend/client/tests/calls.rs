@@ -361,6 +361,22 @@ async fn slow_call_keeps_its_connection() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn open_program_repeats_a_slow_call_only_if_the_node_has_no_leader() {
+    for (partitioned, attempts) in [(None, 1), (Some(0), 2)] {
+        let cluster = Cluster::start(1);
+        cluster.world().sends_heartbeat = true;
+        cluster.world().partitioned = partitioned;
+        let client = Client::connect(cluster.short_attempt_options(&[0])).unwrap();
+        let _events = client.watch_and_spread();
+        cluster.fail::<v1::WhoAmIRequest>([Fault::Delay(client.options().attempt_timeout * 2)]);
+
+        client.call(v1::WhoAmIRequest {}).await.unwrap();
+
+        assert_eq!(cluster.received::<v1::WhoAmIRequest>().len(), attempts);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn open_program_waits_for_its_turn_beyond_deadline() {
     let cluster = Cluster::start(1);
     cluster.world().sends_heartbeat = true;

@@ -79,10 +79,24 @@ async fn write_does_not_pull_reads_to_leader() {
     await_readers(&cluster, &programs, &[0, 1, 2]).await;
     for (client, _) in &programs {
         let before = reader(&cluster, client).await;
-        client.call(v1::RevokeTokenRequest::default()).await.unwrap();
+        // A write of this size isn't forwarded.
+        client.call(v1::RevokeTokenRequest { token_id: "x".repeat(200_000) }).await.unwrap();
         assert!(before == 0 || reader(&cluster, client).await == before);
     }
     assert!(cluster.received::<v1::RevokeTokenRequest>().iter().all(|call| call.node == 0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn small_write_needs_no_connection_to_leader() {
+    let cluster = cluster();
+    let programs = open_programs(&cluster);
+    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    for (client, _) in &programs {
+        client.call(v1::RevokeTokenRequest::default()).await.unwrap();
+    }
+
+    let writers: BTreeSet<_> = cluster.received::<v1::RevokeTokenRequest>().iter().map(|call| call.node).collect();
+    assert_eq!(writers, [0, 1, 2].into());
 }
 
 #[tokio::test(flavor = "multi_thread")]

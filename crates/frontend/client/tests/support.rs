@@ -33,6 +33,8 @@ pub enum Fault {
     LoseReply,
     /// The node never responds.
     Hang,
+    /// The node responds after this time.
+    Delay(Duration),
     /// The node sheds the call, and asks for a retry after this time.
     Shed(Duration),
 }
@@ -276,6 +278,7 @@ impl Node {
                 return Err(Status::with_error_details(Code::ResourceExhausted, "busy", details));
             }
             Some(Fault::Hang) => std::future::pending().await,
+            Some(Fault::Delay(time)) => tokio::time::sleep(time).await,
             Some(Fault::LoseReply) => {
                 self.execute(request.into_inner(), key)?;
                 return Err(Status::unavailable("connection reset"));
