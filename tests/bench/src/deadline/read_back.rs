@@ -73,9 +73,27 @@ async fn check_submission(
 
 async fn check_draft(student: &Client, term: Term, acknowledged: Option<String>) -> BenchResult<()> {
     let Some(acknowledged) = acknowledged else { return Ok(()) };
-    let (course, assignment) = term.due_next();
-    let stored = student.call(v1::GetDraftRequest { course, assignment, ..Default::default() }).await?;
-    let text = stored.draft.unwrap_or_default().text;
+
     // Drafts only grow, and a class that ended early may have had a later save in flight.
-    if text == acknowledged || text.len() > acknowledged.len() { Ok(()) } else { Err("the draft is older".into()) }
+    let latest = read_draft(student, term, 0).await?;
+    if latest.text == acknowledged || latest.text.len() > acknowledged.len() {
+        return Ok(());
+    }
+
+    // A simulated student has no local copy. If the draft didn't load, they begin a second one beside it.
+    if latest.base_revision == 0 {
+        for revision in &latest.apart_revisions {
+            if read_draft(student, term, *revision).await?.text == acknowledged {
+                return Ok(());
+            }
+        }
+    }
+    Err(format!("the draft's revision {} is based on {}, and is older", latest.revision, latest.base_revision).into())
+}
+
+/// Reads a revision of the draft, or the latest one if `revision` is 0.
+async fn read_draft(student: &Client, term: Term, revision: u64) -> BenchResult<v1::DraftRevision> {
+    let (course, assignment) = term.due_next();
+    let stored = student.call(v1::GetDraftRequest { course, assignment, revision, own: false }).await?;
+    Ok(stored.draft.unwrap_or_default())
 }
