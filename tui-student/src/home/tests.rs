@@ -142,6 +142,22 @@ fn failed_tab_reloads_after_outage() {
 }
 
 #[test]
+fn short_outage_reloads_only_after_a_failed_call() {
+    for (mut mode, expected_reload) in [(ServerMode::Ready, false), (ServerMode::Failing, true)] {
+        let mut harness = open(Course::materials("cs101"));
+        harness.serve(&mut mode);
+        harness.link(Link::Retrying { since: std::time::Instant::now(), reason: "no leader".into() });
+        harness.advance_time(2_000);
+        harness.link(Link::Up { node: "a".into(), leader: None });
+        harness.advance_time(5_000);
+
+        let mut has_reloaded = false;
+        harness.serve_with(&mut ServerMode::Ready, |_| has_reloaded = true);
+        assert_eq!(has_reloaded, expected_reload);
+    }
+}
+
+#[test]
 fn queued_work_is_shown_as_urgent_and_not_submitted() {
     let mut submitted = home();
     submitted.due[1] =

@@ -188,12 +188,17 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
         let time_limit = next_attempt_timeout(client, raw, &state);
         let attempt_began = Instant::now();
         let failure = match attempt(client, &node, raw, key_value.as_ref(), time_limit).await {
-            Ok(response) => return Ok(response),
+            Ok(response) => {
+                if attempt_began.elapsed() > options.attempt_timeout / 2 {
+                    node.record_busy();
+                }
+                return Ok(response);
+            }
             Err(failure) => failure,
         };
         tracing::debug!(method = raw.path, node = node.address, message = failure.message, "an attempt failed");
         if let Some(retry_after) = failure.retry_after() {
-            node.record_shed_call();
+            node.record_busy();
             if wait_for_turn(client, retry_after, &mut state).await {
                 busy = Some(failure);
                 continue;

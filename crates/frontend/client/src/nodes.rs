@@ -19,6 +19,8 @@ use crate::{ClientError, ClientOptions, ClusterAddress};
 
 /// How often the list of members is refreshed.
 const REDISCOVER_AFTER: Duration = Duration::from_secs(30);
+/// How long a node counts as busy after it has shed a call or answered slowly.
+const BUSY_MEMORY: Duration = Duration::from_secs(30);
 /// A lookup that takes longer than this suggests a silent name server.
 const SLOW_LOOKUP: Duration = Duration::from_millis(200);
 /// An open app pings a silent node after this many times the timeout of an attempt. By default, the watch's heartbeat
@@ -41,8 +43,10 @@ pub(crate) struct Node {
     cluster_ids: tokio::sync::Mutex<(u64, Vec<String>)>,
     /// True while a probe tests the connection.
     is_probing: AtomicBool,
-    /// When the node last shed a call of this client.
-    shed_at: Mutex<Option<Instant>>,
+    /// When the node last proved to be slow but working.
+    busy_at: Mutex<Option<Instant>>,
+    /// Held while a slow call asks whether the node works, so that the others wait for its answer.
+    pub(crate) health_check: tokio::sync::Mutex<()>,
     attempt_timeout: Duration,
     /// True if the client belongs to an open app. Shared by all nodes.
     stays_open: Arc<AtomicBool>,
@@ -61,7 +65,8 @@ impl Node {
             channel: Arc::default(),
             cluster_ids: tokio::sync::Mutex::default(),
             is_probing: AtomicBool::new(false),
-            shed_at: Mutex::default(),
+            busy_at: Mutex::default(),
+            health_check: tokio::sync::Mutex::default(),
             attempt_timeout: options.attempt_timeout,
             stays_open: Arc::clone(&state.stays_open),
         }))
@@ -126,13 +131,14 @@ impl Node {
         self.channel.try_lock().is_ok_and(|slot| slot.1.is_some())
     }
 
-    pub(crate) fn record_shed_call(&self) {
-        *self.shed_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
+    /// Records that the node is slow, but works.
+    pub(crate) fn record_busy(&self) {
+        *self.busy_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
     }
 
-    /// Returns true if the node has shed a call of this client within `time`.
-    pub(crate) fn has_shed_within(&self, time: Duration) -> bool {
-        self.shed_at.lock().unwrap_or_else(PoisonError::into_inner).is_some_and(|at| at.elapsed() < time)
+    /// Returns true if the node has recently proved to be slow but working.
+    pub(crate) fn is_busy(&self) -> bool {
+        self.busy_at.lock().unwrap_or_else(PoisonError::into_inner).is_some_and(|at| at.elapsed() < BUSY_MEMORY)
     }
 
     /// Closes the connection once its calls have ended. The next call opens a new one.
@@ -145,7 +151,7 @@ impl Node {
     /// Probes a connection in the background after a call timed out, and drops it unless the node answers in time.
     /// Reconnecting to a node that is merely slow would add a handshake to its load.
     pub(crate) fn drop_connection_if_dead(self: &Arc<Self>, connection_id: u64, channel: Channel, limit: Duration) {
-        if self.is_probing.swap(true, Ordering::Relaxed) {
+        if self.is_busy() || self.is_probing.swap(true, Ordering::Relaxed) {
             return;
         }
 

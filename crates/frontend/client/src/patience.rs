@@ -15,9 +15,7 @@ use crate::nodes::Node;
 use crate::status_probe::leader_of;
 
 /// A working node gets this many times the timeout of a first attempt.
-const WORKING_NODE_FACTOR: u32 = 4;
-/// How long a shed call shows that a node works, and is merely busy.
-const BUSY_MEMORY: Duration = Duration::from_mins(1);
+pub(crate) const WORKING_NODE_FACTOR: u32 = 4;
 
 /// Returns when an attempt with this `time_limit` should be given up.
 pub(crate) async fn run_out(client: &Client, node: &Node, channel: &Channel, time_limit: Duration) {
@@ -28,12 +26,21 @@ pub(crate) async fn run_out(client: &Client, node: &Node, channel: &Channel, tim
     if client.stays_open() && usual_end < latest_end {
         // Ask halfway, so that a dead node is left as soon as ever.
         sleep_until(began + time_limit / 2).await;
-        let probe = timeout_at(usual_end, keeps_leader(channel, client.leader()));
-        if node.has_shed_within(BUSY_MEMORY) || probe.await.unwrap_or(false) {
-            return sleep_until(latest_end).await;
+        let _ = timeout_at(usual_end, check_health(client, node, channel)).await;
+        sleep_until(usual_end).await;
+        if node.is_busy() {
+            sleep_until(latest_end).await;
         }
     }
     sleep_until(usual_end).await;
+}
+
+/// Finds out whether a slow node works, unless that is already known.
+async fn check_health(client: &Client, node: &Node, channel: &Channel) {
+    let _turn = node.health_check.lock().await;
+    if !node.is_busy() && keeps_leader(channel, client.leader()).await {
+        node.record_busy();
+    }
 }
 
 /// Returns true if the node answers, and is in contact with the leader at `expected`, or with any if none is known.

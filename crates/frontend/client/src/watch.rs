@@ -17,6 +17,7 @@ use crate::backoff::{Backoff, jitter};
 use crate::call::root_cause;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::nodes::Node;
+use crate::patience::WORKING_NODE_FACTOR;
 use crate::{Client, ClientError, Link, Reason};
 
 /// How long to wait for a message before treating the node as dead. Nodes send a heartbeat every 15 seconds.
@@ -170,12 +171,13 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
     // next node fails.
     let mut previous_node_was_busy = false;
     let mut random_member: Option<Arc<Node>> = None;
+    let mut open_factor = 1;
     loop {
         client.discover();
         let has_chosen = random_member.is_some();
         let mut node = random_member.take().unwrap_or_else(|| client.nodes().pick(false, &avoid));
         let mut delivered = false;
-        let ended = read_from(&client, &mut node, &mut subscription, has_chosen, &mut delivered).await;
+        let ended = read_from(&client, &mut node, &mut subscription, has_chosen, open_factor, &mut delivered).await;
         client.release_reads();
         client.nodes().forget_reader(&node.address);
         let Err(status) = ended else { return };
@@ -202,6 +204,9 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
         if delivered {
             backoff = Backoff::new(client.options().max_backoff);
         }
+        // A busy cluster would never finish opening a class's streams if every try were as short as the first.
+        let has_slow_node = client.nodes().all().iter().any(|node| node.is_busy());
+        open_factor = if has_slow_node { WORKING_NODE_FACTOR } else { 1 };
         if avoid.len() + 1 >= client.addresses().len() {
             avoid.clear();
         }
@@ -217,10 +222,11 @@ async fn read_from<F: Subscription>(
     node: &mut Arc<Node>,
     subscription: &mut F,
     mut has_chosen: bool,
+    open_factor: u32,
     delivered: &mut bool,
 ) -> Result<(), Status> {
     client.nodes().resolve(node, client.options().call_deadline).await;
-    let open_timeout = client.options().connect_timeout + client.options().attempt_timeout;
+    let open_timeout = (client.options().connect_timeout + client.options().attempt_timeout) * open_factor;
     let mut stream = within(open_timeout, node, subscription.open(client, node)).await?;
     client.nodes().record_response_from(&node.address);
     let leader = client.leader();

@@ -16,6 +16,8 @@ pub(super) struct LinkStatus {
     busy_since_ms: Option<i64>,
     /// Whether a call has given up during the current outage. Its screen must load again, however soon the outage ends.
     pub(super) has_given_up: bool,
+    /// Whether a screen's call has failed for a reason that may pass, since the screens last loaded after an outage.
+    pub(super) has_failed_call: bool,
 }
 
 impl LinkStatus {

@@ -530,9 +530,13 @@ impl<P: Program> App<P> {
         if let Some(message) = self.link.update(link, self.local_ms) {
             self.show_toast_from(None, Tone::Good, message);
             let resync = WatchItem::Resync { index: 0 };
+            let has_failed_call = std::mem::take(&mut self.link.has_failed_call);
             if P::GATHERS_CHANGES && !has_given_up {
-                // The outage ends for a whole class at once, so reload after a random delay.
-                self.server_changed(resync);
+                // The outage ends for a whole class at once, and reloads could cause the next one. The watch catches up
+                // by itself, so only a failed call needs a reload, after a random delay.
+                if has_failed_call {
+                    self.server_changed(resync);
+                }
                 return;
             }
 

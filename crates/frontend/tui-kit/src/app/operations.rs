@@ -85,6 +85,7 @@ impl<P: Program> App<P> {
             return;
         };
         status.is_running.set(false);
+        self.link.has_failed_call |= answer.as_ref().is_err_and(|failure| failure.transient);
         let is_saved = operation.is_change() && answer.is_ok();
         let undecided = &mut self.out.operations.undecided;
         if let Some(latest) = undecided.get_mut(&screen).filter(|latest| latest.request == request) {
