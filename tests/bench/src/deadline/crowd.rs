@@ -32,7 +32,8 @@ impl Crowd {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
             crowd.threads.push(std::thread::spawn(move || {
                 let students = LocalSet::new();
-                students.spawn_local(measure_lag(setting.record.clone()));
+                // The connections' tasks wait in the runtime's queue, which is much longer than that of the screens.
+                runtime.spawn(measure_lag(setting.record.clone()));
                 for plan in plans {
                     let setting = setting.clone();
                     students.spawn_local(async move {
