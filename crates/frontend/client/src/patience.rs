@@ -24,7 +24,7 @@ pub(crate) async fn run_out(client: &Client, node: &Node, channel: &Channel, tim
     let latest_end = began + client.options().attempt_timeout * WORKING_NODE_FACTOR;
 
     if client.stays_open() && usual_end < latest_end {
-        // Ask halfway, so that a dead node is left as soon as ever.
+        // Ask halfway, so that a dead node is still left at the usual time.
         sleep_until(began + time_limit / 2).await;
         let _ = timeout_at(usual_end, check_health(client, node, channel)).await;
         sleep_until(usual_end).await;
