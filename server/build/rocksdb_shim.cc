@@ -2,6 +2,7 @@
 
 #include <rocksdb/db.h>
 #include <rocksdb/statistics.h>
+#include <rocksdb/write_batch.h>
 #include <rocksdb/write_buffer_manager.h>
 
 #include <cstdarg>
@@ -19,6 +20,7 @@ struct Handle {
   T object;
 };
 
+using BatchHandle = Handle<rocksdb::WriteBatch>;
 using CacheHandle = Handle<std::shared_ptr<rocksdb::Cache>>;
 using ColumnHandle = Handle<rocksdb::ColumnFamilyHandle*>;
 using LoggerHandle = Handle<std::shared_ptr<rocksdb::Logger>>;
@@ -84,6 +86,11 @@ void rocksdb_write_buffer_manager_destroy(ManagerHandle* manager) { delete manag
 
 void rocksdb_options_set_write_buffer_manager(OptionsHandle* options, ManagerHandle* manager) {
   options->object.write_buffer_manager = manager->object;
+}
+
+BatchHandle* rocksdb_writebatch_create_with_params(size_t reserved_bytes, size_t max_bytes, size_t protection_bytes,
+                                                   size_t timestamp_bytes) {
+  return new BatchHandle{rocksdb::WriteBatch(reserved_bytes, max_bytes, protection_bytes, timestamp_bytes)};
 }
 
 }  // extern "C"
