@@ -26,7 +26,7 @@ use crate::backoff::{Backoff, jitter};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, UNKNOWN_CALL, classify_failure, final_error, server_reason};
 use crate::issuer::{TokenDecision, other_cluster_status};
-use crate::nodes::Node;
+use crate::node::Node;
 use crate::{AnyResponse, Client, ClientError, EncodedCall, Reason, Secret, patience};
 
 /// The response header that holds the leader's client address.

@@ -11,7 +11,8 @@ use lectern_tls::Trust;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::nodes::{Node, Nodes};
+use crate::node::Node;
+use crate::nodes::Nodes;
 use crate::watch::{EventStream, MOVE_TIME, Placement, StatusStream};
 use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call};
 

@@ -16,7 +16,7 @@ use crate::backoff::Backoff;
 use crate::call::{root_cause, timeout_message};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
-use crate::nodes::Node;
+use crate::node::Node;
 use crate::partial_file::{file_exists_error, move_into_place, temp_path_for};
 use crate::upload::{OnProgress, Progress, SLOW_LINK_TIMEOUT, malformed};
 use crate::{Client, ClientError, private_file};

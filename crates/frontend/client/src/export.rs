@@ -10,7 +10,7 @@ use crate::backoff::Backoff;
 use crate::call::{root_cause, timeout_message};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
-use crate::nodes::Node;
+use crate::node::Node;
 use crate::{Client, ClientError, Reason};
 
 impl Client {

@@ -10,7 +10,7 @@ use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::call::attach_token;
-use crate::nodes::Node;
+use crate::node::Node;
 use crate::{Client, Reason, Secret};
 
 /// The cluster that issued a token.

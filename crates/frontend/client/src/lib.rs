@@ -43,6 +43,7 @@ mod export;
 mod issuer;
 mod link;
 mod local;
+mod node;
 mod nodes;
 mod operator;
 mod options;

@@ -1,4 +1,4 @@
-//! Tracks the cluster's known nodes, keeps a connection to each, and picks the node for the next call.
+//! Tracks the cluster's known nodes, and picks the node for the next call.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, RandomState};
@@ -6,179 +6,17 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use lectern_proto::v1;
-use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
 use lectern_tls::{Connector, ProgramTls, Trust};
-use tonic::Status;
-use tonic::transport::{Channel, Endpoint};
 
 use crate::address::{normalise_endpoint, resolve_trust};
 use crate::connect::TimedConnector;
-use crate::error::server_reason;
+use crate::node::Node;
 use crate::{ClientError, ClientOptions, ClusterAddress};
 
 /// How often the list of members is refreshed.
 const REDISCOVER_AFTER: Duration = Duration::from_secs(30);
-/// How long a node counts as busy after it has shed a call or answered slowly.
-const BUSY_MEMORY: Duration = Duration::from_secs(30);
 /// A lookup that takes longer than this suggests a silent name server.
 const SLOW_LOOKUP: Duration = Duration::from_millis(200);
-/// An open app pings a silent node after this many times the timeout of an attempt. By default, the watch's heartbeat
-/// is overdue by then. Quicker pings would be most of a class's traffic.
-const OPEN_APP_PING_FACTOR: u32 = 8;
-/// An open app waits this many times the timeout of an attempt for the answer to a ping. Less would break the
-/// connections to a node that is merely busy.
-const OPEN_APP_PONG_FACTOR: u32 = 3;
-
-/// A cluster node, with a connection that is opened on first use.
-#[derive(Debug)]
-pub(crate) struct Node {
-    pub(crate) address: String,
-    endpoint: Endpoint,
-    connector: TimedConnector,
-    /// The current connection and its id. The id increases with each reconnect. The lock is held while connecting, so
-    /// that concurrent calls share one connection.
-    channel: Arc<tokio::sync::Mutex<(u64, Option<Channel>)>>,
-    /// The cluster ids that the node reported, cached with the id of the connection they arrived on.
-    cluster_ids: tokio::sync::Mutex<(u64, Vec<String>)>,
-    /// True while a probe tests the connection.
-    is_probing: AtomicBool,
-    /// When the node last proved to be slow but working.
-    busy_at: Mutex<Option<Instant>>,
-    /// Held while a slow call asks whether the node works, so that the others wait for its answer.
-    pub(crate) health_check: tokio::sync::Mutex<()>,
-    attempt_timeout: Duration,
-    /// True if the client belongs to an open app. Shared by all nodes.
-    stays_open: Arc<AtomicBool>,
-}
-
-impl Node {
-    fn new(address: &str, state: &NodesState, options: &ClientOptions) -> Result<Arc<Self>, ClientError> {
-        let endpoint = Endpoint::from_shared(format!("http://{address}"))
-            .and_then(|endpoint| endpoint.user_agent(options.user_agent.clone()))
-            .map_err(|error| ClientError::usage(format!("{address:?} is not an address: {error}")))?;
-
-        Ok(Arc::new(Self {
-            address: address.into(),
-            endpoint,
-            connector: state.connector.clone(),
-            channel: Arc::default(),
-            cluster_ids: tokio::sync::Mutex::default(),
-            is_probing: AtomicBool::new(false),
-            busy_at: Mutex::default(),
-            health_check: tokio::sync::Mutex::default(),
-            attempt_timeout: options.attempt_timeout,
-            stays_open: Arc::clone(&state.stays_open),
-        }))
-    }
-
-    /// A stopped or partitioned node doesn't answer keep-alive pings, so streams from it fail instead of hanging.
-    fn endpoint_with_pings(&self) -> Endpoint {
-        let (interval, timeout) = if self.stays_open.load(Ordering::Relaxed) {
-            (self.attempt_timeout * OPEN_APP_PING_FACTOR, self.attempt_timeout * OPEN_APP_PONG_FACTOR)
-        } else {
-            (self.attempt_timeout, self.attempt_timeout)
-        };
-        let endpoint = self.endpoint.clone().http2_keep_alive_interval(interval);
-        endpoint.keep_alive_timeout(timeout.max(Duration::from_secs(1)))
-    }
-
-    /// Waits for the first lookup of the node's name.
-    async fn resolve(&self) {
-        if !self.is_connected() {
-            self.connector.inner.resolve(&self.address).await;
-        }
-    }
-
-    /// Returns the connection and its id, connecting first if needed. If the connection fails, pass the id to
-    /// [`Node::drop_connection`].
-    pub(crate) async fn channel(&self) -> Result<(u64, Channel), tonic::transport::Error> {
-        let mut slot = Arc::clone(&self.channel).lock_owned().await;
-        if let (connection_id, Some(channel)) = &*slot {
-            return Ok((*connection_id, channel.clone()));
-        }
-
-        // Keep connecting if this caller gives up, so that the next attempt doesn't start from the beginning.
-        let endpoint = self.endpoint_with_pings();
-        let connector = self.connector.clone();
-        let connecting = tokio::spawn(async move {
-            let channel = endpoint.connect_with_connector(connector).await?;
-            *slot = (slot.0 + 1, Some(channel.clone()));
-            Ok::<_, tonic::transport::Error>((slot.0, channel))
-        });
-
-        match connecting.await {
-            Ok(result) => result,
-            Err(error) if error.is_panic() => std::panic::resume_unwind(error.into_panic()),
-            // The runtime is shutting down, and is about to drop this task too.
-            Err(_) => std::future::pending().await,
-        }
-    }
-
-    /// Returns the id of the node's cluster, followed by the ids of the clusters that this cluster was restored from.
-    /// The result is cached per connection.
-    pub(crate) async fn cluster_ids(&self, connection_id: u64, channel: &Channel) -> Result<Vec<String>, Status> {
-        let mut cached = self.cluster_ids.lock().await;
-        if cached.0 != connection_id {
-            let response = ClusterServiceClient::new(channel.clone()).get_status(v1::GetStatusRequest {}).await;
-            let status = response?.into_inner();
-            *cached = (connection_id, [status.cluster_id].into_iter().chain(status.predecessor_ids).collect());
-        }
-        Ok(cached.1.clone())
-    }
-
-    fn is_connected(&self) -> bool {
-        self.channel.try_lock().is_ok_and(|slot| slot.1.is_some())
-    }
-
-    /// Records that the node is slow, but works.
-    pub(crate) fn record_busy(&self) {
-        *self.busy_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
-    }
-
-    /// Returns true if the node has recently proved to be slow but working.
-    pub(crate) fn is_busy(&self) -> bool {
-        self.busy_at.lock().unwrap_or_else(PoisonError::into_inner).is_some_and(|at| at.elapsed() < BUSY_MEMORY)
-    }
-
-    /// Closes the connection once its calls have ended. The next call opens a new one.
-    pub(crate) fn release_connection(&self) {
-        if let Ok(mut slot) = self.channel.try_lock() {
-            slot.1 = None;
-        }
-    }
-
-    /// Probes a connection in the background after a call timed out, and drops it unless the node answers in time.
-    /// Reconnecting to a node that is merely slow would add a handshake to its load.
-    pub(crate) fn drop_connection_if_dead(self: &Arc<Self>, connection_id: u64, channel: Channel, limit: Duration) {
-        if self.is_busy() || self.is_probing.swap(true, Ordering::Relaxed) {
-            return;
-        }
-
-        let node = Arc::clone(self);
-        tokio::spawn(async move {
-            let mut cluster = ClusterServiceClient::new(channel);
-            let is_alive = match tokio::time::timeout(limit, cluster.get_status(v1::GetStatusRequest {})).await {
-                Ok(Ok(_)) => true,
-                Ok(Err(status)) => server_reason(&status).is_some(),
-                Err(_) => false,
-            };
-            if !is_alive {
-                node.drop_connection(connection_id).await;
-            }
-            node.is_probing.store(false, Ordering::Relaxed);
-        });
-    }
-
-    /// Drops a failed connection, unless a newer connection has already replaced it.
-    pub(crate) async fn drop_connection(&self, connection_id: u64) {
-        let mut slot = self.channel.lock().await;
-        if slot.0 == connection_id {
-            slot.1 = None;
-            self.connector.forget_speed();
-        }
-    }
-}
 
 /// The client's current knowledge of the cluster.
 #[derive(Debug)]
@@ -457,7 +295,7 @@ impl NodesState {
     fn learn(&mut self, address: &str, options: &ClientOptions) -> Result<String, ClientError> {
         let address = normalise_endpoint(address, &self.trust)?;
         if !self.nodes.contains_key(&address) {
-            let node = Node::new(&address, self, options)?;
+            let node = Node::new(&address, self.connector.clone(), Arc::clone(&self.stays_open), options)?;
             self.nodes.insert(address.clone(), node);
             self.order.push(address.clone());
         }
@@ -527,10 +365,6 @@ mod tests {
         assert_eq!(nodes.next_endpoints(), ["127.0.0.1:3", "127.0.0.1:4"]);
     }
 
-    async fn connect(node: &Node) {
-        *node.channel.lock().await = (1, Some(node.endpoint.connect_lazy()));
-    }
-
     #[tokio::test]
     async fn small_write_uses_the_open_connection() {
         let (nodes, options) = nodes();
@@ -539,11 +373,11 @@ mod tests {
         nodes.set_reader("127.0.0.1:2");
         assert_eq!(nodes.pick_connected(&[]).address, "127.0.0.1:3", "nothing is connected");
 
-        connect(&all[1]).await;
+        all[1].pretend_to_connect().await;
         assert_eq!(nodes.pick_connected(&[]).address, "127.0.0.1:2");
         assert_eq!(nodes.pick_connected(&["127.0.0.1:2".into()]).address, "127.0.0.1:3");
 
-        connect(&all[2]).await;
+        all[2].pretend_to_connect().await;
         assert_eq!(nodes.pick_connected(&[]).address, "127.0.0.1:3");
     }
 
@@ -551,12 +385,12 @@ mod tests {
     async fn next_endpoints_start_with_connected_node() {
         let (nodes, options) = nodes();
         let all = nodes.all();
-        connect(&all[1]).await;
+        all[1].pretend_to_connect().await;
         nodes.record_response_from("127.0.0.1:2");
         assert_eq!(nodes.next_endpoints(), ["127.0.0.1:2"]);
         nodes.set_members(["127.0.0.1:1", "127.0.0.1:2"].into_iter(), &options);
         assert_eq!(nodes.next_endpoints()[0], "127.0.0.1:2");
-        connect(&all[0]).await;
+        all[0].pretend_to_connect().await;
         assert_eq!(nodes.next_endpoints()[0], "127.0.0.1:1", "the configured node comes first once connected");
     }
 

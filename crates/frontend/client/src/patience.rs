@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use tonic::transport::Channel;
 
 use crate::Client;
-use crate::nodes::Node;
+use crate::node::Node;
 use crate::status_probe::leader_of;
 
 /// A working node gets this many times the timeout of a first attempt.

@@ -16,7 +16,7 @@ use tonic::{Request, Status, Streaming};
 use crate::backoff::{Backoff, jitter};
 use crate::call::root_cause;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
-use crate::nodes::Node;
+use crate::node::Node;
 use crate::patience::WORKING_NODE_FACTOR;
 use crate::{Client, ClientError, Link, Reason};
 
