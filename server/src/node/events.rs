@@ -3,15 +3,13 @@
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use lectern_lms::Event;
 use lectern_lms::watch::Topic;
-use lectern_lms::{Audience, Event};
-use lectern_proto::v1::EventKind;
 use tokio::sync::watch;
 
 use super::wakers::{GROUPS, Waker, Wakers};
 
-/// If more students of a course watch on this node, a forum post doesn't wake them. They would all reload together, and
-/// delay submissions. Each gets the post with their next heartbeat, or sooner with another event.
+/// More watchers than this are a crowd, whose apps can overload a node if they all call at once.
 const CROWD: usize = 600;
 
 /// A ring buffer of recent events. A subscriber that needs an event that is no longer buffered gets `Feed::Resync` and
@@ -119,13 +117,19 @@ impl Events {
         }
     }
 
-    /// Returns the topics whose watchers get an event at once.
+    /// Returns the topics whose watchers get an event at once. A forum post doesn't wake a crowd of students, because their
+    /// reloads would delay submissions. Each gets it with their next heartbeat, or sooner with another event.
     fn topics_to_wake(&self, event: &Event) -> Vec<Topic> {
-        let is_forum_post = event.kind == EventKind::Thread && event.audience == Audience::Course;
-        if is_forum_post && self.wakers.count(&Topic::Course(event.course_id.clone())) > CROWD {
+        if event.is_forum_post() && self.wakers.count(&Topic::Course(event.course_id.clone())) > CROWD {
             return vec![Topic::Admins, Topic::Staff(event.course_id.clone())];
         }
         Topic::of_event(event)
+    }
+
+    /// Returns the number of watchers if they are a crowd.
+    pub(crate) fn crowd_size(&self) -> Option<usize> {
+        let watchers = self.wakers.count(&Topic::Everybody);
+        (watchers > CROWD).then_some(watchers)
     }
 
     /// Makes all subscribers resync. Called after the state has been replaced with a newer state at index `applied`.
@@ -248,6 +252,9 @@ impl Subscription {
 
 #[cfg(test)]
 mod tests {
+    use lectern_lms::Audience;
+    use lectern_proto::v1::EventKind;
+
     use super::*;
 
     fn event(index: u64) -> Event {
@@ -308,6 +315,16 @@ mod tests {
 
     fn count_woken(wakers: &[Waker]) -> usize {
         wakers.iter().filter(|waker| waker.was_woken()).count()
+    }
+
+    #[test]
+    fn crowd_is_reported_while_it_lasts() {
+        let events = Events::new(10, 10_000);
+        let mut class = students(&events, CROWD + 1);
+        assert_eq!(events.crowd_size(), Some(CROWD + 1));
+
+        class.pop();
+        assert_eq!(events.crowd_size(), None);
     }
 
     #[test]

@@ -555,6 +555,11 @@ impl Node {
         self.shared.board.watch_has_leader()
     }
 
+    /// Returns the number of this node's watchers if they are a crowd.
+    pub(crate) fn crowd_size(&self) -> Option<usize> {
+        self.shared.events.crowd_size()
+    }
+
     /// Subscribes to the events of entries after `after_index`. Pass 0 to receive only future events.
     pub fn subscribe(&self, after_index: u64) -> Subscription {
         Subscription::new(self.shared.events.clone(), after_index)

@@ -26,7 +26,8 @@ impl Api {
     ) -> Result<Response<v1::SaveDraftResponse>, Status> {
         let mut response = self.write(request, Body::SaveDraft).await?;
         if self.node.leads() {
-            response.get_mut().busy = self.admission.was_busy(Instant::now());
+            // A new leader has had no backlog yet, but a crowd must not speed up its autosaves during a failover.
+            response.get_mut().busy = self.node.crowd_size().is_some() || self.admission.was_busy(Instant::now());
         }
         Ok(response)
     }

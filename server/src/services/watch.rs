@@ -198,6 +198,8 @@ impl Watcher {
             id: String::new(),
             at_ms: self.api.node.now_ms(),
             epoch: self.api.node.epoch(),
+            crowd_size: self.api.node.crowd_size().map_or(0, |size| u32::try_from(size).unwrap_or(u32::MAX)),
+            is_forum_post: false,
         }
     }
 }
@@ -240,6 +242,8 @@ fn to_proto(event: &Event) -> WatchEvent {
         id: event.id.clone(),
         at_ms: event.at_ms,
         epoch: 0,
+        crowd_size: 0,
+        is_forum_post: event.is_forum_post(),
     }
 }
 

@@ -457,8 +457,8 @@ fn ctrl_c_saves_draft_and_quits() {
     assert!(harness.app().has_ended());
 }
 
-#[test]
-fn busy_leader_stretches_autosave_until_leaving() {
+/// Returns a draft whose second letter waits for a busy leader.
+fn waiting_for_busy_leader() -> Harness<Student> {
     let mut harness = open(Draft::new(sample_assignment()));
     harness.serve(&mut ServerMode::Empty);
     harness.type_text("a");
@@ -470,8 +470,23 @@ fn busy_leader_stretches_autosave_until_leaving() {
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
 
     harness.type_text("b");
-    assert!(harness.effects().any(|effect| matches!(effect, Effect::Pause { ms: 5_000 })));
+    assert!(harness.effects().any(|effect| matches!(effect, Effect::AwaitAutosave)));
+    harness
+}
 
+#[test]
+fn failed_local_save_ends_the_wait_for_a_busy_leader() {
+    let mut harness = waiting_for_busy_leader();
+    let write = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).unwrap();
+    harness.finish(&write, vec![Message::Kept(Err(unreachable()))]);
+
+    finish_pause(&mut harness);
+    assert_eq!(pending_saves(&harness), [("ab".into(), 1)]);
+}
+
+#[test]
+fn busy_leader_stretches_autosave_until_leaving() {
+    let mut harness = waiting_for_busy_leader();
     harness.keys("esc esc");
     assert_eq!(pending_saves(&harness), [("ab".into(), 1)]);
 }

@@ -207,7 +207,7 @@ pub fn respond(mode: ServerMode, effect: &Effect) -> Option<Vec<Message>> {
         Effect::SaveLocalAnswer { .. } | Effect::SaveHome(_) | Effect::ForgetHome { .. } | Effect::Follow => {
             return Some(Vec::new());
         }
-        Effect::Pause { .. } => return None,
+        Effect::Pause { .. } | Effect::AwaitAutosave => return None,
         Effect::ScanFiles(_) => return Some(vec![Message::LookedAt(Ok(picked_files()))]),
         _ => {}
     }
@@ -258,6 +258,7 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         | Effect::ForgetHome { .. }
         | Effect::Follow
         | Effect::Pause { .. }
+        | Effect::AwaitAutosave
         | Effect::ScanFiles(_) => return Vec::new(),
     };
     vec![message]

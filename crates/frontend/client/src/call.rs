@@ -22,7 +22,7 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, ConnectError, Request, Status};
 use tonic_types::StatusExt as _;
 
-use crate::backoff::{Backoff, jitter};
+use crate::backoff::{Backoff, jitter, uniform};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, UNKNOWN_CALL, classify_failure, final_error, server_reason};
 use crate::issuer::{TokenDecision, other_cluster_status};
@@ -45,6 +45,9 @@ const MAX_FAILURES: u32 = 4;
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(10);
 /// A request of this size that timed out may still be clogging its connection.
 const LARGE_REQUEST_BYTES: usize = 128 << 10;
+/// The share of a crowd's autosaves that open a connection to the leader. The others are forwarded until there is one,
+/// so that a new leader doesn't get all handshakes at once.
+const CONNECTING_SHARE: f64 = 0.1;
 
 /// A failed attempt.
 struct AttemptError {
@@ -141,6 +144,15 @@ struct RawRequest {
     key: Option<String>,
 }
 
+impl RawRequest {
+    /// Returns true if an idle node answers at once, so that a slow answer is a sign of load.
+    fn is_quick(&self) -> bool {
+        matches!(self.kind, Kind::Read | Kind::Keyed)
+            && self.request.len() < LARGE_REQUEST_BYTES
+            && timeout_factor(self.path, 0) == 1
+    }
+}
+
 pub(crate) async fn call(client: &Client, call: &EncodedCall, key: Option<String>) -> Result<AnyResponse, ClientError> {
     let raw = RawRequest { path: call.method.path, kind: call.method.kind, request: call.request.clone(), key };
     let response = Box::pin(send_with_retries(client, &raw)).await?;
@@ -186,11 +198,12 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
         let node = pick_node(client, raw, &state.avoid);
         client.nodes().resolve(&node, state.deadline.saturating_duration_since(Instant::now())).await;
         let time_limit = next_attempt_timeout(client, raw, &state);
+        let was_connected = node.is_connected();
         let attempt_began = Instant::now();
-        let failure = match attempt(client, &node, raw, key_value.as_ref(), time_limit).await {
+        let failure = match attempt(client, &node, raw, key_value.as_ref(), time_limit, state.deadline).await {
             Ok(response) => {
-                if attempt_began.elapsed() > options.attempt_timeout / 2 {
-                    node.record_busy();
+                if raw.is_quick() && response.len() < LARGE_REQUEST_BYTES {
+                    record_latency(client, &node, attempt_began.elapsed(), was_connected);
                 }
                 return Ok(response);
             }
@@ -199,6 +212,7 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
         tracing::debug!(method = raw.path, node = node.address, message = failure.message, "an attempt failed");
         if let Some(retry_after) = failure.retry_after() {
             node.record_busy();
+            client.crowd().record_wait(retry_after, std::time::Instant::now());
             if wait_for_turn(client, retry_after, &mut state).await {
                 busy = Some(failure);
                 continue;
@@ -228,11 +242,24 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
     }
 }
 
+/// Records what the time of a quick call says about the node's load.
+fn record_latency(client: &Client, node: &Node, took: Duration, was_connected: bool) {
+    let is_slow = took > client.options().attempt_timeout / 2;
+    if is_slow {
+        node.record_busy();
+    }
+    // Connecting takes a few round trips even without load.
+    if was_connected || is_slow {
+        client.crowd().record_call(took, std::time::Instant::now());
+    }
+}
+
 /// Picks the node for the next attempt.
 fn pick_node(client: &Client, raw: &RawRequest, avoid: &[String]) -> Arc<Node> {
     // Autosaves repeat, so a connection to the leader costs less than forwarding them all.
     let is_autosave = raw.path == crate::v1::SaveDraftRequest::PATH;
-    if raw.kind == Kind::Keyed && raw.request.len() < LARGE_REQUEST_BYTES && !is_autosave {
+    let wants_leader = is_autosave && (!client.is_in_crowd() || uniform() < CONNECTING_SHARE);
+    if raw.kind == Kind::Keyed && raw.request.len() < LARGE_REQUEST_BYTES && !wants_leader {
         client.nodes().pick_connected(avoid)
     } else {
         client.nodes().pick(raw.kind != Kind::Read, avoid)
@@ -379,6 +406,7 @@ async fn attempt(
     raw: &RawRequest,
     key: Option<&MetadataValue<Ascii>>,
     time_limit: Duration,
+    deadline: Instant,
 ) -> Result<Bytes, AttemptError> {
     // All calls share one connection. Without this timeout, a call might have to wait while every call ahead of it
     // tries to connect and fails.
@@ -438,7 +466,7 @@ async fn attempt(
     let result = tokio::select! {
         biased;
         result = sent => Some(result),
-        () = patience::run_out(client, node, &channel, time_limit) => None,
+        () = patience::run_out(client, node, &channel, time_limit, deadline) => None,
     };
     let Some(result) = result else {
         if raw.request.len() < LARGE_REQUEST_BYTES {

@@ -1,7 +1,7 @@
 //! The `Client` type. A program creates one client and clones it as needed. Cloning is cheap.
 
 use std::fmt;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 use std::time::Duration;
 
 use lectern_proto::v1;
@@ -11,10 +11,12 @@ use lectern_tls::Trust;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
+use crate::backoff::jitter;
+use crate::crowd::Crowd;
 use crate::node::Node;
 use crate::nodes::Nodes;
 use crate::watch::{EventStream, MOVE_TIME, Placement, StatusStream};
-use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call};
+use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call, patience};
 
 /// A connection to a cluster, through any of its nodes.
 ///
@@ -33,6 +35,7 @@ pub(crate) struct Shared {
     credentials: RwLock<(Option<Secret>, Issuer)>,
     link: watch::Sender<Link>,
     spread: watch::Sender<Spread>,
+    crowd: Mutex<Crowd>,
 }
 
 /// The progress of [`Client::watch_and_spread`].
@@ -89,7 +92,7 @@ impl Client {
         let credentials = RwLock::new((options.token.clone(), options.issuer.clone()));
         let link = watch::Sender::new(Link::Connecting);
         let spread = watch::Sender::new(Spread::Off);
-        Self { shared: Arc::new(Shared { options, nodes, credentials, link, spread }) }
+        Self { shared: Arc::new(Shared { options, nodes, credentials, link, spread, crowd: Mutex::default() }) }
     }
 
     /// Makes a unary call. If the request is a write that takes an idempotency key, generates a new key and uses it for
@@ -133,6 +136,20 @@ impl Client {
         self.shared.nodes.slow_down_pings();
         self.shared.spread.send_replace(Spread::Choosing(Instant::now() + MOVE_TIME));
         EventStream::start(self.clone(), 0, Vec::new(), Placement::Spread)
+    }
+
+    /// Returns how much longer than usual a call should be put off if no user waits for it. This is zero unless a
+    /// crowd overloads the node, and at most two minutes. It is random, because a class would otherwise call in waves.
+    pub fn background_delay(&self) -> Duration {
+        jitter(self.crowd().slowdown(std::time::Instant::now()))
+    }
+
+    pub(crate) fn crowd(&self) -> MutexGuard<'_, Crowd> {
+        self.shared.crowd.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn is_in_crowd(&self) -> bool {
+        self.crowd().is_present()
     }
 
     /// Returns true if the client belongs to a program that stays open.
@@ -223,6 +240,7 @@ impl Client {
         // Clear the token first, so that a call in flight can't send it to the new cluster.
         self.set_token(None);
         nodes.replace_with(others);
+        *self.crowd() = Crowd::default();
         Ok(())
     }
 
@@ -277,14 +295,16 @@ impl Client {
 
     /// Refreshes the list of cluster members in the background, unless it was refreshed recently.
     pub(crate) fn discover(&self) {
-        if self.shared.nodes.claim_discovery() {
+        // An open app also learns the members from polling the status, which slows down under overload.
+        if !self.is_in_crowd() && self.shared.nodes.claim_discovery() {
             let client = self.clone();
             tokio::spawn(async move { client.status().await });
         }
     }
 
     async fn status_at(&self, node: &Arc<Node>) -> Result<v1::GetStatusResponse, ClientError> {
-        self.status_within(node, self.shared.options.connect_timeout + self.shared.options.attempt_timeout).await
+        let timeout = self.options().connect_timeout + self.options().attempt_timeout;
+        self.status_within(node, timeout * patience::crowd_factor(self)).await
     }
 
     async fn status_within(&self, node: &Arc<Node>, timeout: Duration) -> Result<v1::GetStatusResponse, ClientError> {

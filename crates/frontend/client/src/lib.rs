@@ -34,6 +34,7 @@ mod backoff;
 mod call;
 mod client;
 mod connect;
+mod crowd;
 mod diagnosis;
 mod dirs;
 mod download;

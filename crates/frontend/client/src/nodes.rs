@@ -242,13 +242,14 @@ impl Nodes {
         }
     }
 
-    /// Picks the node for the next attempt. A write goes to the leader and a read to the reader, if there is one. In
-    /// all other cases, nodes are tried in order, starting with the one that responded most recently. A node in `avoid`
+    /// Picks the node for the next attempt. A write goes to the leader, and any other call to the reader. Failing
+    /// that, nodes are tried in order, starting with the one that responded most recently. A node in `avoid`
     /// is only picked if no other node is left.
     pub(crate) fn pick(&self, write: bool, avoid: &[String]) -> Arc<Node> {
         let state = self.state();
         let usable = |address: &&String| !avoid.contains(address);
-        let preferred = if write { &state.leader } else { &state.reader }.as_ref().filter(usable);
+        let leader = if write { state.leader.as_ref().filter(usable) } else { None };
+        let preferred = leader.or(state.reader.as_ref().filter(usable));
         let rotation = state.order.iter().cycle().skip(state.current).take(state.order.len());
         let address = preferred.or_else(|| rotation.clone().find(usable)).unwrap_or(&state.order[state.current]);
         state.nodes[address].clone()
@@ -259,7 +260,9 @@ impl Nodes {
     pub(crate) fn pick_connected(&self, avoid: &[String]) -> Arc<Node> {
         let leader = self.pick(true, avoid);
         let state = self.state();
-        let reader = state.reader.as_ref().filter(|address| !avoid.contains(address));
+        // After a failed call, an open app has no reader until the next heartbeat.
+        let last_used = state.stays_open.load(Ordering::Relaxed).then(|| &state.order[state.current]);
+        let reader = state.reader.as_ref().or(last_used).filter(|address| !avoid.contains(address));
         match reader.map(|address| &state.nodes[address]) {
             Some(reader) if reader.is_connected() && !leader.is_connected() => Arc::clone(reader),
             _ => leader,
@@ -331,6 +334,13 @@ mod tests {
         nodes.forget_reader("127.0.0.1:3");
         nodes.set_reader("127.0.0.1:9");
         assert_eq!(nodes.pick(false, &[]).address, "127.0.0.1:2");
+    }
+
+    #[test]
+    fn write_goes_to_reader_while_leader_is_unknown() {
+        let (nodes, _) = nodes();
+        nodes.set_reader("127.0.0.1:3");
+        assert_eq!(nodes.pick(true, &["127.0.0.1:1".into()]).address, "127.0.0.1:3");
     }
 
     #[test]

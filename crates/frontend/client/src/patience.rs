@@ -17,11 +17,17 @@ use crate::status_probe::leader_of;
 /// A working node gets this many times the timeout of a first attempt.
 pub(crate) const WORKING_NODE_FACTOR: u32 = 4;
 
-/// Returns when an attempt with this `time_limit` should be given up.
-pub(crate) async fn run_out(client: &Client, node: &Node, channel: &Channel, time_limit: Duration) {
+/// Returns the factor for timeouts after which a client would connect to another node. In a crowd, the other nodes are
+/// just as slow.
+pub(crate) fn crowd_factor(client: &Client) -> u32 {
+    if client.is_in_crowd() { WORKING_NODE_FACTOR } else { 1 }
+}
+
+/// Returns when an attempt with this `time_limit` should be given up. It gets no extra time beyond its call's `deadline`.
+pub(crate) async fn run_out(client: &Client, node: &Node, channel: &Channel, time_limit: Duration, deadline: Instant) {
     let began = Instant::now();
     let usual_end = began + time_limit;
-    let latest_end = began + client.options().attempt_timeout * WORKING_NODE_FACTOR;
+    let latest_end = deadline.min(began + client.options().attempt_timeout * WORKING_NODE_FACTOR);
 
     if client.stays_open() && usual_end < latest_end {
         // Ask halfway, so that a dead node is still left at the usual time.

@@ -17,7 +17,7 @@ use crate::backoff::{Backoff, jitter};
 use crate::call::root_cause;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::node::Node;
-use crate::patience::WORKING_NODE_FACTOR;
+use crate::patience::{WORKING_NODE_FACTOR, crowd_factor};
 use crate::{Client, ClientError, Link, Reason};
 
 /// How long to wait for a message before treating the node as dead. Nodes send a heartbeat every 15 seconds.
@@ -64,6 +64,7 @@ impl EventStream {
         let (sender, items) = mpsc::channel(CHANNEL_CAPACITY);
         tokio::spawn(async move {
             let subscription = EventSubscription {
+                client: client.clone(),
                 position: after_index,
                 epoch: 0,
                 courses,
@@ -187,9 +188,8 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
         }
         subscription.on_disconnect();
         if delivered && client.stays_open() {
-            // All of the node's clients have lost it at this moment. Spread them over time and over the other members.
-            tokio::time::sleep(jitter(client.options().max_backoff * F::RETURN_FACTOR)).await;
-            random_member = client.nodes().shuffled_members().into_iter().find(|it| it.address != node.address);
+            random_member = next_member(&client, &node, &status);
+            wait_to_reconnect(&client, random_member.as_deref(), F::RETURN_FACTOR).await;
             avoid.clear();
         }
 
@@ -206,13 +206,39 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
         }
         // A busy cluster would never finish opening a class's streams if every try were as short as the first.
         let has_slow_node = client.nodes().all().iter().any(|node| node.is_busy());
-        open_factor = if has_slow_node { WORKING_NODE_FACTOR } else { 1 };
+        open_factor = if has_slow_node { WORKING_NODE_FACTOR } else { crowd_factor(&client) };
         if avoid.len() + 1 >= client.addresses().len() {
             avoid.clear();
         }
         avoid.push(node.address.clone());
         tokio::time::sleep(backoff.next_pause()).await;
     }
+}
+
+/// Chooses where an open app goes after its stream on `lost` has ended with `status`.
+fn next_member(client: &Client, lost: &Arc<Node>, status: &Status) -> Option<Arc<Node>> {
+    // A slow election ends the streams on all nodes, and their crowds would only swap places.
+    if client.is_in_crowd() && server_reason(status).as_deref() == Some(Reason::NoLeader.as_str()) {
+        return Some(Arc::clone(lost));
+    }
+    client.nodes().shuffled_members().into_iter().find(|member| member.address != lost.address)
+}
+
+/// Waits for a random time, because all of a node's clients lose it at the same moment.
+async fn wait_to_reconnect(client: &Client, member: Option<&Node>, backoff_factor: u32) {
+    if let Some(member) = member {
+        // A call that can't wait then opens the connection that the stream will use.
+        client.nodes().set_reader(&member.address);
+    }
+    let usual_window = client.options().max_backoff * backoff_factor;
+    tokio::time::sleep(jitter(usual_window)).await;
+
+    // A crowd needs longer for its handshakes, but an app whose call has reached the member has made its own.
+    let Some(member) = member else { return };
+    let rest = client.crowd().reconnect_window().saturating_sub(usual_window);
+    let mut link = client.link();
+    let connected = link.wait_for(|link| matches!(link, Link::Up { node, .. } if *node == member.address));
+    let _ = tokio::time::timeout(jitter(rest), connected).await;
 }
 
 /// Reads from `node` until the stream breaks, and updates `node` if the stream moves. Returns `Ok` if the
@@ -297,16 +323,18 @@ async fn open_on_random_member<F: Subscription>(
     if client.nodes().members().is_empty() {
         client.status_of(&current.address).await.ok()?;
     }
+
+    let connect_timeout = client.options().connect_timeout * crowd_factor(client);
+    let attempt_timeout = client.options().attempt_timeout * crowd_factor(client);
     for member in client.nodes().shuffled_members() {
         if member.address == current.address {
             break;
         }
         client.nodes().resolve(&member, client.options().call_deadline).await;
         // Opening a watch is a linearizable read, so a member that is cut off or far behind doesn't answer in time.
-        if within(client.options().connect_timeout, &member, connection(&member)).await.is_ok()
-            && let Ok(mut stream) =
-                within(client.options().attempt_timeout / 2, &member, subscription.open(client, &member)).await
-            && let Ok(Some(first)) = within(client.options().attempt_timeout, &member, stream.message()).await
+        if within(connect_timeout, &member, connection(&member)).await.is_ok()
+            && let Ok(mut stream) = within(attempt_timeout / 2, &member, subscription.open(client, &member)).await
+            && let Ok(Some(first)) = within(attempt_timeout, &member, stream.message()).await
             && subscription.continues_with(&first)
         {
             return Some((member, stream));
@@ -326,6 +354,7 @@ async fn connection(node: &Node) -> Result<(u64, Channel), Status> {
 }
 
 struct EventSubscription {
+    client: Client,
     /// The log index up to which all events have been received.
     position: u64,
     /// The cluster's epoch, from the last message that included one.
@@ -360,6 +389,9 @@ impl Subscription for EventSubscription {
     async fn on_message(&mut self, event: v1::WatchEvent) -> bool {
         self.needs_resync = false;
         self.is_after_heartbeat = event.kind() == v1::EventKind::Heartbeat;
+        if self.can_spread() {
+            self.client.crowd().record_size(event.crowd_size);
+        }
         if event.epoch > 0 {
             self.epoch = event.epoch;
         }
@@ -436,6 +468,7 @@ mod tests {
     async fn resync_rewinds_watch_position() {
         let (sender, _items) = mpsc::channel(CHANNEL_CAPACITY);
         let mut subscription = EventSubscription {
+            client: Client::connect(crate::ClientOptions::new(["127.0.0.1:1"])).unwrap(),
             position: 0,
             epoch: 0,
             courses: Vec::new(),

@@ -390,3 +390,14 @@ async fn open_program_waits_for_its_turn_beyond_deadline() {
 
     assert!(began.elapsed() >= wait);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn patience_with_a_slow_node_ends_at_the_deadline() {
+    let cluster = Cluster::start(1);
+    cluster.world().sends_heartbeat = true;
+    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
+    let _events = client.watch_and_spread();
+    cluster.fail::<v1::WhoAmIRequest>([Fault::Delay(Duration::from_mins(1))]);
+
+    assert!(client.call(v1::WhoAmIRequest {}).await.is_err());
+}

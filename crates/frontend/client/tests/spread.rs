@@ -156,3 +156,41 @@ async fn plain_calls_stay_on_first_node() {
         assert_eq!(reader(&cluster, &client).await, 0);
     }
 }
+
+/// Reports a crowd of this size to a program, and waits until the program has heard it.
+async fn report_crowd(cluster: &Cluster, events: &mut EventStream, crowd_size: u32) {
+    while cluster.world().watches.is_empty() {
+        tokio::task::yield_now().await;
+    }
+
+    let sender = cluster.world().watches[0].1.clone();
+    for kind in [v1::EventKind::Heartbeat, v1::EventKind::Grade] {
+        sender
+            .send(Ok(v1::WatchEvent { index: 5, kind: kind.into(), crowd_size, ..Default::default() }))
+            .await
+            .unwrap();
+    }
+    events.next().await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn overload_delays_background_calls_only_in_a_crowd() {
+    let wait = Duration::from_secs(1);
+    for fault in [Fault::Shed(wait), Fault::Delay(wait)] {
+        let cluster = Cluster::start(1);
+        cluster.world().sends_heartbeat = true;
+        let client = Client::connect(cluster.options(&[0])).unwrap();
+        let mut events = client.watch_and_spread();
+        report_crowd(&cluster, &mut events, 1_000).await;
+
+        cluster.fail::<v1::WhoAmIRequest>([fault.clone(), fault]);
+        client.call(v1::WhoAmIRequest {}).await.unwrap();
+        client.call(v1::WhoAmIRequest {}).await.unwrap();
+        assert!(client.background_delay() > Duration::ZERO);
+
+        report_crowd(&cluster, &mut events, 0).await;
+        assert!(client.background_delay() > Duration::ZERO, "the crowd may be reconnecting");
+        report_crowd(&cluster, &mut events, 0).await;
+        assert_eq!(client.background_delay(), Duration::ZERO);
+    }
+}

@@ -158,6 +158,8 @@ pub enum Incoming<P: Program> {
     },
     /// Something changed on the server.
     Changed(WatchItem),
+    /// Something changed on an overloaded server. If it can wait, screens should learn of it later by this time.
+    ChangedUnderLoad(WatchItem, Duration),
     /// The state of the connection changed.
     Link(Link),
     /// The cluster's status was polled. `None` means that no node answered.

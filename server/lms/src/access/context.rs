@@ -80,6 +80,13 @@ pub struct Event {
     pub audience: Audience,
 }
 
+impl Event {
+    /// Returns true for a change in a thread that the whole course can read.
+    pub fn is_forum_post(&self) -> bool {
+        self.kind == EventKind::Thread && self.audience == Audience::Course
+    }
+}
+
 impl HasCourseId for Event {
     fn course_id(&self) -> &CourseId {
         CourseId::new(&self.course_id)

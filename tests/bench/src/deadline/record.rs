@@ -1,6 +1,7 @@
 //! What the students of one class saw, and the events that they are measured against.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -31,6 +32,8 @@ pub struct Record {
     pub autosaves: Stats,
     /// The time from sending a post until an open home lists it.
     pub posts: Stats,
+    /// How many of the `posts` a home still lacked at the end.
+    pub posts_not_shown: usize,
     /// The errors that students saw, and how often.
     pub errors: BTreeMap<String, u32>,
     /// The acknowledged submissions, by the student's number.
@@ -70,10 +73,15 @@ impl Record {
     pub fn see_posts(&mut self, unread: &[v1::UnreadItem], seen: usize, shown_at: Instant) -> usize {
         let numbers = unread.iter().filter_map(|item| item.title.strip_prefix(POST_TITLE)?.parse().ok());
         let newest = numbers.fold(seen, usize::max);
-        for posted_at in &self.posted_at[seen..newest] {
+        self.record_posts(seen..newest, shown_at);
+        newest
+    }
+
+    /// Records how long a home that has been shown since `shown_at` has lacked these posts.
+    pub fn record_posts(&mut self, posts: Range<usize>, shown_at: Instant) {
+        for posted_at in &self.posted_at[posts] {
             self.posts.record_latency(shown_at.max(*posted_at).elapsed());
         }
-        newest
     }
 
     /// Records that a write was acknowledged now.

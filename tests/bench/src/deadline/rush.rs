@@ -24,10 +24,12 @@ use crate::{BenchResult, machine, print_line};
 const POST_INTERVAL: Duration = Duration::from_secs(10);
 /// With this offset, the leader is killed while a class of a whole minute is reading a post.
 const FIRST_POST_AFTER: Duration = Duration::from_secs(8);
-/// How long students may take to finish what they began.
+/// How long students may take to finish what they began. Under overload, an autosave waits for up to 35 seconds.
+const FINISHING_TIME: Duration = Duration::from_mins(1);
+/// How long to wait for a leader, or for idle nodes.
 const GRACE: Duration = Duration::from_secs(25);
 /// A class ends early unless all programs are open this long after the last arrival.
-const OPENING_GRACE: Duration = Duration::from_mins(1);
+const OPENING_GRACE: Duration = Duration::from_mins(2);
 /// The time for open programs to move to their nodes, before memory is measured.
 const SETTLING_TIME: Duration = Duration::from_secs(2);
 /// A class ends early if half of its screens are slow after this time.
@@ -90,7 +92,7 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     if is_whole {
         is_whole = kill_leader(runtime, &mut site, &record)
             && keeps_up_until(began + length)
-            && wait_for(&record, GRACE, |record| record.finished == students);
+            && wait_for(&record, FINISHING_TIME, |record| record.finished == students);
     }
     poster.abort();
     let timeline = sampler.finish();

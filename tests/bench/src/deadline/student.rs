@@ -29,6 +29,8 @@ const WINDOW: Duration = Duration::from_mins(5);
 const GLANCE: Duration = Duration::from_millis(300);
 /// A student who has waited this long gives up.
 const PATIENCE: Duration = Duration::from_mins(2);
+/// How long a student waits for the last post after the end.
+const LAST_POST_TIME: Duration = Duration::from_secs(20);
 /// The number of addresses that the class connects from.
 const ADDRESSES: u32 = 8;
 
@@ -156,12 +158,28 @@ impl Student {
             self.type_text(&prose(DRAFT_BYTES)).await?;
         }
         if let Some(after) = self.plan.submits_after {
-            self.work_until(start + after).await?;
+            // A student doesn't wait for an autosave before submitting.
+            let due = start + after;
+            tokio::time::timeout_at(due.into(), self.work_until(due)).await.unwrap_or(Ok(()))?;
             self.submit().await?;
         }
         self.work_until(start + self.setting.length).await?;
+        if self.plan.types() { Ok(()) } else { self.await_last_posts().await }
+    }
+
+    /// Under overload, posts take minutes. Those that are still missing count with their age, and are reported.
+    async fn await_last_posts(&mut self) -> BenchResult<()> {
         let posts = self.setting.record.lock().posted_at.len();
-        self.until("a post", |it| it.plan.types() || it.posts_seen == posts).await
+        let waiting = self.until("a post", |it| it.posts_seen >= posts);
+        if let Ok(result) = tokio::time::timeout(LAST_POST_TIME, waiting).await {
+            return result;
+        }
+
+        let mut record = self.setting.record.lock();
+        record.record_posts(self.posts_seen..posts, self.shown_at);
+        record.posts_not_shown += posts - self.posts_seen;
+        self.posts_seen = posts;
+        Ok(())
     }
 
     /// Types without a break, or looks at the home.
@@ -186,6 +204,8 @@ impl Student {
             self.take(step).await?;
         }
         self.until("a receipt", |it| it.has_receipt).await?;
+        // The simulated app has no local copy, so it would reopen an older text.
+        self.until("a save", |it| it.typed_at.is_none()).await?;
         self.take(Step::Back).await?;
         self.take(if self.plan.types() { Step::OpenDraft } else { Step::Back }).await
     }

@@ -298,6 +298,8 @@ impl Screen<Student> for Draft {
                     if self.local.failure.is_none() {
                         self.local.saved_revision = Some(write.revision);
                         self.save_local(cx);
+                    } else {
+                        self.end_slow_pause(cx);
                     }
                 }
             }

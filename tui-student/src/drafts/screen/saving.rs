@@ -15,8 +15,6 @@ use crate::ui::echoes::Echoes;
 /// The delay between an edit and the server save, in milliseconds. Further edits during the delay are included in that
 /// save.
 const SAVE_DELAY_MS: u64 = 1_500;
-/// The delay while the leader is busy. It only applies while this machine has a copy of the text.
-const BUSY_SAVE_DELAY_MS: u64 = 5_000;
 
 /// A local or server save that is in flight.
 #[derive(Clone, Copy, Debug)]
@@ -24,6 +22,14 @@ pub(super) struct Saving {
     pub(super) request: RequestId,
     /// The editor's revision that is being saved.
     pub(super) revision: u64,
+}
+
+/// How often the server wants autosaves.
+#[derive(Clone, Copy, Debug, Default)]
+enum Pace {
+    #[default]
+    Usual,
+    Slow,
 }
 
 /// The state of the draft on the server.
@@ -43,8 +49,8 @@ pub(super) struct Remote {
     /// The editor revision whose text is saved on the server.
     pub(super) saved_revision: Option<u64>,
     pub(super) saving: Option<Saving>,
-    /// The longer delay that the last response asked for.
-    busy_delay_ms: Option<u64>,
+    /// How often the last response asked the app to save.
+    pace: Pace,
     echoes: Echoes,
     /// The events that arrived during the save in flight. Its response tells which of them is its echo.
     early_events: Vec<WatchItem>,
@@ -77,16 +83,23 @@ impl Draft {
         self.save_local(cx);
         let dirty = self.remote.saved_revision != Some(self.editor.revision());
         if self.remote.loaded && dirty && self.pause.is_none() && self.remote.saving.is_none() {
-            self.pause = Some(cx.request(Effect::Pause { ms: self.save_delay_ms() }));
+            self.pause = Some(cx.request(self.pause_before_save()));
         }
     }
 
-    fn save_delay_ms(&self) -> u64 {
+    fn pause_before_save(&self) -> Effect {
         // Over ssh, the local copy ends with the connection.
         let has_local_copy = !lectern_session::guest::is_on() && self.local.failure.is_none() && !self.local.slow;
-        match self.remote.busy_delay_ms {
-            Some(delay_ms) if has_local_copy => delay_ms,
-            _ => SAVE_DELAY_MS,
+        match self.remote.pace {
+            Pace::Slow if has_local_copy => Effect::AwaitAutosave,
+            _ => Effect::Pause { ms: SAVE_DELAY_MS },
+        }
+    }
+
+    /// Stops waiting for a busy server, because the text has no local copy.
+    pub(super) fn end_slow_pause(&mut self, cx: &mut Cx<'_, Student>) {
+        if matches!(std::mem::take(&mut self.remote.pace), Pace::Slow) && self.pause.is_some() {
+            self.pause = Some(cx.request(self.pause_before_save()));
         }
     }
 
@@ -282,7 +295,7 @@ impl Draft {
         self.remote.retry_error = None;
         match saved {
             Ok(response) => {
-                self.remote.busy_delay_ms = response.busy.then_some(BUSY_SAVE_DELAY_MS);
+                self.remote.pace = if response.busy { Pace::Slow } else { Pace::Usual };
                 let v1::DraftRevision { revision, saved_at_ms, .. } = response.saved.unwrap_or_default();
                 if response.conflicting_revision.is_none() {
                     self.remote.echoes.expect(v1::EventKind::Draft, saved_at_ms);

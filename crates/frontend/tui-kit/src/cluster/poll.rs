@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use lectern_client::{Client, Link, StatusProbe, StatusSample};
 use tokio::sync::watch;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use crate::program::{Feed, Incoming, Program};
 
@@ -42,19 +42,34 @@ pub(crate) async fn run<P: Program>(
     if !is_configured && link.wait_for(is_up).await.is_err() {
         return;
     }
-    let mut probe = StatusProbe::new(client);
+    let mut probe = StatusProbe::new(client.clone());
     loop {
         let (is_open, was_up) = (*panel_open.borrow_and_update(), !is_down(&link.borrow()));
         let sample = probe.sample(is_open).await.ok();
         let pause = pause_after(sample.as_ref(), is_open);
+        let has_leader = sample.as_ref().is_some_and(|sample| sample.leader().is_some());
         feed.send(Incoming::Cluster(sample.map(Box::new))).await;
         let link_changed = async {
             let _ = link.wait_for(|link| is_down(link) == was_up).await.is_ok();
             sleep(jitter(LINK_CHANGE_DELAY)).await;
         };
+        let next_poll = async {
+            tokio::select! {
+                () = sleep(pause) => {}
+                () = link_changed => {}
+            }
+            // Under overload, only a header that says all is well may go stale.
+            let delay = client.background_delay();
+            if !is_open && has_leader && !delay.is_zero() {
+                let mut link = client.link();
+                let has_broken = timeout(delay, link.wait_for(is_down)).await.is_ok();
+                if has_broken {
+                    sleep(jitter(LINK_CHANGE_DELAY)).await;
+                }
+            }
+        };
         tokio::select! {
-            () = sleep(pause) => {}
-            () = link_changed => {}
+            () = next_poll => {}
             changed = panel_open.changed() => if changed.is_err() { return },
         }
     }
