@@ -346,19 +346,26 @@ impl<S: Service> Nemesis<S> {
         None
     }
 
-    /// Waits until each of `nodes` has applied an entry beyond the present end of all their logs.
+    /// Waits until each of `nodes` has applied an entry beyond the present end of all their logs. A restarted node
+    /// first replays its log, so the time limit starts again whenever the slowest node advances.
     async fn await_new_entry(&self, nodes: &[u32]) -> Result<(), String> {
-        let begun = Instant::now();
+        let mut advanced_at = Instant::now();
+        let mut slowest = None;
         let mut last = None;
-        while begun.elapsed() < NODE_TIMEOUT {
+        while advanced_at.elapsed() < NODE_TIMEOUT {
             let mut statuses = Vec::new();
             for node in nodes {
                 statuses.extend(self.nodes.status(*node).await.and_then(|status| status.self_));
             }
             if statuses.len() == nodes.len() {
                 last = last.or_else(|| statuses.iter().map(|status| status.last_index).max());
-                if statuses.iter().all(|status| Some(status.applied_index) > last) {
+                let applied = statuses.iter().map(|status| status.applied_index).min();
+                if applied > last {
                     return Ok(());
+                }
+                if applied > slowest {
+                    slowest = applied;
+                    advanced_at = Instant::now();
                 }
             }
             tokio::time::sleep(POLL_INTERVAL * 5).await;
