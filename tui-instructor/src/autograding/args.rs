@@ -37,7 +37,8 @@ pub struct TestsArgs {
     /// A folder with the starter code. With --solution, the tests are set only if it misses some points.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub starter: Option<PathBuf>,
-    /// Approve the image, and one run of setup.sh and the tests with network access (administrators).
+    /// Approve the image, and one run of setup.sh and the tests with network access: on this machine for --solution, and on
+    /// the runners if you are an administrator.
     #[arg(long)]
     pub allow_setup: bool,
 }
