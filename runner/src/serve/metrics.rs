@@ -16,10 +16,10 @@ const DURATION_BUCKETS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60
 /// The runner's metrics, in addition to the process metrics in [`lectern_metrics::OF_PROCESS`].
 pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
-    Metric::counter("lectern_runner_checks_total", "Checks by outcome").labelled(),
-    Metric::gauge("lectern_runner_checks_running", "Checks in progress"),
+    Metric::counter("lectern_runner_checks_total", "Test runs, by outcome").labelled(),
+    Metric::gauge("lectern_runner_checks_running", "Test runs in progress"),
     Metric::gauge("lectern_runner_paused", "1 while this runner pauses after three failures of its own in a row"),
-    Metric::histogram("lectern_runner_check_seconds", "From a lease to its outcome"),
+    Metric::histogram("lectern_runner_check_seconds", "Time to test one submission"),
 ];
 
 /// Serves the metrics at `/metrics` on the given address. Must be called inside the Tokio runtime, and only once per
