@@ -101,6 +101,7 @@ fn submissions_can_be_graded_in_a_local_folder() {
     fs::write(dir.join("grades.csv"), "username,score\nada,1\nbob,2000\n").expect("writable");
     let refused = class.instructor.run(&upload).refused(REFUSED, "BAD_ROWS");
     assert_eq!(refused["error"]["rows"].as_array().map(Vec::len), Some(1), "{refused}");
+    assert_eq!(refused["error"]["rows"][0]["place"], "bob", "{refused}");
     assert_eq!(class.student.run(&["grade", "show", "cs101/hw1"]).json()["grade"]["score"], "9.5");
     let skipping = [&upload[..], &["--skip-bad-rows"]].concat();
     for (score, bad_rows) in [("1", "bob,2000"), ("2", "bob,many\nbobb,2")] {
@@ -144,6 +145,17 @@ fn uploading_unedited_folder_changes_no_grades() {
         assert_eq!(uploaded.column("changes", "changed"), ["false"]);
         assert_eq!(ada_submission(name), before);
     }
+}
+
+#[test]
+fn download_without_submissions_names_the_score_sheet() {
+    let class = Class::shared();
+    class.assignment("nothing-submitted", &["--points", "10"]);
+    let dir = class.cluster.path("nothing-submitted");
+
+    let output =
+        class.instructor.text_output(&["submission", "download", "cs101/nothing-submitted", "--dir", text(&dir)]);
+    assert!(output.contains("nothing-submitted/grades.csv") && !output.contains("no files"), "{output}");
 }
 
 #[test]

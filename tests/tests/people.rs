@@ -118,7 +118,8 @@ fn export_for_the_registrar_requires_sis_ids() {
     let class = Class::with_nodes(1);
     class.admin.run(&["account", "update", "ada", "--sis-id", ""]).ok();
     let export = ["gradebook", "registrar", "cs101"];
-    class.instructor.run(&export).refused(1, "WRONG_STATE");
+    let refused = class.instructor.run(&export).refused(1, "WRONG_STATE");
+    assert!(refused["error"].to_string().contains("--without-others"), "{refused}");
     let set_sis_id = ["account", "update", "ada", "--sis-id", "m-1815", "--reason", "left out of the export"];
     class.instructor.run(&set_sis_id).refused(1, "WRONG_ROLE");
     assert!(class.admin.text_output(&set_sis_id).contains("SIS id m-1815"));

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_client::{Code, Reason};
+use lectern_client::{BadRow, Code, Reason};
 use lectern_features::coursework::transfer;
 use lectern_features::json;
 use lectern_proto::v1;
@@ -15,7 +15,7 @@ use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::sheet::Baseline;
-use super::written::{EditedFeedback, FolderFeedback, NOTHING_SAVED, read_feedback};
+use super::written::{EditedFeedback, FolderFeedback, read_feedback};
 use super::{FetchedState, Layout};
 use crate::grading::grades::EXCUSED_NOTE;
 use crate::grading::offline::args::{FeedbackCommand, UploadFeedbackArgs};
@@ -114,13 +114,23 @@ async fn preview(
         return Ok(previewed);
     }
     let count = text::count(problems.len(), "student", "students");
-    Err(Error::Refused {
+    let refusal = Error::Refused {
         code: Code::InvalidArgument,
         reason: Reason::BadRows.as_str().into(),
-        message: format!("the feedback for {count} has errors; {NOTHING_SAVED}"),
+        message: format!("the feedback for {count} has errors, so nothing was saved"),
         metadata: BTreeMap::new(),
-        rows: problems,
-    })
+        rows: problems.into_iter().map(locate_by_student).collect(),
+    };
+    Err(refusal.if_refused("correct them, or save the others with --skip-bad-rows"))
+}
+
+/// Replaces a row's line number with the student that its message starts with. The server counts the rows of one call,
+/// so its number isn't a line of the grader's file.
+fn locate_by_student(row: BadRow) -> BadRow {
+    match row.message.split_once(": ") {
+        Some((student, problem)) => BadRow { location: student.into(), message: problem.into() },
+        None => row,
+    }
 }
 
 /// Previews the feedback for one student at a time. If the server would refuse a student's feedback, prints a warning

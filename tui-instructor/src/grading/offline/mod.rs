@@ -30,7 +30,7 @@ use lectern_session::Result;
 use lectern_session::args::AssignmentRef;
 use serde_json::{Value, json};
 
-const GRADES: &str = "grades.csv";
+pub const GRADES: &str = "grades.csv";
 const FEEDBACK: &str = "feedback";
 const SUBMITTED: &str = "submitted";
 /// The file in which nbgrader stores the submission time, next to the submitted files.

@@ -19,7 +19,7 @@ use crate::ui::records::summaries;
 const PSEUDONYM_PREFIX: &str = "anon~";
 
 /// The advice appended to the error message when the folder contains mistakes.
-pub(super) const NOTHING_SAVED: &str = "nothing was saved. Correct this, or save the others with --skip-bad-rows";
+const NOTHING_SAVED: &str = "nothing was saved. Correct this, or save the others with --skip-bad-rows";
 
 /// The feedback found in a grading folder.
 pub(super) struct FolderFeedback {

@@ -16,7 +16,7 @@ use super::args::{StaffSubmissionArgs, SubmissionCommand};
 use super::diff::{Base, Changes};
 use super::{describe_submitted, is_counted, submit_files};
 use crate::app::model::WorkRef;
-use crate::grading::offline::{Download, Downloaded};
+use crate::grading::offline::{Download, Downloaded, GRADES};
 use crate::ui::dates;
 use crate::ui::records::summaries;
 
@@ -79,7 +79,16 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             }
             session.show(json!({"students": students, "files": mirror_dir::to_json(&into.dir, &files)}), || {
                 let students = text::count(students, "student has", "students have");
-                format!("{students} submitted.\n{}", mirror_dir::describe(&into.dir, &files))
+                let mut lines = vec![format!("{students} submitted.")];
+                if !files.is_empty() {
+                    lines.push(mirror_dir::describe(&into.dir, &files));
+                }
+
+                let sheet = into.dir.join(GRADES);
+                if sheet.exists() {
+                    lines.push(format!("Enter the scores in {}, then run `feedback upload`.", sheet.display()));
+                }
+                lines.join("\n")
             })
         }
     }

@@ -426,7 +426,8 @@ async fn build_request(
     } else if let (false, false) = (missing.is_empty(), options.course.is_empty()) {
         let students = text::count(missing.len(), "student", "students");
         let message = format!(
-            "{students} of {slug} are not in the file and stay enrolled. To remove them: --remove-missing, on the screen Remove missing"
+            "{students} of {slug} will stay enrolled without being in the file. To remove them, use --remove-missing, \
+             or \"Remove missing\" in the app"
         );
         notes.push(Note { file: display_name(&options.enrollments), message, ..Note::default() });
     }

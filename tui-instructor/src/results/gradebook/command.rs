@@ -9,7 +9,7 @@ use lectern_features::json;
 use lectern_grading::Percent;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg, ForceArg, ScopeArg};
-use lectern_session::{Query as _, Result, Session, output};
+use lectern_session::{Error, Query as _, Result, Session, output};
 use lectern_text::table::{cut, keep};
 use lectern_text::{self as text, format};
 use serde_json::json;
@@ -46,12 +46,22 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
             let destination = table_file::destination(output.as_deref(), force)?;
             records::wait_for_recalculation(&course, session).await?;
             let csv = match ids.as_deref() {
-                None => registrar_file::export(&course, without_others, session).await?.csv,
+                None => registrar_file::export(&course, without_others, session).await.map_err(suggest_id_options)?.csv,
                 list => registrar_file::build(&course, list, without_others, session).await?.csv,
             };
             final_grades::command::warn(&course, session).await?;
             table_file::write(Export::FinalGrades, &csv, destination, output.as_deref(), force, session)
         }
+    }
+}
+
+/// Names the options that help if students have no SIS id. Only that refusal comes with a number of students.
+fn suggest_id_options(error: Error) -> Error {
+    match &error {
+        Error::Refused { metadata, .. } if metadata.contains_key("students") => {
+            error.if_refused("give the registrar's list with --ids FILE, or leave them out with --without-others")
+        }
+        _ => error,
     }
 }
 
