@@ -141,4 +141,16 @@ fn installed_demo_runs_without_root() {
             .expect("the packaged file exists");
         assert!(notices.contains("tokio 1.") && notices.contains("Permission is hereby granted"), "{package}");
     }
+    assert_links_out_of_manual_resolve(&packages);
+}
+
+fn assert_links_out_of_manual_resolve(packages: &Packages) {
+    let links = packages.run(r"grep -roE '\]\(\.\./[^)#]+' anywhere/*/share/doc/lectern-server/docs").ok().stdout;
+    assert!(links.contains("CHANGELOG.md"), "{links}");
+
+    for line in links.lines() {
+        let (page, link) = line.split_once(":](").expect("grep prints the page before the link");
+        let target = packages.folder.path().join(page).with_file_name(link);
+        assert!(target.exists(), "{page} links to {link}, which the package lacks");
+    }
 }
