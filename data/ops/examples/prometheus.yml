@@ -1,7 +1,7 @@
 # Prometheus settings for watching a Lectern cluster from another machine.
 #
 # 1. On the machine with the CA, create a certificate that can only read metrics:
-#      lectern-server certs collector --dir certs --name prometheus
+#      lectern-server certs collector --dir /var/lib/lectern/tls --name prometheus
 # 2. Copy ca.pem, collector-prometheus.pem and collector-prometheus.key to the folder of this file.
 # 3. Set metrics_listen = "0.0.0.0:7602" in each node's server.toml, and "0.0.0.0:7652" in each tutor.toml. Restart them.
 # 4. List the targets below by a name that is in their certificates.
