@@ -15,6 +15,7 @@ mod documents;
 mod domain;
 mod files;
 mod folders;
+mod passages;
 mod round_trip;
 mod search;
 mod texts;
@@ -23,12 +24,13 @@ mod texts;
 pub type Target = fn(&[u8]);
 
 /// All fuzz targets, sorted by name.
-pub const TARGETS: [(&str, Target); 47] = [
+pub const TARGETS: [(&str, Target); 52] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
     ("bundle", checkers::bundle),
     ("canvas", files::canvas),
     ("code", texts::code),
+    ("compiler_output", checkers::compiler_output),
     ("course", files::course),
     ("credential", credentials::credential),
     ("dates", texts::dates),
@@ -59,6 +61,7 @@ pub const TARGETS: [(&str, Target); 47] = [
     ("qti", files::qti),
     ("quiz", files::quiz),
     ("receipt", files::receipt),
+    ("recipe", checkers::recipe),
     ("roster", domain::roster),
     ("rubric", files::rubric),
     ("search_query", search::query),
@@ -66,8 +69,11 @@ pub const TARGETS: [(&str, Target); 47] = [
     ("ssh_key", credentials::ssh_key),
     ("table", files::table),
     ("teams", domain::teams),
+    ("test_pattern", checkers::test_pattern),
     ("test_report", checkers::test_report),
     ("tutor_answer", texts::tutor_answer),
+    ("tutor_question", passages::tutor_question),
+    ("tutor_quote", passages::tutor_quote),
     ("typed", texts::typed),
     ("word_layout", documents::word_layout),
     ("workflow", texts::workflow),

@@ -87,7 +87,7 @@ pub(crate) fn late_rule(bytes: &[u8]) {
 }
 
 /// Passes a model's answer through the leak check. If nothing is guarded, it must arrive unchanged. The same text also
-/// serves as a task, a question and an address.
+/// serves as a task, a question, an address and a password.
 pub(crate) fn tutor_answer(bytes: &[u8]) {
     let text = strip_invisible(&String::from_utf8_lossy(&bytes[..bytes.len().min(4_000)]));
     let shown = |guard: Guard| {
@@ -105,6 +105,7 @@ pub(crate) fn tutor_answer(bytes: &[u8]) {
     shown(open.clone().with_open_tasks(OpenTasks::new(vec![task], &Vocabulary::default(), &[], &text, false)));
     shown(open.with_any_program(""));
     assert!(lectern_tutor::host::url(&text).contains("://"));
+    assert_eq!(lectern_tutor::host::without_credentials(&format!("https://ops:{text}@gpu")), "https://gpu");
 }
 
 /// Compiles and explains a course's formulas. A line `name = formula` is a column, and any other line a result row.
@@ -197,6 +198,8 @@ pub(crate) fn markdown(bytes: &[u8]) {
     let Some((width, text)) = bytes.split_first() else { return };
     let Ok(text) = str::from_utf8(text) else { return };
     comments_and_pictures(text);
+    headings_and_backticks(text);
+
     let width = u16::from(*width).max(10);
     for plain in [false, true] {
         for line in markdown::lines(text, width, &RenderContext::new(ThemeName::Dark, plain)) {
@@ -217,13 +220,25 @@ fn comments_and_pictures(text: &str) {
     }
 }
 
+/// Checks that each heading is one line of text, and that removing backticks keeps every letter and digit.
+fn headings_and_backticks(text: &str) {
+    for heading in lectern_markdown::opening_headings(text, lectern_markdown::Format::Page) {
+        assert!(!heading.trim().is_empty() && !heading.contains('\n'), "{heading:?}");
+    }
+
+    let alphanumerics = |text: &str| text.replace(|c: char| !c.is_alphanumeric(), "");
+    assert_eq!(alphanumerics(&markdown::without_backticks(text)), alphanumerics(text));
+}
+
 /// Diagnoses a failed test. The input is a student's source file and the test's output, separated by a `---` line. Also
 /// builds a question for the tutor from the input, and checks that the question round-trips.
 pub(crate) fn diagnosis(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     let (code, output) = text.split_once("\n---\n").unwrap_or((&*text, &*text));
     lectern_diagnosis::explain_error(output);
-    for name in ["a.py", "a.c"] {
+    lectern_diagnosis::diagnose_without_code(output);
+
+    for name in ["a.py", "a.c", "A.java", "a.zip"] {
         let files = [lectern_diagnosis::SourceFile { name: name.into(), text: code.into() }];
         let question = lectern_diagnosis::TestQuestion::new("", "test", output, &files);
         assert_eq!(lectern_diagnosis::TestQuestion::parse(&question.to_string()), Some(question));
