@@ -37,10 +37,20 @@ if [ -d /usr/lib/ccache ]; then PATH=/usr/lib/ccache:$PATH; fi
 unset LECTERN_CA LECTERN_PROFILE LECTERN_TOKEN LECTERN_CERT LECTERN_KEY LECTERN_OPERATOR LECTERN_OPERATOR_KEY
 
 QUIET=${QUIET:-}
-say() { [ -n "$QUIET" ] || printf '%s\n' "$*" >&2; }
+# Prints a message to standard error. A terminal would break a long one in the middle of a word.
+print_wrapped() {
+  local size=''
+  [ ! -t 2 ] || size=$(stty size <&2 2>/dev/null) || true
+  if [[ $size =~ \ ([1-9][0-9]+)$ ]]; then
+    fold -s -w "${BASH_REMATCH[1]}" <<<"$1" >&2
+  else
+    printf '%s\n' "$1" >&2
+  fi
+}
+say() { [ -n "$QUIET" ] || print_wrapped "$*"; }
 heading() { printf '\n== %d:%02d  %s ==\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
-fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
-usage_error() { printf 'error: %s\n' "$*" >&2; exit 2; }
+fail() { print_wrapped "error: $*"; exit 1; }
+usage_error() { print_wrapped "error: $*"; exit 2; }
 # What a script says of itself above the line that reads this file.
 usage() { sed -n '2,/^\. /s/^# \{0,1\}//p' "$0"; }
 
@@ -160,7 +170,7 @@ build_targets() {
   shift
   if [ ! -d "$BIN/deps" ]; then
     ensure_disk 6144 "$CARGO_TARGET_DIR"
-    say 'Building for the first time. If you interrupt it, the next run continues from there.'
+    say 'Building for the first time. If you interrupt it, the next run resumes.'
   fi
 
   # The costs don't hold for an optimised build.
