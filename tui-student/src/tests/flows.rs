@@ -114,6 +114,22 @@ fn only_text_is_required_for_a_regrade_request() {
 }
 
 #[test]
+#[cfg(not(target_os = "macos"))]
+fn option_key_of_a_mac_gets_one_hint() {
+    let mut harness = open(WriteScreen::<Student>::question("cs101", "hw2", Role::Student));
+    harness.keys("π");
+    harness.assert_shows("If you meant alt-p, delete the π and press f6 instead.");
+
+    harness.keys("π");
+    harness.assert_hides("If you meant");
+
+    // Option-s types this letter, but the screen offers ctrl-s.
+    harness.keys("ß");
+    harness.assert_hides("If you meant");
+    harness.assert_shows("ππß");
+}
+
+#[test]
 fn private_question_is_not_anonymous() {
     let mut harness = open(WriteScreen::<Student>::question("cs101", "hw2", Role::Student));
     harness.keys("alt-a");

@@ -12,6 +12,7 @@ mod frame;
 mod help;
 mod link;
 mod operations;
+mod option_key;
 mod overlay;
 mod start_task;
 
@@ -116,6 +117,8 @@ pub struct App<P: Program> {
     /// Confirmation dialogs that are queued until their screen is on top.
     questions: VecDeque<(ScreenId, ConfirmDialog)>,
     toast: Option<Toast>,
+    /// The characters that have already caused a hint about the Option key.
+    hinted_characters: BTreeSet<char>,
     queued_action: Option<start_task::QueuedAction>,
     /// Whether the input being handled came from the user (a key, a paste or the mouse).
     is_user_input: bool,
@@ -157,6 +160,7 @@ impl<P: Program> App<P> {
             overlay: None,
             questions: VecDeque::new(),
             toast: None,
+            hinted_characters: BTreeSet::new(),
             queued_action: None,
             is_user_input: false,
             link: LinkStatus::default(),
@@ -344,7 +348,9 @@ impl<P: Program> App<P> {
 
         let mut chord = Chord::of(&key);
         if self.keymap.action(scope, chord).is_none() {
-            if !self.text_focus() && keyboard_layout::is_unknown_letter(key) {
+            if self.text_focus() {
+                self.hint_at_option_key(scope, key);
+            } else if keyboard_layout::is_unknown_letter(key) {
                 self.show_toast(Tone::Plain, "Switch to a Latin keyboard layout to use shortcuts.".into());
             }
             chord = Chord::of(&keyboard_layout::to_latin(key));
