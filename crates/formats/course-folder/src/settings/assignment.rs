@@ -36,7 +36,7 @@ const TYPES: &[Choice] = &[
 
 const TUTOR_CEILINGS: &[Choice] = &[
     choice("default", "the tutor's default", TutorCeiling::Unspecified as i32),
-    choice("off", "off while students can submit", TutorCeiling::Off as i32),
+    choice("off", "off before the due date", TutorCeiling::Off as i32),
     choice("hint", "hints only", TutorCeiling::Hint as i32),
     choice("guiding_question", "up to guiding questions", TutorCeiling::GuidingQuestion as i32),
     choice("concept", "up to the concept", TutorCeiling::Concept as i32),
@@ -197,7 +197,7 @@ const ALL: &[Setting] = &[
         "tutor",
         "Tutor",
         OneOf(TUTOR_CEILINGS, |it| &mut it.tutor_ceiling),
-        "the most help that the tutor gives while students can still submit",
+        "the most help that the tutor gives before the due date",
     )
     .default("the tutor's setting")
     .stored_as("tutor_ceiling"),

@@ -46,11 +46,11 @@ pub fn describe_level(level: &str) -> Option<&'static str> {
 pub fn describe_ceiling(ceiling: v1::TutorCeiling) -> Option<&'static str> {
     Some(match ceiling {
         v1::TutorCeiling::Unspecified => return None,
-        v1::TutorCeiling::Off => "is off while the assignment is open",
-        v1::TutorCeiling::Hint => "gives only hints while the assignment is open",
-        v1::TutorCeiling::GuidingQuestion => "gives hints and guiding questions while the assignment is open",
-        v1::TutorCeiling::Concept => "gives hints and explains concepts while the assignment is open",
-        v1::TutorCeiling::AnalogousExample => "gives hints and similar examples while the assignment is open",
+        v1::TutorCeiling::Off => "is off before the due date",
+        v1::TutorCeiling::Hint => "gives only hints before the due date",
+        v1::TutorCeiling::GuidingQuestion => "gives hints and guiding questions before the due date",
+        v1::TutorCeiling::Concept => "gives hints and explains concepts before the due date",
+        v1::TutorCeiling::AnalogousExample => "gives hints and similar examples before the due date",
     })
 }
 
