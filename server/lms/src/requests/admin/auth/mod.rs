@@ -1,4 +1,4 @@
-//! Sign-in, tokens, passwords and redeeming one-time codes. The codes are issued in `requests/coursework/attendance/codes.rs`.
+//! Sign-in, tokens, passwords and redeeming one-time codes. The codes are issued in `admin/codes`.
 //!
 //! This module never sees plaintext secrets. The API layer hashes passwords with argon2id, and hashes tokens and codes
 //! with BLAKE3. The API layer also verifies passwords, so this module only checks that the verified password version is

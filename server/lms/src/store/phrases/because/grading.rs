@@ -195,7 +195,7 @@ refusals! {
     bad_feedback(students, subject, problem) BadRows:
         "the feedback of {students student} can't be saved, so none was ({subject}: {problem})";
     students_without_sis_id(students, names) WrongState:
-        "{students student} have no id in the registrar's system: {names}",
+        "the SIS id is missing for {students student}: {names}",
         "give them one, or leave them out";
     you_asked_already(course, number) WrongState: "you have requested this regrade already, in {course}/{number}",
         "add to it there";

@@ -130,7 +130,7 @@ refusals! {
     bad_chunk_length(index, name, size, length) InvalidArgument:
         "chunk {index} of `{name}` has {size byte} and must have {length}";
     chunk_digest(index, name) DigestMismatch: "chunk {index} of `{name}` doesn't match its checksum", "send it again";
-    chunks_missing(missing, of) ChunksMissing: "{missing} of {of chunk} are missing", "send them, then try again";
+    chunks_missing(missing, of) ChunksMissing: "the upload lacks {missing} of {of chunk}", "finish it and try again";
     file_digest(name) DigestMismatch: "`{name}` doesn't match its checksum, so it has changed", "start again";
     too_many_uploads(limit, course) TooMany: "you have {limit} open uploads in {course}",
         "finish or withdraw one first";
