@@ -47,6 +47,9 @@ fn late_joiner_is_excused_from_past_work() {
     let book = class.instructor.run(&["gradebook", "show", "cs101"]).json();
     let ulla = book["rows"].as_array().unwrap().iter().find(|row| row["student"]["username"] == "ulla").unwrap();
     assert_eq!((&ulla["cells"]["old1"]["excused"], &ulla["cells"]["next"]["excused"]), (&true.into(), &false.into()));
+    let list = class.instructor.run_without_json(&["submission", "list", "cs101/old1"]).ok().stdout;
+    assert!(list.lines().any(|line| line.contains("ulla") && line.contains("excused")), "{list}");
+    assert_eq!(list.matches("excused").count(), 1, "{list}");
     class.instructor.run(&["roster", "excuse", "cs101", "nobody"]).refused(1, "NOT_FOUND");
 }
 
