@@ -98,6 +98,9 @@ fn submissions_can_be_graded_in_a_local_folder() {
     fs::write(dir.join("grades.csv"), "username,score\nada,1\nbobb,2\n").expect("writable");
     let refused = class.instructor.run(&upload).refused(REFUSED, "LOCAL_FILE");
     assert!(refused["error"]["message"].as_str().is_some_and(|words| words.contains("bobb")), "{refused}");
+    let other = class.file("other.csv", "username,score\nbobb,2\n");
+    let refused = class.instructor.run(&[&upload[..], &["--scores", &other]].concat()).refused(REFUSED, "LOCAL_FILE");
+    assert!(refused.to_string().contains(&format!("`bobb` in {other}")), "{refused}");
     fs::write(dir.join("grades.csv"), "username,score\nada,1\nbob,2000\n").expect("writable");
     let refused = class.instructor.run(&upload).refused(REFUSED, "BAD_ROWS");
     assert_eq!(refused["error"]["rows"].as_array().map(Vec::len), Some(1), "{refused}");

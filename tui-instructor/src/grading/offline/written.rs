@@ -69,7 +69,10 @@ pub(super) async fn read_feedback(
             edited.push(EditedFeedback::new(username, fetched, marks, files).await?);
         }
     }
-    reject_unknown_students(&args.dir.join(FEEDBACK), &student_dirs, marks.keys(), folder, args.skip_bad_rows)?;
+    reject_unknown_students(args, &student_dirs, marks.keys(), folder)?;
+    for username in ungraded_teammates(&rows, &edited) {
+        output::note(&format!("{username} gets no score from a teammate's row; fill in a row for each member"));
+    }
     if edited.is_empty() && untouched.is_empty() {
         let dir = args.dir.display();
         return Err(Error::local_file(format!(
@@ -144,6 +147,24 @@ fn edits_since_fetch(
     }
 }
 
+/// Returns the students who stay ungraded although the upload gives a score to somebody in their team.
+fn ungraded_teammates<'a>(rows: &'a [v1::SubmissionSummary], edited: &[EditedFeedback]) -> Vec<&'a str> {
+    let with_score = edited.iter().filter(|edit| edit.row.score.is_some());
+    let scored: BTreeSet<&str> = with_score.map(|edit| edit.row.user.as_str()).collect();
+    let mut scored_teams = BTreeSet::new();
+    let mut ungraded = Vec::new();
+    for row in rows {
+        let (Some(student), Some(team)) = (&row.submitter, &row.team) else { continue };
+        if scored.contains(student.username.as_str()) {
+            scored_teams.insert(&team.team_id);
+        } else if row.grade.is_none() {
+            ungraded.push((&team.team_id, student.username.as_str()));
+        }
+    }
+    ungraded.retain(|(team, _)| scored_teams.contains(team));
+    ungraded.into_iter().map(|(_, username)| username).collect()
+}
+
 /// Warns if the feedback is not for the attempt that needs grading.
 fn warn_if_other_attempt(row: &v1::SubmissionSummary, attempt: u32) {
     let waiting = FetchedState::current(row).attempt;
@@ -207,14 +228,14 @@ fn feedback_files(row: &v1::SubmissionSummary, folder: &Path, layout: &Layout) -
 /// feedback under a mistyped name would be lost. Feedback for former students only causes a warning, and doesn't block
 /// the upload.
 fn reject_unknown_students<'a>(
-    feedback: &Path,
+    args: &UploadFeedbackArgs,
     known: &[String],
     unknown: impl Iterator<Item = &'a String>,
     folder: Option<&MirrorDir>,
-    skip: bool,
 ) -> Result<()> {
-    let in_sheet = unknown.map(|username| (username.clone(), format!("`{username}` in {GRADES}")));
-    let entries = std::fs::read_dir(feedback).into_iter().flatten().flatten();
+    let sheet = args.scores.as_deref().unwrap_or(Path::new(GRADES)).display();
+    let in_sheet = unknown.map(|username| (username.clone(), format!("`{username}` in {sheet}")));
+    let entries = std::fs::read_dir(args.dir.join(FEEDBACK)).into_iter().flatten().flatten();
     let with_dir = entries.map(|entry| entry.path()).filter(|path| path.is_dir()).map(|path| {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         (name, path.display().to_string())
@@ -230,11 +251,11 @@ fn reject_unknown_students<'a>(
         return Ok(());
     }
     let names = non_students.into_values().collect::<Vec<_>>().join(", ");
-    if skip {
-        output::note(&format!("Left out, as they are not students in this course: {names}"));
+    if args.skip_bad_rows {
+        output::note(&format!("Left out, as they are not among your students: {names}"));
         return Ok(());
     }
-    Err(Error::local_file(format!("not students in this course: {names}; {NOTHING_SAVED}")))
+    Err(Error::local_file(format!("not among your students: {names}; {NOTHING_SAVED}")))
 }
 
 #[cfg(test)]
@@ -248,6 +269,20 @@ mod tests {
         let grade = v1::Grade { entered_score: 9 * POINT, attempt: 1, revision: 1, ..v1::Grade::default() };
         let counted = v1::Counted { attempt: 2, ..v1::Counted::default() };
         v1::SubmissionSummary { grade: Some(grade), counted: Some(counted), ..v1::SubmissionSummary::default() }
+    }
+
+    #[test]
+    fn finds_teammates_who_get_no_score() {
+        let member = |username: &str, team: &str| v1::SubmissionSummary {
+            submitter: Some(v1::PersonRef { username: username.into(), ..Default::default() }),
+            team: Some(v1::Team { team_id: team.into(), ..Default::default() }),
+            ..Default::default()
+        };
+        let graded = v1::SubmissionSummary { grade: Some(v1::Grade::default()), ..member("cy", "owls") };
+        let rows = [member("ada", "owls"), member("bob", "owls"), graded, member("dee", "larks")];
+        let row = v1::StudentFeedback { user: "bob".into(), score: Some(9 * POINT), ..Default::default() };
+
+        assert_eq!(ungraded_teammates(&rows, &[EditedFeedback { row, files: Vec::new() }]), ["ada"]);
     }
 
     #[test]
