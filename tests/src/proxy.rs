@@ -1,4 +1,4 @@
-//! A TCP proxy in front of a node. It can drop traffic in either direction to simulate lost requests or lost replies.
+//! A TCP proxy in front of a node. It can drop the node's traffic to simulate lost replies.
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
@@ -9,7 +9,6 @@ use std::thread;
 /// Forwards TCP connections from a listening address to a target, and records their traffic.
 pub struct Proxy {
     dropping_replies: Arc<AtomicBool>,
-    dropping_requests: Arc<AtomicBool>,
     /// Once a client sends these bytes, the proxy starts dropping replies.
     trigger: Arc<Mutex<Option<Vec<u8>>>>,
     connections: Arc<Mutex<Vec<TcpStream>>>,
@@ -22,13 +21,11 @@ impl Proxy {
         let listener =
             TcpListener::bind(listen).unwrap_or_else(|error| panic!("the proxy cannot listen on {listen}: {error}"));
         let dropping_replies = Arc::new(AtomicBool::new(false));
-        let dropping_requests = Arc::new(AtomicBool::new(false));
         let trigger = Arc::new(Mutex::new(None));
         let connections = Arc::new(Mutex::new(Vec::new()));
         let recorded = Arc::new(Mutex::new(Vec::new()));
         let proxy = Self {
             dropping_replies: Arc::clone(&dropping_replies),
-            dropping_requests: Arc::clone(&dropping_requests),
             trigger: Arc::clone(&trigger),
             connections: Arc::clone(&connections),
             recorded: Arc::clone(&recorded),
@@ -43,10 +40,10 @@ impl Proxy {
                 }
                 let clone = |stream: &TcpStream| stream.try_clone().expect("a socket can be cloned");
                 let (to_server, from_server) = ((clone(&client), clone(&server)), (server, client));
-                let (dropping_requests, traffic) = (Arc::clone(&dropping_requests), Arc::clone(&recorded));
+                let traffic = Arc::clone(&recorded);
                 let (trigger, drop_flag) = (Arc::clone(&trigger), Arc::clone(&dropping_replies));
                 thread::spawn(move || {
-                    pump(to_server.0, to_server.1, &dropping_requests, &traffic, |data| {
+                    pump(to_server.0, to_server.1, &AtomicBool::new(false), &traffic, |data| {
                         let trigger = trigger.lock().expect("the lock is not poisoned");
                         let is_in_data = |pattern: &Vec<u8>| data.windows(pattern.len()).any(|part| part == pattern);
                         if trigger.as_ref().is_some_and(is_in_data) {
@@ -71,11 +68,6 @@ impl Proxy {
         *self.trigger.lock().expect("the lock is not poisoned") = Some(text.into());
     }
 
-    /// Starts dropping all data from clients to the node.
-    pub fn drop_requests(&self) {
-        self.dropping_requests.store(true, Ordering::SeqCst);
-    }
-
     /// Returns all bytes that the proxy has received so far, on all connections and in both directions.
     pub fn recorded(&self) -> Vec<u8> {
         self.recorded.lock().expect("the lock is not poisoned").clone()
@@ -84,7 +76,6 @@ impl Proxy {
     /// Closes all connections and stops dropping traffic, so that new connections work normally.
     pub fn reset(&self) {
         self.dropping_replies.store(false, Ordering::SeqCst);
-        self.dropping_requests.store(false, Ordering::SeqCst);
         *self.trigger.lock().expect("the lock is not poisoned") = None;
         for stream in self.connections.lock().expect("the lock is not poisoned").drain(..) {
             // The connection may already be closed.

@@ -162,12 +162,6 @@ impl Guard {
         Guard { title_numbers: number_values(titles), ..self }
     }
 
-    /// Also guards any new number. Use this when the question is unknown.
-    #[must_use]
-    pub fn with_any_number(self) -> Guard {
-        Guard { any_number: true, ..self }
-    }
-
     /// Also guards any code block that isn't in `conversation`. In a programming task, the code is the answer.
     #[must_use]
     pub fn with_any_code(self, conversation: &str) -> Guard {

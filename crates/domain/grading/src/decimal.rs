@@ -72,11 +72,6 @@ impl Decimal {
         self.0.checked_sub(value.0).is_some_and(|distance| distance.unsigned_abs() <= tolerance.0.unsigned_abs())
     }
 
-    /// Returns true if the number is less than zero.
-    pub fn is_negative(self) -> bool {
-        self.0 < 0
-    }
-
     /// Returns the midpoint of a range, and the distance from the midpoint to either end. Returns `None` if the
     /// midpoint needs more than twelve decimal places, or if `low` exceeds `high`.
     pub fn midpoint(low: Self, high: Self) -> Option<(Self, Self)> {
