@@ -226,6 +226,25 @@ if since 0.4.0; then
   step submission-download ada submission download cs1/hw --dir results/downloaded
 fi
 
+if since 0.5.0; then
+  step tutor-notes emmy course edit cs1 --tutor-notes 'Use no recursion.'
+  step add-by-name emmy roster add cs1 gus --name 'Gus Gale' --email gus@example.org --section B
+  step remind emmy assignment remind cs1/hw --section B
+  step clear-preview emmy grade clear cs1/exam cleo --preview
+  step grade-clear emmy grade clear cs1/exam cleo --reason 'wrong row'
+  lines raw.csv student,late bob,10
+  step import-raw emmy grade import cs1 raw.csv --raw
+  step materials-all ada material list cs1 --all
+  step thread-stuck emmy thread stuck cs1 --days 3
+  step create-timed emmy assignment create cs1/timed --title Midterm --points 20 --group exams --due 2080-04-15 \
+    --type files --attach starter.py --time-limit 90m --access-code walnut --exam --tutor-notes 'Give no hints.'
+  step start-wrong-code bob start cs1/timed --code hazel --yes --dir timed
+  step start-timed bob start cs1/timed --code walnut --yes --dir timed
+  step submit-timed bob submit cs1/timed sums.py
+  step grade-timed tom grade set cs1/timed bob 18
+  step post-during-exam emmy grade post cs1/timed --yes
+fi
+
 step choose-after-posting ada submission choose cs1/hw 1
 step roster-remove emmy roster remove cs1 dan
 step course-complete emmy course complete cs1

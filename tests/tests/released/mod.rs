@@ -44,7 +44,9 @@ const V0_2_0: Release = Release { version: "0.2.0", level: 9, stored_at_ms: 1_79
 const V0_3_0: Release = Release { version: "0.3.0", level: 10, stored_at_ms: 1_798_427_522_925 };
 /// Release 0.4.0, at commit 41337e88.
 const V0_4_0: Release = Release { version: "0.4.0", level: 11, stored_at_ms: 1_798_559_634_785 };
-const RELEASES: [Release; 4] = [V0_1_0, V0_2_0, V0_3_0, V0_4_0];
+/// Release 0.5.0, at commit 90fd751c.
+const V0_5_0: Release = Release { version: "0.5.0", level: 12, stored_at_ms: 1_798_745_122_201 };
+const RELEASES: [Release; 5] = [V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0];
 
 impl Release {
     fn file(self, name: &str) -> PathBuf {
@@ -315,6 +317,12 @@ fn data_from_0_3_0_gives_same_output() {
 #[ignore = "needs the bundled RocksDB"]
 fn data_from_0_4_0_gives_same_output() {
     check_term(V0_4_0);
+}
+
+#[test]
+#[ignore = "needs the bundled RocksDB"]
+fn data_from_0_5_0_gives_same_output() {
+    check_term(V0_5_0);
 }
 
 /// Sends an update that omits the `bonus` setting, with the headers of various old and new clients. The setting must be
