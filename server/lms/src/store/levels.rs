@@ -148,8 +148,10 @@ pub const CHECK_CONTRACTS: u32 = 10;
 pub const V0_4: u32 = 11;
 /// The level of release 0.5, for all of its changes to existing commands.
 pub const V0_5: u32 = 12;
+/// The level of release 0.6, for all of its changes to existing commands.
+pub const V0_6: u32 = 13;
 /// The highest level that this release supports.
-pub const NEWEST: u32 = V0_5;
+pub const NEWEST: u32 = V0_6;
 
 const _: () = assert!(Body::NEWEST_LEVEL <= NEWEST, "the contract declares a feature level above levels::NEWEST");
 
