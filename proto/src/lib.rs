@@ -28,6 +28,9 @@ pub mod growth;
 mod methods;
 #[cfg(test)]
 mod reference;
+mod release;
+
+pub use release::Release;
 
 /// `Debug` implementations that redact secret fields.
 #[allow(clippy::all, clippy::pedantic)]

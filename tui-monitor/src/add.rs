@@ -6,6 +6,7 @@ use clap::{Args, ValueEnum};
 use lectern_client::{Code, CreatedSecret, Reason};
 use lectern_features::account::revoked_note;
 use lectern_features::cluster::Cluster;
+use lectern_proto::Release;
 use lectern_proto::v1::{Worker, WorkerKind};
 use lectern_session::{Error, Result, Session, output};
 use lectern_setup::JoinTokenText;
@@ -17,7 +18,7 @@ use crate::{orders, tokens};
 
 /// The first feature level that supports join tokens for tutors and runners. An older leader would issue a token for a
 /// node instead.
-const MIN_FEATURE_LEVEL: u32 = 10;
+const MIN_FEATURE_LEVEL: u32 = Release::V0_3.feature_level();
 /// A new cluster starts at the oldest feature level, and raises it within this time.
 const LEVEL_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);

@@ -2,13 +2,13 @@
 
 use lectern_client::Reason;
 use lectern_features::json;
-use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
+use lectern_proto::{Release, v1};
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 use serde_json::{Value, json};
 
-use super::{GRADING_RULES_LEVEL, writes};
+use super::writes;
 
 /// The effect of a change on all students. See `PreviewRuleChangesResponse` for the fields.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -138,7 +138,7 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
 /// too, so this also checks the cluster's feature level.
 async fn is_too_old(error: &Error, session: &Session) -> bool {
     (error.is_transient() || error.has_reason(Reason::WrongState))
-        && session.has_feature_level(GRADING_RULES_LEVEL).await.is_ok_and(|has_level| !has_level)
+        && session.supports(Release::V0_3).await.is_ok_and(|has_previews| !has_previews)
 }
 
 #[cfg(test)]

@@ -13,7 +13,6 @@ mod question;
 pub mod screen;
 mod writes;
 
-use lectern_course_folder::settings::Release;
 use lectern_features::coursework::assignment;
 use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
@@ -31,10 +30,6 @@ pub use question::{Answer, Prompt, Question, User};
 #[cfg(test)]
 pub use writes::is_unreviewed;
 pub use writes::{RuleWrite, course};
-
-/// The cluster feature level of version 0.3. It added previews of grade changes, late rules, formulas, and final grades
-/// that are labels such as `W`.
-const GRADING_RULES_LEVEL: u32 = Release::V0_3.feature_level();
 
 /// The effects on grades that the user approved in advance, through command-line options.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

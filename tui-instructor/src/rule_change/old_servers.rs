@@ -1,8 +1,8 @@
 //! Refuses changes whose new fields an older server would silently ignore.
 
-use lectern_course_folder::settings::{Release, Requirement};
-use lectern_proto::v1;
+use lectern_course_folder::settings::Requirement;
 use lectern_proto::v1::rule_change::Request;
+use lectern_proto::{Release, v1};
 use lectern_session::{Error, Result, Session};
 
 /// Fails if the write uses a feature that the server is too old for.
@@ -15,7 +15,7 @@ pub async fn check_server(write: &Request, session: &Session) -> Result<()> {
 
 /// Fails if the server is older than the required release.
 pub async fn require(requirement: &Requirement, session: &Session) -> Result<()> {
-    if session.has_feature_level(requirement.release.feature_level()).await? {
+    if session.supports(requirement.release).await? {
         return Ok(());
     }
     Err(unmet(requirement))

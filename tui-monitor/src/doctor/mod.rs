@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use lectern_client::{ClusterAddress, Code, Reason, Trust};
 use lectern_features::cluster::Cluster;
+use lectern_proto::Release;
 use lectern_proto::v1::{ListWorkersRequest, ListWorkersResponse, WorkerKind, WorkerStatus};
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
@@ -72,7 +73,9 @@ pub async fn findings(session: &Session) -> Result<Vec<Finding>> {
         Some(_) => {
             session.client().call(ListWorkersRequest {}).await.map_err(|error| match Reason::named(error.reason()) {
                 Some(Reason::NotAnOperator) => "only operators can see them".to_owned(),
-                _ if cluster.feature_level < 10 => "the nodes run an older release".to_owned(),
+                _ if cluster.feature_level < Release::V0_3.feature_level() => {
+                    "the nodes run an older release".to_owned()
+                }
                 _ => error.to_string(),
             })
         }

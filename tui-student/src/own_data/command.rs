@@ -10,16 +10,13 @@ use lectern_features::courses::mirror_dir::{Content, MirrorDir, MirrorFile};
 use lectern_features::json;
 use lectern_features::quizzes::{practice, quiz, quiz_json};
 use lectern_files::safe_filename;
-use lectern_proto::v1;
 use lectern_proto::v1::own_field;
+use lectern_proto::{Release, v1};
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Result, Session};
 use serde_json::{Value, json};
 
 use super::args::OwnDataArgs;
-
-/// The feature level that introduced ssh keys. Older servers can't list them.
-const SSH_KEYS_LEVEL: u32 = 9;
 
 pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
     let me = session.call(v1::WhoAmIRequest {}).await?.user.unwrap_or_default();
@@ -28,7 +25,7 @@ pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
         .iter()
         .map(|token| json!({"name": token.name, "made_at": json::time(Some(token.created_at_ms))}))
         .collect();
-    let has_keys = session.has_feature_level(SSH_KEYS_LEVEL).await?;
+    let has_keys = session.supports(Release::V0_2).await?;
     let keys = if has_keys { ssh::keys(session).await? } else { Vec::new() };
     let keys: Value = keys.iter().map(ssh::key_json).collect();
     let account = json!({"account": json::user(&me), "tokens": names, "ssh_keys": keys});

@@ -7,7 +7,7 @@ use lectern_client::{
     AnyResponse, Client, ClientOptions, ClusterAddress, ClusterTrust, CreatedSecret, Dirs, EncodedCall, Identity, Kind,
     ListedSecret, Overrides, Profiles, Reason, RetryJournal, SavedToken, Trust, WriteOutcome, receipt,
 };
-use lectern_proto::v1;
+use lectern_proto::{Release, v1};
 use lectern_rpc::Call;
 use lectern_text::{self as text, dates, format, zone};
 use serde_json::Value;
@@ -146,8 +146,10 @@ impl Session {
         status_with_retries(&self.client, self.timeout).await
     }
 
-    /// Returns true if the cluster has reached this feature level. Asks all nodes only if the first reports a lower one.
-    pub async fn has_feature_level(&self, level: u32) -> Result<bool> {
+    /// Returns true if the cluster has the features of `release`. Asks all nodes only if the first reports a lower
+    /// feature level.
+    pub async fn supports(&self, release: Release) -> Result<bool> {
+        let level = release.feature_level();
         Ok(self.status().await?.feature_level >= level || self.client.feature_level().await >= level)
     }
 

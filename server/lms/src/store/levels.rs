@@ -11,6 +11,7 @@
 //! each other. Of the commands that ran before that raise, this release can replay those that created accounts and
 //! courses (`is_replayable`). It can't replay commands that added anything to those courses.
 
+use lectern_proto::Release;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
 use lectern_proto::v1::{
@@ -145,11 +146,11 @@ pub const PREPARATION: u32 = 10;
 pub const CHECK_CONTRACTS: u32 = 10;
 /// The level of release 0.4, for its changes that have no name above. The largest is that every change of a grade has a
 /// cause, which decides whether a posted score may fall.
-pub const V0_4: u32 = 11;
+pub const V0_4: u32 = Release::V0_4.feature_level();
 /// The level of release 0.5, for all of its changes to existing commands.
-pub const V0_5: u32 = 12;
+pub const V0_5: u32 = Release::V0_5.feature_level();
 /// The level of release 0.6, for all of its changes to existing commands.
-pub const V0_6: u32 = 13;
+pub const V0_6: u32 = Release::V0_6.feature_level();
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_6;
 

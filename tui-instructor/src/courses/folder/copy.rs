@@ -4,7 +4,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use lectern_course_folder::{Course, Parts, Shift, first_date, normalize};
 use lectern_features::json;
-use lectern_proto::v1;
+use lectern_proto::{Release, v1};
 use lectern_session::{Change, Error, Query, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep};
@@ -19,9 +19,6 @@ use super::live::Live;
 use super::{Listener, invalid};
 use crate::ui::dates;
 use crate::ui::import::Preview;
-
-/// The feature level from which the server stores what formulas refer to.
-const BOUND_FORMULAS_LEVEL: u32 = 11;
 
 /// The options for copying a course.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -151,7 +148,7 @@ async fn copy_with_listener(
     let before = create::course(&how, &wanted.course, session).await?;
     let made = Box::pin(create::contents(&how, before, &wanted, &mut files, session)).await?;
     // With `--add`, the course may have grades that depend on its own bindings.
-    if !options.add && session.has_feature_level(BOUND_FORMULAS_LEVEL).await? {
+    if !options.add && session.supports(Release::V0_4).await? {
         let request = v1::UpdateCourseRequest {
             course: options.to.clone(),
             bind_formulas_like: source.course_id.clone(),

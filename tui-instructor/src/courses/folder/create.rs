@@ -3,9 +3,9 @@
 
 use lectern_client::Reason;
 use lectern_course_folder::merge::{Detail, Difference, Side, is_set_after_creation};
-use lectern_course_folder::settings::{Release, Requirement};
+use lectern_course_folder::settings::Requirement;
 use lectern_course_folder::{Course, Item, Kind, Parts};
-use lectern_proto::v1;
+use lectern_proto::{Release, v1};
 use lectern_session::{Error, Result, Session};
 use serde_json::Value;
 

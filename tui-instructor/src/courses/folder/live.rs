@@ -13,7 +13,7 @@ use lectern_features::courses::course;
 use lectern_features::quizzes::quiz;
 use lectern_files::scratch::Scratch;
 use lectern_files::zip_file::is_zip;
-use lectern_proto::{DEFAULT_SECTION, PUBLIC_TESTS, v1};
+use lectern_proto::{DEFAULT_SECTION, PUBLIC_TESTS, Release, v1};
 use lectern_session::args::CourseArg;
 use lectern_session::{Error, Result, Session};
 
@@ -21,8 +21,6 @@ use super::files::{Files, Place, Places};
 use super::invalid;
 use crate::autograding::bundles;
 
-/// The first feature level at which the cluster stores a merge base for each course.
-const BASE_LEVEL: u32 = 10;
 /// The maximum page size of a list request. Also the maximum number of merge base entries to write in one call.
 const PAGE_SIZE: u32 = 500;
 /// The number of assignments whose details are read at the same time.
@@ -375,7 +373,7 @@ async fn read_announcements(course: &str, session: &Session) -> Result<Vec<v1::A
 }
 
 async fn read_base(slug: &str, is_wanted: bool, session: &Session) -> Result<Option<Base>> {
-    if !is_wanted || !session.has_feature_level(BASE_LEVEL).await? {
+    if !is_wanted || !session.supports(Release::V0_3).await? {
         return Ok(None);
     }
     let request = v1::ListCourseBaseRequest { course: slug.into(), ..Default::default() };

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_client::BadRow;
 use lectern_features::courses::course;
 use lectern_features::coursework::assignment;
+use lectern_proto::Release;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_session::args::{AssignmentRef, CourseArg};
@@ -19,12 +20,6 @@ use super::criteria::CriteriaImport;
 use crate::deadlines::extensions;
 use crate::people::roster::Roster;
 use crate::ui::{import_rows, records};
-
-/// The feature level from which the server can import scores before late deductions.
-const BEFORE_DEDUCTIONS_LEVEL: u32 = 11;
-
-/// The feature level from which excuses are part of a bulk change.
-const BULK_EXCUSES_LEVEL: u32 = 11;
 
 /// The changes that a grade file asks for.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -61,7 +56,7 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
     }
     let Grades { mut csv, before_deductions, by_criterion, excuses, mut notes } =
         read_grades(file, &info.course, info.named.as_ref()).map_err(import_rows::bad_file)?;
-    if before_deductions && !session.has_feature_level(BEFORE_DEDUCTIONS_LEVEL).await? {
+    if before_deductions && !session.supports(Release::V0_4).await? {
         return Err(Error::usage(format!(
             "the file's scores are before late penalties, which needs a server of version 0.4; to import them as \
              final scores, delete the column `{DEDUCTION_COLUMN}`"
@@ -134,7 +129,7 @@ fn drop_rows(csv: &mut Vec<u8>, rows: &[BadRow], file: &str) -> Vec<Note> {
 
 /// Makes a file's excuses part of its bulk change, if the server can undo them with it.
 pub async fn add_excuses(request: &mut v1::ChangeGradesRequest, excuses: &[Excuse], session: &Session) -> Result<()> {
-    if !excuses.is_empty() && session.has_feature_level(BULK_EXCUSES_LEVEL).await? {
+    if !excuses.is_empty() && session.supports(Release::V0_4).await? {
         let work = |it: &Excuse| v1::ExcusedWork { assignment: it.slug.clone(), user: it.user_id.clone() };
         request.excuses = excuses.iter().map(work).collect();
         request.what.get_or_insert(What::Csv(Vec::new()));

@@ -10,15 +10,13 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_proto::Release;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Error, Query, Result, Session};
 
 use grade_file::GradeImport;
 pub use preview::PreviewChange;
-
-/// The feature level from which scores can be cleared, and imported as raw scores.
-const CLEAR_AND_RAW_LEVEL: u32 = 12;
 
 /// A course's latest imports and curves, newest first.
 #[derive(Clone, Debug, PartialEq)]
@@ -67,7 +65,7 @@ impl BulkChange {
             ..Default::default()
         };
         let is_clearing = matches!(request.what, Some(What::Clear(_)));
-        if (is_clearing || request.raw_scores) && !session.has_feature_level(CLEAR_AND_RAW_LEVEL).await? {
+        if (is_clearing || request.raw_scores) && !session.supports(Release::V0_5).await? {
             let feature = if is_clearing { "clearing a score" } else { "importing raw scores" };
             return Err(Error::usage(format!("{feature} needs a server of version 0.5; nothing was changed")));
         }

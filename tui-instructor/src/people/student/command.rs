@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lectern_client::{Code, Reason};
 use lectern_features::deadlines::late_rule::balances_json;
 use lectern_features::json;
-use lectern_proto::v1;
+use lectern_proto::{Release, v1};
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
 use lectern_text as text;
@@ -16,9 +16,6 @@ use crate::deadlines::extensions;
 use crate::people::roster::Roster;
 use crate::people::roster::latecomers::Deadlines;
 use crate::ui::records;
-
-/// The feature level from which the server says who was away, by their own dates.
-const AWAY_LEVEL: u32 = 11;
 
 /// The students to excuse, keyed by assignment slug.
 type Excused = BTreeMap<String, Vec<v1::PersonRef>>;
@@ -97,7 +94,7 @@ async fn find_missed_work(course: &CourseArg, users: &[String], session: &Sessio
             return Err(Error::refused(Code::NotFound, Reason::NotFound, format!("{course} has no student `{user}`")));
         }
     }
-    let knows_absences = session.has_feature_level(AWAY_LEVEL).await?;
+    let knows_absences = session.supports(Release::V0_4).await?;
     let mut excused = Excused::new();
     for row in &book.rows {
         let Some(student) = &row.student else { continue };

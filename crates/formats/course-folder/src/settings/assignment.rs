@@ -1,13 +1,13 @@
 //! An assignment's settings, and their conversion between the API and the course folder.
 
 use lectern_grading::timed;
+use lectern_proto::Release;
 use lectern_proto::v1::{self, SubmissionType, TutorCeiling};
 use lectern_questions::{format_span, parse_span};
 
 use super::Value::{Bytes, Count, Custom, Date, Formula, List, Markdown, Name, OneOf, Points, SomeOf, Switch, Text};
 use super::{
-    Choice, Edge, Edited, FlagStyle, Invalid, LATE_RULE_ELSEWHERE, Release, Separator, Settings, choice,
-    short_enum_name,
+    Choice, Edge, Edited, FlagStyle, Invalid, LATE_RULE_ELSEWHERE, Separator, Settings, choice, short_enum_name,
 };
 use crate::folder::schema::{Key, Type};
 use crate::kinds::{Assignment, StoredFile, Units};

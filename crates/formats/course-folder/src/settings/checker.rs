@@ -1,9 +1,10 @@
 //! The settings of an assignment's tests, and their conversion between the API and the course folder.
 
+use lectern_proto::Release;
 use lectern_proto::v1::{self, CheckScores};
 
 use super::Value::{Count, Custom, OneOf, OptionalCount, Points, Switch, Text, TimeLimit};
-use super::{Choice, Edited, FlagStyle, Invalid, Release, Separator, Settings, choice, short_enum_name};
+use super::{Choice, Edited, FlagStyle, Invalid, Separator, Settings, choice, short_enum_name};
 use crate::folder::schema::Type;
 use crate::kinds::Checker;
 

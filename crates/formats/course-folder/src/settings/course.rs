@@ -1,9 +1,10 @@
 //! A course's general settings, and their conversion between the API and the course folder.
 
+use lectern_proto::Release;
 use lectern_proto::v1::{self, CourseState, TutorMode};
 
 use super::Value::{Bytes, Count, Markdown, OneOf, Text};
-use super::{Choice, Edited, FlagStyle, Release, Settings, choice, short_enum_name};
+use super::{Choice, Edited, FlagStyle, Settings, choice, short_enum_name};
 use crate::folder::schema::Type;
 use crate::kinds::About;
 

@@ -1,9 +1,9 @@
 //! An assignment group's settings, and their conversion between the API and the course folder.
 
-use lectern_proto::v1;
+use lectern_proto::{Release, v1};
 
 use super::Value::{Count, List, Percent, Switch, Text};
-use super::{LATE_RULE_ELSEWHERE, Release, Settings};
+use super::{LATE_RULE_ELSEWHERE, Settings};
 use crate::folder::schema::Type;
 use crate::kinds::Group;
 

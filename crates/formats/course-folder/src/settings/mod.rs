@@ -18,9 +18,10 @@ use std::fmt::Debug;
 
 pub use assignment::check_date_order;
 pub use course::update_request as update_course_request;
+use lectern_proto::Release;
 pub use policy::has_late_steps;
+pub use release::Requirement;
 use release::Since;
-pub use release::{Release, Requirement};
 
 pub use crate::folder::schema::Edge;
 use crate::folder::schema::{Key, Type};

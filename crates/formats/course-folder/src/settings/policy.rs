@@ -2,10 +2,11 @@
 
 use lectern_grading::late_rule::{self, LATE_DAYS};
 use lectern_grading::results;
+use lectern_proto::Release;
 use lectern_proto::v1::{self, LateInterval};
 
 use super::Value::{Count, Custom, OneOf, OptionalPercent, Percent, Switch};
-use super::{Choice, Edited, Invalid, LATE_RULE_ELSEWHERE, Release, Settings, choice, scheme};
+use super::{Choice, Edited, Invalid, LATE_RULE_ELSEWHERE, Settings, choice, scheme};
 use crate::folder::schema::{Key, Type};
 use crate::kinds::{Column, LatePolicy, Level, Policy, Units};
 

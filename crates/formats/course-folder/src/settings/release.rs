@@ -1,40 +1,8 @@
 //! The releases that added settings. An older server would silently ignore such a setting, so clients check first.
 
-use std::fmt;
+use lectern_proto::Release;
 
 use super::Settings;
-
-/// A release of the server.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Release {
-    /// Version 0.2.
-    V0_2,
-    /// Version 0.3.
-    V0_3,
-    /// Version 0.5.
-    V0_5,
-}
-
-impl Release {
-    /// Returns the feature level that a cluster reaches once all nodes run this release.
-    pub const fn feature_level(self) -> u32 {
-        match self {
-            Self::V0_2 => 9,
-            Self::V0_3 => 10,
-            Self::V0_5 => 12,
-        }
-    }
-}
-
-impl fmt::Display for Release {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(match self {
-            Self::V0_2 => "0.2",
-            Self::V0_3 => "0.3",
-            Self::V0_5 => "0.5",
-        })
-    }
-}
 
 /// The first release of a setting of the message `T`.
 pub(super) struct Since<T> {

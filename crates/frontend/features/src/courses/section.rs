@@ -6,15 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use lectern_client::{Code, Reason};
-use lectern_proto::v1;
+use lectern_proto::{Release, v1};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 
 use crate::coursework::assignment;
-
-/// The minimum feature level for limiting assignments and announcements to specific sections.
-const AUDIENCE_LEVEL: u32 = 10;
 
 /// A section and its members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -148,7 +145,7 @@ impl SectionArg {
 /// Fails if the server is too old (before version 0.3) to restrict an assignment or announcement to certain sections.
 /// Such a server would ignore the restriction, and show the content to the whole course.
 pub async fn require_audiences(session: &Session) -> Result<()> {
-    if session.has_feature_level(AUDIENCE_LEVEL).await? {
+    if session.supports(Release::V0_3).await? {
         return Ok(());
     }
     let message = "choosing sections needs a server of version 0.3 or later";
