@@ -1,5 +1,6 @@
 //! Integration tests of the state machine.
 
 mod determinism;
+mod field_levels;
 mod layers;
 mod replay;

@@ -162,7 +162,7 @@ pub fn required_level(body: &Body) -> u32 {
 }
 
 /// Returns the feature level that a command's fields require. A field only matters if it was introduced later than its
-/// command. The first matching arm wins, so higher levels come first.
+/// command. The first matching arm wins, so higher levels come first. `tests/field_levels.rs` finds missing arms.
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::ChangeGrades(request) if request.raw_scores || matches!(request.what, Some(What::Clear(_))) => V0_5,
