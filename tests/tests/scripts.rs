@@ -62,6 +62,12 @@ fn assert_demo_is_populated(demo: &Value) {
     assert!(accounts.join("class/complete").exists(), "a step of the class failed");
 }
 
+/// Leaves out the classmates' work, which takes most of a demo's start. The test of the demo's monitor checks it.
+fn leave_out_classmates(demo: &Path) {
+    std::fs::create_dir_all(demo.join("accounts/class")).expect("the folder is writable");
+    File::create(demo.join("accounts/class/complete")).expect("the folder is writable");
+}
+
 /// Starting the demo twice gives the same result. The demo survives a killed leader, and stopping it leaves no process
 /// behind.
 #[test]
@@ -69,9 +75,7 @@ fn demo_starts_restarts_and_stops_cleanly() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().join("demo");
     let dir = path.to_str().expect("UTF-8");
-    // Leave out the classmates' work, which takes most of a start. The test of the demo's monitor checks it.
-    std::fs::create_dir_all(path.join("accounts/class")).expect("the folder is writable");
-    File::create(path.join("accounts/class/complete")).expect("the folder is writable");
+    leave_out_classmates(&path);
 
     let demo = ["--no-tui", "--json", "--dir", dir];
     let first = last_json_line(script("demo", &demo));
@@ -107,6 +111,28 @@ fn demo_starts_restarts_and_stops_cleanly() {
     script("demo", &["--stop", "--dir", dir]).ok();
     assert_eq!(processes_in(dir), 0);
     script("demo", &["--stop", "--dir", dir]).ok();
+}
+
+#[test]
+#[ignore = "slow"]
+fn demo_without_sandbox_suggests_no_tests() {
+    let dir = tempfile::tempdir().expect("a temporary folder");
+    let path = dir.path().to_str().expect("UTF-8");
+    leave_out_classmates(dir.path());
+
+    let mut demo = lectern_tests::program::script("demo");
+    demo.args(["--no-tui", "--dir", path]).env("LECTERN_BWRAP", "/nowhere");
+    let said = RunResult::new("scripts/demo".into(), demo.output().expect("the script starts")).ok().stderr;
+
+    let launch = Launch::new(&lectern_tests::program::bin("lectern-demo"), dir.path());
+    let mut student = launch.arg("--switch").arg("--dir").arg(path).size(80, 24).start();
+    student.wait_for_all(&["Homework 1", "ask the tutor", "K kill the leader", "autograder is off"]);
+    let screen = student.screen();
+    script("demo", &["--stop", "--dir", path]).ok();
+
+    assert!(said.contains("The autograder is off") && said.contains("install bubblewrap"), "{said}");
+    assert!(said.contains("submission show") && !said.contains("test show"), "{said}");
+    assert!(!screen.contains("fix your code"), "{screen}");
 }
 
 #[test]

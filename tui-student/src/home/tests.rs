@@ -52,6 +52,25 @@ fn demo_opens_the_dashboard_if_there_is_room() {
     assert!(harness.take_failover_request(), "the demo's key wins over the one for ssh keys");
 }
 
+/// Without a sandbox, the tests stay pending for ever.
+#[test]
+fn demo_suggests_a_fix_only_for_failed_tests() {
+    for (tests, is_suggested) in [
+        (v1::TestSummary { failed: 1, max_score: 1, ..Default::default() }, true),
+        (v1::TestSummary { passed: 1, score: 1, max_score: 1, ..Default::default() }, false),
+        (v1::TestSummary { pending: true, ..Default::default() }, false),
+    ] {
+        let mut response = home();
+        response.due.retain(|item| item.tests.is_some());
+        response.due[0].tests = Some(tests);
+
+        let mut harness = open_home(&response);
+        harness.start_demo(DemoApp::Student);
+
+        assert_eq!(harness.screen().contains("t fix your code"), is_suggested, "{}", harness.screen());
+    }
+}
+
 #[test]
 fn work_with_failing_tests_is_flagged() {
     let mut harness = open_home(&home());

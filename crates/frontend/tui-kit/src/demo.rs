@@ -13,7 +13,7 @@ use tokio::sync::Notify;
 use crate::program::{Feed, Incoming, Program};
 use crate::remote::Failure;
 
-/// How often to check whether the first build has finished the monitor.
+/// How often to check whether the first build has finished the monitor or the runner.
 const BUILD_POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// One of the three apps that a visitor can switch between.
@@ -48,6 +48,8 @@ impl DemoApp {
 pub enum DemoEvent {
     /// The monitor can be opened. A first build compiles it in the background.
     MonitorBuilt,
+    /// This machine can't run students' code.
+    AutograderOff,
     /// The current step of the failover.
     FailoverProgress(String),
     /// What became of the submissions during the failover.
@@ -127,6 +129,19 @@ impl Launcher {
             tokio::time::sleep(BUILD_POLL_INTERVAL).await;
         }
         feed.send(Incoming::Demo(DemoEvent::MonitorBuilt)).await;
+    }
+
+    /// Tells the app if the runner can't start. After a first build, the launcher finds that out only when the app is
+    /// already open.
+    pub(crate) async fn await_runner<P: Program>(self, feed: Feed<P>) {
+        let runner = self.dir.join("runner");
+        while !runner.join("pid").exists() {
+            if runner.join("off").exists() {
+                feed.send(Incoming::Demo(DemoEvent::AutograderOff)).await;
+                return;
+            }
+            tokio::time::sleep(BUILD_POLL_INTERVAL).await;
+        }
     }
 
     /// Replaces this process with another app, so that the shell still has one job to suspend or end.

@@ -88,6 +88,7 @@ where
     let launcher = Launcher::find();
     let demo_app = launcher.as_ref().and(DemoApp::of(P::NAME));
     if let Some(launcher) = launcher.clone() {
+        tokio::spawn(launcher.clone().await_runner(feed.clone()));
         tokio::spawn(launcher.await_monitor(feed.clone()));
     }
 

@@ -150,6 +150,11 @@ pub trait Screen<P: Program> {
         false
     }
 
+    /// Returns false if the demo shouldn't suggest one of [`Program::DEMO_TIPS`] now, although its key works.
+    fn suggests(&self, _tip: &Action) -> bool {
+        true
+    }
+
     /// Called when the program is about to quit, possibly immediately. The screen should save any typed text.
     fn on_quit(&mut self, _cx: &mut Cx<'_, P>) {}
 

@@ -604,6 +604,10 @@ impl Screen<Student> for Home {
         true
     }
 
+    fn suggests(&self, tip: &Action) -> bool {
+        *tip != TESTS || self.tested_task().is_some_and(Task::is_failing)
+    }
+
     fn woke(&mut self, cx: &mut Cx<'_, Student>) {
         self.load_preview_data(cx);
     }

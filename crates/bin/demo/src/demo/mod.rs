@@ -123,13 +123,18 @@ impl<'a> Demo<'a> {
         }
         let installation = &self.cluster.installation;
         let hint = |option| installation.hint("demo", option, &self.cluster.dir);
+        let show_result = if self.has_runner() {
+            format!("test show {COURSE}/hw1")
+        } else {
+            format!("submission show {COURSE}/hello")
+        };
         say(format!(
             "
 Try:
   export LECTERN_ENDPOINTS='{endpoints}' PATH={bin}:$PATH
   lectern-student sign-in {STUDENT}
   lectern-student next
-  lectern-student test show {COURSE}/hw1
+  lectern-student {show_result}
   lectern-student ask {COURSE} 'What is this course about?' --tutor
   lectern-monitor watch
 If you also use another server, keep its sign-in: give the demo a profile before you sign in.
@@ -145,6 +150,11 @@ To stop the demo: {stop}",
             open = hint(""),
             stop = hint("--stop"),
         ));
+
+        // This comes last, so that it doesn't scroll out of a small terminal.
+        if let Some(problem) = self.runner_problem() {
+            say(format!("\nThe autograder is off: {problem}"));
+        }
         Ok(())
     }
 

@@ -1,5 +1,6 @@
 //! The demo's background programs besides the nodes: the tutor, the runner, and the rest of a first build.
 
+use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
@@ -16,6 +17,9 @@ use crate::{files, wait};
 
 /// How long a worker can take to finish its work. A killed runner's tests run again after the next start.
 const STOP_GRACE: Duration = Duration::from_secs(5);
+
+/// The file in the runner's folder that says why it can't start.
+const PROBLEM_FILE: &str = "off";
 
 fn tutor(cluster: &Cluster) -> Daemon {
     Daemon { program: "lectern-tutor", dir: cluster.dir.join("tutor") }
@@ -34,11 +38,44 @@ pub fn stop_workers(cluster: &Cluster) -> Result {
     [build(cluster), runner(cluster), tutor(cluster)].iter().try_for_each(|worker| worker.stop(STOP_GRACE))
 }
 
+/// Stops the runner. The apps wait for its `pid` file or for [`PROBLEM_FILE`], so this removes those of an earlier start.
+fn reset_runner(cluster: &Cluster) -> Result<Daemon> {
+    let runner = runner(cluster);
+    runner.stop(STOP_GRACE)?;
+    for name in ["pid", PROBLEM_FILE] {
+        let _ = fs::remove_file(runner.dir.join(name));
+    }
+    Ok(runner)
+}
+
+/// Returns the first unmet requirement in the output of `lectern-runner check`, with the advice below it.
+fn first_problem(report: &str) -> String {
+    let Some((_, rest)) = report.split_once("✗ ") else { return report.to_owned() };
+    let (_requirement, rest) = rest.split_once(": ").unwrap_or(("", rest));
+
+    let mut lines = rest.lines();
+    let problem = lines.next().unwrap_or_default();
+    match lines.find(|line| line.starts_with(' ')) {
+        Some(advice) => format!("{problem}\nTo turn it on: {}. Then start the demo again.", advice.trim()),
+        None => problem.to_owned(),
+    }
+}
+
 impl Demo<'_> {
+    pub(super) fn has_runner(&self) -> bool {
+        runner(self.cluster).is_running()
+    }
+
+    /// Returns why the runner couldn't start, and what to do about it.
+    pub(super) fn runner_problem(&self) -> Option<String> {
+        files::read(&runner(self.cluster).dir.join(PROBLEM_FILE)).ok()
+    }
+
     /// Has `scripts/demo` build the remaining programs in the background, and start the runner and the tutor.
     pub(super) fn finish_build(&self) -> Result {
         let build = build(self.cluster);
         if !build.is_running() {
+            reset_runner(self.cluster)?;
             let script = self.cluster.installation.checkout.clone().unwrap_or_default().join("scripts/demo");
             build.start(Command::new(script).args(["--start-tutor", "--dir"]).arg(build.dir.join("..")))?;
             build.lower_priority();
@@ -94,17 +131,16 @@ impl Demo<'_> {
         self.cluster.installation.command("lectern-tutor")?.args(["setup", "--config"]).arg(self.tutor_config()).show()
     }
 
-    /// Starts a runner if this machine can run students' programs. Otherwise says what is missing.
+    /// Starts a runner if this machine can run students' programs. Otherwise records what is missing.
     pub fn start_runner(&self) -> Result {
-        let runner = runner(self.cluster);
-        runner.stop(STOP_GRACE)?;
+        let runner = reset_runner(self.cluster)?;
+
         let command = || self.cluster.installation.command(runner.program);
         if let Err(error) = command().and_then(|mut command| command.arg("check").run()) {
             let text = if let Error::Program { message, .. } = error { message } else { error.to_string() };
-            let problem = text.lines().find_map(|line| line.strip_prefix("✗ ")).unwrap_or(&text);
-            say(format!("The autograder is off: {problem}"));
-            return Ok(());
+            return files::write(&runner.dir.join(PROBLEM_FILE), &first_problem(&text));
         }
+
         let config = files::create_dir(&runner.dir)?.join("runner.toml");
         if !runner.dir.join("token").exists() {
             let code = self.create_account("runner", "Runner")?.new_code()?;

@@ -22,6 +22,9 @@ const TO_STUDENT: Action = Action::new("to-student", &[], "student", "Switch to 
 const TO_INSTRUCTOR: Action = Action::new("to-instructor", &[], "instructor", "Switch to the instructor app.");
 const TO_MONITOR: Action = Action::new("to-monitor", &[], "monitor", "Switch to the monitor.");
 
+/// Explains why submissions wait for their tests. The launcher prints the cause.
+const AUTOGRADER_OFF: &str = "autograder is off";
+
 /// The number of columns between two hints.
 const GAP: u16 = 2;
 
@@ -33,6 +36,7 @@ pub(super) struct Demo {
     app: DemoApp,
     failover: Failover,
     is_monitor_built: bool,
+    is_autograder_off: bool,
     /// Whether the dashboard accompanies the home screen. This ends when the visitor hides it.
     pub(super) offers_panel: bool,
     /// Whether the last frame had room for the dashboard at the side.
@@ -72,6 +76,7 @@ impl<P: Program> App<P> {
             app,
             failover: Failover::Idle,
             is_monitor_built: false,
+            is_autograder_off: false,
             offers_panel: P::REPORTS_CONNECTION,
             is_wide: Cell::new(false),
             awaited_app: None,
@@ -179,6 +184,7 @@ impl<P: Program> App<P> {
         let Some(demo) = &mut self.demo else { return };
         match event {
             DemoEvent::MonitorBuilt => demo.is_monitor_built = true,
+            DemoEvent::AutograderOff => demo.is_autograder_off = true,
             DemoEvent::FailoverProgress(step) => demo.failover = Failover::Running(step),
             DemoEvent::FailoverEnded(Ok(result)) => {
                 demo.failover = Failover::Ended(result);
@@ -216,10 +222,11 @@ impl<P: Program> App<P> {
         }
         let hints = bindings.into_iter().map(|(key, action)| Hint { key: key.into(), label: action.label, action });
         let (kill, apps): (Vec<Hint>, Vec<Hint>) = hints.partition(|hint| *hint.action == KILL_LEADER);
+        let is_autograder_off = self.demo.as_ref().is_some_and(|demo| demo.is_autograder_off);
         let mut tips = self.tips();
         if !kill.is_empty() {
-            // Three things to try are enough. Further tips stand in for disabled ones.
-            tips.truncate(2);
+            // Three things to try are enough. Further tips stand in for disabled ones. The notice takes the place of one.
+            tips.truncate(if is_autograder_off { 1 } else { 2 });
         }
         tips.extend(kill);
 
@@ -237,6 +244,14 @@ impl<P: Program> App<P> {
                 left += hint.width() + GAP;
             }
         }
+
+        let width = u16::try_from(text::width(AUTOGRADER_OFF)).unwrap_or(0);
+        if is_autograder_off && left + width + reserved <= right {
+            let notice = Span::styled(AUTOGRADER_OFF, canvas.ctx.theme.warn);
+            canvas.line(Rect { x: left, width, ..area }, notice);
+            left += width + GAP;
+        }
+
         for hint in &apps {
             if left + hint.width() <= right {
                 self.view_hint(hint, Rect { x: right - hint.width(), ..area }, canvas);
@@ -248,12 +263,11 @@ impl<P: Program> App<P> {
     /// Returns the program's own suggestions, which are for its home screen.
     fn tips(&self) -> Vec<Hint> {
         let Some(scope) = self.scope() else { return Vec::new() };
-        if !self.is_at_home() {
-            return Vec::new();
-        }
+        let Some(home) = self.focused().filter(|layer| layer.screen.is_home()) else { return Vec::new() };
 
         let enabled = P::DEMO_TIPS.iter().filter(|(action, _)| self.disabled(action).is_none());
-        let hints = enabled.map(|(action, label)| Hint { key: self.keymap.display_key(scope, action), label, action });
+        let useful = enabled.filter(|(action, _)| home.screen.suggests(action));
+        let hints = useful.map(|(action, label)| Hint { key: self.keymap.display_key(scope, action), label, action });
         hints.filter(|hint| !hint.key.is_empty()).collect()
     }
 
