@@ -122,6 +122,25 @@ ensure_tools() {
   [ -z "$missing" ] || fail "still missing after the installation: $missing"
 }
 
+# want_package PACKAGE DESCRIPTION: adds an optional Debian package to the next offer.
+WANTED_PACKAGES='' WANTED_TEXT=''
+want_package() { WANTED_PACKAGES+=${WANTED_PACKAGES:+ }$1 WANTED_TEXT+=${WANTED_TEXT:+ and }$2; }
+
+# Offers the wanted packages in one question. Neither a refusal nor a failure stops the build.
+offer_packages() {
+  local packages=$WANTED_PACKAGES text=$WANTED_TEXT command
+  WANTED_PACKAGES='' WANTED_TEXT=''
+  [ -n "$packages" ] && command -v apt-get >/dev/null 2>&1 || return 0
+  if [ ! -t 0 ]; then
+    # Nobody is there to type a password.
+    [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null || return 0
+    local LECTERN_INSTALL=${LECTERN_INSTALL:-yes}
+  fi
+  command=$(apt_command "$packages")
+  may_install "$text with \`$command\`" || return 0
+  bash -c "$command" >&2 || say "The installation failed. Continuing without $packages."
+}
+
 # Refuses to start what the disk cannot hold: MiB needed, and where.
 ensure_disk() {
   local need_mib=$1 where=$2 free_kib
@@ -152,6 +171,7 @@ forget_other_checkout() {
 prepare_build() {
   ensure_tools
   choose_rocksdb
+  offer_packages
   forget_other_checkout
 }
 

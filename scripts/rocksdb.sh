@@ -46,22 +46,14 @@ bundled_rocksdb_is_built() { compgen -G "$BIN/build/librocksdb-sys-*/out/librock
 
 links_system_rocksdb() { [ "${ROCKSDB_COMPILE:-}" != 1 ] && { [ -n "${ROCKSDB_LIB_DIR:-}" ] || [ -f "$SYSTEM_ROCKSDB_CONFIG" ]; }; }
 
-# The build works without the library, so neither a refusal nor a failure stops it.
 offer_system_rocksdb() {
-  local command offered
+  local offered
   command -v apt-get >/dev/null 2>&1 || return 0
   # Before its first update, apt knows no version.
   offered=$(LC_ALL=C apt-cache policy librocksdb-dev | sed -n 's/^ *Candidate: //p' | newest_version)
   [ "$offered" = 0 ] || [ "$offered" -ge "$OLDEST_ROCKSDB" ] || return 0
-
-  if [ ! -t 0 ]; then
-    # Nobody is there to type a password.
-    [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null || return 0
-    local LECTERN_INSTALL=${LECTERN_INSTALL:-yes}
-  fi
-  command=$(apt_command librocksdb-dev)
-  may_install "RocksDB, which saves about six minutes of compiling, with \`$command\`" || return 0
-  bash -c "$command" >&2 || say 'RocksDB could not be installed.'
+  want_package librocksdb-dev 'RocksDB (saves about six minutes of compiling)'
+  offer_packages
 }
 
 # Prints why the library in FILE can't be used, or nothing if it can.

@@ -51,6 +51,61 @@ fn system_rocksdb_is_chosen_only_if_it_fits() {
     }
 }
 
+/// Replaces apt with a stub that prints what it would install.
+const FAKE_APT: &str = r#"
+    apt-get() { [ "$1" = update ] || echo "apt-get $*" >&2; }
+    apt-cache() { :; }
+    env() { "${@:2}"; }
+    id() { echo 0; }
+    export -f apt-get apt-cache env id
+    export LIBCLANG_PATH=/ LECTERN_INSTALL=yes
+"#;
+
+fn installed(ran: &RunResult) -> Vec<&str> {
+    ran.stderr.lines().filter_map(|line| line.strip_prefix("apt-get install -y ")).collect()
+}
+
+#[test]
+fn optional_packages_are_offered_together() {
+    for (situation, expected) in [
+        ("VERSION=0", &["bubblewrap librocksdb-dev"][..]),
+        ("", &["bubblewrap"]),
+        ("VERSION=0 ROCKSDB_COMPILE=1", &["bubblewrap"]),
+        ("VERSION=0 LECTERN_INSTALL=no", &[]),
+        ("apt-get() { false; }", &[]),
+    ] {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+
+        let ran = bash(folder.path(), &format!("{FAKE_APT}{situation}\nwant_package bubblewrap it; prepare_build"));
+
+        assert_eq!(installed(&ran), expected, "{ran:?}");
+    }
+}
+
+/// The rest of a first build runs without a terminal, and must not install what the user has refused.
+#[test]
+fn only_a_new_demo_offers_bubblewrap() {
+    let start_demo = r#"
+        cargo() { false; }
+        export -f cargo
+        export CARGO_TARGET_DIR=$PWD ROCKSDB_LIB_DIR=/ LECTERN_SKIP_BUILD=
+        mkdir -p debug/deps
+        ! "$ROOT/scripts/demo" --no-tui --dir demo
+    "#;
+    for (situation, expected) in [
+        ("export LECTERN_BWRAP=/nowhere", &["bubblewrap"][..]),
+        ("export LECTERN_BWRAP=/nowhere; mkdir -p demo/accounts", &[]),
+        ("export LECTERN_BWRAP=/bin/sh", &[]),
+    ] {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+
+        let ran = bash(folder.path(), &format!("{FAKE_APT}{situation}{start_demo}"));
+
+        assert_eq!(installed(&ran), expected, "{ran:?}");
+        assert!(ran.stderr.contains("the build failed"), "{ran:?}");
+    }
+}
+
 #[test]
 fn estimate_counts_only_a_smaller_earlier_build() {
     for (files, total, built) in [
