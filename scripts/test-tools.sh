@@ -50,24 +50,14 @@ install_packages() {
   may_install "${missing[*]} with apt, as root" && apt_get update && apt_get install -y --no-install-recommends "${missing[@]}"
 }
 
-# Unpacks promtool without installing its package, which would enable a Prometheus server.
-unpack_promtool() {
-  local folder=$TOOLS/promtool package=promtool
+# unpack_tool PROGRAM [OLDER-PACKAGE]: unpacks the program's package, because installing it would start a server.
+unpack_tool() {
+  local folder=$TOOLS/$1 package=$1
   PATH=$PATH:$folder/usr/bin
-  ! command -v promtool >/dev/null 2>&1 || return 0
-  command -v apt-get >/dev/null 2>&1 && may_install "promtool into $folder" && apt_get update && mkdir -p "$folder" || return 1
-  # Up to Debian 12, promtool is part of the server's package.
-  apt-cache show promtool 2>/dev/null | grep -q '^Filename:' || package=prometheus
+  ! command -v "$1" >/dev/null 2>&1 || return 0
+  command -v apt-get >/dev/null 2>&1 && may_install "$1 into $folder" && apt_get update && mkdir -p "$folder" || return 1
+  apt-cache show "$1" 2>/dev/null | grep '^Filename:' >/dev/null || package=${2:-$1}
   (cd "$folder" && apt-get download "$package" >&2 && dpkg-deb --extract ./*.deb . && rm ./*.deb)
-}
-
-# Unpacks docker-registry without installing its package, which would start a registry.
-unpack_registry() {
-  local folder=$TOOLS/docker-registry
-  PATH=$PATH:$folder/usr/bin
-  ! command -v docker-registry >/dev/null 2>&1 || return 0
-  command -v apt-get >/dev/null 2>&1 && may_install "docker-registry into $folder" && apt_get update && mkdir -p "$folder" || return 1
-  (cd "$folder" && apt-get download docker-registry >&2 && dpkg-deb --extract ./*.deb . && rm ./*.deb)
 }
 
 install_test_tools() {
@@ -83,8 +73,9 @@ install_test_tools() {
     /usr/bin/valgrind=valgrind /usr/bin/pytest-3=python3-pytest \
     /usr/share/doc/shared-mime-info/shared-mime-info-spec.pdf=shared-mime-info ||
     say 'note: python3, pytest, gcc, valgrind, a JDK or shared-mime-info could not be installed'
-  unpack_promtool || say 'note: promtool could not be installed'
-  unpack_registry || say 'note: docker-registry could not be installed'
+  # Up to Debian 12, promtool is part of the server's package.
+  unpack_tool promtool prometheus || say 'note: promtool could not be installed'
+  unpack_tool docker-registry || say 'note: docker-registry could not be installed'
 
   # For the Python client in docs/reference/api.md.
   export LECTERN_TEST_PYTHON_PACKAGES=$TOOLS/python
