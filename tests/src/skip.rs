@@ -5,7 +5,7 @@ use std::io::Write as _;
 /// Reports that the current test skips all or part of its work. `scripts/test` uses these reports to count and list the
 /// skipped tests.
 ///
-/// Panics if `CI` is set, because continuous integration must run every test.
+/// Panics if `CI` is set, because a test that CI starts must do all of its work.
 pub fn skip(reason: &str) {
     assert!(std::env::var_os("CI").is_none_or(|value| value.is_empty()), "CI must not skip this test: {reason}");
     let thread = std::thread::current();

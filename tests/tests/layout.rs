@@ -93,3 +93,21 @@ fn every_test_program_is_run_by_the_test_script() {
         }
     }
 }
+
+/// CI must run all quick tests, so the list may name only ignored ones. This also finds a test that was renamed.
+#[test]
+fn long_tests_exist_and_are_ignored() {
+    let mut grep = Command::new("grep");
+    grep.args(["-rhF", "-A1", "--include=*.rs", "#[ignore"]);
+    for package in packages() {
+        let manifest = path(&package["manifest_path"]);
+        let folders = ["src", "tests"].map(|name| manifest.with_file_name(name));
+        grep.args(folders.iter().filter(|folder| folder.exists()));
+    }
+    let ignored = RunResult::new("grep".into(), grep.output().expect("grep starts")).ok().stdout;
+
+    for name in include_str!("../long-tests.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        let function = name.rsplit("::").next().unwrap_or(name);
+        assert!(ignored.contains(&format!("fn {function}(")), "tests/long-tests.txt: {name} is not an ignored test");
+    }
+}
