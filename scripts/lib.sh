@@ -69,21 +69,20 @@ have_libclang() {
   command -v xcrun >/dev/null 2>&1
 }
 
+SUDO=''
+[ "$EUID" = 0 ] || SUDO='sudo '
+
 # apt_command PACKAGE…: prints the command that installs the packages on Debian and Ubuntu.
 apt_command() {
-  local sudo=''
-  [ "$(id -u)" = 0 ] || sudo='sudo '
-  printf '%s' "${sudo}apt-get update && ${sudo}env DEBIAN_FRONTEND=noninteractive apt-get install -y $*"
+  printf '%s' "${SUDO}apt-get update && ${SUDO}env DEBIAN_FRONTEND=noninteractive apt-get install -y $*"
 }
 
 # The command that installs the build's tools, for this machine; empty when its package manager is not known.
 install_command() {
-  local sudo=''
-  [ "$(id -u)" = 0 ] || sudo='sudo '
   if command -v apt-get >/dev/null 2>&1; then
     apt_command libclang-dev g++ make
   elif command -v dnf >/dev/null 2>&1; then
-    printf '%s' "${sudo}dnf install -y clang-devel gcc-c++ make"
+    printf '%s' "${SUDO}dnf install -y clang-devel gcc-c++ make"
   elif command -v brew >/dev/null 2>&1; then
     printf '%s' 'brew install llvm'
   fi
@@ -133,7 +132,7 @@ offer_packages() {
   [ -n "$packages" ] && command -v apt-get >/dev/null 2>&1 || return 0
   if [ ! -t 0 ]; then
     # Nobody is there to type a password.
-    [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null || return 0
+    [ -z "$SUDO" ] || sudo -n true 2>/dev/null || return 0
     local LECTERN_INSTALL=${LECTERN_INSTALL:-yes}
   fi
   command=$(apt_command "$packages")

@@ -33,11 +33,7 @@ run_typos() {
   typos
 }
 
-apt_get() {
-  local sudo=()
-  [ "$(id -u)" = 0 ] || sudo=(sudo)
-  "${sudo[@]}" env RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get "$@" >&2
-}
+apt_get() { $SUDO env RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get "$@" >&2; }
 
 # install_packages NEED=PACKAGE…: installs each Debian package whose program or file is missing.
 install_packages() {

@@ -56,8 +56,8 @@ const FAKE_APT: &str = r#"
     apt-get() { [ "$1" = update ] || echo "apt-get $*" >&2; }
     apt-cache() { :; }
     env() { "${@:2}"; }
-    id() { echo 0; }
-    export -f apt-get apt-cache env id
+    sudo() { [ "$1" = -n ] || "$@"; }
+    export -f apt-get apt-cache env sudo
     export LIBCLANG_PATH=/ LECTERN_INSTALL=yes
 "#;
 
