@@ -5,7 +5,7 @@ use std::process::Command;
 
 use lectern_session::{Error, Result};
 
-use crate::process::{Program, shell};
+use crate::process::{CHECK_HINT, Program, shell};
 use crate::root::{Layer, Root};
 use crate::{DEFAULT_IMAGE, Images, Limits, StateDir, System, cgroup, user_ids};
 
@@ -64,7 +64,7 @@ pub fn check_requirements(state: &Path, system: &System) -> Vec<Finding> {
     let mut all = vec![check_bubblewrap().0, check_helpers()];
     let sandbox_result = if all.iter().all(|finding| finding.is_met) {
         let tried = Machine::find().and_then(|machine| try_sandbox(&machine, &StateDir::open(state)?, system));
-        tried.map_err(|error| error.to_string())
+        tried.map_err(|error| error.to_string().replace(CHECK_HINT, ""))
     } else {
         Err("it needs the programs above".into())
     };

@@ -23,6 +23,9 @@ use crate::sandbox::Sandbox;
 use crate::usage::{self, Usage};
 use crate::{Captured, LimitReached, Limits, seccomp, user_ids};
 
+/// Ends the error of a sandbox that doesn't start.
+pub(crate) const CHECK_HINT: &str = "; to find out why, run `lectern-runner check`";
+
 /// The maximum interval between checks of a run's resource usage.
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The interval between checks of a run's disk usage.
@@ -134,9 +137,7 @@ impl Program<'_> {
         if !is_started && limit_reached.is_none() {
             let message = if self.merge_stderr { output.text() } else { errors.text() };
             let message = message.trim().trim_start_matches("bwrap: ");
-            return Err(Error::environment(format!(
-                "the sandbox can't be started: {message}; to find out why, run `lectern-runner check`"
-            )));
+            return Err(Error::environment(format!("the sandbox can't be started: {message}{CHECK_HINT}")));
         }
         Ok(ProgramResult { code: exit_code(exit_status), limit_reached, output, errors })
     }
