@@ -73,7 +73,7 @@ struct Args {
     /// with a large state.
     #[arg(long, value_name = "NAME")]
     only: Option<String>,
-    /// Compare only writes and storing, also with the lectern-server of release 0.4.0, which is in this folder.
+    /// Compare only writes and storing, also with the lectern-server of release 0.5.0, which is in this folder.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["only", "json"])]
     old: Option<PathBuf>,
     /// Path to the etcd executable.

@@ -1,4 +1,4 @@
-//! Chooses between this build's programs and those of release 0.4.0.
+//! Chooses between this build's programs and those of release 0.5.0.
 
 use std::path::{Path, PathBuf};
 
@@ -16,20 +16,20 @@ use crate::system::NODES;
 pub struct Release {
     /// The name in reports.
     pub name: &'static str,
-    /// True for release 0.4.0.
+    /// True for release 0.5.0.
     is_old: bool,
     folder: PathBuf,
 }
 
 impl Release {
-    /// Returns this build, followed by release 0.4.0 if `old` names the folder with its `programs`.
+    /// Returns this build, followed by release 0.5.0 if `old` names the folder with its `programs`.
     pub fn list(old: Option<&Path>, programs: &[&str]) -> BenchResult<Vec<Self>> {
         let mut releases = vec![Self { name: "this build", is_old: false, folder: bin_dir() }];
         if let Some(folder) = old {
             if let Some(missing) = programs.iter().find(|program| !folder.join(program).is_file()) {
-                return Err(format!("{} has no {missing}; unpack release 0.4.0 there", folder.display()).into());
+                return Err(format!("{} has no {missing}; unpack release 0.5.0 there", folder.display()).into());
             }
-            releases.push(Self { name: "0.4.0", is_old: true, folder: std::path::absolute(folder)? });
+            releases.push(Self { name: "0.5.0", is_old: true, folder: std::path::absolute(folder)? });
         }
         Ok(releases)
     }
@@ -45,7 +45,7 @@ impl Release {
     /// Starts the cluster, and waits until it uses all features of this release.
     pub fn start(&self, cluster: Cluster) -> Class {
         let class = Class::with_cluster(cluster);
-        let level = if self.is_old { levels::V0_4 } else { levels::NEWEST };
+        let level = if self.is_old { levels::V0_5 } else { levels::NEWEST };
         wait::until("the feature level", TIMEOUT, || {
             (class.cluster.status()["feature_level"].as_u64()? >= level.into()).then_some(())
         });

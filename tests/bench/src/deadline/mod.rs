@@ -41,7 +41,7 @@ pub struct Deadline {
     classes: Vec<u32>,
     #[command(flatten)]
     scenario: Scenario,
-    /// Also measure the lectern-server of release 0.4.0, which is in this folder. The clients stay those of this build.
+    /// Also measure the lectern-server of release 0.5.0, which is in this folder. The clients stay those of this build.
     #[arg(long, value_name = "DIR")]
     old: Option<PathBuf>,
     /// Use your own test cluster. Each class adds a course and its accounts, which stay there.
