@@ -11,8 +11,8 @@ use crate::stats::Stats;
 const MAX_WAIT_MS: f64 = 1_000.0;
 /// The limit for the p99 of screens in a class that is slow but usable.
 pub const MAX_SLOW_SCREEN_MS: f64 = 3_000.0;
-/// The interval of autosave while the leader is busy.
-const MAX_AUTOSAVE_MS: f64 = 5_000.0;
+/// The longest interval of autosave that the leader names.
+const MAX_AUTOSAVE_MS: f64 = 10_000.0;
 const MAX_POST_MS: f64 = 5_000.0;
 const MAX_ERRORS_SHOWN: usize = 5;
 

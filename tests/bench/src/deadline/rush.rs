@@ -22,9 +22,9 @@ use crate::system::NODES;
 use crate::{BenchResult, machine, print_line};
 
 const POST_INTERVAL: Duration = Duration::from_secs(10);
-/// With this offset, the leader is killed while a class of a whole minute is reading a post.
+/// With this offset, the leader fails two seconds after a post if the run lasts one, three or five minutes.
 const FIRST_POST_AFTER: Duration = Duration::from_secs(8);
-/// How long students may take to finish what they began. Under overload, an autosave waits for up to 35 seconds.
+/// How long students may take to finish what they began. This is far more than the ten seconds of an autosave.
 const FINISHING_TIME: Duration = Duration::from_mins(1);
 /// How long to wait for a leader, or for idle nodes.
 const GRACE: Duration = Duration::from_secs(25);

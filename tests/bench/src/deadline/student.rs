@@ -16,7 +16,7 @@ use super::step::Step;
 use crate::BenchResult;
 use crate::history::prose;
 
-/// The time that the program waits after a key before it saves the draft.
+/// The shortest time that the program waits after a key before it saves the draft.
 const AUTOSAVE_INTERVAL: Duration = Duration::from_millis(1_500);
 /// The number of files in a submission.
 pub const FILES: usize = 20;
@@ -167,7 +167,7 @@ impl Student {
         if self.plan.types() { Ok(()) } else { self.await_last_posts().await }
     }
 
-    /// Under overload, posts take minutes. Those that are still missing count with their age, and are reported.
+    /// Waits for the last post. Posts that are still missing count with their age, and are reported.
     async fn await_last_posts(&mut self) -> BenchResult<()> {
         let posts = self.setting.record.lock().posted_at.len();
         let waiting = self.until("a post", |it| it.posts_seen >= posts);

@@ -11,7 +11,7 @@ use crate::machine;
 use crate::report::rounded;
 
 const SECOND: Duration = Duration::from_secs(1);
-/// Screens have recovered once none is slow for this many seconds. That time includes a post, which reloads every home.
+/// Screens have recovered once none is slow for this many seconds. That time includes a post to the whole class.
 const CALM_SECONDS: usize = 10;
 
 /// What happened within one second.
