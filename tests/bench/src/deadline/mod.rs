@@ -1,13 +1,14 @@
 //! Plays the last minutes before a deadline in week 12, for classes of growing size.
 //!
 //! Every student has the program open, with TLS and a watch stream. A third type a draft, and the others look at the
-//! home. Everybody submits 20 files within five minutes, somebody posts every ten seconds, and the leader is killed
+//! home. Everybody submits 20 files within five minutes, somebody posts every ten seconds, and the leader fails
 //! halfway. Afterwards all acknowledged work is read back.
 //!
 //! `rush` runs one class on a `site`, and `student` is what each student does. `record` collects what they saw, and
 //! `timeline` what happened in each second.
 
 mod crowd;
+mod failure;
 mod read_back;
 mod record;
 mod report;
@@ -26,6 +27,7 @@ use lectern_client::Secret;
 use serde_json::json;
 use tokio::runtime::Runtime;
 
+use self::failure::Failure;
 use self::report::Outcome;
 use self::site::Site;
 use crate::release::Release;
@@ -73,6 +75,9 @@ struct Scenario {
     /// Start with empty caches. The memory per client then includes their growth.
     #[arg(long)]
     cold: bool,
+    /// What happens to the leader halfway.
+    #[arg(long, value_name = "HOW", value_enum, default_value = "kill", conflicts_with = "endpoint")]
+    failure: Failure,
 }
 
 impl Scenario {
@@ -94,14 +99,14 @@ impl Deadline {
         machine::allow_open_files(u64::from(classes.last().copied().unwrap_or_default()) * 3 + 500)?;
 
         let mut outcomes = Vec::new();
-        let mut failure = None;
+        let mut last_error = None;
         for release in Release::list(self.old.as_deref(), &["lectern-server"])? {
             for students in &classes {
                 let outcome = match self.run_class(runtime, &release, *students) {
                     Ok(outcome) => outcome,
                     Err(error) => {
                         print_line(&format!("    not measured: {error}"));
-                        failure = Some(error);
+                        last_error = Some(error);
                         break;
                     }
                 };
@@ -118,10 +123,11 @@ impl Deadline {
             print_line(&report::table(&outcomes));
         }
         if self.json {
-            let Scenario { seconds, arrivals, size, cold } = self.scenario;
+            let Scenario { seconds, arrivals, size, cold, failure } = self.scenario;
             let classes: Vec<_> = outcomes.iter().map(Outcome::to_json).collect();
             let results = json!({
                 "seconds": seconds, "arrivals": arrivals, "size_kib": size, "cold": cold, "classes": classes,
+                "failure": failure.name(),
             });
             print_line(&json!({ "deadline": results }).to_string());
         }
@@ -129,7 +135,7 @@ impl Deadline {
         if outcomes.iter().any(|outcome| !outcome.lost.is_empty()) {
             return Ok(false);
         }
-        failure.map_or(Ok(true), Err)
+        last_error.map_or(Ok(true), Err)
     }
 
     /// Runs one class and prints its results.

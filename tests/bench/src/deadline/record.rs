@@ -20,8 +20,9 @@ pub struct Record {
     pub finished: u32,
     /// When each post was sent.
     pub posted_at: Vec<Instant>,
-    pub killed_at: Option<Instant>,
-    /// The time from the kill until a write that was sent after it was acknowledged.
+    /// When the leader was killed or frozen.
+    pub failed_at: Option<Instant>,
+    /// The time from the failure until a write that was sent after it was acknowledged.
     pub pause: Option<Duration>,
     /// The time from opening the program to its home.
     pub first_screens: Stats,
@@ -86,8 +87,8 @@ impl Record {
 
     /// Records that a write was acknowledged now.
     pub fn acknowledge(&mut self, sent_at: Instant) {
-        if let Some(killed_at) = self.killed_at.filter(|killed_at| *killed_at <= sent_at) {
-            self.pause.get_or_insert_with(|| killed_at.elapsed());
+        if let Some(failed_at) = self.failed_at.filter(|failed_at| *failed_at <= sent_at) {
+            self.pause.get_or_insert_with(|| failed_at.elapsed());
         }
     }
 
@@ -114,13 +115,13 @@ mod tests {
 
     /// The old leader may have answered a write just before it died.
     #[test]
-    fn only_a_write_sent_after_the_kill_ends_the_pause() {
+    fn only_a_write_sent_after_the_failure_ends_the_pause() {
         let before = Instant::now();
-        let killed_at = before + Duration::from_nanos(1);
-        let mut record = Record { killed_at: Some(killed_at), ..Record::default() };
+        let failed_at = before + Duration::from_nanos(1);
+        let mut record = Record { failed_at: Some(failed_at), ..Record::default() };
         record.acknowledge(before);
         assert_eq!(record.pause, None);
-        record.acknowledge(killed_at);
+        record.acknowledge(failed_at);
         assert!(record.pause.is_some());
     }
 }

@@ -16,7 +16,7 @@ const MAX_AUTOSAVE_MS: f64 = 10_000.0;
 const MAX_POST_MS: f64 = 5_000.0;
 const MAX_ERRORS_SHOWN: usize = 5;
 
-/// The load on the machine before the kill.
+/// The load on the machine before the failure.
 pub struct Load {
     /// The busiest node's share of the homes that were loaded. A program loads its home from the node that it uses.
     pub busiest_percent: Option<u64>,
@@ -129,7 +129,7 @@ impl Outcome {
             ("post until shown, p50 / p99 in ms", both(posts)),
             ("posts not yet shown at the end", self.record.posts_not_shown.to_string()),
             ("posts within five seconds", yes_or_no(self.showed_posts())),
-            ("pause after the kill in ms", whole(self.pause_ms())),
+            ("pause after the failure in ms", whole(self.pause_ms())),
             ("busiest node's share in %", self.load.busiest_percent.map_or("-".into(), |share| share.to_string())),
             ("memory per open program in KB", self.bytes_per_program.map_or("-".into(), |it| (it / 1_000).to_string())),
             ("cores used by nodes / programs", format!("{node_cores} / {:.2}", self.load.program_cores)),

@@ -1,4 +1,4 @@
-//! Runs one class: opens the programs, posts, kills the leader, and reads the work back.
+//! Runs one class: opens the programs, posts, makes the leader fail, and reads the work back.
 
 use std::time::{Duration, Instant};
 
@@ -10,6 +10,7 @@ use tokio::task::JoinSet;
 
 use super::Scenario;
 use super::crowd::Crowd;
+use super::failure::{Failure, Frozen};
 use super::read_back::read_back;
 use super::record::{Record, SharedRecord};
 use super::report::{Load, MAX_SLOW_SCREEN_MS, Outcome};
@@ -90,12 +91,14 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     let load = Usage::read(&site).since(&before);
 
     if is_whole {
-        is_whole = kill_leader(runtime, &mut site, &record)
+        is_whole = fail_leader(runtime, &mut site, &record, scenario.failure)?
             && keeps_up_until(began + length)
             && wait_for(&record, FINISHING_TIME, |record| record.finished == students);
     }
     poster.abort();
     let timeline = sampler.finish();
+    // Reading back must not wait for a frozen node.
+    site.frozen = None;
     drop(crowd);
 
     let record = std::mem::take(&mut *record.lock());
@@ -105,17 +108,23 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     Ok(Outcome { release: site.name, students, is_whole, record, load, bytes_per_program, lost, timeline })
 }
 
-/// Returns false if no node names a leader.
-fn kill_leader(runtime: &Runtime, site: &mut Site, record: &SharedRecord) -> bool {
+/// Kills or freezes the leader. Returns false if no node names a leader.
+fn fail_leader(runtime: &Runtime, site: &mut Site, record: &SharedRecord, failure: Failure) -> BenchResult<bool> {
     let Some(cluster) = &mut site.cluster else {
         print_line("    Halfway. To include a failover, kill the leader now.");
-        return true;
+        return Ok(true);
     };
-    let Some(leader) = runtime.block_on(find_leader(&site.admin)) else { return false };
+    let Some(leader) = runtime.block_on(find_leader(&site.admin)) else { return Ok(false) };
 
-    record.lock().killed_at = Some(Instant::now());
-    cluster.kill(leader);
-    true
+    record.lock().failed_at = Some(Instant::now());
+    match failure {
+        Failure::Kill => cluster.kill(leader),
+        Failure::Freeze => {
+            let process = cluster.pid(leader).ok_or("the leader isn't running")?;
+            site.frozen = Some(Frozen::freeze(process)?);
+        }
+    }
+    Ok(true)
 }
 
 /// Asks the nodes for their leader, and gives up after `GRACE`.

@@ -5,6 +5,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_tests::{Class, Cluster};
 use tokio::task::JoinSet;
 
+use super::failure::Frozen;
 use crate::history::{HOUR_MS, Term};
 use crate::release::{Release, client};
 use crate::seeder::{Seeder, actor, roster_request};
@@ -18,6 +19,8 @@ const CONCURRENT_ACTIVATIONS: usize = 8;
 pub struct Site {
     /// The name in reports.
     pub name: &'static str,
+    /// The frozen leader. It comes before `cluster`, so that it is dropped first.
+    pub frozen: Option<Frozen>,
     /// The nodes, unless they belong to the user.
     pub cluster: Option<Cluster>,
     /// The address of each node. Students only know the first.
@@ -44,6 +47,7 @@ impl Site {
         cluster.await_caught_up();
         Ok(Self {
             name: release.name,
+            frozen: None,
             endpoints: (1..=NODES).map(|node| cluster.endpoint(node)).collect(),
             admin: client(&cluster.endpoint(1), &token)?,
             cluster: Some(cluster),
@@ -75,7 +79,15 @@ impl Site {
             tokens.extend(activate(&admin, names).await?);
         }
 
-        Ok(Self { name: "your cluster", cluster: None, endpoints: vec![endpoint.into()], admin, term, tokens })
+        Ok(Self {
+            name: "your cluster",
+            frozen: None,
+            cluster: None,
+            endpoints: vec![endpoint.into()],
+            admin,
+            term,
+            tokens,
+        })
     }
 
     /// Returns the process ids of the running nodes on this machine.

@@ -25,7 +25,7 @@ pub struct Second {
     /// Counts the whole machine.
     pub new_connections: u64,
     pub slowest: Slowest,
-    is_after_kill: bool,
+    is_after_failure: bool,
 }
 
 /// Takes the samples on a thread of its own.
@@ -89,7 +89,7 @@ fn sample(nodes: &[u32], record: &SharedRecord, stopped: &mpsc::Receiver<()>) ->
             client_cores: cores(after.client_seconds, before.client_seconds),
             new_connections: after.connections.saturating_sub(before.connections),
             slowest: std::mem::take(&mut record.slowest),
-            is_after_kill: record.killed_at.is_some(),
+            is_after_failure: record.failed_at.is_some(),
         });
         before = after;
     }
@@ -112,7 +112,7 @@ impl Second {
     pub fn to_json(&self) -> Value {
         let ms = |time: Duration| rounded(time.as_secs_f64() * 1_000.0);
         json!({
-            "second": self.at.as_secs(), "opened": self.opened, "after_kill": self.is_after_kill,
+            "second": self.at.as_secs(), "opened": self.opened, "after_kill": self.is_after_failure,
             "node_cores": self.node_cores.iter().copied().map(rounded).collect::<Vec<_>>(),
             "client_cores": rounded(self.client_cores), "new_connections": self.new_connections,
             "client_lag_ms": ms(self.slowest.lag), "slowest_screen_ms": ms(self.slowest.screen),
@@ -132,7 +132,7 @@ impl Second {
             self.slowest.lag.as_millis(),
             self.slowest.screen.as_millis(),
             self.slowest.receipt.as_millis(),
-            if self.is_after_kill { "  after the kill" } else { "" }
+            if self.is_after_failure { "  after the failure" } else { "" }
         )
     }
 }
