@@ -4,8 +4,8 @@
 //! home. Everybody submits 20 files within five minutes, somebody posts every ten seconds, and the leader fails
 //! halfway. Afterwards all acknowledged work is read back.
 //!
-//! `rush` runs one class on a `site`, and `student` is what each student does. `record` collects what they saw, and
-//! `timeline` what happened in each second.
+//! `rush` runs one class on a `site`, and `student` is what each student does. `record` collects what they saw,
+//! `waits` when they saw it, and `timeline` what happened in each second.
 
 mod crowd;
 mod failure;
@@ -17,6 +17,7 @@ mod site;
 mod step;
 mod student;
 mod timeline;
+mod waits;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use lectern_client::v1;
 
+use super::waits::Waits;
 use crate::stats::Stats;
 
 const POST_TITLE: &str = "Post ";
@@ -18,6 +19,8 @@ pub struct Record {
     pub opened: u32,
     /// The number of students who have done all their steps.
     pub finished: u32,
+    /// True once the measurement has started.
+    pub has_started: bool,
     /// When each post was sent.
     pub posted_at: Vec<Instant>,
     /// When the leader was killed or frozen.
@@ -29,6 +32,7 @@ pub struct Record {
     pub slowest: Slowest,
     pub screens: Stats,
     pub receipts: Stats,
+    pub waits: Waits,
     /// The time from a key to the acknowledgement of its save.
     pub autosaves: Stats,
     /// The time from sending a post until an open home lists it.

@@ -1,9 +1,12 @@
 //! Judges and formats the results of the classes.
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
 
 use super::record::Record;
-use super::timeline::{Second, opening_time, recovery_time};
+use super::timeline::{Second, client_lag, opening_time, recovery_time};
+use super::waits::{Period, Summary};
 use crate::report::{columns, rounded};
 use crate::stats::Stats;
 
@@ -15,8 +18,11 @@ pub const MAX_SLOW_SCREEN_MS: f64 = 3_000.0;
 const MAX_AUTOSAVE_MS: f64 = 10_000.0;
 const MAX_POST_MS: f64 = 5_000.0;
 const MAX_ERRORS_SHOWN: usize = 5;
+/// This much time after the leader's failure is reported separately.
+const FAILOVER_WINDOW: Duration = Duration::from_secs(10);
 
 /// The load on the machine before the failure.
+#[derive(Default)]
 pub struct Load {
     /// The busiest node's share of the homes that were loaded. A program loads its home from the node that it uses.
     pub busiest_percent: Option<u64>,
@@ -25,13 +31,20 @@ pub struct Load {
 }
 
 /// The result of one class.
+#[derive(Default)]
 pub struct Outcome {
     pub release: &'static str,
     pub students: u32,
+    /// The number of students who should submit before the run ends.
+    pub expected_receipts: usize,
     /// False if the class ended early, or if some students never finished.
     pub is_whole: bool,
+    /// When the leader failed, counted from the start. `None` if the benchmark didn't make it fail.
+    pub failed_after: Option<Duration>,
     pub record: Record,
     pub load: Load,
+    /// The connections that the whole machine opened from the start of the measurement.
+    pub connections_after_start: u64,
     /// The growth of all nodes' memory, divided by the open programs.
     pub bytes_per_program: Option<u64>,
     /// A message for each student whose acknowledged work could not be read back.
@@ -53,6 +66,15 @@ fn yes_or_no(is_met: bool) -> String {
 
 fn whole(number: Option<f64>) -> String {
     number.map_or("-".into(), |number| format!("{number:.0}"))
+}
+
+fn p99_and_slowest(summary: Summary) -> String {
+    format!("{} / {}", whole(summary.p99_ms()), whole(summary.slowest_ms()))
+}
+
+/// Formats a value that a class may lack.
+fn cell<T>(value: Option<T>, format: impl FnOnce(T) -> String) -> String {
+    value.map_or_else(|| "-".into(), format)
 }
 
 impl Outcome {
@@ -87,6 +109,17 @@ impl Outcome {
         self.record.pause.map(|pause| pause.as_secs_f64() * 1_000.0)
     }
 
+    /// Summarises all receipts of the run.
+    pub fn receipts(&self) -> Summary {
+        Summary::of(self.record.waits.receipts.iter().map(|wait| wait.took))
+    }
+
+    /// Summarises the waits that were in progress at the failure, or began within `FAILOVER_WINDOW`.
+    fn after_failure(&self) -> Option<Period> {
+        let failed_after = self.failed_after?;
+        Some(self.record.waits.during(&(failed_after..failed_after + FAILOVER_WINDOW)))
+    }
+
     /// Describes the class in a line, followed by its errors.
     pub fn summary(&self) -> String {
         let Record { receipts, screens, autosaves, errors, .. } = &self.record;
@@ -114,6 +147,7 @@ impl Outcome {
         let both = |stats: &Stats| format!("{} / {}", whole(stats.percentile_ms(50.0)), whole(p99(stats)));
         let node_cores = self.load.node_cores.map_or("-".into(), |cores| format!("{cores:.2}"));
         let lag = self.timeline.iter().map(|second| second.slowest.lag).max().unwrap_or_default();
+        let failover = self.after_failure();
         vec![
             ("", self.release.into()),
             ("students", self.students.to_string()),
@@ -122,7 +156,9 @@ impl Outcome {
             ("first screen, p50 / p99 in ms", both(&self.record.first_screens)),
             ("seconds until all are open", whole(self.opening_seconds())),
             ("seconds more until screens are fast", whole(self.recovery_seconds())),
+            ("receipts / expected", format!("{} / {}", receipts.count(), self.expected_receipts)),
             ("receipt, p50 / p99 in ms", both(receipts)),
+            ("slowest receipt in ms", whole(self.receipts().slowest_ms())),
             ("screen, p50 / p99 in ms", both(screens)),
             ("key until saved, p50 / p99 in ms", both(autosaves)),
             ("autosave kept its interval", yes_or_no(self.kept_interval())),
@@ -130,11 +166,18 @@ impl Outcome {
             ("posts not yet shown at the end", self.record.posts_not_shown.to_string()),
             ("posts within five seconds", yes_or_no(self.showed_posts())),
             ("pause after the failure in ms", whole(self.pause_ms())),
+            ("receipts in the 10 s after it", cell(failover, |it| it.receipts.count.to_string())),
+            ("  p99 / slowest in ms", cell(failover, |it| p99_and_slowest(it.receipts))),
+            ("  submissions without a receipt", cell(failover, |it| it.unanswered.to_string())),
+            ("screens in the 10 s after it", cell(failover, |it| it.screens.count.to_string())),
+            ("  p99 / slowest in ms", cell(failover, |it| p99_and_slowest(it.screens))),
             ("busiest node's share in %", self.load.busiest_percent.map_or("-".into(), |share| share.to_string())),
             ("memory per open program in KB", self.bytes_per_program.map_or("-".into(), |it| (it / 1_000).to_string())),
             ("cores used by nodes / programs", format!("{node_cores} / {:.2}", self.load.program_cores)),
             ("new connections", self.timeline.iter().map(|second| second.new_connections).sum::<u64>().to_string()),
+            ("  after the start", self.connections_after_start.to_string()),
             ("programs' longest lag in ms", lag.as_millis().to_string()),
+            ("  after the start, p99 / worst", p99_and_slowest(client_lag(&self.timeline))),
             ("errors shown", errors.values().sum::<u32>().to_string()),
             ("students with lost work", self.lost.len().to_string()),
         ]
@@ -143,7 +186,7 @@ impl Outcome {
     pub fn to_json(&self) -> Value {
         let Record { receipts, screens, autosaves, posts, errors, .. } = &self.record;
         let ms = |stats| p99(stats).map(rounded);
-        json!({
+        let mut fields = json!({
             "release": self.release, "students": self.students, "fast": self.is_fast(), "whole": self.is_whole,
             "receipts": receipts.count(), "receipt_p99_ms": ms(receipts),
             "screens": screens.count(), "screen_p99_ms": ms(screens),
@@ -157,7 +200,17 @@ impl Outcome {
             "opening_seconds": self.opening_seconds().map(rounded),
             "recovery_seconds": self.recovery_seconds().map(rounded),
             "timeline": self.timeline.iter().map(Second::to_json).collect::<Vec<_>>(),
-        })
+        });
+
+        // More fields in one `json!` would approach the compiler's recursion limit.
+        let lag = client_lag(&self.timeline);
+        fields["expected_receipts"] = json!(self.expected_receipts);
+        fields["slowest_receipt_ms"] = json!(self.receipts().slowest_ms());
+        fields["after_failure"] = json!(self.after_failure().map(Period::to_json));
+        fields["client_lag_p99_ms"] = json!(lag.p99_ms());
+        fields["client_lag_worst_ms"] = json!(lag.slowest_ms());
+        fields["connections_after_start"] = json!(self.connections_after_start);
+        fields
     }
 }
 
@@ -168,25 +221,13 @@ pub fn table(outcomes: &[Outcome]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     fn is_fast(change: impl FnOnce(&mut Outcome)) -> bool {
         let mut record = Record::default();
         record.receipts.record_latency(Duration::from_millis(900));
         record.screens.record_latency(Duration::from_millis(900));
-        let load = Load { busiest_percent: None, node_cores: None, program_cores: 0.0 };
-        let mut outcome = Outcome {
-            release: "",
-            students: 1,
-            is_whole: true,
-            record,
-            load,
-            bytes_per_program: None,
-            lost: Vec::new(),
-            timeline: Vec::new(),
-        };
+        let mut outcome = Outcome { students: 1, is_whole: true, record, ..Outcome::default() };
         change(&mut outcome);
         outcome.is_fast()
     }

@@ -85,6 +85,8 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
         };
         are_open && !wait_for(&record, end.saturating_duration_since(Instant::now()), is_hopeless)
     };
+    let connections_before = machine::opened_connections();
+    record.lock().has_started = true;
     start.send_replace(Some(began));
     let poster = runtime.spawn(post(site.admin.clone(), site.term, record.clone(), began, length));
     let mut is_whole = keeps_up_until(began + length / 2);
@@ -97,6 +99,7 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     }
     poster.abort();
     let timeline = sampler.finish();
+    let connections_after_start = machine::opened_connections().saturating_sub(connections_before);
     // Reading back must not wait for a frozen node.
     site.frozen = None;
     drop(crowd);
@@ -105,7 +108,19 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     let downloads = tempfile::tempdir_in(STUDENTS_DISK)?;
     let lost = runtime.block_on(read_back(&site, &plans, &record, downloads.path()));
     let bytes_per_program = site.cluster.is_some().then_some(bytes_per_program);
-    Ok(Outcome { release: site.name, students, is_whole, record, load, bytes_per_program, lost, timeline })
+    Ok(Outcome {
+        release: site.name,
+        students,
+        expected_receipts: plans.iter().filter(|plan| plan.submits()).count(),
+        is_whole,
+        failed_after: record.failed_at.map(|failed_at| failed_at - began),
+        record,
+        load,
+        connections_after_start,
+        bytes_per_program,
+        lost,
+        timeline,
+    })
 }
 
 /// Kills or freezes the leader. Returns false if no node names a leader.

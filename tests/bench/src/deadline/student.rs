@@ -13,6 +13,7 @@ use tokio::sync::watch;
 use super::Scenario;
 use super::record::SharedRecord;
 use super::step::Step;
+use super::waits::Wait;
 use crate::BenchResult;
 use crate::history::prose;
 
@@ -71,6 +72,11 @@ impl Plan {
         self.home.join("work")
     }
 
+    /// Returns true if the student submits before the run ends.
+    pub fn submits(&self) -> bool {
+        self.submits_after.is_some()
+    }
+
     fn types(&self) -> bool {
         self.number.is_multiple_of(3)
     }
@@ -104,6 +110,13 @@ pub struct Setting {
     /// The start of the measurement, once all programs are open.
     pub start: watch::Receiver<Option<Instant>>,
     pub record: SharedRecord,
+}
+
+impl Setting {
+    /// Returns the time since the start of the measurement, or `None` before it.
+    fn elapsed(&self) -> Option<Duration> {
+        self.start.borrow().as_ref().map(Instant::elapsed)
+    }
 }
 
 struct Student {
@@ -215,6 +228,12 @@ impl Student {
         self.rest_until(Instant::now() + GLANCE).await;
         self.until("a screen", |it| !it.program.is_loading()).await?;
         step.press_keys(&mut self.program);
+        if matches!(step, Step::Submit)
+            && let Some(now) = self.setting.elapsed()
+        {
+            self.setting.record.lock().waits.unanswered.insert(self.plan.number, now);
+        }
+
         self.depth = match step {
             Step::OpenAssignment | Step::OpenDraft | Step::OpenFilePicker => self.depth + 1,
             Step::CloseDraft | Step::Back => self.depth - 1,
@@ -253,12 +272,14 @@ impl Student {
 
     fn record(&mut self, observation: Option<Observation>) {
         let Some(observation) = observation else { return };
+        let now = self.setting.elapsed();
         let mut record = self.setting.record.lock();
         match observation {
             Observation::Loaded(took) => {
                 record.slowest.screen = record.slowest.screen.max(took);
-                if self.setting.start.borrow().is_some() {
+                if let Some(now) = now {
                     record.screens.record_latency(took);
+                    record.waits.screens.push(Wait::ending_at(now, took));
                 }
             }
             Observation::Unread(unread) if self.depth == 0 => {
@@ -276,6 +297,8 @@ impl Student {
                 self.has_receipt = true;
                 record.slowest.receipt = record.slowest.receipt.max(took);
                 record.receipts.record_latency(took);
+                record.waits.receipts.push(Wait::ending_at(now.unwrap_or_default(), took));
+                record.waits.unanswered.remove(&self.plan.number);
                 record.submissions.insert(self.plan.number, *submission);
             }
             Observation::Failed(message) => record.fail(message),

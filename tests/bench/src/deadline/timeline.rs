@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 
 use super::record::{SharedRecord, Slowest};
+use super::waits::Summary;
 use crate::machine;
 use crate::report::rounded;
 
@@ -25,6 +26,7 @@ pub struct Second {
     /// Counts the whole machine.
     pub new_connections: u64,
     pub slowest: Slowest,
+    is_after_start: bool,
     is_after_failure: bool,
 }
 
@@ -89,6 +91,7 @@ fn sample(nodes: &[u32], record: &SharedRecord, stopped: &mpsc::Receiver<()>) ->
             client_cores: cores(after.client_seconds, before.client_seconds),
             new_connections: after.connections.saturating_sub(before.connections),
             slowest: std::mem::take(&mut record.slowest),
+            is_after_start: record.has_started,
             is_after_failure: record.failed_at.is_some(),
         });
         before = after;
@@ -108,6 +111,11 @@ pub fn recovery_time(timeline: &[Second], students: u32) -> Option<Duration> {
     Some(timeline.windows(CALM_SECONDS).find(is_calm)?[0].at.saturating_sub(opened_at))
 }
 
+/// Summarises the clients' longest lag of each second, from the start of the measurement.
+pub fn client_lag(timeline: &[Second]) -> Summary {
+    Summary::of(timeline.iter().filter(|second| second.is_after_start).map(|second| second.slowest.lag))
+}
+
 impl Second {
     pub fn to_json(&self) -> Value {
         let ms = |time: Duration| rounded(time.as_secs_f64() * 1_000.0);
@@ -116,7 +124,7 @@ impl Second {
             "node_cores": self.node_cores.iter().copied().map(rounded).collect::<Vec<_>>(),
             "client_cores": rounded(self.client_cores), "new_connections": self.new_connections,
             "client_lag_ms": ms(self.slowest.lag), "slowest_screen_ms": ms(self.slowest.screen),
-            "slowest_receipt_ms": ms(self.slowest.receipt),
+            "slowest_receipt_ms": ms(self.slowest.receipt), "after_start": self.is_after_start,
         })
     }
 
@@ -146,6 +154,16 @@ pub fn table(timeline: &[Second]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn lag_excludes_the_arrivals() {
+        let second = |lag, is_after_start| Second {
+            slowest: Slowest { lag, ..Slowest::default() },
+            is_after_start,
+            ..Second::default()
+        };
+        assert_eq!(client_lag(&[second(SECOND * 9, false), second(SECOND, true)]).slowest, Some(SECOND));
+    }
 
     #[test]
     fn short_lull_is_no_recovery() {
