@@ -17,6 +17,7 @@
 //! Start reading at `run`, which schedules the comparison. `system` defines the interface that `lectern` and `etcd`
 //! implement, `load` drives the clients, and `report` holds the targets and formats the results.
 
+mod busy_loops;
 mod caller;
 mod costs;
 mod deadline;
@@ -96,6 +97,9 @@ enum LecternBenchmark {
     Pushes(pushes::Pushes),
     Folder(folder::Folder),
     Sandbox(sandbox::Sandbox),
+    /// Run the busy loops of `deadline --squeeze`.
+    #[command(hide = true)]
+    BusyLoops,
 }
 
 fn main() -> ExitCode {
@@ -124,6 +128,7 @@ fn measure(args: &Args) -> BenchResult<ExitCode> {
         Some(LecternBenchmark::Pushes(pushes)) => pushes.run().map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Folder(folder)) => folder.run().map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Sandbox(sandbox)) => sandbox.run().map(|()| ExitCode::SUCCESS),
+        Some(LecternBenchmark::BusyLoops) => busy_loops::run().map(|()| ExitCode::SUCCESS),
         None => Ok(if compare(&runtime, args)? { ExitCode::SUCCESS } else { ExitCode::from(2) }),
     }
 }

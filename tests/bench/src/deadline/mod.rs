@@ -14,6 +14,7 @@ mod record;
 mod report;
 mod rush;
 mod site;
+mod squeeze;
 mod step;
 mod student;
 mod timeline;
@@ -79,9 +80,26 @@ struct Scenario {
     /// What happens to the leader halfway.
     #[arg(long, value_name = "HOW", value_enum, default_value = "kill", conflicts_with = "endpoint")]
     failure: Failure,
+    /// After 15 seconds, let busy loops take half of the CPU for 20 seconds. Needs a run of at least 150 seconds.
+    ///
+    /// The class has recovered when, for ten seconds, the p99 of screens and of receipts is at most 100 ms above that
+    /// before the squeeze.
+    #[arg(long, conflicts_with = "endpoint")]
+    squeeze: bool,
 }
 
 impl Scenario {
+    fn validate(self) -> BenchResult<()> {
+        let needed = squeeze::min_run_length();
+        if self.squeeze && self.length() < needed {
+            let seconds = needed.as_secs();
+            return Err(
+                format!("the run is too short to recover from --squeeze; use --seconds {seconds} or more").into()
+            );
+        }
+        Ok(())
+    }
+
     fn length(self) -> Duration {
         Duration::from_secs(self.seconds.into())
     }
@@ -94,6 +112,8 @@ impl Scenario {
 impl Deadline {
     /// Runs the classes and prints a report. Returns false if acknowledged work was lost.
     pub fn run(&self, runtime: &Runtime) -> BenchResult<bool> {
+        self.scenario.validate()?;
+
         let mut classes = self.classes.clone();
         classes.sort_unstable();
         // A program has a connection to each node at most.
@@ -124,11 +144,11 @@ impl Deadline {
             print_line(&report::table(&outcomes));
         }
         if self.json {
-            let Scenario { seconds, arrivals, size, cold, failure } = self.scenario;
+            let Scenario { seconds, arrivals, size, cold, failure, squeeze } = self.scenario;
             let classes: Vec<_> = outcomes.iter().map(Outcome::to_json).collect();
             let results = json!({
                 "seconds": seconds, "arrivals": arrivals, "size_kib": size, "cold": cold, "classes": classes,
-                "failure": failure.name(),
+                "failure": failure.name(), "squeeze": squeeze,
             });
             print_line(&json!({ "deadline": results }).to_string());
         }

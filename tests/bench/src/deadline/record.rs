@@ -21,6 +21,8 @@ pub struct Record {
     pub finished: u32,
     /// True once the measurement has started.
     pub has_started: bool,
+    /// True while the busy loops run.
+    pub is_squeezed: bool,
     /// When each post was sent.
     pub posted_at: Vec<Instant>,
     /// When the leader was killed or frozen.

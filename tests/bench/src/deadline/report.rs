@@ -5,6 +5,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use super::record::Record;
+use super::squeeze::Squeeze;
 use super::timeline::{Second, client_lag, opening_time, recovery_time};
 use super::waits::{Period, Summary};
 use crate::report::{columns, rounded};
@@ -37,8 +38,11 @@ pub struct Outcome {
     pub students: u32,
     /// The number of students who should submit before the run ends.
     pub expected_receipts: usize,
+    /// The planned length of the measurement.
+    pub length: Duration,
     /// False if the class ended early, or if some students never finished.
     pub is_whole: bool,
+    pub squeeze: Option<Squeeze>,
     /// When the leader failed, counted from the start. `None` if the benchmark didn't make it fail.
     pub failed_after: Option<Duration>,
     pub record: Record,
@@ -120,6 +124,12 @@ impl Outcome {
         Some(self.record.waits.during(&(failed_after..failed_after + FAILOVER_WINDOW)))
     }
 
+    /// Formats the time that the class took to recover from `squeeze`. Only the time before the failure counts.
+    fn squeeze_recovery(&self, squeeze: &Squeeze) -> String {
+        let seconds = squeeze.recovery_seconds(&self.record.waits, self.length / 2);
+        seconds.map_or_else(|| "NEVER".into(), |seconds| seconds.to_string())
+    }
+
     /// Describes the class in a line, followed by its errors.
     pub fn summary(&self) -> String {
         let Record { receipts, screens, autosaves, errors, .. } = &self.record;
@@ -148,6 +158,7 @@ impl Outcome {
         let node_cores = self.load.node_cores.map_or("-".into(), |cores| format!("{cores:.2}"));
         let lag = self.timeline.iter().map(|second| second.slowest.lag).max().unwrap_or_default();
         let failover = self.after_failure();
+        let squeeze = self.squeeze.as_ref();
         vec![
             ("", self.release.into()),
             ("students", self.students.to_string()),
@@ -165,6 +176,8 @@ impl Outcome {
             ("post until shown, p50 / p99 in ms", both(posts)),
             ("posts not yet shown at the end", self.record.posts_not_shown.to_string()),
             ("posts within five seconds", yes_or_no(self.showed_posts())),
+            ("squeeze's share of the CPU in %", whole(squeeze.map(|it| it.cpu_percent))),
+            ("seconds more until as fast as before", cell(squeeze, |it| self.squeeze_recovery(it))),
             ("pause after the failure in ms", whole(self.pause_ms())),
             ("receipts in the 10 s after it", cell(failover, |it| it.receipts.count.to_string())),
             ("  p99 / slowest in ms", cell(failover, |it| p99_and_slowest(it.receipts))),
@@ -210,6 +223,7 @@ impl Outcome {
         fields["client_lag_p99_ms"] = json!(lag.p99_ms());
         fields["client_lag_worst_ms"] = json!(lag.slowest_ms());
         fields["connections_after_start"] = json!(self.connections_after_start);
+        fields["squeeze"] = json!(self.squeeze.as_ref().map(|it| it.to_json(&self.record.waits, self.length / 2)));
         fields
     }
 }

@@ -15,6 +15,7 @@ use super::read_back::read_back;
 use super::record::{Record, SharedRecord};
 use super::report::{Load, MAX_SLOW_SCREEN_MS, Outcome};
 use super::site::Site;
+use super::squeeze::Squeeze;
 use super::student::{Plan, Setting};
 use super::timeline::Sampler;
 use crate::history::{Term, question};
@@ -33,7 +34,8 @@ const GRACE: Duration = Duration::from_secs(25);
 const OPENING_GRACE: Duration = Duration::from_mins(2);
 /// The time for open programs to move to their nodes, before memory is measured.
 const SETTLING_TIME: Duration = Duration::from_secs(2);
-/// A class ends early if half of its screens are slow after this time.
+/// A class ends early if half of its screens are slow after this time. A squeezed class is meant to be slow, so it
+/// never does.
 const MIN_TRIAL: Duration = Duration::from_secs(15);
 /// After seeding, the nodes count as idle once they use less than this share of a core.
 const IDLE_CORES: f64 = 0.2;
@@ -81,7 +83,9 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     let before = Usage::read(&site);
     let keeps_up_until = |end: Instant| {
         let is_hopeless = |record: &Record| {
-            began.elapsed() > MIN_TRIAL && record.screens.percentile_ms(50.0).is_none_or(|ms| ms > MAX_SLOW_SCREEN_MS)
+            !scenario.squeeze
+                && began.elapsed() > MIN_TRIAL
+                && record.screens.percentile_ms(50.0).is_none_or(|ms| ms > MAX_SLOW_SCREEN_MS)
         };
         are_open && !wait_for(&record, end.saturating_duration_since(Instant::now()), is_hopeless)
     };
@@ -89,6 +93,7 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     record.lock().has_started = true;
     start.send_replace(Some(began));
     let poster = runtime.spawn(post(site.admin.clone(), site.term, record.clone(), began, length));
+    let squeeze = if scenario.squeeze && are_open { Some(Squeeze::run(began, &record)?) } else { None };
     let mut is_whole = keeps_up_until(began + length / 2);
     let load = Usage::read(&site).since(&before);
 
@@ -112,7 +117,9 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
         release: site.name,
         students,
         expected_receipts: plans.iter().filter(|plan| plan.submits()).count(),
+        length,
         is_whole,
+        squeeze,
         failed_after: record.failed_at.map(|failed_at| failed_at - began),
         record,
         load,

@@ -27,6 +27,7 @@ pub struct Second {
     pub new_connections: u64,
     pub slowest: Slowest,
     is_after_start: bool,
+    is_squeezed: bool,
     is_after_failure: bool,
 }
 
@@ -92,6 +93,7 @@ fn sample(nodes: &[u32], record: &SharedRecord, stopped: &mpsc::Receiver<()>) ->
             new_connections: after.connections.saturating_sub(before.connections),
             slowest: std::mem::take(&mut record.slowest),
             is_after_start: record.has_started,
+            is_squeezed: record.is_squeezed,
             is_after_failure: record.failed_at.is_some(),
         });
         before = after;
@@ -125,7 +127,18 @@ impl Second {
             "client_cores": rounded(self.client_cores), "new_connections": self.new_connections,
             "client_lag_ms": ms(self.slowest.lag), "slowest_screen_ms": ms(self.slowest.screen),
             "slowest_receipt_ms": ms(self.slowest.receipt), "after_start": self.is_after_start,
+            "squeezed": self.is_squeezed,
         })
+    }
+
+    fn note(&self) -> &'static str {
+        if self.is_after_failure {
+            "  after the failure"
+        } else if self.is_squeezed {
+            "  squeezed"
+        } else {
+            ""
+        }
     }
 
     fn line(&self) -> String {
@@ -140,7 +153,7 @@ impl Second {
             self.slowest.lag.as_millis(),
             self.slowest.screen.as_millis(),
             self.slowest.receipt.as_millis(),
-            if self.is_after_failure { "  after the failure" } else { "" }
+            self.note()
         )
     }
 }

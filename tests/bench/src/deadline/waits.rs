@@ -43,6 +43,11 @@ impl Waits {
         self.select(|wait| wait.began < span.end && wait.ended() >= span.start)
     }
 
+    /// Summarises the waits that ended before `time`.
+    pub fn before(&self, time: Duration) -> Period {
+        self.select(|wait| wait.ended() < time)
+    }
+
     fn select(&self, is_included: impl Fn(Wait) -> bool) -> Period {
         let summarise = |waits: &[Wait]| {
             let included = waits.iter().filter(|wait| is_included(**wait));
