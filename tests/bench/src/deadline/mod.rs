@@ -5,10 +5,11 @@
 //! halfway. Afterwards all acknowledged work is read back.
 //!
 //! `rush` runs one class on a `site`, and `student` is what each student does. `record` collects what they saw,
-//! `waits` when they saw it, and `timeline` what happened in each second.
+//! `waits` when they saw it, and `timeline` what happened in each second. `report` and `plot` present it.
 
 mod crowd;
 mod failure;
+mod plot;
 mod read_back;
 mod record;
 mod report;
@@ -57,6 +58,9 @@ pub struct Deadline {
     /// Print CPU time, new connections and the clients' own lag for each second. The JSON always has them.
     #[arg(long)]
     timeline: bool,
+    /// Draw the time to each receipt of the last class that ran, and save it as an SVG.
+    #[arg(long, value_name = "FILE")]
+    plot: Option<PathBuf>,
     /// Print the results as JSON on the last line.
     #[arg(long)]
     json: bool,
@@ -113,6 +117,9 @@ impl Deadline {
     /// Runs the classes and prints a report. Returns false if acknowledged work was lost.
     pub fn run(&self, runtime: &Runtime) -> BenchResult<bool> {
         self.scenario.validate()?;
+        if let Some(path) = &self.plot {
+            plot::check_writable(path)?;
+        }
 
         let mut classes = self.classes.clone();
         classes.sort_unstable();
@@ -151,6 +158,10 @@ impl Deadline {
                 "failure": failure.name(), "squeeze": squeeze,
             });
             print_line(&json!({ "deadline": results }).to_string());
+        }
+
+        if let (Some(path), Some(outcome)) = (&self.plot, outcomes.last()) {
+            last_error = last_error.or(plot::save(path, outcome, self.scenario.failure).err());
         }
 
         if outcomes.iter().any(|outcome| !outcome.lost.is_empty()) {
