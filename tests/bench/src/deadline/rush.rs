@@ -106,7 +106,7 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     let timeline = sampler.finish();
     let connections_after_start = machine::opened_connections().saturating_sub(connections_before);
     // Reading back must not wait for a frozen node.
-    site.frozen = None;
+    drop(site.frozen.take());
     drop(crowd);
 
     let record = std::mem::take(&mut *record.lock());
