@@ -87,7 +87,7 @@ impl Screen<Student> for FilesScreen {
             CONFIRM_FILES if self.picker.chosen().is_empty() => {
                 Some("Select a file, or mark several with space.".into())
             }
-            CONFIRM_DIRECTORY if self.picker.dir().as_os_str().is_empty() => {
+            CONFIRM_DIRECTORY if self.picker.dir().as_os_str().is_empty() || self.picker.is_changing_dir() => {
                 Some("The directory is still being read.".into())
             }
             CONFIRM_DIRECTORY => {

@@ -298,6 +298,19 @@ fn picker_refuses_directory_unless_assignment_accepts_one() {
     harness.assert_shows("Press enter to open this directory.");
 }
 
+/// On a slow disk, the key would choose from the directory that the student has just left.
+#[test]
+fn directory_cannot_be_chosen_while_another_is_read() {
+    let screen = FilesScreen::starting_in("/home/zoe", sample_assignment(), AfterPick::Submit);
+    let mut harness = open(screen);
+    let asked = harness.take_kit().expect("the directory is listed");
+    let entry = Entry { name: "p2".into(), path: "/home/zoe/p2".into(), is_dir: true, size: 0 };
+    harness.finish_kit(&asked, KitAnswer::Listed(Ok(Listing { dir: "/home/zoe".into(), entries: vec![entry] })));
+
+    harness.keys("backspace D");
+    harness.assert_shows("The directory is still being read.");
+}
+
 #[test]
 fn submits_selected_directory_not_its_parent() {
     let screen = FilesScreen::starting_in("/home/zoe", sample_assignment(), AfterPick::Submit);

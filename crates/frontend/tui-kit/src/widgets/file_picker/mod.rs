@@ -145,11 +145,22 @@ impl FilePicker {
         selected.map_or_else(|| self.listing.dir.clone(), |entry| entry.path.clone())
     }
 
-    /// Requests a new listing of the current directory.
+    /// Returns true until the directory that the user asked for is shown.
+    pub fn is_changing_dir(&self) -> bool {
+        self.awaited.as_ref().is_some_and(|(dir, _)| *dir != self.listing.dir)
+    }
+
+    /// Requests a new listing of the current directory, or repeats a request that is still pending.
     pub fn refresh(&mut self) {
+        // The app also refreshes by itself after an outage. That must not undo a path that the user has just typed.
+        if let Some((dir, _)) = &self.awaited {
+            self.wanted = Some(dir.clone());
+            return;
+        }
+
         let selected = self.table.selected().map(|entry| entry.path.clone());
-        let current = if self.listing.dir.as_os_str().is_empty() { None } else { Some(self.listing.dir.clone()) };
-        if let Some(dir) = current.or_else(|| self.awaited.as_ref().map(|(dir, _)| dir.clone())) {
+        let dir = self.listing.dir.clone();
+        if !dir.as_os_str().is_empty() {
             self.request_listing(dir, selected.map_or(AfterListing::Show, AfterListing::Select));
         }
     }

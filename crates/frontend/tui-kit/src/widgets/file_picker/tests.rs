@@ -264,6 +264,23 @@ fn ignores_stale_listing() {
     assert_eq!(picker.dir(), Path::new("/home"));
 }
 
+/// The app refreshes its top screen when an outage ends.
+#[test]
+fn refresh_keeps_a_typed_path() {
+    let mut picker = at_home();
+    picker.paste("/home/");
+    press(&mut picker, "enter");
+    assert_eq!(picker.wants(), Some(PathBuf::from("/home")));
+
+    picker.refresh();
+    assert!(picker.is_changing_dir());
+    settle(&mut picker);
+    assert_eq!(picker.dir(), Path::new("/home"));
+
+    picker.refresh();
+    assert!(!picker.is_changing_dir());
+}
+
 #[test]
 fn picker_matches_snapshots() {
     let mut picker = at_home();
