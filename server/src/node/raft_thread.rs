@@ -12,7 +12,7 @@ use lectern_raft::{Effect, Failpoint, Input, Replica, Reply, Role, RoleChange};
 use super::apply_thread::ApplyWork;
 use super::fetcher::Fetch;
 use super::flusher::Flush;
-use super::inbox::Batching;
+use super::inbox::{Batching, QueuedInput};
 use super::log_writer::LogWork;
 use super::node_status::{self, ReplicaView};
 use super::snapshots::SnapshotWork;
@@ -53,36 +53,48 @@ pub(super) struct RaftThread {
 }
 
 impl RaftThread {
-    /// Runs until the node stops.
+    /// Runs the replica until the node stops.
+    ///
+    /// Each round takes what waits in the inbox, steps the replica once, and passes the effects to other threads.
     pub(super) fn run(mut self, initial_effects: Vec<Effect>) {
-        // Handshakes begin as soon as the first status is published.
-        self.publish_histories();
-        let (clock, now_ms) = (self.read_clock(), self.elapsed_ms(Instant::now()));
-        let clock_effects = self.replica.step([clock], now_ms);
-        self.dispatch_effects(initial_effects.into_iter().chain(clock_effects).collect());
-        self.publish();
+        self.start(initial_effects);
+
         let mut next_tick = Instant::now() + self.tick;
         let mut next_refresh = Instant::now();
         while !self.shared.is_stopped() {
+            // Sleep until there are inputs or the next tick is due. Inputs are peers' messages, clients' proposals and
+            // reads, and reports from the node's other threads.
             let (waiting, questions) = self.shared.inbox.drain(next_tick, self.batching);
             let now = Instant::now();
-            let due = now >= next_tick;
-            if due {
-                next_tick = tick_after(next_tick, now, self.tick);
-            }
-            let (inputs, permits): (Vec<_>, Vec<_>) =
-                waiting.into_iter().map(super::inbox::QueuedInput::into_parts).unzip();
-            self.note_leader_contact(&inputs);
+            let (mut inputs, permits): (Vec<_>, Vec<_>) = waiting.into_iter().map(QueuedInput::into_parts).unzip();
             let members_changed = inputs.iter().any(|input| matches!(input, Input::Roster(_)));
-            let tick = due.then(|| [self.read_clock(), Input::Tick]);
-            let effects = self.replica.step(inputs.into_iter().chain(tick.into_iter().flatten()), self.elapsed_ms(now));
+            self.note_leader_contact(&inputs);
+
+            // Ticks drive heartbeats and election timeouts. The tick comes last, so that a heartbeat that has already
+            // arrived prevents an election.
+            let is_tick_due = now >= next_tick;
+            if is_tick_due {
+                next_tick = tick_after(next_tick, now, self.tick);
+                inputs.extend([self.read_clock(), Input::Tick]);
+            }
+
+            // Step the replica with all inputs at once, so that they share one log write and one round of messages.
+            // The permits limit the memory of peers' messages, which the step has consumed.
+            let effects = self.replica.step(inputs, self.elapsed_ms(now));
             drop(permits);
+
+            // The replica writes nothing and sends nothing itself. Pass its effects to the log writer, the peers and
+            // the apply thread, and then show its new status to the rest of the node.
             self.dispatch_effects(effects);
             self.publish();
-            if due {
+
+            // Metrics and histories needn't be as fresh as the status.
+            if is_tick_due {
                 self.update_metrics();
                 self.publish_histories();
             }
+
+            // Make a change of members durable soon, and show it at once.
             if members_changed {
                 let _ignored = self.flushes.send(Flush::Members);
             }
@@ -90,10 +102,23 @@ impl RaftThread {
                 next_refresh = now + MEMBERSHIP_REFRESH_INTERVAL;
                 self.refresh_membership();
             }
+
+            // Tell operators and joining nodes whether their requests would be granted. This changes nothing.
             for question in questions {
                 let _gave_up = question.answer.send(self.replica.check_request(question.request));
             }
         }
+    }
+
+    /// Gives the replica its first clock reading, dispatches the effects of opening it, and publishes its first status.
+    fn start(&mut self, mut effects: Vec<Effect>) {
+        // Handshakes begin as soon as the first status is published, and they need the histories.
+        self.publish_histories();
+
+        let clock = self.read_clock();
+        effects.extend(self.replica.step([clock], self.elapsed_ms(Instant::now())));
+        self.dispatch_effects(effects);
+        self.publish();
     }
 
     fn publish_histories(&self) {
