@@ -3,6 +3,8 @@
 //!
 //! Ids are 26-character ULIDs. Numbers are big-endian, so that keys sort in numeric order.
 
+use std::ops::Deref;
+
 use crate::store::shapes::KeyPart;
 
 /// The length of an id, in bytes.
@@ -10,18 +12,54 @@ pub const ID_BYTES: usize = 26;
 /// A placeholder for "no id" in a key. It marks cluster-wide audit entries and a course's total usage, for example.
 pub const NO_ID: &str = "00000000000000000000000000";
 
+/// The longest key that a [`KeyBuffer`] holds without allocating.
+const INLINE_BYTES: usize = 4 * ID_BYTES;
+
+/// An encoded key. Short keys stay on the stack, because a command or query looks up dozens of them.
+pub enum KeyBuffer {
+    /// A key in the first bytes of an array, and its length.
+    Inline([u8; INLINE_BYTES], usize),
+    /// A longer key.
+    Heap(Vec<u8>),
+}
+
+impl KeyBuffer {
+    const EMPTY: Self = Self::Inline([0; INLINE_BYTES], 0);
+
+    fn push(&mut self, part: &[u8]) {
+        match self {
+            Self::Inline(bytes, length) if *length + part.len() <= INLINE_BYTES => {
+                bytes[*length..][..part.len()].copy_from_slice(part);
+                *length += part.len();
+            }
+            _ => *self = Self::Heap([&**self, part].concat()),
+        }
+    }
+}
+
+impl Deref for KeyBuffer {
+    type Target = [u8];
+
+    fn deref(&self) -> &[u8] {
+        match self {
+            Self::Inline(bytes, length) => &bytes[..*length],
+            Self::Heap(bytes) => bytes,
+        }
+    }
+}
+
 /// One part of a key.
 pub trait Part<'a> {
     /// Appends this part's bytes to `key`.
-    fn append(self, key: &mut Vec<u8>);
+    fn append(self, key: &mut KeyBuffer);
 
     /// Reads a part from its bytes. Malformed bytes give an empty text or zero.
     fn decode(bytes: &'a [u8]) -> Self;
 }
 
 impl<'a> Part<'a> for &'a str {
-    fn append(self, key: &mut Vec<u8>) {
-        key.extend_from_slice(self.as_bytes());
+    fn append(self, key: &mut KeyBuffer) {
+        key.push(self.as_bytes());
     }
 
     fn decode(bytes: &'a [u8]) -> Self {
@@ -30,8 +68,8 @@ impl<'a> Part<'a> for &'a str {
 }
 
 impl<'a> Part<'a> for &'a [u8] {
-    fn append(self, key: &mut Vec<u8>) {
-        key.extend_from_slice(self);
+    fn append(self, key: &mut KeyBuffer) {
+        key.push(self);
     }
 
     fn decode(bytes: &'a [u8]) -> Self {
@@ -40,8 +78,8 @@ impl<'a> Part<'a> for &'a [u8] {
 }
 
 impl Part<'_> for u32 {
-    fn append(self, key: &mut Vec<u8>) {
-        key.extend_from_slice(&self.to_be_bytes());
+    fn append(self, key: &mut KeyBuffer) {
+        key.push(&self.to_be_bytes());
     }
 
     fn decode(bytes: &[u8]) -> Self {
@@ -50,8 +88,8 @@ impl Part<'_> for u32 {
 }
 
 impl Part<'_> for u64 {
-    fn append(self, key: &mut Vec<u8>) {
-        key.extend_from_slice(&self.to_be_bytes());
+    fn append(self, key: &mut KeyBuffer) {
+        key.push(&self.to_be_bytes());
     }
 
     fn decode(bytes: &[u8]) -> Self {
@@ -61,7 +99,7 @@ impl Part<'_> for u64 {
 
 impl Part<'_> for i64 {
     /// Appends a timestamp. Times before 1970 are clamped to 1970.
-    fn append(self, key: &mut Vec<u8>) {
+    fn append(self, key: &mut KeyBuffer) {
         u64::try_from(self).unwrap_or(0).append(key);
     }
 
@@ -71,18 +109,22 @@ impl Part<'_> for i64 {
 }
 
 /// A single [`Part`], or a tuple of parts.
-pub trait Parts<'a> {
-    /// Concatenates the parts.
-    fn encode(self) -> Vec<u8>;
+pub trait Parts<'a>: Sized {
+    /// Concatenates the parts, for a lookup.
+    fn into_buffer(self) -> KeyBuffer;
+
+    /// Concatenates the parts, for a key that is kept.
+    fn encode(self) -> Vec<u8> {
+        self.into_buffer().to_vec()
+    }
 
     /// Splits `key` into the parts that `layout` describes.
     fn split(key: &'a [u8], layout: &[KeyPart]) -> Self;
 }
 
 impl<'a, A: Part<'a>> Parts<'a> for A {
-    fn encode(self) -> Vec<u8> {
-        // Reserve enough for a digest or a token id, which are longer than a ULID.
-        let mut key = Vec::with_capacity(blake3::OUT_LEN);
+    fn into_buffer(self) -> KeyBuffer {
+        let mut key = KeyBuffer::EMPTY;
         self.append(&mut key);
         key
     }
@@ -95,8 +137,8 @@ impl<'a, A: Part<'a>> Parts<'a> for A {
 macro_rules! tuple_parts {
     ($($part:ident $index:tt),+) => {
         impl<'a, $($part: Part<'a>),+> Parts<'a> for ($($part),+) {
-            fn encode(self) -> Vec<u8> {
-                let mut key = Vec::with_capacity([$($index),+].len() * ID_BYTES);
+            fn into_buffer(self) -> KeyBuffer {
+                let mut key = KeyBuffer::EMPTY;
                 $(self.$index.append(&mut key);)+
                 key
             }
@@ -124,4 +166,18 @@ fn take<'a>(key: &mut &'a [u8], parts: &[KeyPart]) -> &'a [u8] {
 /// Encodes a time that an index stores as its value.
 pub(crate) fn time_value(time_ms: i64) -> Vec<u8> {
     time_ms.encode()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keys_of_any_length_are_encoded_whole() {
+        for length in 0..2 * INLINE_BYTES {
+            let text = "t".repeat(length);
+            let expected = format!("{NO_ID}{text}{NO_ID}");
+            assert_eq!((NO_ID, text.as_str(), NO_ID).encode(), expected.into_bytes());
+        }
+    }
 }

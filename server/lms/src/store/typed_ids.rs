@@ -11,7 +11,7 @@ use std::ops::Deref;
 use lectern_proto::internal::v1::Words;
 use ref_cast::{RefCastCustom, ref_cast_custom};
 
-use crate::store::keys::{NO_ID, Part};
+use crate::store::keys::{KeyBuffer, NO_ID, Part};
 use crate::store::phrases::Value;
 
 /// Lets each pair of types be compared as text, in both directions.
@@ -144,7 +144,7 @@ macro_rules! typed_id {
         }
 
         impl<'a> Part<'a> for &'a $id {
-            fn append(self, key: &mut Vec<u8>) {
+            fn append(self, key: &mut KeyBuffer) {
                 self.0.append(key);
             }
 
