@@ -93,6 +93,6 @@ pub use store::paging::PageRequest;
 pub use store::refusal::{Failure, Reason, Refusal, Result, refuse};
 pub use store::tables::{ALL_TABLES, Table};
 pub use store::{
-    Order, Rows, Store, StoreError, StoreExt, decode, encode, ids, keys, levels, limits, lookup, memo, memory, phrases,
-    prefix_end, prelude, record_body, shapes, tables, validate,
+    DecodeShared, Order, Rows, SharedRecord, Store, StoreError, StoreExt, decode, encode, ids, keys, levels, limits,
+    lookup, memo, memory, phrases, prefix_end, prelude, record_body, shapes, tables, validate,
 };

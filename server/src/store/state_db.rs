@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use lectern_lms::memo::Memos;
-use lectern_lms::{Change, Order, Rows, Store, StoreError, Table};
+use lectern_lms::{Change, DecodeShared, Order, Rows, SharedRecord, Store, StoreError, Table};
 use rocksdb::checkpoint::Checkpoint;
 use rocksdb::{
     ColumnFamily, ColumnFamilyDescriptor, DB, DEFAULT_COLUMN_FAMILY_NAME, FlushOptions, ReadOptions,
@@ -187,15 +187,16 @@ impl StateDb {
     fn write_batch(&self, write: &StateWrite) -> Result<(), StoreProblem> {
         let bytes = |change: &Change| change.key.len() + change.value.as_ref().map_or(0, Vec::len);
         let mut batch = super::batch_for(write.changes.len(), write.changes.iter().map(bytes).sum());
+        let [tables, chunks] = [TABLES, CHUNKS].map(|name| self.column(name));
         for Change { table, key, value } in &write.changes {
-            let (table, column) = (*table, self.column(column_of(*table)));
-            if table == Table::Chunks {
+            let column = if *table == Table::Chunks { chunks } else { tables };
+            if *table == Table::Chunks {
                 match &value {
                     Some(chunk) => batch.put_cf(self.column(CHUNK_INDEX), key, chunk_length(chunk.len())),
                     None => batch.delete_cf(self.column(CHUNK_INDEX), key),
                 }
             }
-            let key = database_key(table, key);
+            let key = database_key(*table, key);
             match value {
                 Some(value) => batch.put_cf(column, key, value),
                 None => batch.delete_cf(column, key),
@@ -408,6 +409,23 @@ impl Store for StateRead<'_> {
             None => self.read(table, key)?.as_deref().into_iter().for_each(see),
         }
         Ok(())
+    }
+
+    fn shared_record(
+        &self,
+        table: Table,
+        key: &[u8],
+        decode: DecodeShared,
+    ) -> Result<Option<SharedRecord>, StoreError> {
+        let record_cache = &self.state.record_cache;
+        if let Some(record) = record_cache.decoded(table, key, self.applied) {
+            return Ok(Some(record));
+        }
+
+        let Some(value) = self.value(table, key)? else { return Ok(None) };
+        let record = decode(table, &value)?;
+        record_cache.insert_decoded(table, key, &value, &record, self.applied);
+        Ok(Some(record))
     }
 
     fn range(

@@ -1,6 +1,8 @@
 //! The caller of a command or query (`Actor`), and their permissions in a course (`CourseAccess`).
 
-use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, TokenRecord};
+use std::sync::Arc;
+
+use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, TokenRecord, UserRecord};
 use lectern_proto::v1::{AccountRights, CourseState, EnrollmentState, EnrollmentType, User, UserState};
 
 use crate::access::delegation::Delegation;
@@ -37,19 +39,19 @@ impl Actor {
     /// Authenticates a user by `token_id`. Refuses if the token is unknown, revoked or expired at `now_ms`, or if the
     /// account is not active.
     pub fn by_token(store: &dyn Store, token_id: &[u8], now_ms: i64) -> Result<Self> {
-        let token: TokenRecord = match store.get(tables::Tokens, token_id)? {
+        let token: Arc<TokenRecord> = match store.get_shared(tables::Tokens, token_id)? {
             Some(token) => token,
             None => return refuse(because::token_unknown()),
         };
         if token.expires_at_ms <= now_ms {
             return refuse(because::token_expired());
         }
-        let record = store.get(tables::Users, token.user_id())?;
-        let user = record.and_then(|record| record.user).unwrap_or_default();
+        let record: Option<Arc<UserRecord>> = store.get_shared(tables::Users, token.user_id())?;
+        let user = record.and_then(|record| record.user.clone()).unwrap_or_default();
         match user.state() {
             UserState::Active => {
                 let guest = Guest::of(store, &token)?;
-                Ok(Self::Person { user: Box::new(user), token_id: token.token_id, delegation: None, guest })
+                Ok(Self::Person { user: Box::new(user), token_id: token.token_id.clone(), delegation: None, guest })
             }
             _ => refuse(because::suspended()),
         }

@@ -1,5 +1,7 @@
 //! The context that command handlers (`Tx`) and queries (`View`) run in.
 
+use std::rc::Rc;
+
 use lectern_proto::internal::v1::{GateConnection, ImportedRow, ScheduledRecalculation};
 use lectern_proto::v1::EventKind;
 use prost::Message;
@@ -102,7 +104,7 @@ pub struct Tx<'o, 'b> {
     /// The client's idempotency key, or empty if it sent none.
     pub idempotency_key: String,
     /// The access to the request's course, if the check of the caller's role has already read it.
-    pub(crate) opened_course: Option<CourseAccess>,
+    pub(crate) opened_course: Option<Rc<CourseAccess>>,
     /// Generates ids for new records.
     pub ids: IdSource,
     /// The events emitted so far.
@@ -136,10 +138,10 @@ impl Tx<'_, '_> {
     }
 
     /// Opens the course that the request names. Frequent writes call this first, to avoid reading the course twice.
-    pub(crate) fn request_course(&mut self, course: &str) -> Result<CourseAccess> {
+    pub(crate) fn request_course(&mut self, course: &str) -> Result<Rc<CourseAccess>> {
         match self.opened_course.take() {
             Some(access) if access.course.slug == course || access.course.course_id == course => Ok(access),
-            _ => CourseAccess::open(&*self.store, &self.actor, course),
+            _ => CourseAccess::open(&*self.store, &self.actor, course).map(Rc::new),
         }
     }
 

@@ -21,7 +21,7 @@ use crate::store::ids::IdSource;
 use crate::store::overlay::Overlay;
 use crate::store::phrases::because;
 use crate::store::refusal::{Failure, Refusal, Result};
-use crate::store::{Store, StoreError, consent, levels, lookup};
+use crate::store::{Store, StoreError, consent, levels};
 
 /// The result of applying a command.
 #[derive(Clone, Debug, PartialEq)]
@@ -111,7 +111,8 @@ fn apply_decoded(
     if !levels::is_replayable(store, body)? {
         return Err(ApplyError::TooOld { index, level });
     }
-    let (before_ms, stamp_ms) = (lookup::cluster(store)?.now_ms, command.stamped_at_ms);
+    let before_ms = store.now_ms()?;
+    let stamp_ms = command.stamped_at_ms;
     let is_time_correction = matches!(body, Body::CorrectTime(_));
     let is_time_unconfirmed = level >= levels::CONFIRMED_TIME && command.unconfirmed_at_ms > 0;
     let context = Context {

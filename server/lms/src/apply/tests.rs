@@ -2,8 +2,8 @@ use lectern_proto::internal::v1::{Advance, CourseRecord, FoundCluster, RaiseFeat
 use lectern_proto::v1::{CourseState, SignOutRequest};
 
 use super::*;
-use crate::store::encode;
 use crate::store::memory::MemoryStore;
+use crate::store::{encode, lookup};
 
 const SEED: &str = "01K40000000000000000000000";
 

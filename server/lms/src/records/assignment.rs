@@ -1,5 +1,7 @@
 //! Reads a course's assignments and decides who can see them.
 
+use std::sync::Arc;
+
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::SubmissionType;
 
@@ -53,8 +55,15 @@ pub(crate) fn title(assignment: &AssignmentRecord) -> &str {
 
 /// Looks up an assignment by slug or id. Refuses if it doesn't exist or the caller can't see it.
 pub(crate) fn open(store: &dyn Store, access: &CourseAccess, slug_or_id: &str) -> Result<AssignmentRecord> {
-    find_visible(store, access, slug_or_id)?
-        .ok_or_else(|| because::no_assignment_for_you(&slug_or_id, &access.course.slug).into())
+    open_shared(store, access, slug_or_id).map(Arc::unwrap_or_clone)
+}
+
+/// Like [`open`], but doesn't copy the record.
+pub(crate) fn open_shared(store: &dyn Store, access: &CourseAccess, slug_or_id: &str) -> Result<Arc<AssignmentRecord>> {
+    match lookup::shared_assignment(store, access.course.id(), slug_or_id)? {
+        Some(assignment) if is_visible(store, access, &assignment)? => Ok(assignment),
+        _ => Err(because::no_assignment_for_you(&slug_or_id, &access.course.slug).into()),
+    }
 }
 
 /// Looks up an assignment by slug or id. Returns `None` if it doesn't exist or the caller can't see it.

@@ -1,5 +1,7 @@
 //! Looks up records by slug, username or id.
 
+use std::sync::Arc;
+
 use lectern_proto::internal::v1::{AssignmentRecord, ClusterRecord, CourseRecord, UserRecord};
 use lectern_proto::v1::PersonRef;
 
@@ -25,8 +27,8 @@ pub fn predecessors(store: &dyn Store) -> Result<Vec<String>, StoreError> {
 
 /// Reads the feature level from the cluster's record.
 pub(crate) fn feature_level<S: Store + ?Sized>(store: &S) -> Result<u32, StoreError> {
-    let cluster: Option<ClusterRecord> = store.get(tables::Cluster, CLUSTER_KEY)?;
-    Ok(cluster.unwrap_or_default().feature_level)
+    let cluster: Option<Arc<ClusterRecord>> = store.get_shared(tables::Cluster, CLUSTER_KEY)?;
+    Ok(cluster.map_or(0, |cluster| cluster.feature_level))
 }
 
 /// Looks up a user by id or by case-insensitive username.
@@ -72,13 +74,17 @@ pub(crate) fn optional_person(store: &dyn Store, user_id: &UserId) -> Result<Opt
 
 /// Returns a course by slug or id.
 pub fn course(store: &dyn Store, slug_or_id: &str) -> Result<Option<CourseRecord>, StoreError> {
+    let by_id = |id: &CourseId| -> Result<Option<CourseRecord>, StoreError> {
+        // Copying a record is cheaper than decoding it.
+        Ok(store.get_shared(tables::Courses, id)?.map(Arc::unwrap_or_clone))
+    };
     if is_id(slug_or_id)
-        && let Some(course) = store.get(tables::Courses, CourseId::new(slug_or_id))?
+        && let Some(course) = by_id(CourseId::new(slug_or_id))?
     {
         return Ok(Some(course));
     }
     match store.get_raw(tables::CoursesBySlug, slug_or_id)? {
-        Some(id) => store.get(tables::Courses, CourseId::decode(&id)),
+        Some(id) => by_id(CourseId::decode(&id)),
         None => Ok(None),
     }
 }
@@ -89,8 +95,17 @@ pub fn assignment(
     course_id: &CourseId,
     slug_or_id: &str,
 ) -> Result<Option<AssignmentRecord>, StoreError> {
-    let by_id = |id: &AssignmentId| -> Result<Option<AssignmentRecord>, StoreError> {
-        let record: Option<AssignmentRecord> = store.get(tables::Assignments, (course_id, id))?;
+    Ok(shared_assignment(store, course_id, slug_or_id)?.map(Arc::unwrap_or_clone))
+}
+
+/// Like [`assignment`], but doesn't copy the record.
+pub(crate) fn shared_assignment(
+    store: &dyn Store,
+    course_id: &CourseId,
+    slug_or_id: &str,
+) -> Result<Option<Arc<AssignmentRecord>>, StoreError> {
+    let by_id = |id: &AssignmentId| -> Result<Option<Arc<AssignmentRecord>>, StoreError> {
+        let record: Option<Arc<AssignmentRecord>> = store.get_shared(tables::Assignments, (course_id, id))?;
         Ok(record.filter(|assignment| !assignment.deleted))
     };
     if is_id(slug_or_id)

@@ -28,6 +28,9 @@ pub mod prelude {
     pub use super::typed_ids::{AssignmentId, AssignmentIdBuf, CourseId, CourseIdBuf, UserId, UserIdBuf};
 }
 
+use std::any::Any;
+use std::sync::Arc;
+
 use prost::Message;
 
 use crate::store::keys::Parts as _;
@@ -82,6 +85,12 @@ pub enum Order {
 /// The key/value pairs returned by a range read.
 pub type Rows = Vec<(Vec<u8>, Vec<u8>)>;
 
+/// A decoded record that several readers may hold at once.
+pub type SharedRecord = Arc<dyn Any + Send + Sync>;
+
+/// Decodes a stored value of a table as that table's type of record.
+pub type DecodeShared = fn(Table, &[u8]) -> StoreResult<SharedRecord>;
+
 /// Read access to ordered key/value tables.
 ///
 /// Implemented by RocksDB snapshots, by the overlay of a running command, and by an in-memory map for tests.
@@ -96,6 +105,13 @@ pub trait Store {
             visit(&value);
         }
         Ok(())
+    }
+
+    /// Returns the record at `key`. Implementations can override this to remember what `decode` returned.
+    fn shared_record(&self, table: Table, key: &[u8], decode: DecodeShared) -> StoreResult<Option<SharedRecord>> {
+        let mut record = None;
+        self.visit_value(table, key, &mut |bytes| record = Some(decode(table, bytes)))?;
+        record.transpose()
     }
 
     /// Returns whether `key` exists. Implementations can override this to answer without the value.
@@ -153,18 +169,29 @@ pub trait StoreExt: Store {
     fn get<M: Message + Default, T: Holds<M>>(&self, table: T, key: T::Key<'_>) -> Result<Option<M>, StoreError> {
         let table: Table = table.into();
         let mut record = None;
-        self.visit_value(table, &key.encode(), &mut |bytes| record = Some(decode(table, bytes)))?;
+        self.visit_value(table, &key.into_buffer(), &mut |bytes| record = Some(decode(table, bytes)))?;
         record.transpose()
+    }
+
+    /// Like [`StoreExt::get`], but a node decodes the record only once for all its readers. Use this for records that
+    /// most requests read and few change.
+    fn get_shared<M, T>(&self, table: T, key: T::Key<'_>) -> StoreResult<Option<Arc<M>>>
+    where
+        M: Message + Default + 'static,
+        T: Holds<M>,
+    {
+        let record = self.shared_record(table.into(), &key.into_buffer(), decode_shared::<M>)?;
+        Ok(record.map(|record| record.downcast().expect("a table holds one type of record")))
     }
 
     /// Returns the undecoded value at `key`. Used for indexes and file chunks.
     fn get_raw<T: Keyed>(&self, table: T, key: T::Key<'_>) -> Result<Option<Vec<u8>>, StoreError> {
-        self.value(table.into(), &key.encode())
+        self.value(table.into(), &key.into_buffer())
     }
 
     /// Returns whether `key` exists.
     fn contains<T: Keyed>(&self, table: T, key: T::Key<'_>) -> Result<bool, StoreError> {
-        self.has_key(table.into(), &key.encode())
+        self.has_key(table.into(), &key.into_buffer())
     }
 
     /// Returns whether any key starts with `prefix`.
@@ -246,7 +273,8 @@ pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
 pub fn encode<M: Message>(record: &M) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(1 + record.encoded_len());
     bytes.push(RECORD_FORMAT);
-    record.encode(&mut bytes).expect("a Vec grows as needed");
+    // `Message::encode` would calculate the length a second time.
+    record.encode_raw(&mut bytes);
     bytes
 }
 
@@ -264,4 +292,8 @@ pub fn decode<M: Message + Default>(table: Table, bytes: &[u8]) -> Result<M, Sto
         Some((&format, _)) => Err(StoreError::UnknownFormat { table, format }),
         None => Err(StoreError::Damaged { table, problem: "the value is empty".into() }),
     }
+}
+
+fn decode_shared<M: Message + Default + 'static>(table: Table, bytes: &[u8]) -> StoreResult<SharedRecord> {
+    Ok(Arc::new(decode::<M>(table, bytes)?))
 }

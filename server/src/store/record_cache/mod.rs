@@ -14,6 +14,9 @@
 //! Slots are marked before the write. So if the slot's index is at most the reader's applied index, the snapshot has no
 //! newer version of the record. In that case, any value that was cached after the slot was marked matches the snapshot.
 //!
+//! The records that most requests read are also cached in decoded form. Such an entry shares its record's slot, so a
+//! change to the record invalidates it. The next reader then decodes the record again.
+//!
 //! The database's own row cache wouldn't help, because it ignores the memtables, which hold the latest writes.
 
 use std::collections::HashMap;
@@ -22,12 +25,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use foldhash::fast::RandomState;
-use lectern_lms::{Change, Order, Rows, Table};
+use lectern_lms::{Change, Order, Rows, SharedRecord, Table};
 
 /// The approximate size of the cache. One generation holds the records that a few thousand open apps keep reading.
 const CAPACITY_BYTES: usize = 32 << 20;
 /// Values larger than this aren't cached, because a few long texts would evict everything else.
 const MAX_VALUE_BYTES: usize = 4 << 10;
+/// The limit for decoded records. It is higher, because a whole class reads the same syllabus or description.
+const MAX_DECODED_BYTES: usize = 64 << 10;
 /// Tables that aren't cached, because each of their keys is read only once, just before that key is written.
 const UNCACHED_TABLES: [Table; 2] = [Table::Chunks, Table::Idempotency];
 /// The approximate size of an entry, excluding its value.
@@ -80,12 +85,14 @@ struct InlineKey {
     bytes: [u8; MAX_KEY_BYTES],
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 enum Content {
     Absent,
     /// A record's value. Reference counted, so readers can keep using it after eviction.
     Value(Arc<[u8]>),
     Rows(Rows),
+    /// A decoded record, and the approximate memory that it occupies.
+    Decoded(SharedRecord, usize),
 }
 
 impl RecordCache {
@@ -101,10 +108,13 @@ impl RecordCache {
     /// `Some(None)` if the record is known not to exist.
     #[allow(clippy::option_option, reason = "distinguishes a cache miss from a key cached as absent")]
     pub(super) fn value(&self, table: Table, key: &[u8], applied: u64) -> Option<Option<Arc<[u8]>>> {
+        if UNCACHED_TABLES.contains(&table) {
+            return None;
+        }
         match self.lookup(&self.record_id(table, key), applied)? {
             Content::Absent => Some(None),
             Content::Value(value) => Some(Some(value)),
-            Content::Rows(_) => None,
+            Content::Rows(_) | Content::Decoded(..) => None,
         }
     }
 
@@ -115,11 +125,28 @@ impl RecordCache {
         }
     }
 
+    /// Looks up a decoded record for a snapshot taken at `applied`. Returns `None` on a cache miss.
+    pub(super) fn decoded(&self, table: Table, key: &[u8], applied: u64) -> Option<SharedRecord> {
+        match self.lookup(&self.decoded_id(table, key), applied)? {
+            Content::Decoded(record, _) => Some(record),
+            Content::Absent | Content::Value(_) | Content::Rows(_) => None,
+        }
+    }
+
+    /// Caches the record that was decoded from `value`, which was read from a snapshot taken at `applied`.
+    pub(super) fn insert_decoded(&self, table: Table, key: &[u8], value: &[u8], record: &SharedRecord, applied: u64) {
+        if !UNCACHED_TABLES.contains(&table) {
+            // The record's texts and lists take more room than their encoding.
+            let bytes = size_of_val(&**record) + 2 * value.len();
+            self.insert_if_current(&self.decoded_id(table, key), Content::Decoded(Arc::clone(record), bytes), applied);
+        }
+    }
+
     /// Looks up the rows of `range` for a snapshot taken at `applied`. Returns `None` on a cache miss.
     pub(super) fn rows(&self, range: &Range<'_>, applied: u64) -> Option<Rows> {
         match self.lookup(&self.range_id(range)?, applied)? {
             Content::Rows(rows) => Some(rows),
-            Content::Absent | Content::Value(_) => None,
+            Content::Absent | Content::Value(_) | Content::Decoded(..) => None,
         }
     }
 
@@ -141,7 +168,7 @@ impl RecordCache {
                 shard.remove(&id);
             }
         }
-        let records = changes.iter().map(|change| self.record_id(change.table, &change.key));
+        let records = cacheable(changes).map(|change| self.record_id(change.table, &change.key));
         for id in records.chain(last_rows()) {
             self.slot(&id).store(index, Ordering::SeqCst);
         }
@@ -150,7 +177,7 @@ impl RecordCache {
     /// Updates the cache after a batch has been written to RocksDB. Only records that are already cached are updated.
     /// Most records are written just once, so caching every written record would evict useful entries.
     pub(super) fn after_write(&self, changes: &[Change], index: u64) {
-        for Change { table, key, value } in changes {
+        for Change { table, key, value } in cacheable(changes) {
             let id = self.record_id(*table, key);
             self.shard(&id).update_if_present(&id, || Content::from_value(value.as_deref()), index);
             if let Some(id) = self.last_row_id(*table, key) {
@@ -206,6 +233,12 @@ impl RecordCache {
         EntryId { table, key, hash, slot: hash }
     }
 
+    /// Returns the cache id for a record in decoded form. It has the same slot as the record's value.
+    fn decoded_id<'a>(&self, table: Table, key: &'a [u8]) -> EntryId<'a> {
+        let id = self.record_id(table, key);
+        EntryId { hash: self.hasher.hash_one(id.slot), ..id }
+    }
+
     /// Returns the cache id for the first or last `limit` rows of a group. All ids of a group share a slot, so changing
     /// any row invalidates all of the group's cache entries.
     fn group<'a>(&self, table: Table, group: &'a [u8], order: Order, limit: usize) -> EntryId<'a> {
@@ -226,6 +259,10 @@ impl RecordCache {
             && range.to == lectern_lms::prefix_end(range.from).as_deref();
         is_group.then(|| self.group(range.table, range.from, range.order, range.limit))
     }
+}
+
+fn cacheable(changes: &[Change]) -> impl Iterator<Item = &Change> {
+    changes.iter().filter(|change| !UNCACHED_TABLES.contains(&change.table))
 }
 
 /// The parameters of a range read on a table.
@@ -278,7 +315,13 @@ impl Content {
             Self::Absent => 0,
             Self::Value(value) => value.len(),
             Self::Rows(rows) => rows_bytes(rows),
+            Self::Decoded(_, bytes) => *bytes,
         }
+    }
+
+    fn is_too_large(&self) -> bool {
+        let limit = if matches!(self, Self::Decoded(..)) { MAX_DECODED_BYTES } else { MAX_VALUE_BYTES };
+        self.bytes() > limit
     }
 }
 
@@ -325,7 +368,7 @@ impl Shard {
 
     /// Inserts or replaces an entry. If the content is too large to cache, removes the entry instead.
     fn put(&mut self, id: &EntryId<'_>, content: Content, index: u64) {
-        if content.bytes() > MAX_VALUE_BYTES {
+        if content.is_too_large() {
             self.remove(id);
             return;
         }

@@ -1,7 +1,8 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 
-use lectern_lms::{Store, StoreExt};
+use lectern_lms::{Overlay, Store, StoreExt, encode};
+use lectern_proto::internal::v1::CourseRecord;
 
 use super::super::{AppliedMeta, Caches, StateDb, StateWrite};
 use super::*;
@@ -63,6 +64,67 @@ fn stale_reader_bypasses_cache() {
     assert_eq!(record_cache.value(Table::Users, b"a", 4), None);
     record_cache.insert_value(Table::Users, b"a", Some(b"old"), 4);
     assert_eq!(record_cache.value(Table::Users, b"a", 5), Some(Some(b"new".to_vec().into())));
+}
+
+fn course_row(syllabus: &str) -> Vec<u8> {
+    encode(&CourseRecord { syllabus: syllabus.into(), ..CourseRecord::default() })
+}
+
+fn shared_course(store: &dyn Store) -> Option<Arc<CourseRecord>> {
+    store.get_shared(Table::Courses, b"a".as_slice()).unwrap()
+}
+
+#[test]
+fn decoded_record_is_shared_until_it_changes() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    assert_eq!(shared_course(&state.read()), None);
+
+    write(&state, 1, vec![put(Table::Courses, b"a", &course_row("old"))]);
+    let earlier = state.read();
+    let first = shared_course(&earlier).unwrap();
+    assert!(Arc::ptr_eq(&first, &shared_course(&state.newest()).unwrap()));
+
+    write(&state, 2, vec![put(Table::Courses, b"a", &course_row("new"))]);
+    for _ in 0..2 {
+        assert_eq!(shared_course(&earlier).unwrap().syllabus, "old");
+        assert_eq!(shared_course(&state.read()).unwrap().syllabus, "new");
+    }
+
+    write(&state, 3, vec![delete(Table::Courses, b"a")]);
+    assert_eq!(shared_course(&state.read()), None);
+}
+
+#[test]
+fn unwritten_changes_hide_decoded_record() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    write(&state, 1, vec![put(Table::Courses, b"a", &course_row("old"))]);
+    let newest = state.newest();
+    let mut overlay = Overlay::new(&newest);
+    assert_eq!(shared_course(&overlay).unwrap().syllabus, "old");
+
+    overlay.put(Table::Courses, b"a".to_vec(), course_row("new"));
+    assert_eq!(shared_course(&overlay).unwrap().syllabus, "new");
+    assert_eq!(shared_course(&state.read()).unwrap().syllabus, "old");
+
+    overlay.delete(Table::Courses, b"a".to_vec());
+    assert_eq!(shared_course(&overlay), None);
+
+    overlay.discard();
+    assert_eq!(shared_course(&overlay).unwrap().syllabus, "old");
+}
+
+#[test]
+fn decoded_records_have_a_size_limit() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    for (index, bytes, is_shared) in [(1, 2 * MAX_VALUE_BYTES, true), (2, MAX_DECODED_BYTES, false)] {
+        write(&state, index, vec![put(Table::Courses, b"a", &course_row(&"x".repeat(bytes)))]);
+        let first = shared_course(&state.read()).unwrap();
+        let second = shared_course(&state.read()).unwrap();
+        assert_eq!(Arc::ptr_eq(&first, &second), is_shared, "{bytes} bytes");
+    }
 }
 
 #[test]

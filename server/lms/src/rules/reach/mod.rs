@@ -4,6 +4,7 @@
 //! that they changed, so it also covers what a handler overlooks.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{AssignmentRecord, CommandRules, GradingPolicyRecord, ItemRecord, QuizRecord};
@@ -77,7 +78,7 @@ impl<'a> Change<'a> {
 pub(crate) struct Permit {
     rules: CommandRules,
     /// The caller's access to the request's course, if it names one that the caller can open.
-    access: Option<CourseAccess>,
+    access: Option<Rc<CourseAccess>>,
     /// The changes that the transaction held before the command.
     earlier: Layer,
 }
@@ -125,20 +126,21 @@ impl Permit {
     }
 
     /// Returns the caller's access, even as a former student. A current member's access is also left for the handler.
-    fn open_course(tx: &mut Tx<'_, '_>, course: &str) -> Result<Option<CourseAccess>> {
+    fn open_course(tx: &mut Tx<'_, '_>, course: &str) -> Result<Option<Rc<CourseAccess>>> {
         if let Ok(access) = CourseAccess::open(&*tx.store, &tx.actor, course) {
-            tx.opened_course = Some(access.clone());
+            let access = Rc::new(access);
+            tx.opened_course = Some(Rc::clone(&access));
             return Ok(Some(access));
         }
 
         match CourseAccess::open_own(&*tx.store, &tx.actor, course) {
             Err(Failure::Refused(_)) => Ok(None),
-            access => access.map(Some),
+            access => Ok(Some(Rc::new(access?))),
         }
     }
 
     fn access(&self) -> Result<&CourseAccess> {
-        Ok(self.access.as_ref().ok_or_else(because::beyond_reach)?)
+        Ok(self.access.as_deref().ok_or_else(because::beyond_reach)?)
     }
 
     fn check_role(&self, tx: &Tx<'_, '_>) -> Result<()> {
@@ -177,7 +179,7 @@ impl Permit {
 
     /// Returns the caller's access, if the caller makes this write as a member of the staff.
     fn staff(&self) -> Option<&CourseAccess> {
-        self.access.as_ref().filter(|access| access.is_staff() && self.rules.reach() != Reach::Own)
+        self.access.as_deref().filter(|access| access.is_staff() && self.rules.reach() != Reach::Own)
     }
 
     fn changes<'a>(&self, tx: &'a Tx<'_, '_>) -> StoreResult<Vec<Change<'a>>> {

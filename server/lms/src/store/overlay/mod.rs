@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::Bound;
 
 use crate::store::tables::Table;
-use crate::store::{Order, Rows, Store, StoreError, StoreResult, levels, lookup};
+use crate::store::{DecodeShared, Order, Rows, SharedRecord, Store, StoreError, StoreResult, levels, lookup};
 
 /// A write or deletion of one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,20 +34,21 @@ pub struct Overlay<'a> {
     pub(crate) running: Layer,
     /// The bytes hashed into a command's digest. This is a field so that its allocation can be reused.
     pub(crate) digest_input: Vec<u8>,
-    /// The cached feature level, which commands read often. Cleared when the cluster's record changes.
-    pub(crate) feature_level: Cell<Option<u32>>,
+    /// Cleared when the cluster's record changes.
+    cluster: Cell<Option<ClusterFields>>,
+}
+
+/// The fields of the cluster's record that every command reads.
+#[derive(Clone, Copy)]
+struct ClusterFields {
+    feature_level: u32,
+    now_ms: i64,
 }
 
 impl<'a> Overlay<'a> {
     /// Creates an empty overlay on top of `base`.
     pub fn new(base: &'a dyn Store) -> Self {
-        Self {
-            base,
-            kept: Layer::new(),
-            running: Layer::new(),
-            digest_input: Vec::new(),
-            feature_level: Cell::default(),
-        }
+        Self { base, kept: Layer::new(), running: Layer::new(), digest_input: Vec::new(), cluster: Cell::default() }
     }
 
     /// Sets a key in the running layer.
@@ -62,14 +63,14 @@ impl<'a> Overlay<'a> {
 
     pub(crate) fn change(&mut self, table: Table, key: Vec<u8>, value: Option<Vec<u8>>) {
         if table == Table::Cluster {
-            self.feature_level.set(None);
+            self.cluster.set(None);
         }
         self.running.entry(table).or_default().insert(key, value);
     }
 
     /// Undoes the running command's change to a key. A row that the command created then leaves no tombstone.
     pub(crate) fn revert(&mut self, table: Table, key: &[u8]) {
-        debug_assert_ne!(table, Table::Cluster, "the cached feature level would be stale");
+        debug_assert_ne!(table, Table::Cluster, "the cached fields would be stale");
         if let Some(rows) = self.running.get_mut(&table) {
             rows.remove(key);
         }
@@ -78,7 +79,7 @@ impl<'a> Overlay<'a> {
     /// Drops the running layer.
     pub fn discard(&mut self) {
         self.running.clear();
-        self.feature_level.set(None);
+        self.cluster.set(None);
     }
 
     /// Merges the running layer into the kept layer. Returns the BLAKE3 digest of the running layer's changes, hashed
@@ -113,6 +114,22 @@ impl<'a> Overlay<'a> {
         assert!(self.running.is_empty(), "a command was neither kept nor discarded");
         let rows = self.kept.into_iter().flat_map(|(table, rows)| rows.into_iter().map(move |row| (table, row)));
         rows.map(|(table, (key, value))| Change { table, key, value }).collect()
+    }
+
+    /// Returns the cluster time of the latest command.
+    pub(crate) fn now_ms(&self) -> StoreResult<i64> {
+        Ok(self.cluster_fields()?.now_ms)
+    }
+
+    fn cluster_fields(&self) -> StoreResult<ClusterFields> {
+        if let Some(cached) = self.cluster.get() {
+            return Ok(cached);
+        }
+
+        let cluster = lookup::cluster(self)?;
+        let fields = ClusterFields { feature_level: cluster.feature_level, now_ms: cluster.now_ms };
+        self.cluster.set(Some(fields));
+        Ok(fields)
     }
 
     /// Returns the latest change to a key, from the running command or an earlier one.
@@ -201,6 +218,13 @@ impl Store for Overlay<'_> {
         Ok(())
     }
 
+    fn shared_record(&self, table: Table, key: &[u8], decode: DecodeShared) -> StoreResult<Option<SharedRecord>> {
+        match self.changed(table, key) {
+            Some((_, value)) => value.map(|value| decode(table, value)).transpose(),
+            None => self.base.shared_record(table, key, decode),
+        }
+    }
+
     fn range(
         &self,
         table: Table,
@@ -210,6 +234,10 @@ impl Store for Overlay<'_> {
         limit: usize,
     ) -> Result<Rows, StoreError> {
         let mut changes = self.changes(table, from, to, order).peekable();
+        if changes.peek().is_none() {
+            return self.base.range(table, from, to, order, limit);
+        }
+
         let mut base = Pages {
             store: self.base,
             table,
@@ -240,12 +268,7 @@ impl Store for Overlay<'_> {
     }
 
     fn feature_level(&self) -> Result<u32, StoreError> {
-        if let Some(cached) = self.feature_level.get() {
-            return Ok(cached);
-        }
-        let level = lookup::feature_level(self)?;
-        self.feature_level.set(Some(level));
-        Ok(level)
+        Ok(self.cluster_fields()?.feature_level)
     }
 
     fn batch_size(&self, usual: usize) -> usize {

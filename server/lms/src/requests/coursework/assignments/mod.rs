@@ -274,9 +274,9 @@ pub(crate) fn delete_assignment(
 /// Returns an assignment. Students also get their own submission status, and staff get submission counts.
 pub fn get_assignment(view: &View<'_>, request: &v1::GetAssignmentRequest) -> Result<v1::GetAssignmentResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    let assignment = assignment::open(view.store, &access, &request.assignment)?;
+    let assignment = assignment::open_shared(view.store, &access, &request.assignment)?;
     let rubric = rubric::of_assignment(view, &access, &assignment)?;
-    let mut found = v1::Assignment { rubric, ..to_proto(view, &access, assignment.clone())? };
+    let mut found = v1::Assignment { rubric, ..to_proto(view, &access, AssignmentRecord::clone(&assignment))? };
     crate::requests::checks::summary::add_to(view, &assignment, &mut found)?;
     if let Some(terms) = Terms::of_caller(view, &access)? {
         terms.add_to_assignment(view, &access, &assignment, &mut found)?;

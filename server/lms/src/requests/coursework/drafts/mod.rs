@@ -75,7 +75,7 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
     Ok(v1::SaveDraftResponse {
         saved,
         conflicting_revision: (request.base_revision != previous_latest).then_some(previous_latest),
-        busy: false,
+        ..v1::SaveDraftResponse::default()
     })
 }
 
@@ -155,7 +155,7 @@ fn readable_draft_owner(
 
 fn find_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentIdBuf> {
     access.require_student()?;
-    Ok(assignment::open(store, access, name)?.id().to_owned())
+    Ok(assignment::open_shared(store, access, name)?.id().to_owned())
 }
 
 /// Returns true if the student, or their team, has a draft for the assignment.

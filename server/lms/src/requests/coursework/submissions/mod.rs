@@ -14,6 +14,9 @@
 mod by_staff;
 mod small;
 
+use std::rc::Rc;
+use std::sync::{Arc, LazyLock};
+
 use lectern_proto::internal::v1::{AssignmentRecord, FileUse, PledgeRecord, SubmissionRecord, UploadPurpose};
 use lectern_proto::v1::{self, AssignmentSettings, EventKind, FileDeclaration, SubmissionType};
 
@@ -36,10 +39,16 @@ pub(crate) use by_staff::submit_for_student;
 
 /// The assignment that a student is submitting to, with the dates that apply to that student.
 struct SubmissionTarget {
-    access: CourseAccess,
-    assignment: AssignmentRecord,
-    settings: AssignmentSettings,
+    access: Rc<CourseAccess>,
+    assignment: Arc<AssignmentRecord>,
     dates: EffectiveDates,
+}
+
+impl SubmissionTarget {
+    fn settings(&self) -> &AssignmentSettings {
+        static UNSET: LazyLock<AssignmentSettings> = LazyLock::new(AssignmentSettings::default);
+        self.assignment.settings.as_ref().unwrap_or_else(|| &UNSET)
+    }
 }
 
 /// Records the files' digests with the current time, and opens an upload session for the files.
@@ -211,10 +220,9 @@ fn load_target(tx: &mut Tx<'_, '_>, course: &str, assignment: &str) -> Result<Su
     access.require_student()?;
     access.require_open()?;
 
-    let assignment = assignment::open(&*tx.store, &access, assignment)?;
+    let assignment = assignment::open_shared(&*tx.store, &access, assignment)?;
     let dates = dates::effective(&*tx.store, &access.course, &assignment, tx.actor.user_id())?;
-    let settings = assignment.settings.clone().unwrap_or_default();
-    Ok(SubmissionTarget { access, assignment, settings, dates })
+    Ok(SubmissionTarget { access, assignment, dates })
 }
 
 fn require_unlocked(target: &SubmissionTarget, at_ms: i64) -> Result<()> {
@@ -232,7 +240,7 @@ fn require_unlocked(target: &SubmissionTarget, at_ms: i64) -> Result<()> {
 /// Returns true if work submitted at `at_ms` becomes a late-work request. This happens if the assignment has closed, or
 /// if the student's allowance (e.g. late days) doesn't cover the lateness.
 fn needs_consent(tx: &Tx<'_, '_>, target: &SubmissionTarget, at_ms: i64) -> Result<bool> {
-    let SubmissionTarget { access, assignment, dates, .. } = target;
+    let SubmissionTarget { access, assignment, dates } = target;
     let user_id = tx.actor.user_id();
     Ok(dates.is_past_lock(at_ms)
         || late_cost::unpaid_allowance(&tx.view(), &access.course, assignment, user_id, dates, at_ms)?.is_some())
@@ -240,7 +248,7 @@ fn needs_consent(tx: &Tx<'_, '_>, target: &SubmissionTarget, at_ms: i64) -> Resu
 
 fn require_attempts_left(tx: &Tx<'_, '_>, target: &SubmissionTarget) -> Result<()> {
     late_terms::require_retake_paid(&*tx.store, &target.assignment, tx.actor.user_id())?;
-    let allowed = target.dates.allowed_attempts(&target.settings);
+    let allowed = target.dates.allowed_attempts(target.settings());
     if allowed == 0 {
         return Ok(());
     }
@@ -254,14 +262,14 @@ fn require_attempts_left(tx: &Tx<'_, '_>, target: &SubmissionTarget) -> Result<(
 }
 
 fn require_files(tx: &Tx<'_, '_>, target: &SubmissionTarget, is_directory: bool) -> Result<()> {
-    if is_directory && takes_folders(&target.settings, tx.context.feature_level) {
+    if is_directory && takes_folders(target.settings(), tx.context.feature_level) {
         return Ok(());
     }
     require_type(target, if is_directory { SubmissionType::Directory } else { SubmissionType::Files })
 }
 
 fn require_type(target: &SubmissionTarget, kind: SubmissionType) -> Result<()> {
-    if accepts_type(&target.settings, kind) {
+    if accepts_type(target.settings(), kind) {
         return Ok(());
     }
     let name = |kind: SubmissionType| match kind {
@@ -272,13 +280,13 @@ fn require_type(target: &SubmissionTarget, kind: SubmissionType) -> Result<()> {
         SubmissionType::Quiz => names::work_quiz(),
         SubmissionType::None | SubmissionType::Unspecified => names::work_nothing(),
     };
-    let accepted = target.settings.submission_types().map(name).reduce(|first, last| names::or(&first, &last));
+    let accepted = target.settings().submission_types().map(name).reduce(|first, last| names::or(&first, &last));
     refuse(because::wrong_submission_type(&target.assignment.slug, &name(kind), &accepted.unwrap_or_default()))
 }
 
 fn check_files(target: &SubmissionTarget, files: &[FileDeclaration]) -> Result<()> {
-    let limit = max_file_bytes(&target.settings);
-    let allowed = &target.settings.allowed_extensions;
+    let limit = max_file_bytes(target.settings());
+    let allowed = &target.settings().allowed_extensions;
     for file in files {
         let name = file.name.to_lowercase();
         let has_extension =
@@ -334,7 +342,7 @@ fn check_work(
 fn check_texts(target: &SubmissionTarget, text: &str, comment: &str) -> Result<()> {
     if !text.is_empty() {
         require_type(target, SubmissionType::Text)?;
-        validate::body(&names::the_text(), text, max_text_bytes(&target.settings))?;
+        validate::body(&names::the_text(), text, max_text_bytes(target.settings()))?;
     }
     validate::body(&names::the_comment(), comment, limits::BODY_BYTES)?;
     Ok(())

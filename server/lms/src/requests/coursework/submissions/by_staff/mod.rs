@@ -42,15 +42,14 @@ pub(crate) fn submit_for_student(
         return refuse(because::submitted_in_future(&dates::rfc3339(at_ms)));
     }
     let dates = dates::effective(&*tx.store, &access.course, &assignment, student.user_id())?;
-    let settings = assignment.settings.clone().unwrap_or_default();
-    let target = SubmissionTarget { access, assignment, settings, dates };
+    let target = SubmissionTarget { access: access.into(), assignment: assignment.into(), dates };
 
     if request.text.is_empty() && request.upload_id.is_empty() {
         return refuse(because::nothing_to_submit());
     }
     if !request.text.is_empty() {
         require_type(&target, SubmissionType::Text)?;
-        validate::body(&names::the_text(), &request.text, max_text_bytes(&target.settings))?;
+        validate::body(&names::the_text(), &request.text, max_text_bytes(target.settings()))?;
     }
     let (file_ids, directory) = store_upload(tx, &target, request, student.user_id())?;
     let SubmissionTarget { access, assignment, .. } = &target;
