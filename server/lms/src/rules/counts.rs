@@ -38,14 +38,25 @@ pub(crate) fn set_needs_grading(
     user_id: &UserId,
     needs: bool,
 ) -> StoreResult<()> {
-    let (course_id, assignment_id) = (assignment.course_id(), assignment.id());
-    // The submitter must be enrolled, but their teammates may have left the course.
-    let is_queued = needs && (user_id == tx.actor.user_id() || is_graded_student(&*tx.store, course_id, user_id)?);
-    let changed = set_queued(tx, assignment_id, user_id, is_queued)?;
+    let course_id = assignment.course_id();
+    let changed = update_grading_queue(tx, assignment, user_id, needs)?;
     if changed || Row::read(&*tx.store, course_id, user_id)?.cell(assignment.number).needs_grading != needs {
         gradebook_cells::change(tx, assignment, user_id, |cell| cell.needs_grading = needs)?;
     }
     Ok(())
+}
+
+/// Like [`set_needs_grading`], for a caller that writes the gradebook cell itself. Returns true if the queue changed.
+pub(crate) fn update_grading_queue(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    needs: bool,
+) -> StoreResult<bool> {
+    let course_id = assignment.course_id();
+    // The submitter must be enrolled, but their teammates may have left the course.
+    let is_queued = needs && (user_id == tx.actor.user_id() || is_graded_student(&*tx.store, course_id, user_id)?);
+    set_queued(tx, assignment.id(), user_id, is_queued)
 }
 
 /// Returns true if the user is a student who is enrolled in the course or has completed it.

@@ -61,13 +61,14 @@ pub(crate) fn add_attempt(
     let mut needs_settling = submission.late || !is_counted || depends_on_attempts(assignment);
     gradebook_cells::change(tx, assignment, &user_id, |cell| {
         cell.attempts = submission.attempt;
+        cell.needs_grading |= is_counted;
         needs_settling |= cell.late || cell.wants_late_days || cell.score.is_some();
         if is_counted && !is_derived {
             cell.set_counted_attempt(&submission);
         }
     })?;
     if is_counted {
-        counts::set_needs_grading(tx, assignment, &user_id, true)?;
+        counts::update_grading_queue(tx, assignment, &user_id, true)?;
     }
     let mut counted = checks::arrival::queue_check(tx, assignment, &submission, counted)?;
     // Skip deriving the grade in the common case: work that is on time and ungraded. A quiz's grade is derived
