@@ -8,6 +8,17 @@ pub struct IdSource {
 
 const ALPHABET: &[u8; 32] = b"0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
+/// The position of each byte in [`ALPHABET`].
+const DIGITS: [Option<u8>; 256] = {
+    let mut digits = [None; 256];
+    let mut digit = 0_u8;
+    while (digit as usize) < ALPHABET.len() {
+        digits[ALPHABET[digit as usize] as usize] = Some(digit);
+        digit += 1;
+    }
+    digits
+};
+
 impl IdSource {
     /// Creates a source that starts at `seed`. Returns `None` if `seed` is not a ULID.
     pub fn new(seed: &str) -> Option<Self> {
@@ -45,8 +56,8 @@ fn parse(text: &str) -> Option<u128> {
         return None;
     }
     text.bytes().try_fold(0_u128, |value, byte| {
-        let digit = ALPHABET.iter().position(|letter| *letter == byte)?;
-        Some((value << 5) | digit as u128)
+        let digit = DIGITS[usize::from(byte)]?;
+        Some((value << 5) | u128::from(digit))
     })
 }
 

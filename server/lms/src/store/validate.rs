@@ -46,10 +46,16 @@ pub fn body(field: &(impl Value + ?Sized), text: &str, max_bytes: usize) -> Resu
     if text.len() > max_bytes {
         return Err(too_long(field, text.len(), max_bytes).into());
     }
-    if text.chars().any(|c| is_forbidden_char(c) && !matches!(c, '\n' | '\r' | '\t')) {
+    if !is_plain_ascii(text) && text.chars().any(|c| is_forbidden_char(c) && !matches!(c, '\n' | '\r' | '\t')) {
         return refuse(because::control_characters(&field));
     }
     Ok(())
+}
+
+/// Returns true if `text` has only printable ASCII characters, line breaks and tabs. It doesn't stop early, so that the
+/// compiler can check many bytes at once.
+fn is_plain_ascii(text: &str) -> bool {
+    text.bytes().fold(true, |is_plain, byte| is_plain & matches!(byte, b' '..=b'~' | b'\n' | b'\r' | b'\t'))
 }
 
 /// Checks that `text` is empty or looks like an IANA time zone name. The API layer checks that the zone exists.
@@ -74,4 +80,17 @@ pub fn too_long(field: &(impl Value + ?Sized), bytes: usize, limit: usize) -> Re
 /// Returns true for control characters, and for bidirectional overrides, which can disguise text by reordering it.
 pub fn is_forbidden_char(c: char) -> bool {
     c.is_control() || matches!(c, '\u{202A}'..='\u{202E}' | '\u{2066}'..='\u{2069}')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn body_refuses_exactly_the_forbidden_characters() {
+        for c in ('\0'..='\u{FF}').chain('\u{2020}'..='\u{2070}') {
+            let is_allowed = !is_forbidden_char(c) || "\n\r\t".contains(c);
+            assert_eq!(body("text", &format!("a{c}b"), 10).is_ok(), is_allowed, "{c:?}");
+        }
+    }
 }
