@@ -122,9 +122,15 @@ impl Memos {
     /// Notes the changes up to `index`. Call this before readers can see them.
     pub fn before_write(&self, changes: &[Change], index: u64) {
         let mut known = self.changes.write().unwrap_or_else(PoisonError::into_inner);
-        for Change { table, key, .. } in changes.iter().filter(|change| !UNTRACKED.contains(&change.table)) {
-            for prefix in SCOPE_BYTES.iter().filter_map(|length| key.get(..*length)) {
-                known.newer.insert(scope(*table, prefix), index);
+        for length in SCOPE_BYTES {
+            // Changes come in key order, so neighbours often share a scope.
+            let mut previous = None;
+            for Change { table, key, .. } in changes.iter().filter(|change| !UNTRACKED.contains(&change.table)) {
+                if let Some(prefix) = key.get(..length)
+                    && previous.replace((table, prefix)) != Some((table, prefix))
+                {
+                    known.newer.insert(scope(*table, prefix), index);
+                }
             }
         }
         if known.newer.len() >= SCOPES_PER_GENERATION {
