@@ -1,10 +1,10 @@
 //! Tracks calls that are waiting for a response from the replica or the apply thread.
 
-use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use foldhash::HashMap;
 use lectern_raft::RequestId;
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
@@ -35,7 +35,7 @@ pub(crate) struct Ticket<T> {
 
 impl<T> Pending<T> {
     pub(crate) fn new(limit: usize) -> Self {
-        Self { calls: Mutex::new(HashMap::new()), next_id: AtomicU64::new(1), limit }
+        Self { calls: Mutex::new(HashMap::default()), next_id: AtomicU64::new(1), limit }
     }
 
     /// Registers a call that holds `permit` until it is answered. Returns `Busy` if too many calls are pending. The

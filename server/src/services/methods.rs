@@ -2,12 +2,12 @@
 //!
 //! Looking up a metric by its labels is slower than updating it, so each method caches its metric handles.
 
-use std::collections::HashMap;
 use std::pin::Pin;
 use std::sync::{LazyLock, OnceLock};
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
+use foldhash::HashMap;
 use http_body::{Body, Frame, SizeHint};
 use lectern_rpc::methods::PATHS;
 use metrics::{Counter, Histogram};
@@ -102,8 +102,8 @@ impl<B> CountedBody<B> {
     }
 
     fn count_from_headers(&mut self, headers: &HeaderMap) {
-        if let Some(status) = Status::from_header_map(headers) {
-            self.count_once(status.code());
+        if let Some(code) = headers.get(Status::GRPC_STATUS) {
+            self.count_once(Code::from_bytes(code.as_bytes()));
         }
     }
 }

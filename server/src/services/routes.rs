@@ -3,11 +3,11 @@
 //! A general-purpose router would match patterns and wrap every request and response. That overhead was found to cost
 //! as much as serving a small request.
 
-use std::collections::HashMap;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
+use foldhash::HashMap;
 use tonic::Status;
 use tonic::body::Body;
 use tonic::codegen::BoxFuture;

@@ -188,6 +188,7 @@ impl StateDb {
         let bytes = |change: &Change| change.key.len() + change.value.as_ref().map_or(0, Vec::len);
         let mut batch = super::batch_for(write.changes.len(), write.changes.iter().map(bytes).sum());
         let [tables, chunks] = [TABLES, CHUNKS].map(|name| self.column(name));
+        let mut whole_key = Vec::new();
         for Change { table, key, value } in &write.changes {
             let column = if *table == Table::Chunks { chunks } else { tables };
             if *table == Table::Chunks {
@@ -196,10 +197,10 @@ impl StateDb {
                     None => batch.delete_cf(self.column(CHUNK_INDEX), key),
                 }
             }
-            let key = database_key(*table, key);
+            set_database_key(&mut whole_key, *table, key);
             match value {
-                Some(value) => batch.put_cf(column, key, value),
-                None => batch.delete_cf(column, key),
+                Some(value) => batch.put_cf(column, &whole_key, value),
+                None => batch.delete_cf(column, &whole_key),
             }
         }
         let meta = self.column(META);
@@ -499,9 +500,14 @@ pub(super) fn bulk_read() -> ReadOptions {
 
 fn database_key(table: Table, key: &[u8]) -> Vec<u8> {
     let mut whole = Vec::with_capacity(1 + key.len());
+    set_database_key(&mut whole, table, key);
+    whole
+}
+
+fn set_database_key(whole: &mut Vec<u8>, table: Table, key: &[u8]) {
+    whole.clear();
     whole.push(table as u8);
     whole.extend_from_slice(key);
-    whole
 }
 
 /// Converts a range within a table to database keys. If `to` is `None`, the range runs to the end of the table.
