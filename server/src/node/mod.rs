@@ -43,6 +43,7 @@ mod fork_guard;
 mod inbox;
 mod leader_contact;
 mod leader_tasks;
+mod leadership;
 mod log_writer;
 mod members;
 mod membership;
@@ -85,6 +86,7 @@ use events::Events;
 pub use events::{Feed, Subscription};
 pub(crate) use inbox::Inbox;
 use leader_contact::LeaderContact;
+pub(crate) use leadership::{ELECTION_LIMIT, Leadership, leader_lost};
 pub(crate) use members::{EntryContext, Members, token_to_proto as shown_token};
 pub(crate) use node_status::{Member, REFUSED_PREFIX, StatusBoard};
 use pending::Pending;
@@ -474,6 +476,11 @@ impl Node {
         self.shared.board.leader()
     }
 
+    /// Returns true if this node has a leader, or has lacked one for no longer than an election takes.
+    pub(crate) fn expects_leader(&self) -> bool {
+        self.shared.board.had_leader_within(ELECTION_LIMIT)
+    }
+
     /// Returns true if this node is the leader.
     pub(crate) fn leads(&self) -> bool {
         self.shared.board.leads()
@@ -550,9 +557,9 @@ impl Node {
         self.shared.board.changed()
     }
 
-    /// Returns a receiver that tracks whether this node knows of a leader.
-    pub(crate) fn watch_has_leader(&self) -> watch::Receiver<bool> {
-        self.shared.board.watch_has_leader()
+    /// Returns a receiver that tracks the term and its leader.
+    pub(crate) fn watch_leadership(&self) -> watch::Receiver<Leadership> {
+        self.shared.board.watch_leadership()
     }
 
     /// Returns the number of this node's watchers if they are a crowd.

@@ -1,4 +1,5 @@
-//! Forwards calls to the leader. A call is forwarded at most once, with the client's own token and idempotency key.
+//! Forwards calls to the leader, with the client's own token and idempotency key. The node that gets a forwarded call
+//! never passes it on.
 
 use std::collections::HashMap;
 use std::error::Error;
@@ -37,7 +38,7 @@ const MAX_CHANNELS: usize = 16;
 const MAX_RESPONSE_BYTES: usize = 32 << 20;
 /// The maximum total size of forwarded calls that are waiting for a response, in KiB.
 const MAX_IN_FLIGHT_KIB: usize = 256 << 10;
-/// The overhead per call, in KiB. Each call counts toward `MAX_IN_FLIGHT_KIB` with its request size plus this overhead.
+/// The memory that a call takes besides its request, in KiB.
 const CALL_OVERHEAD_KIB: usize = 16;
 /// The metadata keys that are copied to the forwarded call.
 const FORWARDED_KEYS: [&str; 6] = [
@@ -112,8 +113,7 @@ impl Forwarder {
         path: &'static str,
         request: Request<Bytes>,
     ) -> Result<Bytes, Status> {
-        let kib = u32::try_from(CALL_OVERHEAD_KIB + (request.get_ref().len() >> 10)).unwrap_or(u32::MAX);
-        let permit = Arc::clone(&self.in_flight).try_acquire_many_owned(kib);
+        let permit = Arc::clone(&self.in_flight).try_acquire_many_owned(cost_kib(request.get_ref().len()));
         let permit = permit
             .map_err(|_| errors::busy("the leader has not answered many earlier calls; try again in a moment"))?;
         let mut grpc = Grpc::new(self.channel(leader)?).max_decoding_message_size(MAX_RESPONSE_BYTES);
@@ -149,6 +149,11 @@ impl Forwarder {
         channels.insert(key, channel.clone());
         Ok(channel)
     }
+}
+
+/// Returns the memory that a waiting call takes, in KiB.
+pub(super) fn cost_kib(request_bytes: usize) -> u32 {
+    u32::try_from(CALL_OVERHEAD_KIB + (request_bytes >> 10)).unwrap_or(u32::MAX)
 }
 
 fn forwarded_metadata(from: &MetadataMap, client: Option<SignedAddress>) -> MetadataMap {

@@ -39,6 +39,7 @@ mod files;
 mod forward;
 mod grades;
 mod health;
+mod hold;
 mod joining;
 mod links;
 mod login_throttle;
@@ -91,6 +92,7 @@ use delegation_tokens::DelegationTokens;
 use directory::ThrottledDirectory;
 pub(crate) use errors::reasons;
 use forward::Forwarder;
+use hold::HeldCalls;
 use login_throttle::LoginThrottle;
 use pages::Pages;
 use passwords::Passwords;
@@ -136,6 +138,7 @@ pub(crate) struct Inner {
     pub(crate) node: Node,
     admission: Admission,
     forwarder: Forwarder,
+    held_calls: HeldCalls,
     forwarding_key: ForwardingKey,
     operators: Prover,
     pub(crate) delegation_tokens: DelegationTokens,
@@ -191,6 +194,7 @@ impl Api {
         let chunks_queued = MAX_CHUNKS_QUEUED.min(node.chunks_per_second());
         Ok(Self(Arc::new(Inner {
             admission: Admission::default(),
+            held_calls: HeldCalls::default(),
             forwarding_key,
             operators: node.keys().operator_prover(),
             delegation_tokens: DelegationTokens::new(node.keys().derive(delegation_tokens::CONTEXT)),

@@ -54,7 +54,7 @@ impl Api {
         self.admission.enter(priority, Instant::now()).map_err(|shed| {
             // Calls also pile up on a node that is cut off or catching up. Its clients must move on instead of waiting.
             let is_behind = !self.node.leads() && self.node.state_age_ms().is_some_and(|age| age > MAX_LAG_MS);
-            if is_behind || self.node.leader().is_none() {
+            if is_behind || !self.node.expects_leader() {
                 return errors::no_leader();
             }
             metrics::counter!("lectern_shed_calls_total").increment(1);

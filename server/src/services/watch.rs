@@ -24,15 +24,12 @@ use super::metadata::Caller;
 use super::stream::{self, ResponseStream, StreamError, StreamSender};
 use super::{Api, errors};
 use crate::limits::network;
-use crate::node::{Feed, NodeError, Subscription, Waker};
+use crate::node::{ELECTION_LIMIT, Feed, NodeError, Subscription, Waker, leader_lost};
 
 /// The interval between heartbeats.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 /// How long a successful quorum check stays valid for all watchers on this node.
 const QUORUM_CHECK_TTL: Duration = Duration::from_secs(5);
-/// How long a node may lack a leader before it ends its watches. An ordinary election is shorter, and must not make
-/// every client reconnect.
-const LEADERLESS_LIMIT: Duration = Duration::from_secs(2);
 /// The maximum number of events whose permissions are checked using a single snapshot.
 const BATCH_SIZE: usize = 256;
 /// The maximum number of courses in a watch request.
@@ -105,7 +102,7 @@ impl Watcher {
         heartbeat.set_missed_tick_behavior(MissedTickBehavior::Delay);
         heartbeat.reset();
         self.refresh_topics().await?;
-        let mut cut_off = std::pin::pin!(leader_lost(self.api.node.watch_has_leader(), LEADERLESS_LIMIT));
+        let mut cut_off = std::pin::pin!(leader_lost(self.api.node.watch_leadership(), ELECTION_LIMIT));
         loop {
             while self.send_batch(&mut events, out).await? {}
             tokio::select! {
@@ -204,15 +201,6 @@ impl Watcher {
     }
 }
 
-/// Waits until the node has had no leader for `limit`.
-async fn leader_lost(mut has_leader: tokio::sync::watch::Receiver<bool>, limit: Duration) {
-    while has_leader.wait_for(|has_leader| !has_leader).await.is_ok() {
-        if tokio::time::timeout(limit, has_leader.wait_for(|has_leader| *has_leader)).await.is_err() {
-            return;
-        }
-    }
-}
-
 /// Returns the log index that a watch starts after, and the kind of its first event.
 ///
 /// Recovering a cluster without a majority can lose data. A client that may be showing lost data gets a `RESYNC` event.
@@ -302,15 +290,5 @@ mod tests {
         assert!(matches_courses(&filter, &event("a")));
         assert!(!matches_courses(&filter, &event("b")));
         assert!(matches_courses(&filter, &event("")));
-    }
-
-    #[tokio::test]
-    async fn watch_ends_only_without_leader() {
-        let (has_leader, receiver) = tokio::sync::watch::channel(true);
-        let mut lost = std::pin::pin!(leader_lost(receiver, Duration::ZERO));
-        assert!(tokio::time::timeout(Duration::ZERO, &mut lost).await.is_err());
-
-        has_leader.send_replace(false);
-        assert!(tokio::time::timeout(Duration::from_mins(1), lost).await.is_ok());
     }
 }

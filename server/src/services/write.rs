@@ -1,8 +1,10 @@
 //! The write path. Any node accepts a write, and the leader proposes it.
 //!
-//! A follower forwards the gRPC call to the leader, unless the call has already been forwarded once. Whether the call
-//! succeeds or fails, the response metadata includes the leader's address, so the client can call the leader directly
-//! next time.
+//! 1. `route` identifies the caller, and finds out who leads.
+//! 2. A follower forwards the call (`forward.rs`). During an election, it holds the call (`hold.rs`).
+//! 3. The leader turns the request into a command, proposes it, and waits until it is applied.
+//!
+//! Every response and error names the leader, so that a client can call it directly next time.
 
 use std::time::Duration;
 
@@ -16,6 +18,7 @@ use prost::Message;
 use tonic::{Request, Response, Status};
 
 use super::dispatch::split;
+use super::hold::{self, Delivery, Held};
 use super::metadata::{self, Caller};
 use super::{Api, errors, secrets};
 use crate::node::Contact;
@@ -25,8 +28,8 @@ const DEADLINE: Duration = Duration::from_secs(15);
 
 /// Where a write is handled.
 enum Route {
-    /// This node is the leader.
-    Here(Box<Caller>),
+    /// This node is the leader. It may have sent the write to an earlier one.
+    Here(Box<Caller>, Delivery),
     /// The leader has handled the write, and sent this response.
     Forwarded(Bytes),
 }
@@ -55,14 +58,15 @@ impl Api {
         request: Bytes,
         command: Body,
     ) -> Result<Response<Bytes>, Status> {
-        let leader = self.node.leader();
-        let route = self.route(leader.as_ref(), method, head, &|| request.clone()).await;
-        let result = match route {
-            Ok(Route::Here(caller)) => self.write_encoded_here(&caller, method, request, command).await,
+        let result = match self.route(method, head, &|| request.clone()).await {
+            Ok(Route::Here(caller, delivery)) => {
+                let result = self.write_encoded_here(&caller, method, request, command).await;
+                result.map_err(|error| delivery.correct(error))
+            }
             Ok(Route::Forwarded(response)) => Ok(response),
             Err(status) => Err(status),
         };
-        with_leader_address(result, self.node.leader().or(leader).as_ref())
+        with_leader_address(result, self.node.leader().as_ref())
     }
 
     /// Handles a write on the leader.
@@ -104,34 +108,57 @@ impl Api {
         F: AsyncFnOnce(Caller, Q) -> Result<Q::Response, Status>,
     {
         let (head, message) = split(request);
-        let leader = self.node.leader();
-        let route = self.route(leader.as_ref(), Q::METHOD, &head, &|| encode(&message)).await;
+        let route = self.route(Q::METHOD, &head, &|| encode(&message)).await;
         let result = match route {
-            Ok(Route::Here(caller)) => handler(*caller, message).await,
+            Ok(Route::Here(caller, delivery)) => handler(*caller, message).await.map_err(|it| delivery.correct(it)),
             Ok(Route::Forwarded(response)) => Q::Response::decode(response).map_err(|_| errors::outcome_unknown()),
             Err(status) => Err(status),
         };
-        with_leader_address(result, self.node.leader().or(leader).as_ref())
+        with_leader_address(result, self.node.leader().as_ref())
     }
 
     /// Identifies the caller, and forwards the call unless this node is the leader. `encode_request` is called only if
     /// the bytes are needed, so that the leader doesn't copy file chunks.
     async fn route(
         &self,
-        leader: Option<&Contact>,
         method: Method,
         head: &Request<()>,
         encode_request: &(dyn Fn() -> Bytes + Sync),
     ) -> Result<Route, Status> {
+        let mut caller = self.identify(method, head, encode_request)?;
+
+        let mut delivery = Delivery::NotApplied;
+        if !self.node.leads() {
+            // The node that the client called will find the next leader.
+            if caller.forwarded {
+                return Err(errors::no_leader());
+            }
+            match Box::pin(self.forward(method, head, &caller, encode_request())).await? {
+                Held::Answered(response) => return Ok(Route::Forwarded(response)),
+                Held::Elected(earlier) => delivery = earlier,
+            }
+        }
+
+        if checks_secret(method) {
+            let checked = self.apply_gate_pass(&mut caller, head.metadata()).await;
+            checked.map_err(|error| delivery.correct(error))?;
+        }
+        Ok(Route::Here(Box::new(caller), delivery))
+    }
+
+    /// Reads the caller from a write's metadata.
+    fn identify(
+        &self,
+        method: Method,
+        head: &Request<()>,
+        encode_request: &dyn Fn() -> Bytes,
+    ) -> Result<Caller, Status> {
         let mut caller = Caller::of(head)?;
         caller.require_key(method.kind)?;
         caller.unknown_fields = metadata::unknown_fields(method, head.metadata())?;
 
-        // The client's address is only needed to throttle guessing, so it is only forwarded for calls that check a
-        // secret.
-        let checks_secret =
-            matches!(method.kind, Kind::Secret | Kind::Code) || method == StartQuizAttemptRequest::METHOD;
-        if checks_secret
+        // A forwarded call comes from a node, which vouches for the client's address.
+        if checks_secret(method)
             && caller.forwarded
             && self.is_trusted_peer(head)
             && let Some(signed) = metadata::signed_address(head.metadata())
@@ -139,24 +166,41 @@ impl Api {
             let verified = self.forwarding_key.verify(method, &encode_request(), &signed, &self.node.proof_clocks_ms());
             caller.address = verified.or(caller.address);
         }
+        Ok(caller)
+    }
 
+    /// Forwards a write to the leader. If the write may be repeated, holds it during an election.
+    async fn forward(
+        &self,
+        method: Method,
+        head: &Request<()>,
+        caller: &Caller,
+        request: Bytes,
+    ) -> Result<Held, Status> {
+        let send = || self.send_to_leader(method, head, caller, request.clone());
+        if !hold::may_hold(method) {
+            return send().await.map(Held::Answered);
+        }
+        self.held_calls.forward(self.node.node_id(), self.node.watch_leadership(), request.len(), send).await
+    }
+
+    async fn send_to_leader(
+        &self,
+        method: Method,
+        head: &Request<()>,
+        caller: &Caller,
+        request: Bytes,
+    ) -> Result<Bytes, Status> {
+        let leader = self.node.leader().filter(|leader| !leader.is_self && !leader.client_address.is_empty());
         let leader = leader.ok_or_else(errors::no_leader)?;
-        if leader.is_self {
-            if checks_secret {
-                self.apply_gate_pass(&mut caller, head.metadata()).await?;
-            }
-            return Ok(Route::Here(Box::new(caller)));
-        }
-        if caller.forwarded || leader.client_address.is_empty() {
-            return Err(errors::no_leader());
-        }
 
-        let request = encode_request();
         let mut signed = None;
-        if checks_secret && let Some(address) = caller.address {
+        if checks_secret(method)
+            && let Some(address) = caller.address
+        {
             signed = Some(self.forwarding_key.sign(method, &request, address, self.node.cluster_clock_ms()));
         }
-        self.forwarder.call_encoded(leader, method, head.metadata(), request, signed).await.map(Route::Forwarded)
+        self.forwarder.call_encoded(&leader, method, head.metadata(), request, signed).await
     }
 
     /// Returns true if the connection may come from a node of this cluster. Only then is a forwarded address trusted.
@@ -212,6 +256,11 @@ impl Api {
             None => Err(errors::internal("a command had no outcome")),
         }
     }
+}
+
+/// Returns true if the method checks a password or a code. The leader then needs the client's address, to throttle guesses.
+fn checks_secret(method: Method) -> bool {
+    matches!(method.kind, Kind::Secret | Kind::Code) || method == StartQuizAttemptRequest::METHOD
 }
 
 fn decode_response<R: Message + Default>(encoded: Bytes) -> Result<R, Status> {

@@ -8,8 +8,8 @@ use lectern_proto::v1::{Membership, NodeRole, OtherHistory};
 use lectern_raft::{ClockVerdict, Histories, History, NodeId, Role};
 use tokio::sync::watch;
 
-use super::Contact;
 use super::stats::Stats;
+use super::{Contact, Leadership};
 
 mod report;
 
@@ -92,8 +92,7 @@ pub(crate) struct StatusBoard {
     state: Mutex<BoardState>,
     stats: Arc<Stats>,
     changed: watch::Sender<()>,
-    /// True while a leader is known.
-    has_leader: watch::Sender<bool>,
+    leadership: watch::Sender<Leadership>,
 }
 
 impl StatusBoard {
@@ -134,7 +133,7 @@ impl StatusBoard {
             state: Mutex::new(state),
             stats: Arc::default(),
             changed: watch::Sender::new(()),
-            has_leader: watch::Sender::new(false),
+            leadership: watch::Sender::default(),
         }
     }
 
@@ -167,25 +166,25 @@ impl StatusBoard {
         self.changed.subscribe()
     }
 
-    /// Subscribes to a flag that is true while a leader is known.
-    pub(crate) fn watch_has_leader(&self) -> watch::Receiver<bool> {
-        self.has_leader.subscribe()
+    /// Subscribes to changes of the leader and the term.
+    pub(crate) fn watch_leadership(&self) -> watch::Receiver<Leadership> {
+        self.leadership.subscribe()
     }
 
     /// Records the replica's status after a step.
     pub(crate) fn set_replica(&self, view: ReplicaView) {
-        let has_leader = view.leader != 0;
+        let leadership = Leadership { term: view.term, leader: view.leader };
         {
             let mut state = self.lock();
             if state.replica == view {
                 return;
             }
-            if state.replica.leader != 0 && !has_leader {
+            if state.replica.leader != 0 && !leadership.has_leader() {
                 state.leader_lost_at = Some(Instant::now());
             }
             state.replica = view;
         }
-        self.has_leader.send_if_modified(|current| std::mem::replace(current, has_leader) != has_leader);
+        self.leadership.send_if_modified(|current| std::mem::replace(current, leadership) != leadership);
         self.changed.send_replace(());
     }
 
