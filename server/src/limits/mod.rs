@@ -1,6 +1,7 @@
 //! Limits on the number of connections and concurrent requests, and on the memory that they use.
 
 mod admission;
+mod autosave_rate;
 mod concurrency_limit;
 mod connection_limit;
 mod keyed_quota;
@@ -9,6 +10,7 @@ mod request_limit;
 mod response_body;
 
 pub(crate) use admission::{Admission, Priority, Ticket};
+pub(crate) use autosave_rate::AutosaveRate;
 pub(crate) use concurrency_limit::ConcurrencyLimit;
 pub use connection_limit::ConnectionCapacity;
 pub(crate) use connection_limit::{Admitted, CallTracker, ConnectionLimit, Full, OpenCall, Slot, network};

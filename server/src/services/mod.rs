@@ -83,7 +83,7 @@ use lectern_rpc::proof::Prover;
 use lectern_search_index::SearchIndex;
 use tokio::sync::watch::Receiver;
 
-use crate::limits::{Admission, ConcurrencyLimit, ConnectionCapacity, KeyedQuota};
+use crate::limits::{Admission, AutosaveRate, ConcurrencyLimit, ConnectionCapacity, KeyedQuota};
 use crate::node::Node;
 use accesses::Accesses;
 use authenticator::{Authenticator, PasswordAuthenticator};
@@ -137,6 +137,7 @@ pub(crate) struct Api(Arc<Inner>);
 pub(crate) struct Inner {
     pub(crate) node: Node,
     admission: Admission,
+    autosaves: AutosaveRate,
     forwarder: Forwarder,
     held_calls: HeldCalls,
     forwarding_key: ForwardingKey,
@@ -194,6 +195,7 @@ impl Api {
         let chunks_queued = MAX_CHUNKS_QUEUED.min(node.chunks_per_second());
         Ok(Self(Arc::new(Inner {
             admission: Admission::default(),
+            autosaves: AutosaveRate::default(),
             held_calls: HeldCalls::default(),
             forwarding_key,
             operators: node.keys().operator_prover(),

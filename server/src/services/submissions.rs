@@ -1,6 +1,6 @@
 //! The methods for students' work whose responses hold more than apply returns.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use lectern_lms::{levels, receipts};
 use lectern_proto::internal::v1::command::Body;
@@ -25,9 +25,16 @@ impl Api {
         request: Request<v1::SaveDraftRequest>,
     ) -> Result<Response<v1::SaveDraftResponse>, Status> {
         let mut response = self.write(request, Body::SaveDraft).await?;
+        let saved = response.get_mut();
+        let now = Instant::now();
+
         if self.node.leads() {
-            // A new leader has had no backlog yet, but a crowd must not speed up its autosaves during a failover.
-            response.get_mut().busy = self.node.crowd_size().is_some() || self.admission.was_busy(Instant::now());
+            let interval = self.autosaves.next_interval(now);
+            saved.autosave_interval_ms = u32::try_from(interval.as_millis()).unwrap_or(u32::MAX);
+            // Release 0.5.0's apps only know this field.
+            saved.busy = self.node.crowd_size().is_some() || self.admission.was_busy(now);
+        } else {
+            self.autosaves.record_forwarded(Duration::from_millis(saved.autosave_interval_ms.into()), now);
         }
         Ok(response)
     }

@@ -13,23 +13,13 @@ pub mod version;
 pub use local::{Drafts, LOST_REVISION, LocalDraft, contains_text};
 
 use std::fmt;
-use std::time::Duration;
 
-use lectern_client::{Client, Reason};
+use lectern_client::Reason;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::{Query, Result, Session};
 
 use crate::app::model::AssignmentRef;
-
-/// The shortest delay before an autosave while the leader is busy.
-const BUSY_SAVE_DELAY: Duration = Duration::from_secs(5);
-
-/// Returns the delay before an autosave while the leader is busy. Autosaves matter more than reloads, so overload adds
-/// only a quarter as much: at most 30 seconds.
-pub fn busy_save_delay(client: &Client) -> Duration {
-    BUSY_SAVE_DELAY + client.background_delay() / 4
-}
 
 /// Identifies a version of a draft on the server. The latest revision is never identified this way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

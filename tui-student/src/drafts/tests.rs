@@ -85,7 +85,7 @@ fn saves_are_sequential_and_latest_text_wins() {
     assert_eq!(writes, 1, "concurrent writes could finish out of order");
     assert_eq!(pending_saves(&harness), []);
     let saved = v1::DraftRevision { revision: 1, ..Default::default() };
-    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: None, busy: false };
+    let response = v1::SaveDraftResponse { saved: Some(saved), ..Default::default() };
     harness.finish(&first, vec![Message::DraftSaved(Ok(response))]);
     finish_pause(&mut harness);
     assert_eq!(pending_saves(&harness), [("ab".into(), 1)]);
@@ -100,7 +100,7 @@ fn conflicting_revision_can_be_viewed_and_restored() {
     let save =
         harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     let saved = v1::DraftRevision { revision: 5, ..Default::default() };
-    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(3), busy: false };
+    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(3), ..Default::default() };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
     settle(&mut harness);
     harness.assert_shows("mine");
@@ -217,7 +217,7 @@ fn local_text_is_kept_separately_when_team_draft_is_restored() {
     let save =
         harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     let saved = v1::DraftRevision { revision: 3, ..Default::default() };
-    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(2), busy: false };
+    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(2), ..Default::default() };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
     harness.assert_shows("The backup's.");
     harness.assert_shows("Revision 3 is kept, too. Press ctrl-t to see it.");
@@ -275,7 +275,7 @@ fn stale_response_does_not_restore_deleted_character() {
         harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     harness.keys("backspace");
     let saved = v1::DraftRevision { revision: 4, text: format!("{}x", draft().text), ..draft() };
-    let response = v1::SaveDraftResponse { saved: Some(saved.clone()), conflicting_revision: None, busy: false };
+    let response = v1::SaveDraftResponse { saved: Some(saved.clone()), ..Default::default() };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
     harness.finish(&reading, vec![Message::ServerDraft(Ok(Some(draft())))]);
     let again = harness.take(|effect| matches!(effect, Effect::ReloadDraft(_))).expect("the server draft is reloaded");
@@ -330,7 +330,7 @@ fn editing_continues_while_save_is_retried() {
     harness.assert_shows("Your work is safe.");
     harness.link(Link::Up { node: "a".into(), leader: None });
     let saved = v1::DraftRevision { revision: 4, ..Default::default() };
-    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: None, busy: false };
+    let response = v1::SaveDraftResponse { saved: Some(saved), ..Default::default() };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
     settle(&mut harness);
     finish_pause(&mut harness);
@@ -457,8 +457,8 @@ fn ctrl_c_saves_draft_and_quits() {
     assert!(harness.app().has_ended());
 }
 
-/// Returns a draft whose second letter waits for a busy leader.
-fn waiting_for_busy_leader() -> Harness<Student> {
+/// Returns a draft with a second letter, after the leader has answered the save of the first in this way.
+fn typing_after(busy: bool, autosave_interval_ms: u32) -> Harness<Student> {
     let mut harness = open(Draft::new(sample_assignment()));
     harness.serve(&mut ServerMode::Empty);
     harness.type_text("a");
@@ -466,27 +466,38 @@ fn waiting_for_busy_leader() -> Harness<Student> {
     finish_pause(&mut harness);
     let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).unwrap();
     let saved = Some(v1::DraftRevision { revision: 1, ..Default::default() });
-    let response = v1::SaveDraftResponse { saved, busy: true, ..Default::default() };
+    let response = v1::SaveDraftResponse { saved, busy, autosave_interval_ms, ..Default::default() };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
 
     harness.type_text("b");
-    assert!(harness.effects().any(|effect| matches!(effect, Effect::AwaitAutosave)));
     harness
 }
 
 #[test]
+fn leader_names_the_autosave_interval() {
+    // An interval of 0 comes from an older release.
+    for (busy, interval_ms, expected_ms) in
+        [(false, 0, 1_500), (true, 0, 5_000), (true, 1_500, 1_500), (false, 7_000, 7_000), (false, 60_000, 10_000)]
+    {
+        let harness = typing_after(busy, interval_ms);
+        assert!(harness.effects().any(|effect| matches!(effect, Effect::Pause { ms } if *ms == expected_ms)));
+    }
+}
+
+#[test]
 fn failed_local_save_ends_the_wait_for_a_busy_leader() {
-    let mut harness = waiting_for_busy_leader();
+    let mut harness = typing_after(false, 10_000);
     let write = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).unwrap();
     harness.finish(&write, vec![Message::Kept(Err(unreachable()))]);
 
-    finish_pause(&mut harness);
+    let pause = harness.take(|effect| matches!(effect, Effect::Pause { ms: 1_500 })).unwrap();
+    harness.finish(&pause, vec![Message::Paused]);
     assert_eq!(pending_saves(&harness), [("ab".into(), 1)]);
 }
 
 #[test]
 fn busy_leader_stretches_autosave_until_leaving() {
-    let mut harness = waiting_for_busy_leader();
+    let mut harness = typing_after(false, 10_000);
     harness.keys("esc esc");
     assert_eq!(pending_saves(&harness), [("ab".into(), 1)]);
 }

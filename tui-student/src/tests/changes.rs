@@ -125,7 +125,7 @@ fn draft_ignores_only_its_own_echo() {
         (0..before).for_each(|_| send(&mut harness, EventKind::Draft, 77));
         let saved = Some(v1::DraftRevision { revision: 4, saved_at_ms: 77, ..Default::default() });
         let response =
-            Message::DraftSaved(Ok(v1::SaveDraftResponse { saved, conflicting_revision: None, busy: false }));
+            Message::DraftSaved(Ok(v1::SaveDraftResponse { saved, ..Default::default() }));
         reply(&mut harness, |effect| matches!(effect, Effect::SaveDraft { .. }), response);
         (0..after).for_each(|_| send(&mut harness, EventKind::Draft, 77));
         assert_eq!(reads(&mut harness).len(), expected, "{before} before, {after} after");

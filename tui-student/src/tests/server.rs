@@ -207,7 +207,7 @@ pub fn respond(mode: ServerMode, effect: &Effect) -> Option<Vec<Message>> {
         Effect::SaveLocalAnswer { .. } | Effect::SaveHome(_) | Effect::ForgetHome { .. } | Effect::Follow => {
             return Some(Vec::new());
         }
-        Effect::Pause { .. } | Effect::AwaitAutosave => return None,
+        Effect::Pause { .. } => return None,
         Effect::ScanFiles(_) => return Some(vec![Message::LookedAt(Ok(picked_files()))]),
         _ => {}
     }
@@ -258,7 +258,6 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         | Effect::ForgetHome { .. }
         | Effect::Follow
         | Effect::Pause { .. }
-        | Effect::AwaitAutosave
         | Effect::ScanFiles(_) => return Vec::new(),
     };
     vec![message]
@@ -300,7 +299,7 @@ fn saved(mode: ServerMode, text: &str, base: u64) -> Result<v1::SaveDraftRespons
         return Err(Failure { reason: "WRONG_STATE".into(), ..Failure::local("the course is completed") });
     }
     let saved = v1::DraftRevision { revision: base + 1, text_bytes: text.len() as u64, ..Default::default() };
-    Ok(v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: None, busy: false })
+    Ok(v1::SaveDraftResponse { saved: Some(saved), ..Default::default() })
 }
 
 fn shared_messages(mode: ServerMode, effect: &shared::Effect) -> Vec<Message> {

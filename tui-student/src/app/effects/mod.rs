@@ -17,7 +17,7 @@ use lectern_tui_kit::shared::{ChangeWatcher, call_with_key, check_auth};
 
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
-use crate::drafts::{Drafts, LocalDraft, busy_save_delay};
+use crate::drafts::{Drafts, LocalDraft};
 use crate::home::cache;
 use crate::quizzes::answers::PendingAnswer;
 use crate::submit::sending::SubmitRequest;
@@ -67,8 +67,6 @@ pub enum Effect {
         /// The delay in milliseconds.
         ms: u64,
     },
-    /// Waits until a busy server should get the next autosave, then sends `Message::Paused`.
-    AwaitAutosave,
     /// Caches the home screen's data on disk.
     SaveHome(Box<v1::GetHomeResponse>),
     /// Reads the cached home data from disk.
@@ -207,10 +205,6 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
         Effect::Follow => return env.0.follower.follow(session, reply).await,
         Effect::Pause { ms } => {
             tokio::time::sleep(Duration::from_millis(ms)).await;
-            Message::Paused
-        }
-        Effect::AwaitAutosave => {
-            tokio::time::sleep(busy_save_delay(session.client())).await;
             Message::Paused
         }
         Effect::SaveHome(_) if !env.0.keeps_copies => return,

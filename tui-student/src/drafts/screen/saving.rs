@@ -15,6 +15,10 @@ use crate::ui::echoes::Echoes;
 /// The delay between an edit and the server save, in milliseconds. Further edits during the delay are included in that
 /// save.
 const SAVE_DELAY_MS: u64 = 1_500;
+/// The delay if a leader before release 0.6.0 is busy.
+const BUSY_SAVE_DELAY_MS: u64 = 5_000;
+/// The longest delay that a leader can ask for.
+const MAX_SAVE_DELAY_MS: u64 = 10_000;
 
 /// A local or server save that is in flight.
 #[derive(Clone, Copy, Debug)]
@@ -22,14 +26,6 @@ pub(super) struct Saving {
     pub(super) request: RequestId,
     /// The editor's revision that is being saved.
     pub(super) revision: u64,
-}
-
-/// How often the server wants autosaves.
-#[derive(Clone, Copy, Debug, Default)]
-enum Pace {
-    #[default]
-    Usual,
-    Slow,
 }
 
 /// The state of the draft on the server.
@@ -49,8 +45,8 @@ pub(super) struct Remote {
     /// The editor revision whose text is saved on the server.
     pub(super) saved_revision: Option<u64>,
     pub(super) saving: Option<Saving>,
-    /// How often the last response asked the app to save.
-    pace: Pace,
+    /// The delay that the last response asked for, if that is longer than usual.
+    longer_delay_ms: Option<u64>,
     echoes: Echoes,
     /// The events that arrived during the save in flight. Its response tells which of them is its echo.
     early_events: Vec<WatchItem>,
@@ -90,15 +86,15 @@ impl Draft {
     fn pause_before_save(&self) -> Effect {
         // Over ssh, the local copy ends with the connection.
         let has_local_copy = !lectern_session::guest::is_on() && self.local.failure.is_none() && !self.local.slow;
-        match self.remote.pace {
-            Pace::Slow if has_local_copy => Effect::AwaitAutosave,
+        match self.remote.longer_delay_ms {
+            Some(ms) if has_local_copy => Effect::Pause { ms },
             _ => Effect::Pause { ms: SAVE_DELAY_MS },
         }
     }
 
     /// Stops waiting for a busy server, because the text has no local copy.
     pub(super) fn end_slow_pause(&mut self, cx: &mut Cx<'_, Student>) {
-        if matches!(std::mem::take(&mut self.remote.pace), Pace::Slow) && self.pause.is_some() {
+        if self.remote.longer_delay_ms.take().is_some() && self.pause.is_some() {
             self.pause = Some(cx.request(self.pause_before_save()));
         }
     }
@@ -295,7 +291,7 @@ impl Draft {
         self.remote.retry_error = None;
         match saved {
             Ok(response) => {
-                self.remote.pace = if response.busy { Pace::Slow } else { Pace::Usual };
+                self.remote.longer_delay_ms = longer_delay_ms(&response);
                 let v1::DraftRevision { revision, saved_at_ms, .. } = response.saved.unwrap_or_default();
                 if response.conflicting_revision.is_none() {
                     self.remote.echoes.expect(v1::EventKind::Draft, saved_at_ms);
@@ -347,4 +343,13 @@ impl Draft {
             self.read_server(cx);
         }
     }
+}
+
+/// Returns the delay that the leader asks for before the next save, if that is longer than usual.
+fn longer_delay_ms(response: &v1::SaveDraftResponse) -> Option<u64> {
+    let delay_ms = match response.autosave_interval_ms {
+        0 if response.busy => BUSY_SAVE_DELAY_MS,
+        ms => u64::from(ms).min(MAX_SAVE_DELAY_MS),
+    };
+    (delay_ms > SAVE_DELAY_MS).then_some(delay_ms)
 }
