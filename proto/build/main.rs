@@ -57,6 +57,9 @@ fn main() -> Result<(), Box<dyn Error>> {
         .enable_type_names()
         .btree_map(["."])
         .bytes(["lectern.v1.PutChunkRequest.data", "lectern.v1.PackedChunk.data", "lectern.v1.PledgedContent.files"])
+        // Every open watch has a buffer of events, and few events have these fields.
+        .boxed(".lectern.v1.WatchEvent.status")
+        .boxed(".lectern.v1.WatchEvent.unread")
         .skip_debug(with_secrets.iter().map(|message| format!(".{}", message.full_name())))
         .compile_fds(descriptors)?;
     Ok(())

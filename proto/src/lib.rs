@@ -29,6 +29,7 @@ mod methods;
 #[cfg(test)]
 mod reference;
 mod release;
+pub mod unread;
 
 pub use release::Release;
 

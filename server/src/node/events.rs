@@ -9,9 +9,6 @@ use tokio::sync::watch;
 
 use super::wakers::{GROUPS, Waker, Wakers};
 
-/// More watchers than this are a crowd, whose apps can overload a node if they all call at once.
-const CROWD: usize = 600;
-
 /// A ring buffer of recent events. A subscriber that needs an event that is no longer buffered gets `Feed::Resync` and
 /// must reload its data.
 pub(crate) struct Events {
@@ -97,7 +94,16 @@ impl Events {
 
     /// Publishes the events of newly applied entries, and advances the applied index to `applied`.
     pub(crate) fn publish(&self, events: Vec<Event>, applied: u64) {
-        let topics: HashSet<Topic> = events.iter().flat_map(|event| self.topics_to_wake(event)).collect();
+        let mut at_once = HashSet::new();
+        let mut in_turns = HashSet::new();
+        for event in &events {
+            if event.is_forum_post() {
+                at_once.extend([Topic::Admins, Topic::Staff(event.course_id.clone())]);
+                in_turns.insert(Topic::Course(event.course_id.clone()));
+            } else {
+                at_once.extend(Topic::of_event(event));
+            }
+        }
 
         let mut ring = self.lock();
         // A watcher must also pass other people's events before they leave the ring, or it would have to resync.
@@ -111,25 +117,15 @@ impl Events {
         drop(ring);
 
         self.applied.send_replace(applied);
-        self.wakers.wake(&topics);
+        self.wakers.wake(&at_once);
+        self.wakers.wake_in_turns(&in_turns);
         for group in groups {
             self.wakers.wake_group(group);
         }
     }
 
-    /// Returns the topics whose watchers get an event at once. A forum post doesn't wake a crowd of students, because their
-    /// reloads would delay submissions. Each gets it with their next heartbeat, or sooner with another event.
-    fn topics_to_wake(&self, event: &Event) -> Vec<Topic> {
-        if event.is_forum_post() && self.wakers.count(&Topic::Course(event.course_id.clone())) > CROWD {
-            return vec![Topic::Admins, Topic::Staff(event.course_id.clone())];
-        }
-        Topic::of_event(event)
-    }
-
-    /// Returns the number of watchers if they are a crowd.
-    pub(crate) fn crowd_size(&self) -> Option<usize> {
-        let watchers = self.wakers.count(&Topic::Everybody);
-        (watchers > CROWD).then_some(watchers)
+    pub(crate) fn watcher_count(&self) -> usize {
+        self.wakers.count(&Topic::Everybody)
     }
 
     /// Makes all subscribers resync. Called after the state has been replaced with a newer state at index `applied`.
@@ -318,34 +314,19 @@ mod tests {
     }
 
     #[test]
-    fn crowd_is_reported_while_it_lasts() {
-        let events = Events::new(10, 10_000);
-        let mut class = students(&events, CROWD + 1);
-        assert_eq!(events.crowd_size(), Some(CROWD + 1));
-
-        class.pop();
-        assert_eq!(events.crowd_size(), None);
-    }
-
-    #[test]
-    fn forum_post_wakes_only_the_staff_of_a_crowd() {
+    fn only_students_wait_their_turn_for_a_forum_post() {
         let of_course = |index, kind| Event { kind, course_id: "c".into(), audience: Audience::Course, ..event(index) };
-        let events = Arc::new(Events::new(10, 10_000));
+        let events = Events::new(10, 10_000);
         let ta = events.wakers.register(vec![Topic::Staff("c".into())]);
-        let mut class = students(&events, CROWD);
+        let class = students(&events, 3);
+
         events.publish(vec![of_course(11, EventKind::Thread)], 11);
-        assert_eq!(count_woken(&class), CROWD);
-
-        class.extend(students(&events, 1));
-        events.publish(vec![of_course(12, EventKind::Thread)], 12);
-        assert_eq!(count_woken(&class), 0);
         assert!(ta.was_woken());
+        assert_eq!(count_woken(&class), 0);
+        assert_eq!(class.iter().filter_map(Waker::take_turn).collect::<HashSet<_>>(), [0, 1, 2].into());
 
-        let delivered = Subscription::new(events.clone(), 11).try_next(class[0].topics());
-        assert_eq!(delivered, Some(Feed::Event(Arc::new(of_course(12, EventKind::Thread)))));
-
-        events.publish(vec![of_course(13, EventKind::Announcement)], 13);
-        assert_eq!(count_woken(&class), CROWD + 1);
+        events.publish(vec![of_course(12, EventKind::Announcement)], 12);
+        assert_eq!(count_woken(&class), 3);
     }
 
     #[test]

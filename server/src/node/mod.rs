@@ -562,9 +562,19 @@ impl Node {
         self.shared.board.watch_leadership()
     }
 
-    /// Returns the number of this node's watchers if they are a crowd.
-    pub(crate) fn crowd_size(&self) -> Option<usize> {
-        self.shared.events.crowd_size()
+    /// Returns the members, the leader and the elections. This costs much less than [`Node::status`].
+    pub(crate) fn status_summary(&self) -> GetStatusResponse {
+        self.shared.board.summary(self.now_ms())
+    }
+
+    /// Returns the index of the last entry that this node has applied.
+    pub(crate) fn applied_index(&self) -> u64 {
+        self.shared.board.applied()
+    }
+
+    /// Returns the number of open watches.
+    pub(crate) fn watcher_count(&self) -> usize {
+        self.shared.events.watcher_count()
     }
 
     /// Subscribes to the events of entries after `after_index`. Pass 0 to receive only future events.

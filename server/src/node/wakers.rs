@@ -1,17 +1,29 @@
 //! Wakes only the watchers that an event may concern, so that a write costs nothing for people in other courses.
 
 use std::collections::{HashMap, HashSet};
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use lectern_lms::watch::Topic;
 use tokio::sync::Notify;
 
 /// The number of groups into which the watchers are divided, so that they can be woken in turns.
 pub(super) const GROUPS: usize = 32;
+/// The time between two watchers' turns. Telling thousands at once would hold up submissions.
+const TURN_LENGTH: Duration = Duration::from_millis(2);
 
 /// The watchers of each topic, by their ids.
-type Listeners = HashMap<Topic, HashMap<usize, Arc<Notify>>>;
+type Listeners = HashMap<Topic, HashMap<usize, Arc<Signal>>>;
+
+/// How one watcher is woken.
+#[derive(Default)]
+struct Signal {
+    at_once: Notify,
+    in_turn: Notify,
+    /// The number of watchers whose turn comes before this one's.
+    turn: AtomicU32,
+}
 
 /// All watchers of a node.
 #[derive(Clone, Default)]
@@ -23,8 +35,19 @@ pub(crate) struct Wakers {
 impl Wakers {
     pub(crate) fn wake(&self, topics: &HashSet<Topic>) {
         let listeners = self.lock();
-        for notify in topics.iter().filter_map(|topic| listeners.get(topic)).flat_map(HashMap::values) {
-            notify.notify_one();
+        for signal in topics.iter().filter_map(|topic| listeners.get(topic)).flat_map(HashMap::values) {
+            signal.at_once.notify_one();
+        }
+    }
+
+    /// Wakes the topics' watchers one after the other. A watcher that is woken at once meanwhile doesn't wait.
+    pub(crate) fn wake_in_turns(&self, topics: &HashSet<Topic>) {
+        let listeners = self.lock();
+        for watchers in topics.iter().filter_map(|topic| listeners.get(topic)) {
+            for (turn, signal) in (0..).zip(watchers.values()) {
+                signal.turn.store(turn, Ordering::Relaxed);
+                signal.in_turn.notify_one();
+            }
         }
     }
 
@@ -32,8 +55,8 @@ impl Wakers {
     pub(crate) fn wake_group(&self, group: usize) {
         let listeners = self.lock();
         let everybody = listeners.get(&Topic::Everybody).into_iter().flatten();
-        for (_, notify) in everybody.filter(|(id, _)| *id % GROUPS == group) {
-            notify.notify_one();
+        for (_, signal) in everybody.filter(|(id, _)| *id % GROUPS == group) {
+            signal.at_once.notify_one();
         }
     }
 
@@ -44,7 +67,7 @@ impl Wakers {
 
     pub(crate) fn register(&self, topics: Vec<Topic>) -> Waker {
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);
-        let mut waker = Waker { id, wakers: self.clone(), notify: Arc::default(), topics: Vec::new() };
+        let mut waker = Waker { id, wakers: self.clone(), signal: Arc::default(), topics: Vec::new() };
         waker.set_topics(topics);
         waker
     }
@@ -58,20 +81,33 @@ impl Wakers {
 pub(crate) struct Waker {
     id: usize,
     wakers: Wakers,
-    notify: Arc<Notify>,
+    signal: Arc<Signal>,
     topics: Vec<Topic>,
 }
 
 impl Waker {
-    /// Waits until a topic has had an event since the last call. Cancel safe.
+    /// Waits until a topic has had an event since the last call. After cancelling this, look for events anyway.
     pub(crate) async fn woken(&self) {
-        self.notify.notified().await;
+        let own_turn = async {
+            self.signal.in_turn.notified().await;
+            tokio::time::sleep(TURN_LENGTH * self.signal.turn.load(Ordering::Relaxed)).await;
+        };
+        tokio::select! {
+            () = self.signal.at_once.notified() => {}
+            () = own_turn => {}
+        }
     }
 
-    /// Like [`Self::woken`], but returns false instead of waiting.
+    /// Returns true if the watcher was woken at once since the last call.
     #[cfg(test)]
     pub(crate) fn was_woken(&self) -> bool {
-        std::pin::pin!(self.notify.notified()).enable()
+        std::pin::pin!(self.signal.at_once.notified()).enable()
+    }
+
+    /// Returns the turn that the watcher was given since the last call.
+    #[cfg(test)]
+    pub(crate) fn take_turn(&self) -> Option<u32> {
+        std::pin::pin!(self.signal.in_turn.notified()).enable().then(|| self.signal.turn.load(Ordering::Relaxed))
     }
 
     pub(crate) fn topics(&self) -> &[Topic] {
@@ -90,7 +126,7 @@ impl Waker {
             }
         }
         for topic in &topics {
-            listeners.entry(topic.clone()).or_default().insert(id, Arc::clone(&self.notify));
+            listeners.entry(topic.clone()).or_default().insert(id, Arc::clone(&self.signal));
         }
         self.topics = topics;
     }

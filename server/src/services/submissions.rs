@@ -32,7 +32,7 @@ impl Api {
             let interval = self.autosaves.next_interval(now);
             saved.autosave_interval_ms = u32::try_from(interval.as_millis()).unwrap_or(u32::MAX);
             // Release 0.5.0's apps only know this field.
-            saved.busy = self.node.crowd_size().is_some() || self.admission.was_busy(now);
+            saved.busy = self.crowd_size().is_some() || self.admission.was_busy(now);
         } else {
             self.autosaves.record_forwarded(Duration::from_millis(saved.autosave_interval_ms.into()), now);
         }

@@ -1,5 +1,8 @@
-//! The gRPC service that streams change events. An event only names the changed object, without its content. Events are
-//! routed by topic (`node/wakers.rs`), and filtered by permission when they are sent.
+//! The gRPC service that streams change events. Events are routed by topic (`node/wakers.rs`), and filtered by permission
+//! when they are sent.
+//!
+//! An event only names the changed object. Two additions save an open app most of its calls: a forum post's event has
+//! the thread's unread row, and a heartbeat has the cluster's status.
 //!
 //! A slow watcher only delays its own task. If it falls behind the node's ring buffer, it gets a `RESYNC` event and
 //! must reload its data. The token is checked for every batch and heartbeat, so revoking the token ends the stream.
@@ -15,7 +18,7 @@ use std::time::{Duration, Instant};
 use lectern_lms::actor::CourseAccess;
 use lectern_lms::prelude::*;
 use lectern_lms::watch::Topic;
-use lectern_lms::{Event, View, watch};
+use lectern_lms::{Event, View, home, watch};
 use lectern_proto::v1::{EventKind, WatchEvent, WatchRequest};
 use tokio::time::MissedTickBehavior;
 use tonic::{Request, Response, Status};
@@ -30,6 +33,10 @@ use crate::node::{ELECTION_LIMIT, Feed, NodeError, Subscription, Waker, leader_l
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 /// How long a successful quorum check stays valid for all watchers on this node.
 const QUORUM_CHECK_TTL: Duration = Duration::from_secs(5);
+/// The average time between two watchers of a failed node reconnecting. Their handshakes then leave room for other work.
+const RECONNECT_SPACING_MS: u32 = 6;
+/// Release 0.5.0's apps slow down on a node with more watchers than this.
+const CROWD: usize = 600;
 /// The maximum number of events whose permissions are checked using a single snapshot.
 const BATCH_SIZE: usize = 256;
 /// The maximum number of courses in a watch request.
@@ -51,15 +58,29 @@ impl Api {
         let (user_id, courses) = lookup.await?;
         let account_slot = self.watchers_per_account.take(&user_id)?;
         // The query above was a linearizable read, so this node has caught up with the cluster.
-        let applied = self.node.status().self_.map_or(0, |node| node.applied_index);
+        let applied = self.node.applied_index();
         let (last_index, first) = start_position(&request, self.node.epoch(), applied);
         let subscription = self.node.subscribe(last_index);
         let waker = subscription.waker(Vec::new());
-        let watcher =
-            Watcher { api: self.clone(), token_id: caller.token_id, courses: Arc::new(courses), last_index, waker };
+        let watcher = Watcher {
+            api: self.clone(),
+            token_id: caller.token_id,
+            courses: Arc::new(courses),
+            with_status: request.with_status,
+            // The rows are read with all rights of the token's owner.
+            with_unread: request.with_unread && caller.delegation_token.is_none(),
+            last_index,
+            waker,
+        };
         Ok(stream::spawn(self.stopping(), (address_slot, permit, account_slot), async move |out| {
             watcher.run(first, subscription, &out).await
         }))
+    }
+
+    /// Returns the number of watchers if release 0.5.0's apps should take them for a crowd.
+    pub(super) fn crowd_size(&self) -> Option<u32> {
+        let watchers = self.node.watcher_count();
+        (watchers > CROWD).then(|| u32::try_from(watchers).unwrap_or(u32::MAX))
     }
 }
 
@@ -85,6 +106,8 @@ struct Watcher {
     token_id: Vec<u8>,
     /// The ids of the courses to watch. If empty, all courses are watched.
     courses: Arc<BTreeSet<String>>,
+    with_status: bool,
+    with_unread: bool,
     /// All events up to this log index have been processed.
     last_index: u64,
     waker: Waker,
@@ -172,6 +195,7 @@ impl Watcher {
             return Ok(Vec::new());
         }
         let courses = Arc::clone(&self.courses);
+        let with_unread = self.with_unread;
         let filtered = self.api.query_local(&self.token_id, move |view| {
             let mut visible = Vec::new();
             for event in batch {
@@ -179,7 +203,8 @@ impl Watcher {
                     && !view.actor.is_course_hidden(event.course_id())
                     && watch::may_see(view.store, view.actor.user_id(), view.actor.rights().admin, &event)?
                 {
-                    visible.push(to_proto(&event));
+                    let unread = if with_unread { home::unread_after_post(view, &event)? } else { None };
+                    visible.push(WatchEvent { unread: unread.map(Box::new), ..to_proto(&event) });
                 }
             }
             Ok(visible)
@@ -188,15 +213,20 @@ impl Watcher {
     }
 
     fn control_event(&self, kind: EventKind) -> WatchEvent {
+        let node = &self.api.node;
+        let watchers = u32::try_from(node.watcher_count()).unwrap_or(u32::MAX);
+        // An election would be over long before the next heartbeat.
+        let status = self.with_status.then(|| node.status_summary()).filter(|status| status.leader_id != 0);
+
         WatchEvent {
             index: self.last_index,
             kind: kind.into(),
-            course_id: String::new(),
-            id: String::new(),
-            at_ms: self.api.node.now_ms(),
-            epoch: self.api.node.epoch(),
-            crowd_size: self.api.node.crowd_size().map_or(0, |size| u32::try_from(size).unwrap_or(u32::MAX)),
-            is_forum_post: false,
+            at_ms: node.now_ms(),
+            epoch: node.epoch(),
+            crowd_size: self.api.crowd_size().unwrap_or(0),
+            status: status.map(Box::new),
+            reconnect_within_ms: watchers.saturating_mul(RECONNECT_SPACING_MS),
+            ..WatchEvent::default()
         }
     }
 }
@@ -229,9 +259,8 @@ fn to_proto(event: &Event) -> WatchEvent {
         course_id: event.course_id.clone(),
         id: event.id.clone(),
         at_ms: event.at_ms,
-        epoch: 0,
-        crowd_size: 0,
         is_forum_post: event.is_forum_post(),
+        ..WatchEvent::default()
     }
 }
 

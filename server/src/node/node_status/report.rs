@@ -17,7 +17,30 @@ impl StatusBoard {
         time: ClusterTime,
         extra_notices: impl IntoIterator<Item = String>,
     ) -> GetStatusResponse {
-        let own = self.own_status(extra_notices);
+        GetStatusResponse { time: Some(time), ..self.status_with(self.own_status(extra_notices), now_ms) }
+    }
+
+    /// Builds the status for a heartbeat. It leaves out the statistics and notices, which cost most of the time.
+    pub(crate) fn summary(&self, now_ms: i64) -> GetStatusResponse {
+        let state = self.lock();
+        let own = NodeStatus {
+            node_id: self.node,
+            client_address: self.own.client_address.clone(),
+            role: role(state.replica.role).into(),
+            commit_index: state.replica.commit,
+            reachable: true,
+            ..NodeStatus::default()
+        };
+        drop(state);
+
+        let mut summary = self.status_with(own, now_ms);
+        for node in &mut summary.nodes {
+            node.notice.clear();
+        }
+        summary
+    }
+
+    fn status_with(&self, own: NodeStatus, now_ms: i64) -> GetStatusResponse {
         let state = self.lock();
         let mut nodes: Vec<NodeStatus> =
             state.peers.iter().map(|(id, peer)| peer_status(*id, peer, &state.replica)).collect();
@@ -32,7 +55,7 @@ impl StatusBoard {
             term: state.replica.term,
             nodes,
             now_ms,
-            time: Some(time),
+            time: None,
             feature_level: state.feature_level,
             membership: state.membership.clone(),
             predecessor_ids: state.predecessors.clone(),

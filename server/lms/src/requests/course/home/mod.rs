@@ -5,11 +5,12 @@ mod due;
 mod standing;
 
 use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::unread::{MAX_ITEMS as MAX_UNREAD, keep_newest};
 use lectern_proto::v1::{self, HomeCourse};
 
 use self::standing::{Standing, Unread};
 use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::context::{Event, View};
 use crate::access::enrollment;
 use crate::records::course_totals::Ledger;
 use crate::records::section_view::SectionView;
@@ -26,10 +27,6 @@ use crate::store::{Store, StoreExt, tables};
 const MAX_COURSES: usize = 100;
 /// The maximum number of grades to show.
 const MAX_GRADES: usize = 10;
-/// The maximum number of unread items to show, such as threads and announcements.
-const MAX_UNREAD: usize = 20;
-/// This many unread announcements are shown however old they are.
-const KEPT_ANNOUNCEMENTS: usize = 5;
 /// The counts of ungraded attempts and pending late-work requests are capped at this number.
 const MAX_COUNTED: usize = 1_000;
 
@@ -65,18 +62,21 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
     Ok(home)
 }
 
-/// Keeps the newest unread items, newest first. Busy threads don't push out the newest announcements.
-fn keep_newest(unread: &mut Vec<v1::UnreadItem>) {
-    unread.sort_by_key(|item| std::cmp::Reverse(item.at_ms));
-    let is_announcement = |item: &v1::UnreadItem| !item.announcement_id.is_empty();
-    let mut reserved = unread.iter().filter(|item| is_announcement(item)).count().min(KEPT_ANNOUNCEMENTS);
-    let mut free = MAX_UNREAD - reserved;
-    unread.retain(|item| {
-        let room = if reserved > 0 && is_announcement(item) { &mut reserved } else { &mut free };
-        let fits = *room > 0;
-        *room = room.saturating_sub(1);
-        fits
-    });
+/// Returns what a forum post has changed on a student's home. Returns `None` if the caller must load the home again:
+/// for other events, for staff, and if the thread has nothing unread.
+pub fn unread_after_post(view: &View<'_>, event: &Event) -> Result<Option<v1::UnreadThread>> {
+    if !event.is_forum_post() {
+        return Ok(None);
+    }
+    let access = match CourseAccess::open(view.store, view.actor, &event.course_id) {
+        Ok(access) if access.is_student() => access,
+        Ok(_) | Err(Failure::Refused(_)) => return Ok(None),
+        Err(error) => return Err(error),
+    };
+
+    let mut counts = threads::counts_listing(view, &access, 1, |thread| thread.thread_id == event.id)?;
+    let Some(item) = counts.unread.pop() else { return Ok(None) };
+    Ok(Some(v1::UnreadThread { item: Some(item), unread_messages: counts.unread_messages }))
 }
 
 /// Summarises a course, and adds its newest unread items to `unread`. Only students have a `standing`.

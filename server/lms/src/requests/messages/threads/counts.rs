@@ -79,6 +79,16 @@ impl ReadMarks {
 
 /// Counts the caller's unread messages and the open threads in a course. Lists at most `max_listed` unread threads.
 pub(crate) fn counts(view: &View<'_>, access: &CourseAccess, max_listed: usize) -> Result<Counts> {
+    counts_listing(view, access, max_listed, |_| true)
+}
+
+/// Like [`counts`], but lists only the threads for which `is_listed` returns true.
+pub(crate) fn counts_listing(
+    view: &View<'_>,
+    access: &CourseAccess,
+    max_listed: usize,
+    is_listed: impl Fn(&ThreadRecord) -> bool,
+) -> Result<Counts> {
     let (course_id, user_id) = (access.course.id(), view.actor.user_id());
     let read_threads = |store: &dyn Store| {
         let rows = store.records(tables::Threads, course_id, None, Order::Descending, MAX_COUNTED_THREADS)?;
@@ -111,8 +121,8 @@ pub(crate) fn counts(view: &View<'_>, access: &CourseAccess, max_listed: usize) 
             _ => read_mark(view, thread)?,
         };
         let count = moderation::unread_count(thread, last_read);
-        if count > 0 {
-            counts.unread_messages += count;
+        counts.unread_messages += count;
+        if count > 0 && is_listed(thread) {
             unread.push((thread, count));
         }
     }

@@ -43,7 +43,7 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::tables;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, validate};
 
-pub(crate) use counts::counts;
+pub(crate) use counts::{counts, counts_listing};
 pub use difficulties::get_difficulties;
 pub use guarded::guard_answer;
 pub(crate) use moderation::{hide_message, make_thread_private};

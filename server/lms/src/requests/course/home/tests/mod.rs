@@ -1,4 +1,5 @@
 mod growth;
+mod posts;
 
 use lectern_proto::internal::v1::ExtensionRequestRecord;
 use lectern_proto::{
