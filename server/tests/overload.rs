@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use lectern_client::{Client, ClientOptions, Link, Secret, v1};
+use lectern_client::{Client, ClientOptions, Link, Secret, WatchItem, v1};
 use lectern_lms::levels;
 use tokio::sync::RwLock;
 use tokio::task::JoinSet;
@@ -20,8 +20,8 @@ async fn activate(client: &Client, username: &str, code: String) -> Client {
     client.on_behalf_of(Secret::new(client.call(request).await.unwrap().token))
 }
 
-/// Starts the node with the assignment `cs101/hw1`, and returns a student's client.
-async fn student(test_node: &TestNode) -> Client {
+/// Starts the node with the assignment `cs101/hw1`, and returns the clients of the administrator and a student.
+async fn class(test_node: &TestNode) -> (Client, Client) {
     let (address, code) = start(test_node).await;
     while test_node.node().status().feature_level < levels::V0_5 {
         tokio::time::sleep(Duration::from_millis(20)).await;
@@ -52,15 +52,17 @@ async fn student(test_node: &TestNode) -> Client {
     let r#type = v1::EnrollmentType::Student.into();
     admin.call(v1::EnrollRequest { course: course(), user: ada(), r#type, ..Default::default() }).await.unwrap();
     let mut issued = admin.call(v1::IssueCodesRequest { users: vec![ada()], ..Default::default() }).await.unwrap();
-    activate(&admin, "ada", issued.codes.remove(0).code).await
+    let student = activate(&admin, "ada", issued.codes.remove(0).code).await;
+    (admin, student)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn overloaded_node_takes_submissions_and_recovers() {
     let test_node = TestNode::new();
-    let student = tokio::time::timeout(TIMEOUT, Box::pin(student(&test_node))).await.unwrap();
+    let (_, student) = tokio::time::timeout(TIMEOUT, Box::pin(class(&test_node))).await.unwrap();
     let draft = v1::SaveDraftRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    assert!(!student.call(draft.clone()).await.unwrap().busy);
+    let saved = student.call(draft.clone()).await.unwrap();
+    assert_eq!((saved.busy, saved.autosave_interval_ms), (false, 1_500));
 
     // Blocking the query threads overloads the node without using the CPU.
     let gate = Arc::new(RwLock::new(()));
@@ -97,9 +99,40 @@ async fn overloaded_node_takes_submissions_and_recovers() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn open_app_gets_the_status_and_posts_without_asking() {
+    let test_node = TestNode::new();
+    let (admin, student) = tokio::time::timeout(TIMEOUT, Box::pin(class(&test_node))).await.unwrap();
+    let mut statuses = student.heartbeat_status();
+    let mut events = student.watch_and_spread();
+
+    let status = statuses.wait_for(Option::is_some).await.unwrap().clone().unwrap();
+    assert_eq!((status.leader_id, status.nodes.len()), (test_node.node().node_id(), 1));
+
+    let post = v1::CreateThreadRequest {
+        course: "cs101".into(),
+        title: "Hints".into(),
+        body: "Start early.".into(),
+        visibility: v1::ThreadVisibility::Course.into(),
+        ..Default::default()
+    };
+    admin.call(post).await.unwrap();
+    let row = loop {
+        if let WatchItem::Event(event) = events.next().await.unwrap().unwrap()
+            && event.is_forum_post
+        {
+            break event.unread.unwrap();
+        }
+    };
+
+    let home = student.call(v1::GetHomeRequest {}).await.unwrap();
+    assert!(home.unread.contains(&row.item.unwrap()));
+    assert_eq!(row.unread_messages, home.courses[0].unread_messages);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn pledge_takes_effect_once_with_or_without_content() {
     let test_node = TestNode::new();
-    let student = tokio::time::timeout(TIMEOUT, Box::pin(student(&test_node))).await.unwrap();
+    let (_, student) = tokio::time::timeout(TIMEOUT, Box::pin(class(&test_node))).await.unwrap();
     let digest = blake3::hash(b"pass").as_bytes().to_vec();
     let files = vec![v1::FileDeclaration { name: "a.py".into(), size: 4, digest, executable: false }];
     let bare = v1::PledgeRequest { course: "cs101".into(), assignment: "hw1".into(), files, ..Default::default() };

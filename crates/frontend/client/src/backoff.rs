@@ -32,7 +32,7 @@ pub(crate) fn jitter(max: Duration) -> Duration {
 }
 
 /// Returns a random number in `[0, 1)`, or 0.5 if the system has no source of randomness.
-pub(crate) fn uniform() -> f64 {
+fn uniform() -> f64 {
     getrandom::u32().map_or(0.5, |bits| f64::from(bits) / (f64::from(u32::MAX) + 1.0))
 }
 

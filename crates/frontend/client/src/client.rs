@@ -1,7 +1,7 @@
 //! The `Client` type. A program creates one client and clones it as needed. Cloning is cheap.
 
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
+use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
 use lectern_proto::v1;
@@ -11,17 +11,17 @@ use lectern_tls::Trust;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::backoff::jitter;
-use crate::crowd::Crowd;
-use crate::node::Node;
+use crate::failure::{connect_failure_reason, root_cause, status_message};
+use crate::node::{Lane, Node};
 use crate::nodes::Nodes;
-use crate::watch::{EventStream, MOVE_TIME, Placement, StatusStream};
-use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call, patience};
+use crate::subscription::MOVE_TIME;
+use crate::watch::{EventStream, Placement, StatusStream};
+use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call};
 
 /// A connection to a cluster, through any of its nodes.
 ///
-/// Writes go to the leader if it is known. Reads go to the node that responded most recently, unless
-/// [`Client::watch_and_spread`] has chosen one. During failures and elections, a call is retried with the same
+/// Writes go to the leader if it is known, and reads to the node that responded most recently. After
+/// [`Client::watch_and_spread`], one node gets all calls. During failures and elections, a call is retried with the same
 /// idempotency key until [`ClientOptions::call_deadline`] has passed.
 #[derive(Clone)]
 pub struct Client {
@@ -35,7 +35,8 @@ pub(crate) struct Shared {
     credentials: RwLock<(Option<Secret>, Issuer)>,
     link: watch::Sender<Link>,
     spread: watch::Sender<Spread>,
-    crowd: Mutex<Crowd>,
+    /// The status in the latest heartbeat.
+    heartbeat_status: watch::Sender<Option<v1::GetStatusResponse>>,
 }
 
 /// The progress of [`Client::watch_and_spread`].
@@ -85,14 +86,18 @@ impl Client {
             first_contact_deadline: (timeout * 2).min(limit),
             ..self.options().clone()
         };
-        Self::connect(options)
+        let client = Self::connect(options)?;
+        // It knows the members already.
+        client.nodes().claim_discovery();
+        Ok(client)
     }
 
     fn from_parts(options: ClientOptions, nodes: Arc<Nodes>) -> Self {
         let credentials = RwLock::new((options.token.clone(), options.issuer.clone()));
         let link = watch::Sender::new(Link::Connecting);
         let spread = watch::Sender::new(Spread::Off);
-        Self { shared: Arc::new(Shared { options, nodes, credentials, link, spread, crowd: Mutex::default() }) }
+        let heartbeat_status = watch::Sender::new(None);
+        Self { shared: Arc::new(Shared { options, nodes, credentials, link, spread, heartbeat_status }) }
     }
 
     /// Makes a unary call. If the request is a write that takes an idempotency key, generates a new key and uses it for
@@ -127,29 +132,36 @@ impl Client {
         EventStream::start(self.clone(), after_index, courses, Placement::Stay)
     }
 
-    /// Streams the new events of all the account's courses, and moves the stream and this client's reads to a random
-    /// member. Programs that stay open use this, so that a class doesn't read from a single node.
+    /// Streams the new events of all the account's courses, and moves the stream and this client's calls to a random
+    /// member. Apps that stay open use this, so that a class doesn't call a single node.
     ///
-    /// Reads wait for the move for up to a second. Members that don't answer promptly are skipped. From now on, a call
-    /// that an overloaded node sheds waits for as long as the node asks it to.
+    /// Reads wait for the move for up to a second. Members that don't answer are skipped. From now on, a call waits for
+    /// as long as its node answers pings, or asks it to. A forum post's event has its unread row.
     pub fn watch_and_spread(&self) -> EventStream {
-        self.shared.nodes.slow_down_pings();
+        self.shared.nodes.stay_open();
         self.shared.spread.send_replace(Spread::Choosing(Instant::now() + MOVE_TIME));
         EventStream::start(self.clone(), 0, Vec::new(), Placement::Spread)
     }
 
-    /// Returns how much longer than usual a call should be put off if no user waits for it. This is zero unless a
-    /// crowd overloads the node, and at most two minutes. It is random, because a class would otherwise call in waves.
-    pub fn background_delay(&self) -> Duration {
-        jitter(self.crowd().slowdown(std::time::Instant::now()))
+    /// Subscribes to the status that comes with the heartbeats of [`Client::watch_and_spread`]. Nodes before release
+    /// 0.6.0 send none.
+    pub fn heartbeat_status(&self) -> watch::Receiver<Option<v1::GetStatusResponse>> {
+        self.shared.heartbeat_status.subscribe()
     }
 
-    pub(crate) fn crowd(&self) -> MutexGuard<'_, Crowd> {
-        self.shared.crowd.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(crate) fn record_heartbeat_status(&self, status: v1::GetStatusResponse) {
+        self.learn(&status);
+        self.shared.heartbeat_status.send_replace(Some(status));
     }
 
-    pub(crate) fn is_in_crowd(&self) -> bool {
-        self.crowd().is_present()
+    /// Returns how long an open app's call waits before it pings its node: a second by default.
+    pub(crate) fn silence_before_ping(&self) -> Duration {
+        self.options().attempt_timeout / 2
+    }
+
+    /// Returns how long a node has to answer that ping: four seconds by default.
+    pub(crate) fn ping_timeout(&self) -> Duration {
+        self.options().attempt_timeout * 2
     }
 
     /// Returns true if the client belongs to a program that stays open.
@@ -175,7 +187,7 @@ impl Client {
     /// Fetches the cluster status, trying each node in turn until one responds.
     pub async fn status(&self) -> Result<v1::GetStatusResponse, ClientError> {
         let mut last = None;
-        for node in self.shared.nodes.reader_first() {
+        for node in self.shared.nodes.own_node_first() {
             match self.status_at(&node).await {
                 Ok(status) => return Ok(status),
                 Err(error) => last = Some(error),
@@ -240,7 +252,6 @@ impl Client {
         // Clear the token first, so that a call in flight can't send it to the new cluster.
         self.set_token(None);
         nodes.replace_with(others);
-        *self.crowd() = Crowd::default();
         Ok(())
     }
 
@@ -295,8 +306,7 @@ impl Client {
 
     /// Refreshes the list of cluster members in the background, unless it was refreshed recently.
     pub(crate) fn discover(&self) {
-        // An open app also learns the members from polling the status, which slows down under overload.
-        if !self.is_in_crowd() && self.shared.nodes.claim_discovery() {
+        if self.shared.nodes.claim_discovery() {
             let client = self.clone();
             tokio::spawn(async move { client.status().await });
         }
@@ -304,19 +314,18 @@ impl Client {
 
     async fn status_at(&self, node: &Arc<Node>) -> Result<v1::GetStatusResponse, ClientError> {
         let timeout = self.options().connect_timeout + self.options().attempt_timeout;
-        self.status_within(node, timeout * patience::crowd_factor(self)).await
+        self.status_within(node, timeout).await
     }
 
     async fn status_within(&self, node: &Arc<Node>, timeout: Duration) -> Result<v1::GetStatusResponse, ClientError> {
         self.nodes().resolve(node, self.options().call_deadline).await;
         let fetch = async {
-            let explain = |error: &(dyn std::error::Error + 'static)| {
-                (call::connect_failure_reason(error), call::root_cause(error))
-            };
-            let (_, channel) = node.channel().await.map_err(|error| explain(&error))?;
-            let answer = ClusterServiceClient::new(channel).get_status(v1::GetStatusRequest {}).await;
-            answer.map(tonic::Response::into_inner).map_err(|status| match call::connect_failure_reason(&status) {
-                Reason::Unreachable => (Reason::Unreachable, call::status_message(&status)),
+            let explain =
+                |error: &(dyn std::error::Error + 'static)| (connect_failure_reason(error), root_cause(error));
+            let connection = node.connect(Lane::Calls).await.map_err(|error| explain(&error))?;
+            let answer = ClusterServiceClient::new(connection.channel()).get_status(v1::GetStatusRequest {}).await;
+            answer.map(tonic::Response::into_inner).map_err(|status| match connect_failure_reason(&status) {
+                Reason::Unreachable => (Reason::Unreachable, status_message(&status)),
                 _ => explain(&status),
             })
         };

@@ -26,7 +26,11 @@ pub(crate) async fn diagnose_unreachable(client: &Client, reason: Option<String>
             return ClientError::unavailable(reason, message);
         }
     }
-    ClientError::Unreachable { reason, message: message.into(), advice: None }
+
+    // An address at which a node has answered is not wrong.
+    let is_address_right = reason == Reason::Unreachable.as_str() && client.nodes().ever_answered();
+    let advice = is_address_right.then(|| "the server is busy or out of reach; try again in a moment".into());
+    ClientError::Unreachable { reason, message: message.into(), advice }
 }
 
 /// Returns an error reason and message if the nodes' statuses show that the cluster has no majority or no leader.

@@ -13,9 +13,9 @@ use tokio::time::{Instant, timeout};
 use tonic::{Request, Status};
 
 use crate::backoff::Backoff;
-use crate::call::{root_cause, timeout_message};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
+use crate::failure::timeout_message;
 use crate::node::Node;
 use crate::partial_file::{file_exists_error, move_into_place, temp_path_for};
 use crate::upload::{OnProgress, Progress, SLOW_LINK_TIMEOUT, malformed};
@@ -152,20 +152,18 @@ impl PartialFile {
         let start_timeout = client.options().attempt_timeout;
         let idle_timeout = start_timeout.max(MIN_IDLE_TIMEOUT);
         let timed_out = |limit| move |_| Status::unavailable(format!("{}: {}", node.address, timeout_message(limit)));
-        let unreachable =
-            |error: tonic::transport::Error| Status::unavailable(format!("{}: {}", node.address, root_cause(&error)));
-        let (connection_id, channel) = node.channel().await.map_err(unreachable)?;
+        let connection = node.connect_for_stream().await?;
         let start = async {
             let mut request = Request::new(v1::DownloadRequest { file_id: file_id.into(), offset: self.bytes });
-            client.authorise(node, (connection_id, &channel), request.metadata_mut()).await?;
-            FileServiceClient::new(channel).download(request).await
+            client.authorise(node, &connection, request.metadata_mut()).await?;
+            FileServiceClient::new(connection.channel()).download(request).await
         };
         let result = timeout(start_timeout, start).await.map_err(timed_out(start_timeout));
         let mut stream = match result {
             Ok(Ok(response)) => response.into_inner(),
             Ok(Err(status)) | Err(status) => {
                 if server_reason(&status).is_none() {
-                    node.drop_connection(connection_id).await;
+                    connection.check_later(client.ping_timeout());
                 }
                 return Err(status.into());
             }

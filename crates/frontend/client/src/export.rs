@@ -3,13 +3,12 @@
 use lectern_proto::v1;
 use lectern_rpc::v1::grade_service_client::GradeServiceClient;
 use tokio::time::{Instant, timeout};
-use tonic::transport::Channel;
 use tonic::{Request, Status};
 
 use crate::backoff::Backoff;
-use crate::call::{root_cause, timeout_message};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
+use crate::failure::timeout_message;
 use crate::node::Node;
 use crate::{Client, ClientError, Reason};
 
@@ -25,19 +24,14 @@ impl Client {
         loop {
             self.discover();
             let node = self.nodes().pick(false, &avoid);
-            let (reason, message) = match node.channel().await {
-                Ok((connection_id, channel)) => {
-                    match export_once(self, &node, (connection_id, channel), course).await {
-                        Ok(csv) => return Ok(csv),
-                        Err(status) if is_permanent_failure(&status) => return Err(final_error(&status)),
-                        Err(status) => (server_reason(&status), status.message().to_owned()),
-                    }
-                }
-                Err(error) => (None, format!("{}: {}", node.address, root_cause(&error))),
+            let status = match export_once(self, &node, course).await {
+                Ok(csv) => return Ok(csv),
+                Err(status) if is_permanent_failure(&status) => return Err(final_error(&status)),
+                Err(status) => status,
             };
             let pause = backoff.next_pause();
             if Instant::now() + pause >= deadline {
-                return Err(diagnose_unreachable(self, reason, &message).await);
+                return Err(diagnose_unreachable(self, server_reason(&status), status.message()).await);
             }
             if avoid.len() + 1 >= self.addresses().len() {
                 avoid.clear();
@@ -48,18 +42,14 @@ impl Client {
     }
 }
 
-async fn export_once(
-    client: &Client,
-    node: &Node,
-    (connection_id, channel): (u64, Channel),
-    course: &str,
-) -> Result<Vec<u8>, Status> {
+async fn export_once(client: &Client, node: &Node, course: &str) -> Result<Vec<u8>, Status> {
+    let connection = node.connect_for_stream().await?;
     let time_limit = client.options().call_deadline;
     let timed_out = |_| Status::unavailable(format!("{}: {}", node.address, timeout_message(time_limit)));
     let start = async {
         let mut request = Request::new(v1::ExportGradebookRequest { course: course.into() });
-        client.authorise(node, (connection_id, &channel), request.metadata_mut()).await?;
-        GradeServiceClient::new(channel).export_gradebook(request).await
+        client.authorise(node, &connection, request.metadata_mut()).await?;
+        GradeServiceClient::new(connection.channel()).export_gradebook(request).await
     };
     let mut stream = timeout(time_limit, start).await.map_err(timed_out)??.into_inner();
     let mut csv = Vec::new();

@@ -5,11 +5,11 @@
 //! the token. Calls that need a token then fail with `OTHER_CLUSTER`.
 
 use tonic::metadata::MetadataMap;
-use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
-use crate::call::attach_token;
+use crate::attempt::attach_token;
+use crate::connection::Connection;
 use crate::node::Node;
 use crate::{Client, Reason, Secret};
 
@@ -36,21 +36,15 @@ pub(crate) enum TokenDecision {
 }
 
 impl Client {
-    /// Decides whether the token may be sent to `node`. `connection_id` identifies `channel` among the node's
-    /// connections.
-    pub(crate) async fn token_for(
-        &self,
-        node: &Node,
-        connection_id: u64,
-        channel: &Channel,
-    ) -> Result<TokenDecision, Status> {
+    /// Decides whether the token may be sent over `connection`.
+    pub(crate) async fn token_for(&self, connection: &Connection) -> Result<TokenDecision, Status> {
         let (token, issuer) = self.credentials();
         if token.is_none() {
             return Ok(TokenDecision::Allowed(None));
         }
         let is_issuer = match issuer {
             Issuer::Current => true,
-            Issuer::Cluster(id) => node.cluster_ids(connection_id, channel).await?.contains(&id),
+            Issuer::Cluster(id) => connection.cluster_ids().await?.contains(&id),
             Issuer::OtherCa => false,
         };
         Ok(if is_issuer { TokenDecision::Allowed(token) } else { TokenDecision::Withheld })
@@ -61,10 +55,10 @@ impl Client {
     pub(crate) async fn authorise(
         &self,
         node: &Node,
-        (connection_id, channel): (u64, &Channel),
+        connection: &Connection,
         metadata: &mut MetadataMap,
     ) -> Result<(), Status> {
-        match self.token_for(node, connection_id, channel).await? {
+        match self.token_for(connection).await? {
             TokenDecision::Allowed(token) => attach_token(metadata, token.as_ref()),
             TokenDecision::Withheld => Err(other_cluster_status(&node.address)),
         }

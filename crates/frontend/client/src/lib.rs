@@ -30,17 +30,19 @@
 //! a process exit code ([`ClientError::exit_code`]).
 
 mod address;
+mod attempt;
 mod backoff;
 mod call;
 mod client;
-mod connect;
-mod crowd;
+mod connection;
 mod diagnosis;
 mod dirs;
 mod download;
 mod encoded;
 mod error;
 mod export;
+mod failure;
+mod hedge;
 mod issuer;
 mod link;
 mod local;
@@ -50,7 +52,6 @@ mod operator;
 mod options;
 pub mod outbox;
 mod partial_file;
-mod patience;
 pub mod private_file;
 mod profile;
 mod reason;
@@ -63,6 +64,7 @@ mod small_files;
 mod small_work;
 mod status_probe;
 mod submit;
+mod subscription;
 mod tutor;
 mod upload;
 mod watch;

@@ -1,53 +1,83 @@
-//! One node of the cluster, and the client's connection to it.
+//! One node of the cluster, and the client's connections to it.
 
+use std::io;
+use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
-use lectern_proto::v1;
-use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
+use http::Uri;
+use lectern_tls::Connector;
 use tonic::Status;
-use tonic::transport::{Channel, Endpoint};
+use tonic::codegen::Service;
+use tonic::transport::Endpoint;
 
-use crate::connect::TimedConnector;
-use crate::error::server_reason;
+use crate::connection::Connection;
+use crate::failure::root_cause;
 use crate::{ClientError, ClientOptions};
 
-/// How long a node counts as busy after it has shed a call or answered slowly.
-const BUSY_MEMORY: Duration = Duration::from_secs(30);
+/// Connecting goes on for this many times the connect timeout, which makes the 20 seconds of gRPC's Connection Backoff
+/// Protocol. Callers wait for less. If each of them started again, no handshake with a busy node would ever finish.
+const CONNECTING_FACTOR: u32 = 10;
+/// A stream waits for its connection for this many times the connect timeout, which suffices on a slow network.
+pub(crate) const STREAM_CONNECT_FACTOR: u32 = 4;
 /// An open app pings a silent node after this many times the timeout of an attempt. By default, the watch's heartbeat
 /// is overdue by then. Quicker pings would be most of a class's traffic.
 const OPEN_APP_PING_FACTOR: u32 = 8;
-/// An open app waits this many times the timeout of an attempt for the answer to a ping. Less would break the
-/// connections to a node that is merely busy.
+/// An open app waits this many times the timeout of an attempt for the answer to that ping.
 const OPEN_APP_PONG_FACTOR: u32 = 3;
 
-/// A cluster node, with a connection that is opened on first use.
+/// Which of a node's connections a call uses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Lane {
+    Calls,
+    /// An open app's uploads, which would hold up its other calls on a slow link.
+    Uploads,
+}
+
+/// A cluster node, with connections that are opened on first use.
 #[derive(Debug)]
 pub(crate) struct Node {
     pub(crate) address: String,
     endpoint: Endpoint,
-    connector: TimedConnector,
-    /// The current connection and its id. The id increases with each reconnect. The lock is held while connecting, so
-    /// that concurrent calls share one connection.
-    channel: Arc<tokio::sync::Mutex<(u64, Option<Channel>)>>,
-    /// The cluster ids that the node reported, cached with the id of the connection they arrived on.
-    cluster_ids: tokio::sync::Mutex<(u64, Vec<String>)>,
-    /// True while a probe tests the connection.
-    is_probing: AtomicBool,
-    /// When the node last proved to be slow but working.
-    busy_at: Mutex<Option<Instant>>,
-    /// Held while a slow call asks whether the node works, so that the others wait for its answer.
-    pub(crate) health_check: tokio::sync::Mutex<()>,
+    connector: Connector,
+    /// The connection of each [`Lane`].
+    slots: [Arc<Slot>; 2],
+    /// When the node last failed to answer.
+    lost_at: Mutex<Option<Instant>>,
+    connect_timeout: Duration,
     attempt_timeout: Duration,
     /// True if the client belongs to an open app. Shared by all nodes.
     stays_open: Arc<AtomicBool>,
 }
 
+#[derive(Debug, Default)]
+struct Slot {
+    connection: Mutex<Option<Arc<Connection>>>,
+    /// Held while connecting, so that concurrent calls share one connection.
+    connecting: Arc<tokio::sync::Mutex<()>>,
+    /// True if the connection was asked for since [`Node::close_unused`].
+    was_used: AtomicBool,
+}
+
+impl Slot {
+    /// Returns the connection, unless it is dead.
+    fn connection(&self) -> MutexGuard<'_, Option<Arc<Connection>>> {
+        let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
+        connection.take_if(|connection| connection.is_dead());
+        connection
+    }
+
+    fn get(&self) -> Option<Arc<Connection>> {
+        self.connection().clone()
+    }
+}
+
 impl Node {
     pub(crate) fn new(
         address: &str,
-        connector: TimedConnector,
+        connector: Connector,
         stays_open: Arc<AtomicBool>,
         options: &ClientOptions,
     ) -> Result<Arc<Self>, ClientError> {
@@ -59,11 +89,9 @@ impl Node {
             address: address.into(),
             endpoint,
             connector,
-            channel: Arc::default(),
-            cluster_ids: tokio::sync::Mutex::default(),
-            is_probing: AtomicBool::new(false),
-            busy_at: Mutex::default(),
-            health_check: tokio::sync::Mutex::default(),
+            slots: Default::default(),
+            lost_at: Mutex::default(),
+            connect_timeout: options.connect_timeout,
             attempt_timeout: options.attempt_timeout,
             stays_open,
         }))
@@ -83,25 +111,28 @@ impl Node {
     /// Waits for the first lookup of the node's name.
     pub(crate) async fn resolve(&self) {
         if !self.is_connected() {
-            self.connector.inner.resolve(&self.address).await;
+            self.connector.resolve(&self.address).await;
         }
     }
 
-    /// Returns the connection and its id, connecting first if needed. If the connection fails, pass the id to
-    /// [`Node::drop_connection`].
-    pub(crate) async fn channel(&self) -> Result<(u64, Channel), tonic::transport::Error> {
-        let mut slot = Arc::clone(&self.channel).lock_owned().await;
-        if let (connection_id, Some(channel)) = &*slot {
-            return Ok((*connection_id, channel.clone()));
+    /// Returns the lane's connection, connecting first if needed. If it breaks, pass it to [`Node::drop_connection`].
+    pub(crate) async fn connect(&self, lane: Lane) -> Result<Arc<Connection>, tonic::transport::Error> {
+        let slot = Arc::clone(&self.slots[lane as usize]);
+        slot.was_used.store(true, Ordering::Relaxed);
+        let turn = Arc::clone(&slot.connecting).lock_owned().await;
+        if let Some(connection) = slot.get() {
+            return Ok(connection);
         }
 
         // Keep connecting if this caller gives up, so that the next attempt doesn't start from the beginning.
         let endpoint = self.endpoint_with_pings();
-        let connector = self.connector.clone();
+        let connector =
+            TimedConnector { inner: self.connector.clone(), limit: self.connect_timeout * CONNECTING_FACTOR };
         let connecting = tokio::spawn(async move {
-            let channel = endpoint.connect_with_connector(connector).await?;
-            *slot = (slot.0 + 1, Some(channel.clone()));
-            Ok::<_, tonic::transport::Error>((slot.0, channel))
+            let _turn = turn;
+            let connection = Arc::new(Connection::new(endpoint.connect_with_connector(connector).await?));
+            *slot.connection() = Some(Arc::clone(&connection));
+            Ok(connection)
         });
 
         match connecting.await {
@@ -112,72 +143,80 @@ impl Node {
         }
     }
 
-    /// Returns the id of the node's cluster, followed by the ids of the clusters that this cluster was restored from.
-    /// The result is cached per connection.
-    pub(crate) async fn cluster_ids(&self, connection_id: u64, channel: &Channel) -> Result<Vec<String>, Status> {
-        let mut cached = self.cluster_ids.lock().await;
-        if cached.0 != connection_id {
-            let response = ClusterServiceClient::new(channel.clone()).get_status(v1::GetStatusRequest {}).await;
-            let status = response?.into_inner();
-            *cached = (connection_id, [status.cluster_id].into_iter().chain(status.predecessor_ids).collect());
+    /// Returns the connection for a streaming call, or the status with which that call fails.
+    pub(crate) async fn connect_for_stream(&self) -> Result<Arc<Connection>, Status> {
+        let limit = self.connect_timeout * STREAM_CONNECT_FACTOR;
+        match tokio::time::timeout(limit, self.connect(Lane::Calls)).await {
+            Ok(Ok(connection)) => Ok(connection),
+            Ok(Err(error)) => {
+                let mut status = Status::unavailable(format!("{}: {}", self.address, root_cause(&error)));
+                status.set_source(Arc::new(error));
+                Err(status)
+            }
+            Err(_) => Err(Status::unavailable(format!("{}: no connection in time", self.address))),
         }
-        Ok(cached.1.clone())
     }
 
     #[cfg(test)]
-    pub(crate) async fn pretend_to_connect(&self) {
-        *self.channel.lock().await = (1, Some(self.endpoint.connect_lazy()));
+    pub(crate) fn pretend_to_connect(&self) {
+        *self.slots[Lane::Calls as usize].connection() = Some(Arc::new(Connection::new(self.endpoint.connect_lazy())));
     }
 
     pub(crate) fn is_connected(&self) -> bool {
-        self.channel.try_lock().is_ok_and(|slot| slot.1.is_some())
+        self.slots[Lane::Calls as usize].connection().is_some()
     }
 
-    /// Records that the node is slow, but works.
-    pub(crate) fn record_busy(&self) {
-        *self.busy_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
+    /// Records that the node didn't answer, so that an open app tries the others first.
+    pub(crate) fn record_loss(&self) {
+        *self.lost_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
     }
 
-    /// Returns true if the node has recently proved to be slow but working.
-    pub(crate) fn is_busy(&self) -> bool {
-        self.busy_at.lock().unwrap_or_else(PoisonError::into_inner).is_some_and(|at| at.elapsed() < BUSY_MEMORY)
+    pub(crate) fn lost_at(&self) -> Option<Instant> {
+        *self.lost_at.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Closes the connection once its calls have ended. The next call opens a new one.
-    pub(crate) fn release_connection(&self) {
-        if let Ok(mut slot) = self.channel.try_lock() {
-            slot.1 = None;
+    /// Closes the connections once their calls have ended. The next call opens a new one.
+    pub(crate) fn close(&self) {
+        for slot in &self.slots {
+            *slot.connection() = None;
         }
     }
 
-    /// Probes a connection in the background after a call timed out, and drops it unless the node answers in time.
-    /// Reconnecting to a node that is merely slow would add a handshake to its load.
-    pub(crate) fn drop_connection_if_dead(self: &Arc<Self>, connection_id: u64, channel: Channel, limit: Duration) {
-        if self.is_busy() || self.is_probing.swap(true, Ordering::Relaxed) {
-            return;
+    /// Closes the lane's connection if nothing has asked for it since the last call of this function.
+    pub(crate) fn close_unused(&self, lane: Lane) {
+        let slot = &self.slots[lane as usize];
+        if !slot.was_used.swap(false, Ordering::Relaxed) {
+            *slot.connection() = None;
         }
-
-        let node = Arc::clone(self);
-        tokio::spawn(async move {
-            let mut cluster = ClusterServiceClient::new(channel);
-            let is_alive = match tokio::time::timeout(limit, cluster.get_status(v1::GetStatusRequest {})).await {
-                Ok(Ok(_)) => true,
-                Ok(Err(status)) => server_reason(&status).is_some(),
-                Err(_) => false,
-            };
-            if !is_alive {
-                node.drop_connection(connection_id).await;
-            }
-            node.is_probing.store(false, Ordering::Relaxed);
-        });
     }
 
-    /// Drops a failed connection, unless a newer connection has already replaced it.
-    pub(crate) async fn drop_connection(&self, connection_id: u64) {
-        let mut slot = self.channel.lock().await;
-        if slot.0 == connection_id {
-            slot.1 = None;
-            self.connector.forget_speed();
+    /// Drops a broken connection, unless a newer connection has already replaced it.
+    pub(crate) fn drop_connection(&self, broken: &Arc<Connection>) {
+        for slot in &self.slots {
+            slot.connection().take_if(|connection| Arc::ptr_eq(connection, broken));
         }
+    }
+}
+
+/// A connector with a time limit. tonic's own limit gives an error that doesn't tell that nothing was sent.
+#[derive(Clone)]
+struct TimedConnector {
+    inner: Connector,
+    limit: Duration,
+}
+
+impl Service<Uri> for TimedConnector {
+    type Response = <Connector as Service<Uri>>::Response;
+    type Error = io::Error;
+    type Future = Pin<Box<dyn Future<Output = io::Result<Self::Response>> + Send>>;
+
+    fn poll_ready(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.inner.poll_ready(context)
+    }
+
+    fn call(&mut self, uri: Uri) -> Self::Future {
+        let connecting = tokio::time::timeout(self.limit, self.inner.call(uri));
+        let timed_out = |_| io::Error::new(io::ErrorKind::TimedOut, "no connection in time");
+        Box::pin(async move { connecting.await.map_err(timed_out)? })
     }
 }

@@ -9,8 +9,7 @@ use std::time::{Duration, Instant};
 use lectern_tls::{Connector, ProgramTls, Trust};
 
 use crate::address::{normalise_endpoint, resolve_trust};
-use crate::connect::TimedConnector;
-use crate::node::Node;
+use crate::node::{Lane, Node};
 use crate::{ClientError, ClientOptions, ClusterAddress};
 
 /// How often the list of members is refreshed.
@@ -24,7 +23,7 @@ struct NodesState {
     /// How to verify the cluster's identity.
     trust: Trust,
     /// Opens connections to the nodes, with or without TLS.
-    connector: TimedConnector,
+    connector: Connector,
     nodes: BTreeMap<String, Arc<Node>>,
     /// The order in which nodes are tried: configured addresses first, then discovered ones.
     order: Vec<String>,
@@ -35,8 +34,8 @@ struct NodesState {
     leader: Option<String>,
     /// The epoch of the last status that named a leader, and when it arrived.
     epoch: Option<(u64, Instant)>,
-    /// The node that serves an open program's watch, and therefore its reads.
-    reader: Option<String>,
+    /// The node that serves an open app's watch, and all of its calls but uploads.
+    own_node: Option<String>,
     /// The index in `order` of the node that responded last.
     current: usize,
     /// True once any node has responded.
@@ -62,14 +61,14 @@ impl Nodes {
         };
         let mut state = NodesState {
             trust,
-            connector: TimedConnector::new(connector.with_source(options.source_address), options.connect_timeout),
+            connector: connector.with_source(options.source_address),
             nodes: BTreeMap::new(),
             order: Vec::new(),
             members: Vec::new(),
             shuffle: RandomState::new(),
             leader: None,
             epoch: None,
-            reader: None,
+            own_node: None,
             current: 0,
             answered: false,
             last_discovery: None,
@@ -103,14 +102,19 @@ impl Nodes {
         self.state().members.clone()
     }
 
-    /// Makes new connections ping less often, as suits an open app.
-    pub(crate) fn slow_down_pings(&self) {
-        self.state().stays_open.store(true, Ordering::Relaxed);
+    /// Records that the client belongs to an open app. Closes earlier connections, which ping too often for one.
+    pub(crate) fn stay_open(&self) {
+        let mut state = self.state();
+        // The watch's heartbeats name the members.
+        state.last_discovery = Some(Instant::now());
+        if !state.stays_open.swap(true, Ordering::Relaxed) {
+            state.nodes.values().for_each(|node| node.close());
+        }
     }
 
     /// Returns true if any address has accepted a TCP connection.
     pub(crate) fn has_found_listener(&self) -> bool {
-        self.state().connector.inner.has_found_listener()
+        self.state().connector.has_found_listener()
     }
 
     /// Replaces all known nodes and trust settings with those of `others`.
@@ -151,6 +155,7 @@ impl Nodes {
         let mut state = self.state();
         let members = addresses.filter_map(|address| state.learn(address, options).ok()).collect();
         state.members = members;
+        state.last_discovery = Some(Instant::now());
     }
 
     /// Returns the addresses to save for the program's next start.
@@ -179,23 +184,33 @@ impl Nodes {
         }
     }
 
-    /// Forgets the current leader if its address is `address`.
-    pub(crate) fn forget_leader(&self, address: &str) {
-        self.state().leader.take_if(|leader| leader == address);
+    /// Stops sending calls to the node at `address` for being the leader or the app's own node.
+    pub(crate) fn turn_away_from(&self, address: &str) {
+        let mut state = self.state();
+        state.leader.take_if(|leader| leader == address);
+        state.own_node.take_if(|own_node| own_node == address);
     }
 
-    /// Sends reads to the node at `address`, whichever node responded last.
-    pub(crate) fn set_reader(&self, address: &str) {
+    /// Sends an open app's calls to the node at `address`.
+    pub(crate) fn set_own_node(&self, address: &str) {
         let mut state = self.state();
         // The client may have been redirected to another cluster.
         if state.nodes.contains_key(address) {
-            state.reader = Some(address.into());
+            state.own_node = Some(address.into());
         }
     }
 
-    /// Stops preferring the node at `address` for reads.
-    pub(crate) fn forget_reader(&self, address: &str) {
-        self.state().reader.take_if(|reader| reader == address);
+    /// Closes the connections that weren't used since the last call, except the one for calls to `address`.
+    pub(crate) fn close_unused(&self, address: &str) {
+        let state = self.state();
+        // An address that isn't a member's stays connected, so that it is saved for the next start.
+        for member in &state.members {
+            let node = &state.nodes[member];
+            node.close_unused(Lane::Uploads);
+            if member != address {
+                node.close_unused(Lane::Calls);
+            }
+        }
     }
 
     /// Returns the members in this client's own random order. If the order were drawn again after each failed move,
@@ -237,36 +252,23 @@ impl Nodes {
     pub(crate) fn record_response_from(&self, address: &str) {
         let mut state = self.state();
         state.answered = true;
-        if let Some(position) = state.order.iter().position(|candidate| candidate == address) {
-            state.current = position;
+        let Some(position) = state.order.iter().position(|candidate| candidate == address) else { return };
+        state.current = position;
+        if state.own_node.is_none() && state.stays_open.load(Ordering::Relaxed) {
+            state.own_node = Some(address.into());
         }
     }
 
-    /// Picks the node for the next attempt. A write goes to the leader, and any other call to the reader. Failing
-    /// that, nodes are tried in order, starting with the one that responded most recently. A node in `avoid`
-    /// is only picked if no other node is left.
-    pub(crate) fn pick(&self, write: bool, avoid: &[String]) -> Arc<Node> {
+    /// Picks the node for the next attempt: the leader if `wants_leader`, or else an open app's own node, or else the
+    /// best of the others. A node in `avoid` is only picked if no other node is left.
+    pub(crate) fn pick(&self, wants_leader: bool, avoid: &[String]) -> Arc<Node> {
         let state = self.state();
-        let usable = |address: &&String| !avoid.contains(address);
-        let leader = if write { state.leader.as_ref().filter(usable) } else { None };
-        let preferred = leader.or(state.reader.as_ref().filter(usable));
-        let rotation = state.order.iter().cycle().skip(state.current).take(state.order.len());
-        let address = preferred.or_else(|| rotation.clone().find(usable)).unwrap_or(&state.order[state.current]);
+        let is_usable = |address: &&String| !avoid.contains(address);
+        let leader = if wants_leader { state.leader.as_ref().filter(is_usable) } else { None };
+        let preferred = leader.or(state.own_node.as_ref().filter(is_usable));
+
+        let address = preferred.or_else(|| state.next_best(avoid)).unwrap_or(&state.order[state.current]);
         state.nodes[address].clone()
-    }
-
-    /// Picks the node for a small write that a user waits for. Unless the leader is connected, that is the reader, which
-    /// forwards the write. Connecting would take three more round trips, and cost the leader a handshake.
-    pub(crate) fn pick_connected(&self, avoid: &[String]) -> Arc<Node> {
-        let leader = self.pick(true, avoid);
-        let state = self.state();
-        // After a failed call, an open app has no reader until the next heartbeat.
-        let last_used = state.stays_open.load(Ordering::Relaxed).then(|| &state.order[state.current]);
-        let reader = state.reader.as_ref().or(last_used).filter(|address| !avoid.contains(address));
-        match reader.map(|address| &state.nodes[address]) {
-            Some(reader) if reader.is_connected() && !leader.is_connected() => Arc::clone(reader),
-            _ => leader,
-        }
     }
 
     /// Returns all nodes, in the order they were added.
@@ -275,11 +277,11 @@ impl Nodes {
         state.order.iter().map(|address| state.nodes[address].clone()).collect()
     }
 
-    /// Returns all nodes, with the reader first.
-    pub(crate) fn reader_first(&self) -> Vec<Arc<Node>> {
-        let reader = self.state().reader.clone();
+    /// Returns all nodes, with an open app's own node first.
+    pub(crate) fn own_node_first(&self) -> Vec<Arc<Node>> {
+        let own_node = self.state().own_node.clone();
         let mut nodes = self.all();
-        nodes.sort_by_key(|node| Some(&node.address) != reader.as_ref());
+        nodes.sort_by_key(|node| Some(&node.address) != own_node.as_ref());
         nodes
     }
 
@@ -294,6 +296,23 @@ impl Nodes {
 }
 
 impl NodesState {
+    /// Returns the node to try if none is preferred.
+    fn next_best(&self, avoid: &[String]) -> Option<&String> {
+        let rotation = self.order.iter().cycle().skip(self.current).take(self.order.len());
+        let mut usable = rotation.filter(|address| !avoid.contains(address));
+        if !self.stays_open.load(Ordering::Relaxed) {
+            return usable.next();
+        }
+
+        // An open app saves a handshake if it can. Otherwise, the apps of a failed node spread over the other members,
+        // while each app's calls and watch agree on one.
+        usable.min_by_key(|address| {
+            let node = &self.nodes[*address];
+            let rank = if self.members.contains(address) { self.shuffle.hash_one(address) } else { u64::MAX };
+            (!node.is_connected(), node.lost_at(), rank)
+        })
+    }
+
     /// Adds a node if it is new, and returns its normalised address.
     fn learn(&mut self, address: &str, options: &ClientOptions) -> Result<String, ClientError> {
         let address = normalise_endpoint(address, &self.trust)?;
@@ -325,22 +344,44 @@ mod tests {
     }
 
     #[test]
-    fn reader_keeps_reads_until_it_fails() {
+    fn open_app_keeps_its_node_until_it_fails() {
         let (nodes, _) = nodes();
-        nodes.set_reader("127.0.0.1:3");
+        nodes.stay_open();
+        nodes.set_own_node("127.0.0.1:3");
         nodes.record_response_from("127.0.0.1:2");
         assert_eq!(nodes.pick(false, &[]).address, "127.0.0.1:3");
+        assert_eq!(nodes.pick(true, &[]).address, "127.0.0.1:3", "no leader is known");
         assert_eq!(nodes.pick(false, &["127.0.0.1:3".into()]).address, "127.0.0.1:2");
-        nodes.forget_reader("127.0.0.1:3");
-        nodes.set_reader("127.0.0.1:9");
+
+        nodes.turn_away_from("127.0.0.1:3");
+        nodes.set_own_node("127.0.0.1:9");
         assert_eq!(nodes.pick(false, &[]).address, "127.0.0.1:2");
     }
 
-    #[test]
-    fn write_goes_to_reader_while_leader_is_unknown() {
-        let (nodes, _) = nodes();
-        nodes.set_reader("127.0.0.1:3");
-        assert_eq!(nodes.pick(true, &["127.0.0.1:1".into()]).address, "127.0.0.1:3");
+    #[tokio::test]
+    async fn open_app_prefers_a_connected_node_and_avoids_a_lost_one() {
+        let (nodes, options) = nodes();
+        nodes.stay_open();
+        nodes.set_members(nodes.addresses().iter().map(String::as_str), &options);
+        let choices = nodes.shuffled_members();
+        assert_eq!(nodes.pick(false, &[]).address, choices[0].address);
+
+        choices[0].record_loss();
+        assert_eq!(nodes.pick(false, &[]).address, choices[1].address);
+
+        choices[2].pretend_to_connect();
+        assert_eq!(nodes.pick(false, &[]).address, choices[2].address);
+    }
+
+    #[tokio::test]
+    async fn open_app_closes_its_other_connections() {
+        let (nodes, options) = nodes();
+        nodes.set_members(nodes.addresses().iter().map(String::as_str), &options);
+        nodes.all().iter().for_each(|node| node.pretend_to_connect());
+
+        nodes.close_unused("127.0.0.1:2");
+
+        assert_eq!(nodes.all().iter().map(|node| node.is_connected()).collect::<Vec<_>>(), [false, true, false]);
     }
 
     #[test]
@@ -349,9 +390,9 @@ mod tests {
         nodes.set_leader("127.0.0.1:1", &options);
         let avoid = ["127.0.0.1:1".to_owned()];
         assert_eq!(nodes.pick(true, &avoid).address, "127.0.0.1:2");
-        nodes.forget_leader("127.0.0.1:2");
+        nodes.turn_away_from("127.0.0.1:2");
         assert_eq!(nodes.leader().as_deref(), Some("127.0.0.1:1"));
-        nodes.forget_leader("127.0.0.1:1");
+        nodes.turn_away_from("127.0.0.1:1");
         assert_eq!(nodes.leader(), None);
         let all = nodes.addresses();
         assert_eq!(nodes.pick(true, &all).address, "127.0.0.1:1");
@@ -376,31 +417,15 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn small_write_uses_the_open_connection() {
-        let (nodes, options) = nodes();
-        let all = nodes.all();
-        nodes.set_leader("127.0.0.1:3", &options);
-        nodes.set_reader("127.0.0.1:2");
-        assert_eq!(nodes.pick_connected(&[]).address, "127.0.0.1:3", "nothing is connected");
-
-        all[1].pretend_to_connect().await;
-        assert_eq!(nodes.pick_connected(&[]).address, "127.0.0.1:2");
-        assert_eq!(nodes.pick_connected(&["127.0.0.1:2".into()]).address, "127.0.0.1:3");
-
-        all[2].pretend_to_connect().await;
-        assert_eq!(nodes.pick_connected(&[]).address, "127.0.0.1:3");
-    }
-
-    #[tokio::test]
     async fn next_endpoints_start_with_connected_node() {
         let (nodes, options) = nodes();
         let all = nodes.all();
-        all[1].pretend_to_connect().await;
+        all[1].pretend_to_connect();
         nodes.record_response_from("127.0.0.1:2");
         assert_eq!(nodes.next_endpoints(), ["127.0.0.1:2"]);
         nodes.set_members(["127.0.0.1:1", "127.0.0.1:2"].into_iter(), &options);
         assert_eq!(nodes.next_endpoints()[0], "127.0.0.1:2");
-        all[0].pretend_to_connect().await;
+        all[0].pretend_to_connect();
         assert_eq!(nodes.next_endpoints()[0], "127.0.0.1:1", "the configured node comes first once connected");
     }
 
@@ -433,7 +458,7 @@ mod tests {
         nodes.set_leader("127.0.0.1:1", &options);
         assert!(!nodes.accept_epoch(7));
 
-        nodes.forget_leader("127.0.0.1:1");
+        nodes.turn_away_from("127.0.0.1:1");
         assert!(nodes.accept_epoch(7));
     }
 }

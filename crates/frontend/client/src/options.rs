@@ -27,14 +27,15 @@ pub struct ClientOptions {
     pub issuer: Issuer,
     /// The local address to connect from. With `None`, the system picks one.
     pub source_address: Option<IpAddr>,
-    /// The timeout for connecting to a node. It is longer until the network is known to be fast.
+    /// How long a call waits for its connection before it tries another node. Connecting goes on in the background.
     pub connect_timeout: Duration,
     /// The total timeout for a call, including retries. It should be long enough to outlast an election.
     pub call_deadline: Duration,
     /// The total timeout for a call if no node has ever responded. It is shorter than `call_deadline`, because the
     /// address may be wrong.
     pub first_contact_deadline: Duration,
-    /// The timeout for a call's first attempt. Later attempts get more time.
+    /// The timeout for a call's first attempt. Later attempts get more time. An open app's calls have none, but its pings
+    /// follow from it.
     pub attempt_timeout: Duration,
     /// The longest pause between two attempts.
     pub max_backoff: Duration,

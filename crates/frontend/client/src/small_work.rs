@@ -8,15 +8,17 @@ use std::time::Duration;
 use bytes::Bytes;
 use lectern_proto::{PLEDGED_CONTENT_BYTES, v1};
 use prost::Message;
+use tokio::time::Instant;
 
 use crate::local::{LocalFile, read_regular};
+use crate::node::Lane;
 use crate::upload::SLOW_LINK_TIMEOUT;
 use crate::{Client, ClientError, NewSubmission};
 
 /// Content up to this size fits into TCP's initial window, so it hardly delays the pledge.
-const UNHEDGED_BYTES: usize = 8 << 10;
+const LIGHT_CONTENT_BYTES: usize = 8 << 10;
 /// How long larger content may delay the pledge, whose arrival sets the submission time.
-const HEDGE_AFTER: Duration = Duration::from_secs(1);
+const BARE_PLEDGE_AFTER: Duration = Duration::from_secs(1);
 
 /// Reads the work's content. Returns `None` if it is too large, or if a file has changed since it was declared. The
 /// upload reports such a file.
@@ -38,26 +40,40 @@ fn read_file(file: &LocalFile, declared: &v1::FileDeclaration) -> Option<Bytes> 
     (blake3::hash(&data).as_bytes()[..] == declared.digest[..]).then(|| data.into())
 }
 
-/// Sends a pledge. If its content holds it up, also sends the bare pledge over another connection.
+/// Sends a pledge. If a slow link holds up its content, also sends the bare pledge over another connection.
 pub(crate) async fn send(
     client: &Client,
     key: &str,
     request: v1::PledgeRequest,
 ) -> Result<v1::PledgeResponse, ClientError> {
-    if request.content.as_ref().map_or(0, Message::encoded_len) <= UNHEDGED_BYTES {
+    if request.content.as_ref().map_or(0, Message::encoded_len) <= LIGHT_CONTENT_BYTES {
         return client.call_with_key(key, request).await;
     }
 
     let bare = v1::PledgeRequest { content: None, ..request.clone() };
-    let hedge = async {
-        tokio::time::sleep(HEDGE_AFTER).await;
-        let second = client.with_longer_timeouts(SLOW_LINK_TIMEOUT)?;
-        second.call_with_key(key, bare).await
+    let send_bare = async {
+        content_is_stuck(client).await;
+        client.with_longer_timeouts(SLOW_LINK_TIMEOUT)?.call_with_key(key, bare).await
     };
     tokio::select! {
         response = client.call_with_key(key, request) => response,
-        Ok(response) = Box::pin(hedge) => Ok(response),
+        Ok(response) = Box::pin(send_bare) => Ok(response),
     }
+}
+
+/// Returns after [`BARE_PLEDGE_AFTER`], unless the content has reached the node by then. If only the cluster is slow, a
+/// bare pledge would gain no time, and turn one call into an upload.
+async fn content_is_stuck(client: &Client) {
+    let limit = Instant::now() + BARE_PLEDGE_AFTER;
+    tokio::time::sleep(BARE_PLEDGE_AFTER / 2).await;
+
+    // A ping can't overtake the content on its connection.
+    let node = client.nodes().pick(!client.stays_open(), &[]);
+    let ping = async { node.connect(Lane::Calls).await.ok()?.ping().await.then_some(()) };
+    if let Ok(Some(())) = tokio::time::timeout_at(limit, ping).await {
+        std::future::pending::<()>().await;
+    }
+    tokio::time::sleep_until(limit).await;
 }
 
 /// Adds the text and the comment, which the response to a pledge leaves out.

@@ -20,7 +20,7 @@ pub fn is_replicating(member: &Member) -> bool {
 }
 
 /// Returns the leader, if the node that sent `status` is in contact with one.
-pub(crate) fn leader_of(status: &GetStatusResponse) -> Option<&NodeStatus> {
+fn leader_of(status: &GetStatusResponse) -> Option<&NodeStatus> {
     status.nodes.iter().find(|node| node.node_id == status.leader_id && node.reachable)
 }
 
@@ -29,8 +29,8 @@ pub(crate) fn leader_of(status: &GetStatusResponse) -> Option<&NodeStatus> {
 pub struct StatusSample {
     /// The node's response.
     pub status: GetStatusResponse,
-    /// How long the response took.
-    pub round_trip: Duration,
+    /// How long the response took. `None` if it came with a heartbeat.
+    pub round_trip: Option<Duration>,
 }
 
 impl StatusSample {
@@ -75,7 +75,7 @@ impl StatusProbe {
             let started = Instant::now();
             let result = self.client.status_of(&address).await;
             self.failed.retain(|(failed, _)| *failed != address);
-            match result.map(|status| StatusSample { status, round_trip: started.elapsed() }) {
+            match result.map(|status| StatusSample { status, round_trip: Some(started.elapsed()) }) {
                 Ok(sample) if sample.leader().is_some() => return Ok(sample),
                 Ok(sample) => {
                     let is_better = |best: &StatusSample| sample.reachable_nodes() > best.reachable_nodes();

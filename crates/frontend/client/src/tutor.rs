@@ -9,8 +9,9 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Response, Status, Streaming};
 
 use crate::address::is_loopback;
-use crate::call::{attach_token, root_cause};
+use crate::attempt::attach_token;
 use crate::error::{final_error, server_reason};
+use crate::failure::root_cause;
 use crate::{Client, ClientError, ClusterAddress, Reason, Secret};
 
 /// The HTTP/2 keepalive interval, which is also the keepalive timeout. The value is generous, because running a model
@@ -194,7 +195,7 @@ impl Client {
         let endpoint =
             Endpoint::from_shared(format!("http://{address}")).map_err(|error| unreachable(root_cause(&error)))?;
         let endpoint = endpoint
-            .connect_timeout(self.options().connect_timeout * crate::connect::SLOW_NETWORK_FACTOR)
+            .connect_timeout(self.options().connect_timeout * crate::node::STREAM_CONNECT_FACTOR)
             .http2_keep_alive_interval(KEEPALIVE)
             .keep_alive_timeout(KEEPALIVE);
         connector.resolve(address).await;

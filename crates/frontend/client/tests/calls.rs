@@ -361,19 +361,20 @@ async fn slow_call_keeps_its_connection() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn open_program_repeats_a_slow_call_only_if_the_node_has_no_leader() {
-    for (partitioned, attempts) in [(None, 1), (Some(0), 2)] {
-        let cluster = Cluster::start(1);
-        cluster.world().sends_heartbeat = true;
-        cluster.world().partitioned = partitioned;
-        let client = Client::connect(cluster.short_attempt_options(&[0])).unwrap();
-        let _events = client.watch_and_spread();
-        cluster.fail::<v1::WhoAmIRequest>([Fault::Delay(client.options().attempt_timeout * 2)]);
+async fn open_app_never_repeats_a_call_that_is_merely_slow() {
+    let cluster = Cluster::start(1);
+    cluster.world().sends_heartbeat = true;
+    let client = Client::connect(cluster.short_attempt_options(&[0])).unwrap();
+    let _events = client.watch_and_spread();
+    client.call(revoke()).await.unwrap();
 
-        client.call(v1::WhoAmIRequest {}).await.unwrap();
+    // This outlasts the first ping's timeout.
+    cluster.fail::<v1::WhoAmIRequest>([Fault::Delay(client.options().attempt_timeout * 3)]);
+    client.call(v1::WhoAmIRequest {}).await.unwrap();
 
-        assert_eq!(cluster.received::<v1::WhoAmIRequest>().len(), attempts);
-    }
+    let calls = cluster.received::<v1::WhoAmIRequest>();
+    assert_eq!(calls.len(), 1);
+    assert_eq!(calls[0].from, cluster.received::<v1::RevokeTokenRequest>()[0].from);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -399,5 +400,6 @@ async fn patience_with_a_slow_node_ends_at_the_deadline() {
     let _events = client.watch_and_spread();
     cluster.fail::<v1::WhoAmIRequest>([Fault::Delay(Duration::from_mins(1))]);
 
-    assert!(client.call(v1::WhoAmIRequest {}).await.is_err());
+    let error = client.call(v1::WhoAmIRequest {}).await.unwrap_err();
+    assert!(error.advice().starts_with("the server is busy"), "{error:?}");
 }

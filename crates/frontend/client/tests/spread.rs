@@ -5,9 +5,10 @@ use std::time::{Duration, Instant};
 
 use lectern_client::{Client, EventStream, Link, WatchItem};
 use lectern_proto::v1;
+use tokio::task::JoinSet;
 use tonic::Code;
 
-use crate::support::{Cluster, Fault};
+use crate::support::{Cluster, Fault, status};
 
 /// So many that a member is left out by chance in fewer than one of ten million runs.
 const PROGRAMS: usize = 48;
@@ -73,30 +74,65 @@ async fn programs_spread_at_start_and_after_failure() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn write_does_not_pull_reads_to_leader() {
+async fn only_uploads_leave_the_one_connection() {
     let cluster = cluster();
     let programs = open_programs(&cluster);
     await_readers(&cluster, &programs, &[0, 1, 2]).await;
+
     for (client, _) in &programs {
-        let before = reader(&cluster, client).await;
-        // A write of this size isn't forwarded.
+        cluster.world().received.clear();
         client.call(v1::RevokeTokenRequest { token_id: "x".repeat(200_000) }).await.unwrap();
-        assert!(before == 0 || reader(&cluster, client).await == before);
+        client.call(v1::SaveDraftRequest::default()).await.unwrap_err();
+        client.call(v1::PutChunkRequest::default()).await.unwrap_err();
+        client.call(v1::WhoAmIRequest {}).await.unwrap();
+
+        let [write, autosave, upload, read] = cluster.world().received.clone().try_into().unwrap();
+        assert_eq!([write.from, autosave.from], [read.from; 2]);
+        assert!(upload.node == 0 && upload.from != read.from, "an upload goes to the leader");
     }
-    assert!(cluster.received::<v1::RevokeTokenRequest>().iter().all(|call| call.node == 0));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn small_write_needs_no_connection_to_leader() {
+async fn calls_and_watch_leave_a_node_that_answers_no_ping() {
     let cluster = cluster();
     let programs = open_programs(&cluster);
     await_readers(&cluster, &programs, &[0, 1, 2]).await;
-    for (client, _) in &programs {
-        client.call(v1::RevokeTokenRequest::default()).await.unwrap();
-    }
 
-    let writers: BTreeSet<_> = cluster.received::<v1::RevokeTokenRequest>().iter().map(|call| call.node).collect();
-    assert_eq!(writers, [0, 1, 2].into());
+    cluster.freeze(2);
+    cluster.world().watches.retain(|(node, _)| *node != 2);
+    let mut calls = JoinSet::new();
+    for (client, _) in &programs {
+        let client = client.clone();
+        calls.spawn(async move { client.call(v1::WhoAmIRequest {}).await.unwrap() });
+    }
+    calls.join_all().await;
+
+    await_readers(&cluster, &programs, &[0, 1]).await;
+}
+
+/// A slow election ends the watches on all nodes.
+#[tokio::test(flavor = "multi_thread")]
+async fn watch_without_leader_keeps_its_connection() {
+    let cluster = cluster();
+    let programs = open_programs(&cluster);
+    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    let connections = async || {
+        let mut connections = Vec::new();
+        for (client, _) in &programs {
+            reader(&cluster, client).await;
+            connections.push(cluster.received::<v1::WhoAmIRequest>().last().unwrap().from);
+        }
+        connections
+    };
+    let before = connections().await;
+
+    let watches = std::mem::take(&mut cluster.world().watches);
+    for (_, sender) in watches {
+        let _ = sender.try_send(Err(status(Code::Unavailable, "NO_LEADER")));
+    }
+    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+
+    assert_eq!(connections().await, before);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -154,43 +190,5 @@ async fn plain_calls_stay_on_first_node() {
         let client = cluster.client(&[0]);
         client.status().await.unwrap();
         assert_eq!(reader(&cluster, &client).await, 0);
-    }
-}
-
-/// Reports a crowd of this size to a program, and waits until the program has heard it.
-async fn report_crowd(cluster: &Cluster, events: &mut EventStream, crowd_size: u32) {
-    while cluster.world().watches.is_empty() {
-        tokio::task::yield_now().await;
-    }
-
-    let sender = cluster.world().watches[0].1.clone();
-    for kind in [v1::EventKind::Heartbeat, v1::EventKind::Grade] {
-        sender
-            .send(Ok(v1::WatchEvent { index: 5, kind: kind.into(), crowd_size, ..Default::default() }))
-            .await
-            .unwrap();
-    }
-    events.next().await.unwrap().unwrap();
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn overload_delays_background_calls_only_in_a_crowd() {
-    let wait = Duration::from_secs(1);
-    for fault in [Fault::Shed(wait), Fault::Delay(wait)] {
-        let cluster = Cluster::start(1);
-        cluster.world().sends_heartbeat = true;
-        let client = Client::connect(cluster.options(&[0])).unwrap();
-        let mut events = client.watch_and_spread();
-        report_crowd(&cluster, &mut events, 1_000).await;
-
-        cluster.fail::<v1::WhoAmIRequest>([fault.clone(), fault]);
-        client.call(v1::WhoAmIRequest {}).await.unwrap();
-        client.call(v1::WhoAmIRequest {}).await.unwrap();
-        assert!(client.background_delay() > Duration::ZERO);
-
-        report_crowd(&cluster, &mut events, 0).await;
-        assert!(client.background_delay() > Duration::ZERO, "the crowd may be reconnecting");
-        report_crowd(&cluster, &mut events, 0).await;
-        assert_eq!(client.background_delay(), Duration::ZERO);
     }
 }

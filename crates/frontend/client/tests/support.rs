@@ -512,6 +512,8 @@ impl ClusterService for Node {
 pub struct Cluster {
     world: Arc<Mutex<World>>,
     runtimes: Mutex<Vec<Option<Runtime>>>,
+    /// Dropping these lets the frozen nodes go on.
+    frozen: Mutex<Vec<std::sync::mpsc::Sender<()>>>,
 }
 
 impl Cluster {
@@ -539,7 +541,7 @@ impl Cluster {
             runtimes.push(Some(runtime));
         }
         world.lock().unwrap().leader = Some(0);
-        Self { world, runtimes: Mutex::new(runtimes) }
+        Self { world, runtimes: Mutex::new(runtimes), frozen: Mutex::default() }
     }
 
     pub fn world(&self) -> MutexGuard<'_, World> {
@@ -566,6 +568,20 @@ impl Cluster {
                 proxy_with_delay(caller, upstream, delay_per_byte);
             }
         });
+    }
+
+    /// Stops a node like a machine that has lost power: its connections stay open, and it says nothing.
+    pub fn freeze(&self, number: usize) {
+        let (thaw, thawed) = std::sync::mpsc::channel();
+        let (has_stopped, stopped) = std::sync::mpsc::channel();
+        self.frozen.lock().unwrap().push(thaw);
+
+        // This blocks the node's only thread.
+        self.runtimes.lock().unwrap()[number].as_ref().unwrap().spawn(async move {
+            has_stopped.send(()).unwrap();
+            let _ = thawed.recv();
+        });
+        stopped.recv().unwrap();
     }
 
     /// Kills a node. The first remaining node becomes the leader.

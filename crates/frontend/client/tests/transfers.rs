@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use lectern_client::outbox::Outbox;
 use lectern_client::{
-    Client, ClientError, ClientOptions, Code, Destination, Dirs, Link, LocalFile, NewSubmission, Reason, Saved, Stage,
-    WatchItem, declare, download, save, submit_work, upload, v1,
+    Call as _, Client, ClientError, ClientOptions, Code, Destination, Dirs, Link, LocalFile, NewSubmission, Reason,
+    Saved, Stage, WatchItem, declare, download, save, submit_work, upload, v1,
 };
 use lectern_proto::CHUNK_BYTES;
 
@@ -693,14 +693,43 @@ async fn small_work_is_one_write_even_if_reply_is_lost() {
 #[tokio::test(flavor = "multi_thread")]
 async fn bare_pledge_overtakes_slow_content() {
     let cluster = Cluster::start(1);
+    cluster.world().accepts_content = true;
+    // At this rate, the content takes a minute.
+    cluster.slow_down(Duration::from_millis(1));
+    let fixture = Fixture::new();
+    let work = homework(vec![fixture.file("a.py", &bytes(60_000))]);
+
+    let client = cluster.client(&[0]);
+    let dirs = fixture.dirs();
+    let pledged = tokio::sync::Notify::new();
+    let on_stage = |stage: Stage<'_>| {
+        if matches!(stage, Stage::Pledged(_)) {
+            pledged.notify_one();
+        }
+    };
+    tokio::select! {
+        outcome = submit_work(&client, &dirs, "ada", &work, &on_stage) => panic!("the content came first: {outcome:?}"),
+        () = pledged.notified() => {}
+    }
+
+    assert_eq!(cluster.world().declared.len(), 1, "the pledge had no content");
+}
+
+/// Either copy may arrive first, so both must have the content.
+#[tokio::test(flavor = "multi_thread")]
+async fn whole_pledge_goes_to_another_member_after_a_silence() {
+    let cluster = Cluster::start(2);
+    cluster.world().accepts_content = true;
     cluster.fail::<v1::PledgeRequest>([Fault::Hang]);
     let fixture = Fixture::new();
-    let work = homework(vec![fixture.file("a.py", &bytes(20_000))]);
+    let work = homework(vec![fixture.file("a.py", b"pass")]);
+    // The first attempt would wait until the call's deadline.
+    let options = ClientOptions { attempt_timeout: Duration::from_secs(12), ..cluster.options(&[0, 1]) };
+    let client = Client::connect(ClientOptions { call_deadline: options.attempt_timeout, ..options }).unwrap();
 
-    submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
 
-    let pledges = cluster.received::<v1::PledgeRequest>();
-    assert_eq!(pledges[0].key, pledges[1].key);
-    assert_eq!(stored(&cluster, 0), bytes(20_000));
-    assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 1);
+    let [first, second] = cluster.received::<v1::PledgeRequest>().try_into().unwrap();
+    assert!(first.node != second.node && first.key == second.key);
+    assert_eq!(cluster.world().applied, [v1::PledgeRequest::PATH]);
 }

@@ -70,6 +70,11 @@ impl<P: Program> Headless<P> {
         self.tasks.start(issued);
     }
 
+    /// Returns the program's model.
+    pub fn model(&self) -> &P::Model {
+        self.app.model()
+    }
+
     /// Returns what a terminal of 80×24 would show.
     pub fn screen(&self) -> String {
         let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));

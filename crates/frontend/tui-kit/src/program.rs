@@ -158,11 +158,9 @@ pub enum Incoming<P: Program> {
     },
     /// Something changed on the server.
     Changed(WatchItem),
-    /// Something changed on an overloaded server. If it can wait, screens should learn of it later by this time.
-    ChangedUnderLoad(WatchItem, Duration),
     /// The state of the connection changed.
     Link(Link),
-    /// The cluster's status was polled. `None` means that no node answered.
+    /// The cluster's status has arrived. `None` means that no node answered.
     Cluster(Option<Box<StatusSample>>),
     /// The demo's launcher has something to report.
     Demo(DemoEvent),

@@ -2,11 +2,10 @@
 //!
 //! Each change makes screens read again, and one post reaches a whole class. So a hidden screen gets its changes
 //! when it is shown again. With [`Program::GATHERS_CHANGES`], changes for many people also wait for a random time.
-//! Under overload, forum posts wait longer still.
+//! A forum post with its unread row doesn't wait, because the node has spread those out already.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::ops::Range;
-use std::time::Duration;
 
 use lectern_client::WatchItem;
 use lectern_proto::v1::EventKind;
@@ -61,15 +60,9 @@ pub(super) struct Gathering {
 }
 
 impl Gathering {
-    fn push(&mut self, change: WatchItem, now_ms: i64, load_delay: Duration) {
+    fn push(&mut self, change: WatchItem, now_ms: i64) {
         let jitter = self.random.hash_one(now_ms).cast_signed().rem_euclid(DELAY_MS.end - DELAY_MS.start);
-        let usual_ms = now_ms + DELAY_MS.start + jitter;
-
-        if matches!(&change, WatchItem::Event(event) if event.is_forum_post) {
-            self.due_ms.get_or_insert(usual_ms + i64::try_from(load_delay.as_millis()).unwrap_or_default());
-        } else if self.due_ms.is_none_or(|due_ms| due_ms >= now_ms + DELAY_MS.end) {
-            self.due_ms = Some(usual_ms);
-        }
+        self.due_ms.get_or_insert(now_ms + DELAY_MS.start + jitter);
         self.backlog.push(change);
     }
 
@@ -80,10 +73,12 @@ impl Gathering {
 
 impl<P: Program> App<P> {
     /// Handles an event from the server. The model learns of it at once.
-    pub(super) fn server_changed(&mut self, change: WatchItem, load_delay: Duration) {
+    pub(super) fn server_changed(&mut self, change: WatchItem) {
         self.with_model(|cx| P::changed(&change, cx));
-        if P::GATHERS_CHANGES && concerns(&change, None, &COURSE_WIDE) {
-            self.gathering.push(change, self.local_ms, load_delay);
+        // A row that waited could overwrite the result of a later change.
+        let has_row = matches!(&change, WatchItem::Event(event) if event.unread.is_some());
+        if P::GATHERS_CHANGES && !has_row && concerns(&change, None, &COURSE_WIDE) {
+            self.gathering.push(change, self.local_ms);
         } else {
             self.tell_screens(&change);
         }
@@ -140,7 +135,7 @@ mod tests {
     fn class_reads_at_different_times() {
         let second_of_delivery = |_| {
             let mut gathering = Gathering::default();
-            gathering.push(event(EventKind::Thread), 0, Duration::ZERO);
+            gathering.push(event(EventKind::Thread), 0);
             gathering.due_ms.unwrap() / 1000
         };
         assert_eq!((0..500).map(second_of_delivery).collect::<BTreeSet<_>>(), [0, 1, 2, 3].into());
@@ -149,22 +144,8 @@ mod tests {
     #[test]
     fn steady_events_do_not_postpone_delivery() {
         let mut gathering = Gathering::default();
-        (0..35).for_each(|step| gathering.push(event(EventKind::Thread), step * 100, Duration::ZERO));
+        (0..35).for_each(|step| gathering.push(event(EventKind::Thread), step * 100));
         assert_eq!(gathering.take_due(DELAY_MS.end).len(), 35);
-    }
-
-    #[test]
-    fn overload_delays_only_forum_posts() {
-        let post = WatchItem::Event(WatchEvent { is_forum_post: true, ..WatchEvent::default() });
-        let delay = Duration::from_mins(1);
-        let mut gathering = Gathering::default();
-        gathering.push(post.clone(), 0, delay);
-        assert!(gathering.take_due(60_000).is_empty());
-        assert_eq!(gathering.take_due(60_000 + DELAY_MS.end).len(), 1);
-
-        gathering.push(post, 100_000, delay);
-        gathering.push(event(EventKind::Thread), 100_000, delay);
-        assert_eq!(gathering.take_due(100_000 + DELAY_MS.end).len(), 2);
     }
 
     #[test]

@@ -17,7 +17,6 @@ mod overlay;
 mod start_task;
 
 use std::collections::{BTreeSet, VecDeque};
-use std::time::Duration;
 
 use crossterm::event::{KeyEvent, KeyEventKind, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
@@ -525,8 +524,7 @@ impl<P: Program> App<P> {
                 self.with_screen(id, |screen, cx| screen.on_kit_answer(request, answer, cx));
             }
             Incoming::Kit { to: None, .. } => {}
-            Incoming::Changed(change) => self.server_changed(change, Duration::ZERO),
-            Incoming::ChangedUnderLoad(change, delay) => self.server_changed(change, delay),
+            Incoming::Changed(change) => self.server_changed(change),
             Incoming::Demo(event) => self.demo_event(event),
             Incoming::Link(link) => self.link_changed(link),
             Incoming::Cluster(sample) => self.cluster.record(sample.as_deref(), self.local_ms),
@@ -543,7 +541,7 @@ impl<P: Program> App<P> {
                 // The outage ends for a whole class at once, and reloads could cause the next one. The watch catches up
                 // by itself, so only a failed call needs a reload, after a random delay.
                 if has_failed_call {
-                    self.server_changed(resync, Duration::ZERO);
+                    self.server_changed(resync);
                 }
                 return;
             }

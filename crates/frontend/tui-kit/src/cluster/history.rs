@@ -146,8 +146,9 @@ impl History {
     }
 
     fn record_metrics(&mut self, sample: &StatusSample, now_ms: i64) {
-        let round_trip_us = u64::try_from(sample.round_trip.as_micros()).unwrap_or(u64::MAX);
-        self.round_trips.record(now_ms, round_trip_us);
+        if let Some(round_trip) = sample.round_trip {
+            self.round_trips.record(now_ms, u64::try_from(round_trip.as_micros()).unwrap_or(u64::MAX));
+        }
         let Some(own) = &sample.status.self_ else { return };
         self.commit_index = self.commit_index.max(own.commit_index);
         self.writes.record(now_ms, self.commit_index);

@@ -1,7 +1,7 @@
 //! The cluster dashboard of the student and instructor programs: a health indicator in the title line, and a panel that
 //! docks beside any screen.
 //!
-//! `poll` fetches the status, `health` interprets one response, `history` collects the responses, and `panel` draws
+//! `poll` gets the status, `health` interprets one response, `history` collects the responses, and `panel` draws
 //! them. Nodes are called "servers" in the text shown to students and staff.
 
 pub(crate) mod health;

@@ -1,22 +1,21 @@
-//! Polls the cluster's status for the dashboard.
+//! Gets the cluster's status for the header and the dashboard.
 //!
-//! Every running program polls, so polling must be cheap. A poll is a single call on an existing connection, and polls
-//! are infrequent unless the user has opened the cluster panel.
-//!
-//! The event stream can't carry the status, because it needs a quorum and so ends during an outage.
+//! The header's status comes with the watch's heartbeats, which cost no call. An app only polls while the dashboard is
+//! open, or while no heartbeat brings a status: during an outage, before signing in, and with an older server.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::time::Duration;
 
 use lectern_client::{Client, Link, StatusProbe, StatusSample};
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use crate::program::{Feed, Incoming, Program};
 
-/// The average time between polls while the cluster panel is closed. At this rate, 10,000 programs make 500 calls a
-/// second, spread over all nodes.
-const HEADER_INTERVAL: Duration = Duration::from_secs(20);
+/// The average time for which the header waits for a heartbeat. Half of it is still longer than their interval.
+const HEADER_INTERVAL: Duration = Duration::from_secs(40);
+/// How long an app that is signed in waits for its first heartbeat.
+const FIRST_HEARTBEAT_WAIT: Duration = Duration::from_secs(2);
 /// The average time between polls while the cluster panel is closed and there is no leader.
 const OUTAGE_INTERVAL: Duration = Duration::from_secs(8);
 /// The average delay before the next poll when the connection to the cluster breaks or recovers.
@@ -30,8 +29,8 @@ const PANEL_OUTAGE_INTERVAL: Duration = Duration::from_millis(2_500);
 /// slows down when the leader is busy.
 const ROUND_TRIPS_PER_PAUSE: u32 = 10;
 
-/// Polls until the program ends, and sends each result to the app. If no cluster is configured yet, waits until another
-/// request has connected to one.
+/// Sends each status to the app, until the program ends. If no cluster is configured yet, waits until another request
+/// has connected to one.
 pub(crate) async fn run<P: Program>(
     client: Client,
     is_configured: bool,
@@ -39,38 +38,46 @@ pub(crate) async fn run<P: Program>(
     feed: Feed<P>,
 ) {
     let mut link = client.link();
+    let mut heartbeats = client.heartbeat_status();
     if !is_configured && link.wait_for(is_up).await.is_err() {
         return;
     }
+
     let mut probe = StatusProbe::new(client.clone());
+    let mut pause = if client.has_token() { FIRST_HEARTBEAT_WAIT } else { Duration::ZERO };
     loop {
-        let (is_open, was_up) = (*panel_open.borrow_and_update(), !is_down(&link.borrow()));
-        let sample = probe.sample(is_open).await.ok();
-        let pause = pause_after(sample.as_ref(), is_open);
-        let has_leader = sample.as_ref().is_some_and(|sample| sample.leader().is_some());
+        let is_open = *panel_open.borrow();
+        let was_down = is_down(&link.borrow());
+        let has_heartbeat = tokio::select! {
+            // The dashboard needs the statistics, which only the leader has.
+            Ok(()) = heartbeats.changed(), if !is_open => true,
+            () = sleep(pause) => false,
+            () = link_has_changed(&mut link, was_down) => false,
+            changed = panel_open.changed() => match changed {
+                Ok(()) => false,
+                Err(_) => return,
+            },
+        };
+
+        let is_open = *panel_open.borrow_and_update();
+        let heartbeat = heartbeats.borrow_and_update().clone();
+        let sample = if has_heartbeat {
+            heartbeat.map(|status| StatusSample { status, round_trip: None })
+        } else {
+            probe.sample(is_open).await.ok()
+        };
+        pause = pause_after(sample.as_ref(), is_open);
         feed.send(Incoming::Cluster(sample.map(Box::new))).await;
-        let link_changed = async {
-            let _ = link.wait_for(|link| is_down(link) == was_up).await.is_ok();
-            sleep(jitter(LINK_CHANGE_DELAY)).await;
-        };
-        let next_poll = async {
-            tokio::select! {
-                () = sleep(pause) => {}
-                () = link_changed => {}
-            }
-            // Under overload, only a header that says all is well may go stale.
-            let delay = client.background_delay();
-            if !is_open && has_leader && !delay.is_zero() {
-                let mut link = client.link();
-                let has_broken = timeout(delay, link.wait_for(is_down)).await.is_ok();
-                if has_broken {
-                    sleep(jitter(LINK_CHANGE_DELAY)).await;
-                }
-            }
-        };
-        tokio::select! {
-            () = next_poll => {}
-            changed = panel_open.changed() => if changed.is_err() { return },
+    }
+}
+
+/// Waits until the connection has broken or recovered, and has stayed so for a moment. A single failed attempt doesn't
+/// count, or all apps of a failed node would poll.
+async fn link_has_changed(link: &mut watch::Receiver<Link>, was_down: bool) {
+    while link.wait_for(|link| is_down(link) != was_down).await.is_ok() {
+        sleep(jitter(LINK_CHANGE_DELAY)).await;
+        if is_down(&link.borrow()) != was_down {
+            return;
         }
     }
 }
@@ -86,7 +93,7 @@ fn is_down(link: &Link) -> bool {
 /// Returns the pause before the next poll.
 pub(super) fn pause_after(sample: Option<&StatusSample>, is_open: bool) -> Duration {
     let has_leader = sample.is_some_and(|sample| sample.leader().is_some());
-    let under_load = sample.map_or(Duration::ZERO, |sample| sample.round_trip * ROUND_TRIPS_PER_PAUSE);
+    let under_load = sample.and_then(|sample| sample.round_trip).unwrap_or_default() * ROUND_TRIPS_PER_PAUSE;
     match (is_open, has_leader) {
         (true, true) => under_load.clamp(PANEL_INTERVAL, OUTAGE_INTERVAL),
         (true, false) => under_load.clamp(jitter(PANEL_OUTAGE_INTERVAL), OUTAGE_INTERVAL),

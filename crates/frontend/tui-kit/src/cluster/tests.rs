@@ -35,7 +35,7 @@ fn during_failover(second: i64) -> StatusSample {
     let own = status.self_.as_mut().unwrap();
     own.commit_index = (0..=count).map(|at| at * at % 17).sum();
     own.commit_latency_p50_us = Some(3_000 + count * 370 % 2_000);
-    sample.round_trip = Duration::from_micros(1_000 + count * 730 % 5_000);
+    sample.round_trip = Some(Duration::from_micros(1_000 + count * 730 % 5_000));
     sample
 }
 
@@ -145,10 +145,10 @@ fn new_cluster_id_resets_history() {
 #[test]
 fn status_is_polled_rarely_unless_panel_is_open() {
     let mut sample = cluster_status(3, 1, &[]);
-    assert!(pause_after(Some(&sample), false) >= Duration::from_secs(10));
+    assert!(pause_after(Some(&sample), false) >= Duration::from_secs(20), "the next heartbeat comes first");
     assert!(pause_after(Some(&sample), true) <= Duration::from_secs(1));
     assert!(pause_after(None, true) > Duration::from_secs(1), "nodes need their time for the election");
-    sample.round_trip = Duration::from_millis(400);
+    sample.round_trip = Some(Duration::from_millis(400));
     assert_eq!(pause_after(Some(&sample), true), Duration::from_secs(4), "a busy leader is asked less often");
 }
 

@@ -82,6 +82,11 @@ impl<Q: Query> Live<Q> {
         self.remote.value_mut()
     }
 
+    /// Returns true if the result is loaded, and no newer one is wanted or on its way.
+    pub fn is_current(&self) -> bool {
+        self.value().is_some() && self.remote.failure().is_none() && !self.is_stale && !self.ticket.is_running()
+    }
+
     /// Returns the result if it has arrived since the last call.
     pub fn arrived(&mut self) -> Option<&Q::Output> {
         self.remote.value().filter(|_| std::mem::take(&mut self.is_new))

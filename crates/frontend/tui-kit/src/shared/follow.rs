@@ -33,15 +33,7 @@ impl ChangeWatcher {
                 _ = current.wait_for(|number| *number != stream_number) => return,
             };
             match item {
-                Some(Ok(change)) => {
-                    let delay = session.client().background_delay();
-                    let incoming = if delay.is_zero() {
-                        Incoming::Changed(change)
-                    } else {
-                        Incoming::ChangedUnderLoad(change, delay)
-                    };
-                    reply.feed().send(incoming).await;
-                }
+                Some(Ok(change)) => reply.feed().send(Incoming::Changed(change)).await,
                 Some(Err(error)) => {
                     // Only report an error here if the session has ended. The screens report all other errors when
                     // their own calls fail.
