@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
+use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_session::Session;
 use lectern_tui_kit::app::Input;
@@ -103,8 +104,17 @@ impl Simulation {
     pub async fn step(&mut self) -> Option<Observation> {
         if self.observations.is_empty() {
             let input = self.program.next_input().await;
+            let may_change_home = match &input {
+                Input::Incoming(Incoming::Answer(_, Ok(output))) => output.is::<v1::GetHomeResponse>(),
+                Input::Incoming(Incoming::Changed(WatchItem::Event(event))) => event.unread.is_some(),
+                _ => false,
+            };
             self.observe(&input);
             self.update(input);
+
+            if may_change_home && let Some(home) = &self.program.model().home {
+                self.observations.push_back(Observation::Unread(home.unread.clone()));
+            }
         }
         self.observations.pop_front()
     }
@@ -137,9 +147,6 @@ impl Simulation {
                 _ => None,
             },
             Input::Incoming(Incoming::Message { request, message, .. }) => self.interpret(*request, message),
-            Input::Incoming(Incoming::Answer(_, Ok(output))) => {
-                output.downcast_ref().map(|home: &v1::GetHomeResponse| Observation::Unread(home.unread.clone()))
-            }
             Input::Incoming(Incoming::Answer(_, Err(failure))) => Some(Observation::Failed(failure.sentence())),
             _ => None,
         };

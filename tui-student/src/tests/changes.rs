@@ -84,6 +84,48 @@ fn many_replies_cause_one_delayed_read() {
     assert_eq!(reads(&mut harness), [name(&HomeData)]);
 }
 
+fn send_post(harness: &mut Harness<Student>, course: &str, count: u32, unread_messages: u32) {
+    let item = v1::UnreadItem {
+        course_slug: course.into(),
+        thread_number: 99,
+        title: "Off by one?".into(),
+        at_ms: NOW_MS,
+        count,
+        ..Default::default()
+    };
+    let unread = Some(Box::new(v1::UnreadThread { item: Some(item), unread_messages }));
+    let event = v1::WatchEvent { kind: EventKind::Thread.into(), unread, ..Default::default() };
+    harness.input(Input::Incoming(Incoming::Changed(WatchItem::Event(event))));
+}
+
+#[test]
+fn post_is_shown_without_a_read_and_counts_once() {
+    let mut harness = open(Home::default());
+    settle(&mut harness);
+
+    send_post(&mut harness, "cs101", 2, 40);
+    let screen = harness.screen();
+    assert!(screen.lines().any(|line| line.contains("Off by one?") && line.contains("2 messages")), "{screen}");
+
+    send_post(&mut harness, "cs101", 2, 40);
+    assert_eq!(harness.screen(), screen);
+    harness.advance_time(4_000);
+    assert_eq!(reads(&mut harness), NONE);
+}
+
+#[test]
+fn post_causes_a_read_if_the_home_may_be_out_of_date() {
+    let mut harness = open(Home::default());
+    settle(&mut harness);
+    send_post(&mut harness, "joined-just-now", 1, 1);
+    assert_eq!(reads(&mut harness), [name(&HomeData)]);
+
+    // The first read may have missed the post.
+    send(&mut harness, EventKind::ReadState, 0);
+    send_post(&mut harness, "cs101", 1, 1);
+    assert_eq!(reads(&mut harness), [name(&HomeData), name(&HomeData)]);
+}
+
 #[test]
 fn extension_reaches_open_editor() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
@@ -124,8 +166,7 @@ fn draft_ignores_only_its_own_echo() {
         reply(&mut harness, |effect| matches!(effect, Effect::Pause { .. }), Message::Paused);
         (0..before).for_each(|_| send(&mut harness, EventKind::Draft, 77));
         let saved = Some(v1::DraftRevision { revision: 4, saved_at_ms: 77, ..Default::default() });
-        let response =
-            Message::DraftSaved(Ok(v1::SaveDraftResponse { saved, ..Default::default() }));
+        let response = Message::DraftSaved(Ok(v1::SaveDraftResponse { saved, ..Default::default() }));
         reply(&mut harness, |effect| matches!(effect, Effect::SaveDraft { .. }), response);
         (0..after).for_each(|_| send(&mut harness, EventKind::Draft, 77));
         assert_eq!(reads(&mut harness).len(), expected, "{before} before, {after} after");

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
 use lectern_features::courses::home::deadline;
-use lectern_proto::v1;
+use lectern_proto::{unread, v1};
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, Scope, TOP, UP, panel_index};
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
@@ -317,6 +317,22 @@ impl Home {
         self.load_running_quizzes(cx);
     }
 
+    /// Shows a forum post from its event. Returns false if the home must be loaded instead.
+    fn show_post(&mut self, post: &v1::UnreadThread, cx: &mut Cx<'_, Student>) -> bool {
+        // An answer that is on its way may be older than the post.
+        if !self.home.is_current() || self.cached_at_ms.is_some() {
+            return false;
+        }
+        let Some(home) = self.home.value_mut() else { return false };
+        if !unread::apply_post(home, post) {
+            return false;
+        }
+
+        cx.model.home = Some(home.clone());
+        self.update_tables(cx);
+        true
+    }
+
     /// Shows the locally cached home data until the server responds.
     fn show_cached(&mut self, home: v1::GetHomeResponse, cx: &mut Cx<'_, Student>) {
         if self.home.value().is_none() {
@@ -585,6 +601,12 @@ impl Screen<Student> for Home {
     }
 
     fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
+        if let WatchItem::Event(v1::WatchEvent { unread: Some(post), .. }) = change
+            && self.show_post(post, cx)
+        {
+            return;
+        }
+
         let kind = if let WatchItem::Event(event) = change { Some(event.kind()) } else { None };
         if kind.is_none_or(|kind| kind == v1::EventKind::Assignment) {
             self.requested_courses.clear();
