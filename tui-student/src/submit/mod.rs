@@ -2,6 +2,7 @@
 
 pub mod args;
 pub mod command;
+mod delivery;
 pub mod files;
 pub mod keys;
 pub mod outbox;

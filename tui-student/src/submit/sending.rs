@@ -1,28 +1,20 @@
 //! Effects for submitting work. They scan the files, then retry the submission until the cluster accepts or refuses it.
 
 use std::path::PathBuf;
-use std::time::Duration;
 
-use lectern_client::outbox::{Outbox, is_cluster_unavailable};
-use lectern_client::{
-    Client, Link, LocalFile, NewSubmission, Reason, STARTER_FILE, Skipped, Stage, Walk, submit_work, walk_directory,
-};
+use lectern_client::outbox::Outbox;
+use lectern_client::{LocalFile, NewSubmission, STARTER_FILE, Skipped, Stage, Walk, walk_directory};
 use lectern_features::coursework::folder::Junk;
 use lectern_features::coursework::{folder, receipt, starter};
 use lectern_proto::v1;
-use lectern_session::{Error, Session, guest};
-use lectern_tui_kit::program::{RETRY_DELAY, Reply};
+use lectern_session::{Error, Session};
+use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::check_auth;
 
-use super::outbox;
+use super::delivery::Delivery;
 use crate::app::effects::Message;
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
-
-/// How long to wait for a new leader before queueing the work. Without this wait, an ordinary election would needlessly
-/// give the work a later submission time.
-const ELECTION_WAIT: Duration = Duration::from_secs(3);
 
 /// The work to submit.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -159,22 +151,6 @@ pub async fn scan_files(paths: Vec<PathBuf>) -> Result<PickedFiles, Failure> {
     scanned.await.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::from)
 }
 
-/// Returns an `UNREACHABLE` error if the client already knows that the cluster is unreachable. If the client is still
-/// retrying, this first waits up to `ELECTION_WAIT` for a new leader.
-async fn unreachable_error(client: &Client) -> Option<Error> {
-    let mut link = client.link();
-    let since = if let Link::Retrying { since, .. } = &*link.borrow() { Some(*since) } else { None };
-    if let Some(since) = since {
-        let retrying_ended = link.wait_for(|link| !matches!(link, Link::Retrying { .. }));
-        // Ignore the result. The link's state is checked below, whether or not the wait timed out.
-        let _ = tokio::time::timeout_at((since + ELECTION_WAIT).into(), retrying_ended).await;
-    }
-    match &*link.borrow() {
-        Link::Retrying { reason, .. } | Link::Down { reason } => Some(Error::unavailable(Reason::Unreachable, reason)),
-        Link::Connecting | Link::Up { .. } | Link::Busy { .. } => None,
-    }
-}
-
 /// Submits work, retrying while the cluster is unavailable. The client's journal lets each try resume where the
 /// previous one stopped.
 pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Student>) -> Result<SubmitResult, Failure> {
@@ -213,53 +189,9 @@ pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Stude
         };
         reply.send_lossy(Message::Progress(progress));
     };
-    let (dirs, owner) = (session.profiles().dirs(), session.owner_of(&username));
-    let outbox = Outbox::new(dirs, &owner);
-    // An unreadable outbox must not prevent submitting.
-    let mut item = outbox.requeue_if_present(&work).await.unwrap_or_default();
-    // If the cluster is known to be unreachable, queue the work without trying to send it. Trying takes half a minute,
-    // and a user who quit during that time would lose the work.
-    let mut connect_error = unreachable_error(session.client()).await;
-    loop {
-        let ready = match connect_error.take() {
-            Some(error) => Err(error),
-            None => outbox::send_earlier(session, &outbox, &work, item.as_ref()).await,
-        };
-        let sent = match (ready, &item) {
-            (Err(error), _) => Err(error),
-            (Ok(()), None) => submit_work(session.client(), dirs, &owner, &work, &on_stage).await.map(Some),
-            (Ok(()), Some(item)) => outbox.send(session.client(), item, &on_stage).await,
-        };
-        if let Err(error) = &sent
-            && is_cluster_unavailable(error)
-            && item.is_none()
-            && !guest::is_on()
-        {
-            match outbox.queue(&work, error).await {
-                Ok(queued) => {
-                    item = Some(queued);
-                    outbox::notify_queued(session, reply).await;
-                }
-                Err(problem) => reply.send(Message::Progress(Progress::LocalSaveFailed(problem.into()))).await,
-            }
-        }
-        match check_auth(sent, reply).await {
-            Ok(Some(response)) => return finish_submission(response, session).await,
-            Ok(None) if item.as_ref().is_some_and(|item| !outbox.contains(item)) => {
-                return Err(Failure::local("it was sent or discarded from another window"));
-            }
-            Ok(None) => {}
-            Err(failure) if failure.transient => {
-                reply.send_lossy(Message::Progress(Progress::Waiting { failure, queued: item.is_some() }));
-            }
-            // The work stays in the outbox and is sent once its owner signs in again.
-            Err(failure) if item.is_some() && failure.has_reason(Reason::NotSignedIn) => {
-                return Err(Failure { reason: Reason::Queued.as_str().into(), ..failure });
-            }
-            Err(failure) => return Err(failure),
-        }
-        tokio::time::sleep(RETRY_DELAY).await;
-    }
+    let owner = session.owner_of(&username);
+    let outbox = Outbox::new(session.profiles().dirs(), &owner);
+    Delivery { session, reply, owner, outbox, work, on_stage: &on_stage }.run().await
 }
 
 /// Converts the cluster's response into a `SubmitResult`. For an accepted attempt, also fetches and saves the receipt.

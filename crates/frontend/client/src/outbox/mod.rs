@@ -400,6 +400,11 @@ impl Outbox {
         })
     }
 
+    /// Marks an item as being sent, until the returned file is closed. Nobody can send or delete it meanwhile.
+    pub fn lock(&self, item: &Queued) -> Option<File> {
+        try_lock_item(&item.place).ok().flatten()
+    }
+
     /// Returns true if the item is still queued.
     pub fn contains(&self, item: &Queued) -> bool {
         item.place.join(ITEM_FILE).exists()
