@@ -1,4 +1,4 @@
-//! A TCP proxy in front of a node. It can drop the node's traffic to simulate lost replies.
+//! A TCP proxy in front of a node. It can drop traffic to simulate lost replies or a partition.
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
@@ -8,6 +8,7 @@ use std::thread;
 
 /// Forwards TCP connections from a listening address to a target, and records their traffic.
 pub struct Proxy {
+    dropping_requests: Arc<AtomicBool>,
     dropping_replies: Arc<AtomicBool>,
     /// Once a client sends these bytes, the proxy starts dropping replies.
     trigger: Arc<Mutex<Option<Vec<u8>>>>,
@@ -20,11 +21,13 @@ impl Proxy {
     pub fn start(listen: &str, target: &str) -> Self {
         let listener =
             TcpListener::bind(listen).unwrap_or_else(|error| panic!("the proxy cannot listen on {listen}: {error}"));
+        let dropping_requests = Arc::new(AtomicBool::new(false));
         let dropping_replies = Arc::new(AtomicBool::new(false));
         let trigger = Arc::new(Mutex::new(None));
         let connections = Arc::new(Mutex::new(Vec::new()));
         let recorded = Arc::new(Mutex::new(Vec::new()));
         let proxy = Self {
+            dropping_requests: Arc::clone(&dropping_requests),
             dropping_replies: Arc::clone(&dropping_replies),
             trigger: Arc::clone(&trigger),
             connections: Arc::clone(&connections),
@@ -42,8 +45,9 @@ impl Proxy {
                 let (to_server, from_server) = ((clone(&client), clone(&server)), (server, client));
                 let traffic = Arc::clone(&recorded);
                 let (trigger, drop_flag) = (Arc::clone(&trigger), Arc::clone(&dropping_replies));
+                let dropping_requests = Arc::clone(&dropping_requests);
                 thread::spawn(move || {
-                    pump(to_server.0, to_server.1, &AtomicBool::new(false), &traffic, |data| {
+                    pump(to_server.0, to_server.1, &dropping_requests, &traffic, |data| {
                         let trigger = trigger.lock().expect("the lock is not poisoned");
                         let is_in_data = |pattern: &Vec<u8>| data.windows(pattern.len()).any(|part| part == pattern);
                         if trigger.as_ref().is_some_and(is_in_data) {
@@ -63,6 +67,12 @@ impl Proxy {
         self.dropping_replies.store(true, Ordering::SeqCst);
     }
 
+    /// Starts dropping all data in both directions.
+    pub fn drop_everything(&self) {
+        self.dropping_requests.store(true, Ordering::SeqCst);
+        self.drop_replies();
+    }
+
     /// Starts dropping replies on all connections as soon as a client sends `text`.
     pub fn drop_replies_after(&self, text: &str) {
         *self.trigger.lock().expect("the lock is not poisoned") = Some(text.into());
@@ -75,6 +85,7 @@ impl Proxy {
 
     /// Closes all connections and stops dropping traffic, so that new connections work normally.
     pub fn reset(&self) {
+        self.dropping_requests.store(false, Ordering::SeqCst);
         self.dropping_replies.store(false, Ordering::SeqCst);
         *self.trigger.lock().expect("the lock is not poisoned") = None;
         for stream in self.connections.lock().expect("the lock is not poisoned").drain(..) {

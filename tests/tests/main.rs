@@ -16,6 +16,7 @@ mod crowds;
 mod disks;
 mod documents;
 mod exams;
+mod failover;
 mod failpoints;
 mod faults;
 mod formats;

@@ -1,0 +1,148 @@
+//! Tests that a leader which goes silent costs a student neither an error nor a second attempt. Unlike a killed process,
+//! a frozen or partitioned one closes no connection.
+
+use lectern_client::{Client, new_key, v1};
+use lectern_rpc::v1::submission_service_client::SubmissionServiceClient;
+use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::load::client;
+use lectern_tests::proxy::Proxy;
+use lectern_tests::{Class, Cluster, wait};
+use tokio::runtime::Runtime;
+use tonic::{Request, Status};
+
+/// On a busy machine, an election can take longer than a node holds a call.
+const ROUNDS: usize = 5;
+
+/// A class whose nodes reach each other through proxies.
+struct Campus {
+    class: Class,
+    /// Each proxy, with the node that dials it and the node behind it.
+    links: Vec<([u32; 2], Proxy)>,
+    runtime: Runtime,
+    token: String,
+}
+
+#[derive(Clone, Copy)]
+enum Silence {
+    Frozen,
+    /// The other nodes can't reach it, but clients can.
+    Partitioned,
+}
+
+impl Campus {
+    fn start() -> Self {
+        let mut cluster = Cluster::bootstrap(3);
+        let mut links = Vec::new();
+        for from in 1..=3 {
+            let mut peers = vec!["[peers]".to_owned()];
+            for to in (1..=3).filter(|to| *to != from) {
+                let target = cluster.peer_address(to);
+                let (host, _) = target.split_once(':').expect("an address has a port");
+                let listen = format!("{host}:{}", 7610 + from);
+                peers.push(format!("{to} = {listen:?}"));
+                links.push(([from, to], Proxy::start(&listen, &target)));
+            }
+            cluster.node_config.push((from, peers.join("\n") + "\n"));
+        }
+
+        let class = Class::with_cluster(cluster);
+        class.assignment("hw1", &[]);
+        let token = class.student.token("plain");
+        Self { class, links, runtime: Runtime::new().expect("a runtime"), token }
+    }
+
+    fn silence(&self, node: u32, silence: Silence) {
+        match silence {
+            Silence::Frozen => self.class.cluster.signal(node, "STOP"),
+            Silence::Partitioned => self.links_of(node).for_each(Proxy::drop_everything),
+        }
+    }
+
+    fn heal(&mut self, node: u32) {
+        self.class.cluster.signal(node, "CONT");
+        self.links_of(node).for_each(Proxy::reset);
+        self.class.cluster.await_caught_up();
+    }
+
+    fn links_of(&self, node: u32) -> impl Iterator<Item = &Proxy> {
+        self.links.iter().filter(move |(ends, _)| ends.contains(&node)).map(|(_, proxy)| proxy)
+    }
+
+    /// Submits with one plain gRPC call, which nothing repeats.
+    fn submit_once(&self, node: u32, key: &str) -> Result<(), Status> {
+        let mut request = Request::new(essay());
+        let headers = [("authorization", format!("Bearer {}", self.token)), ("idempotency-key", key.to_owned())];
+        for (name, value) in headers {
+            request.metadata_mut().insert(name, value.parse().expect("ASCII"));
+        }
+
+        self.runtime.block_on(async {
+            let address = format!("http://{}", self.class.cluster.address(node));
+            let mut service = SubmissionServiceClient::connect(address).await.expect("the node accepts");
+            service.submit(request).await.map(drop)
+        })
+    }
+
+    /// Returns an open app's client whose calls go to `node`.
+    fn app_on(&self, node: u32) -> (Client, lectern_client::EventStream) {
+        let address = self.class.cluster.address(node);
+        let template = client(&self.class.student, &address);
+        wait::until("an app to choose the node", TIMEOUT, || {
+            let app = Client::connect(template.options().clone()).expect("the address is valid");
+            let events = self.runtime.block_on(async { app.watch_and_spread() });
+            self.runtime.block_on(app.call(v1::WhoAmIRequest {})).expect("the node answers");
+            let is_there = matches!(&*app.link().borrow(), lectern_client::Link::Up { node, .. } if *node == address);
+            is_there.then_some((app, events))
+        })
+    }
+
+    fn attempts(&self) -> usize {
+        self.class.attempts(&self.class.student, "cs101/hw1")
+    }
+}
+
+fn essay() -> v1::SubmitRequest {
+    v1::SubmitRequest { course: "cs101".into(), assignment: "hw1".into(), text: "done".into(), ..Default::default() }
+}
+
+fn assert_failover_is_hidden(silence: Silence) {
+    let mut campus = Campus::start();
+
+    // A follower passes a plain client's call on to the next leader.
+    let mut rounds = 0;
+    loop {
+        rounds += 1;
+        let leader = campus.class.cluster.await_leader();
+        let follower = leader % 3 + 1;
+        let key = new_key();
+        campus.silence(leader, silence);
+        let result = campus.submit_once(follower, &key);
+        campus.heal(leader);
+
+        let Err(error) = result else { break };
+        assert!(rounds < ROUNDS, "{error}");
+        wait::until("the repeated call", TIMEOUT, || campus.submit_once(follower, &key).ok());
+    }
+    assert_eq!(campus.attempts(), rounds);
+
+    // An app on the leader itself sends its submission to another member.
+    let leader = campus.class.cluster.await_leader();
+    let (app, _events) = campus.app_on(leader);
+    campus.silence(leader, silence);
+    campus.runtime.block_on(app.call(essay())).expect("the other nodes have a quorum");
+    campus.heal(leader);
+
+    assert_eq!(campus.attempts(), rounds + 1, "the old leader's copy has no effect");
+    campus.class.cluster.assert_none_stopped();
+}
+
+#[test]
+fn frozen_leader_is_hidden() {
+    assert_failover_is_hidden(Silence::Frozen);
+}
+
+#[test]
+#[ignore = "slow"]
+fn partitioned_leader_is_hidden() {
+    assert_failover_is_hidden(Silence::Partitioned);
+}
