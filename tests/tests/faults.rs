@@ -81,6 +81,9 @@ fn writes_fail_without_a_majority() {
     assert!(ran.code == 5 && ran.stderr.contains("NOT submitted"), "{}: {}", ran.code, ran.stderr);
     let status = class.cluster.status();
     assert!(status["leader"].is_null(), "{status}");
+    // By now, the node holds no more writes, and says at once that nothing was changed.
+    let other = ["thread", "ask", "cs101/hw1", "--title", "Hello?", "--body", "Anybody?", "--timeout", "3s"];
+    wait::until("a certain failure", TIMEOUT, || (class.student.run(&other).code == 4).then_some(()));
     class.cluster.start_node(1);
     class.cluster.await_leader();
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "with a majority").ok();

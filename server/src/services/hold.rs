@@ -4,7 +4,7 @@
 //! to the new leader. That is safe, because only writes that take effect at most once are held.
 //!
 //! Invariants:
-//! * A write waits for at most [`ELECTION_LIMIT`] without a leader. This node may be the one that is cut off, and the
+//! * A write waits for at most [`HOLD_LIMIT`] without a leader. This node may be the one that is cut off, and the
 //!   client must then try another.
 //! * Once a leader may have applied the write, no error says that nothing was changed.
 
@@ -20,8 +20,10 @@ use tonic_types::StatusExt as _;
 
 use super::errors::{self, reasons};
 use super::forward::cost_kib;
-use crate::node::{ELECTION_LIMIT, Leadership, leader_lost};
+use crate::node::{Leadership, leader_lost};
 
+/// How long a write waits for a leader. A subcommand gives up after two seconds, and then can't know that nothing was changed.
+const HOLD_LIMIT: Duration = Duration::from_millis(1_800);
 /// The maximum total size of the held calls, in KiB. Further calls fail at once.
 const MAX_HELD_KIB: usize = 64 << 10;
 /// These writes can replace the leader themselves. The old leader answers them, and the new one would refuse them.
@@ -42,7 +44,7 @@ pub(super) struct HeldCalls {
 
 impl Default for HeldCalls {
     fn default() -> Self {
-        Self { room: Semaphore::new(MAX_HELD_KIB), limit: ELECTION_LIMIT }
+        Self { room: Semaphore::new(MAX_HELD_KIB), limit: HOLD_LIMIT }
     }
 }
 

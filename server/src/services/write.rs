@@ -178,7 +178,8 @@ impl Api {
         request: Bytes,
     ) -> Result<Held, Status> {
         let send = || self.send_to_leader(method, head, caller, request.clone());
-        if !hold::may_hold(method) {
+        // If the leader has been gone for long, this is no ordinary election, and the client should try elsewhere.
+        if !hold::may_hold(method) || !self.node.expects_leader() {
             return send().await.map(Held::Answered);
         }
         self.held_calls.forward(self.node.node_id(), self.node.watch_leadership(), request.len(), send).await
