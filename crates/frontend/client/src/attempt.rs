@@ -14,6 +14,7 @@ use tokio::time::{Instant, timeout};
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Request, Status};
 
+use crate::backoff::doubled;
 use crate::connection::Connection;
 use crate::error::{FailureKind, final_error};
 use crate::failure::{AttemptError, status_message};
@@ -67,7 +68,9 @@ impl Attempt<'_> {
         let result = tokio::select! {
             biased;
             result = self.exchange(node, &connection, time_limit) => result,
-            () = self.found_dead(&connection) => Err(AttemptError::no_response(&node.address, began.elapsed())),
+            () = connection.ping_until_dead(), if self.waits_for_pings() => {
+                Err(AttemptError::no_response(&node.address, began.elapsed()))
+            }
         };
 
         match &result {
@@ -135,7 +138,7 @@ impl Attempt<'_> {
             }
             Err(_) => {
                 if self.raw.request.len() < LARGE_REQUEST_BYTES {
-                    Arc::clone(connection).check_later(client.ping_timeout());
+                    Arc::clone(connection).check_later();
                 } else {
                     // The request may still be clogging the connection.
                     node.drop_connection(connection);
@@ -159,7 +162,7 @@ impl Attempt<'_> {
                 Err(AttemptError::not_sent(&node.address, &status_message(&status)))
             }
             Err(_) => {
-                Arc::clone(connection).check_later(self.client.ping_timeout());
+                Arc::clone(connection).check_later();
                 Err(AttemptError::not_sent(&node.address, "no connection in time"))
             }
         }
@@ -198,16 +201,6 @@ impl Attempt<'_> {
         Ok(request)
     }
 
-    /// Waits until an open app's connection answers no ping. Other attempts end by their time limit instead.
-    async fn found_dead(&self, connection: &Connection) {
-        if !self.waits_for_pings() {
-            return std::future::pending().await;
-        }
-        // On a slow link, the ping can be stuck behind this very call, so each attempt waits longer.
-        let ping_timeout = self.client.ping_timeout() * doubled(self.number);
-        connection.ping_until_dead(self.client.silence_before_ping(), ping_timeout).await;
-    }
-
     fn lane(&self) -> Lane {
         let is_upload = self.raw.path == v1::PutChunkRequest::PATH;
         if is_upload && self.client.stays_open() { Lane::Uploads } else { Lane::Calls }
@@ -241,11 +234,6 @@ fn timeout_factor(path: &str, attempt: u32) -> u32 {
         _ => 0,
     };
     doubled(attempt + extra_doublings)
-}
-
-/// Returns 1, 2, 4, 8, and from then on 16.
-pub(crate) fn doubled(times: u32) -> u32 {
-    2u32.pow(times.min(4))
 }
 
 /// Records that `node` responded, and marks the connection as up.

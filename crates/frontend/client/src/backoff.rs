@@ -26,6 +26,11 @@ impl Backoff {
     }
 }
 
+/// Returns 1, 2, 4, 8, and from then on 16.
+pub(crate) fn doubled(times: u32) -> u32 {
+    2u32.pow(times.min(4))
+}
+
 /// Returns a random time below `max`.
 pub(crate) fn jitter(max: Duration) -> Duration {
     max.mul_f64(uniform())

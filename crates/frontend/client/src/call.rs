@@ -16,8 +16,8 @@ use tokio::time::Instant;
 use tonic::Code;
 use tonic::metadata::{Ascii, MetadataValue};
 
-use crate::attempt::{Attempt, RawRequest, doubled, leader_hint};
-use crate::backoff::{Backoff, jitter};
+use crate::attempt::{Attempt, RawRequest, leader_hint};
+use crate::backoff::{Backoff, doubled, jitter};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, final_error};
 use crate::failure::AttemptError;

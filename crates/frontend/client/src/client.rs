@@ -154,16 +154,6 @@ impl Client {
         self.shared.heartbeat_status.send_replace(Some(status));
     }
 
-    /// Returns how long an open app's call waits before it pings its node: a second by default.
-    pub(crate) fn silence_before_ping(&self) -> Duration {
-        self.options().attempt_timeout / 2
-    }
-
-    /// Returns how long a node has to answer that ping: four seconds by default.
-    pub(crate) fn ping_timeout(&self) -> Duration {
-        self.options().attempt_timeout * 2
-    }
-
     /// Returns true if the client belongs to a program that stays open.
     pub(crate) fn stays_open(&self) -> bool {
         *self.shared.spread.borrow() != Spread::Off

@@ -5,7 +5,7 @@
 //! load.
 
 use std::error::Error as _;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -18,13 +18,51 @@ use tokio::time::Instant;
 use tonic::transport::Channel;
 use tonic::{Request, Status};
 
+use crate::ClientOptions;
+use crate::backoff::doubled;
+
 /// The cheapest call that a node serves, from gRPC's Health Checking Protocol. tonic can't send an HTTP/2 ping on demand.
 const PING_PATH: &str = "/grpc.health.v1.Health/Check";
+
+/// An unanswered ping lengthens the timeout of later ones for this time.
+const MISS_MEMORY: Duration = Duration::from_mins(2);
+
+/// How long a client's connections wait for a ping.
+///
+/// On a slow link, a ping can be stuck behind a large request or response. The timeout therefore doubles with each
+/// ping that goes unanswered, until the call gets through.
+#[derive(Debug)]
+pub(crate) struct PingTimes {
+    /// How long a call waits before the first ping: a second by default.
+    silence: Duration,
+    /// Four seconds by default.
+    first_timeout: Duration,
+    /// When the recent pings went unanswered.
+    misses: Mutex<Vec<Instant>>,
+}
+
+impl PingTimes {
+    pub(crate) fn new(options: &ClientOptions) -> Self {
+        let attempt_timeout = options.attempt_timeout;
+        Self { silence: attempt_timeout / 2, first_timeout: attempt_timeout * 2, misses: Mutex::default() }
+    }
+
+    fn timeout(&self) -> Duration {
+        self.first_timeout * doubled(u32::try_from(self.recent_misses().len()).unwrap_or(u32::MAX))
+    }
+
+    fn recent_misses(&self) -> MutexGuard<'_, Vec<Instant>> {
+        let mut misses = self.misses.lock().unwrap_or_else(PoisonError::into_inner);
+        misses.retain(|at| at.elapsed() < MISS_MEMORY);
+        misses
+    }
+}
 
 /// A connection, which all calls to its node share.
 #[derive(Debug)]
 pub(crate) struct Connection {
     channel: Channel,
+    ping_times: Arc<PingTimes>,
     cluster_ids: OnceCell<Vec<String>>,
     /// When the node last answered anything.
     heard_at: Mutex<Option<Instant>>,
@@ -35,9 +73,10 @@ pub(crate) struct Connection {
 }
 
 impl Connection {
-    pub(crate) fn new(channel: Channel) -> Self {
+    pub(crate) fn new(channel: Channel, ping_times: Arc<PingTimes>) -> Self {
         Self {
             channel,
+            ping_times,
             cluster_ids: OnceCell::new(),
             heard_at: Mutex::default(),
             pinging: tokio::sync::Mutex::default(),
@@ -73,14 +112,15 @@ impl Connection {
         let _ = self.is_dead.subscribe().wait_for(|is_dead| *is_dead).await;
     }
 
-    /// Waits until the connection is found dead, and pings it meanwhile. The first ping follows `silence`, and each
-    /// pause is twice as long as the last, so that a long wait adds little load.
-    pub(crate) async fn ping_until_dead(&self, mut silence: Duration, ping_timeout: Duration) {
+    /// Waits until the connection is found dead, and pings it meanwhile. Each pause
+    /// is twice as long as the last, so that a long wait adds little load.
+    pub(crate) async fn ping_until_dead(&self) {
         let pings = async {
+            let mut silence = self.ping_times.silence;
             loop {
                 let since = Instant::now();
                 tokio::time::sleep(silence).await;
-                if !self.check(since, ping_timeout).await {
+                if !self.check(since).await {
                     return;
                 }
                 silence *= 2;
@@ -93,25 +133,28 @@ impl Connection {
     }
 
     /// Finds out in the background whether the connection is dead.
-    pub(crate) fn check_later(self: Arc<Self>, ping_timeout: Duration) {
-        tokio::spawn(async move { self.check(Instant::now(), ping_timeout).await });
+    pub(crate) fn check_later(self: Arc<Self>) {
+        tokio::spawn(async move { self.check(Instant::now()).await });
     }
 
     /// Pings the node, unless it has answered `since`. Returns false if the connection is dead.
-    async fn check(&self, since: Instant, ping_timeout: Duration) -> bool {
+    async fn check(&self, since: Instant) -> bool {
         let ping_if_silent = async {
             let _turn = self.pinging.lock().await;
             if !self.was_heard(since) {
                 self.ping().await;
             }
         };
-        let _ = tokio::time::timeout(ping_timeout, ping_if_silent).await;
-
-        let is_alive = self.was_heard(since);
-        if !is_alive {
-            self.is_dead.send_replace(true);
+        let has_timed_out = tokio::time::timeout(self.ping_times.timeout(), ping_if_silent).await.is_err();
+        if self.was_heard(since) {
+            return true;
         }
-        is_alive
+
+        let was_dead = self.is_dead.send_replace(true);
+        if has_timed_out && !was_dead {
+            self.ping_times.recent_misses().push(Instant::now());
+        }
+        false
     }
 
     /// Returns true once the node has answered a ping, or false if the connection breaks.
@@ -132,5 +175,26 @@ impl Connection {
 
     fn was_heard(&self, since: Instant) -> bool {
         self.heard_at.lock().unwrap_or_else(PoisonError::into_inner).is_some_and(|at| at >= since)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tonic::transport::Endpoint;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn unanswered_ping_doubles_the_timeout_once() {
+        let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let endpoint = Endpoint::from_shared(format!("http://{}", silent.local_addr().unwrap())).unwrap();
+        let options = ClientOptions { attempt_timeout: Duration::from_millis(5), ..ClientOptions::new([""; 0]) };
+        let ping_times = Arc::new(PingTimes::new(&options));
+        let connection = Connection::new(endpoint.connect_lazy(), Arc::clone(&ping_times));
+
+        tokio::join!(connection.ping_until_dead(), connection.ping_until_dead());
+
+        assert!(connection.is_dead());
+        assert_eq!(ping_times.timeout(), ping_times.first_timeout * 2);
     }
 }

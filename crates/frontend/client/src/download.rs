@@ -163,7 +163,7 @@ impl PartialFile {
             Ok(Ok(response)) => response.into_inner(),
             Ok(Err(status)) | Err(status) => {
                 if server_reason(&status).is_none() {
-                    connection.check_later(client.ping_timeout());
+                    connection.check_later();
                 }
                 return Err(status.into());
             }

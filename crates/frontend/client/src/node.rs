@@ -13,7 +13,7 @@ use tonic::Status;
 use tonic::codegen::Service;
 use tonic::transport::Endpoint;
 
-use crate::connection::Connection;
+use crate::connection::{Connection, PingTimes};
 use crate::failure::root_cause;
 use crate::{ClientError, ClientOptions};
 
@@ -50,6 +50,7 @@ pub(crate) struct Node {
     attempt_timeout: Duration,
     /// True if the client belongs to an open app. Shared by all nodes.
     stays_open: Arc<AtomicBool>,
+    ping_times: Arc<PingTimes>,
 }
 
 #[derive(Debug, Default)]
@@ -79,6 +80,7 @@ impl Node {
         address: &str,
         connector: Connector,
         stays_open: Arc<AtomicBool>,
+        ping_times: Arc<PingTimes>,
         options: &ClientOptions,
     ) -> Result<Arc<Self>, ClientError> {
         let endpoint = Endpoint::from_shared(format!("http://{address}"))
@@ -94,6 +96,7 @@ impl Node {
             connect_timeout: options.connect_timeout,
             attempt_timeout: options.attempt_timeout,
             stays_open,
+            ping_times,
         }))
     }
 
@@ -128,9 +131,10 @@ impl Node {
         let endpoint = self.endpoint_with_pings();
         let connector =
             TimedConnector { inner: self.connector.clone(), limit: self.connect_timeout * CONNECTING_FACTOR };
+        let ping_times = Arc::clone(&self.ping_times);
         let connecting = tokio::spawn(async move {
             let _turn = turn;
-            let connection = Arc::new(Connection::new(endpoint.connect_with_connector(connector).await?));
+            let connection = Arc::new(Connection::new(endpoint.connect_with_connector(connector).await?, ping_times));
             *slot.connection() = Some(Arc::clone(&connection));
             Ok(connection)
         });
@@ -159,11 +163,17 @@ impl Node {
 
     #[cfg(test)]
     pub(crate) fn pretend_to_connect(&self) {
-        *self.slots[Lane::Calls as usize].connection() = Some(Arc::new(Connection::new(self.endpoint.connect_lazy())));
+        let connection = Connection::new(self.endpoint.connect_lazy(), Arc::clone(&self.ping_times));
+        *self.slots[Lane::Calls as usize].connection() = Some(Arc::new(connection));
+    }
+
+    /// Returns the connection for calls, if it is open.
+    pub(crate) fn connection(&self) -> Option<Arc<Connection>> {
+        self.slots[Lane::Calls as usize].get()
     }
 
     pub(crate) fn is_connected(&self) -> bool {
-        self.slots[Lane::Calls as usize].connection().is_some()
+        self.connection().is_some()
     }
 
     /// Records that the node didn't answer, so that an open app tries the others first.

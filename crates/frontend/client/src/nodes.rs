@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use lectern_tls::{Connector, ProgramTls, Trust};
 
 use crate::address::{normalise_endpoint, resolve_trust};
+use crate::connection::PingTimes;
 use crate::node::{Lane, Node};
 use crate::{ClientError, ClientOptions, ClusterAddress};
 
@@ -44,6 +45,7 @@ struct NodesState {
     last_discovery: Option<Instant>,
     /// True if the client belongs to an open app.
     stays_open: Arc<AtomicBool>,
+    ping_times: Arc<PingTimes>,
 }
 
 /// The known nodes, shared by all clones of a client.
@@ -73,6 +75,7 @@ impl Nodes {
             answered: false,
             last_discovery: None,
             stays_open: Arc::default(),
+            ping_times: Arc::new(PingTimes::new(options)),
         };
         for text in &options.endpoints {
             for endpoint in text.trim().parse::<ClusterAddress>()?.endpoints() {
@@ -317,7 +320,8 @@ impl NodesState {
     fn learn(&mut self, address: &str, options: &ClientOptions) -> Result<String, ClientError> {
         let address = normalise_endpoint(address, &self.trust)?;
         if !self.nodes.contains_key(&address) {
-            let node = Node::new(&address, self.connector.clone(), Arc::clone(&self.stays_open), options)?;
+            let stays_open = Arc::clone(&self.stays_open);
+            let node = Node::new(&address, self.connector.clone(), stays_open, Arc::clone(&self.ping_times), options)?;
             self.nodes.insert(address.clone(), node);
             self.order.push(address.clone());
         }

@@ -10,8 +10,8 @@ use lectern_proto::{PLEDGED_CONTENT_BYTES, v1};
 use prost::Message;
 use tokio::time::Instant;
 
+use crate::connection::Connection;
 use crate::local::{LocalFile, read_regular};
-use crate::node::Lane;
 use crate::upload::SLOW_LINK_TIMEOUT;
 use crate::{Client, ClientError, NewSubmission};
 
@@ -51,8 +51,10 @@ pub(crate) async fn send(
     }
 
     let bare = v1::PledgeRequest { content: None, ..request.clone() };
+    // Only an open app's pledge leaves at once, on a connection that is known beforehand.
+    let connection = if client.stays_open() { client.nodes().pick(false, &[]).connection() } else { None };
     let send_bare = async {
-        content_is_stuck(client).await;
+        content_is_stuck(connection.as_deref()).await;
         client.with_longer_timeouts(SLOW_LINK_TIMEOUT)?.call_with_key(key, bare).await
     };
     tokio::select! {
@@ -61,16 +63,16 @@ pub(crate) async fn send(
     }
 }
 
-/// Returns after [`BARE_PLEDGE_AFTER`], unless the content has reached the node by then. If only the cluster is slow, a
+/// Returns after [`BARE_PLEDGE_AFTER`], unless the content has crossed `connection` by then. If only the cluster is slow, a
 /// bare pledge would gain no time, and turn one call into an upload.
-async fn content_is_stuck(client: &Client) {
+async fn content_is_stuck(connection: Option<&Connection>) {
     let limit = Instant::now() + BARE_PLEDGE_AFTER;
     tokio::time::sleep(BARE_PLEDGE_AFTER / 2).await;
 
     // A ping can't overtake the content on its connection.
-    let node = client.nodes().pick(!client.stays_open(), &[]);
-    let ping = async { node.connect(Lane::Calls).await.ok()?.ping().await.then_some(()) };
-    if let Ok(Some(())) = tokio::time::timeout_at(limit, ping).await {
+    if let Some(connection) = connection
+        && tokio::time::timeout_at(limit, connection.ping()).await == Ok(true)
+    {
         std::future::pending::<()>().await;
     }
     tokio::time::sleep_until(limit).await;

@@ -195,7 +195,7 @@ async fn open<F: Subscription>(
         let opened = tokio::select! {
             biased;
             opened = subscription.open(node, &connection) => opened,
-            () = connection.ping_until_dead(client.silence_before_ping(), client.ping_timeout()) => Err(no_answer(node)),
+            () = connection.ping_until_dead() => Err(no_answer(node)),
         };
         let messages = opened.inspect_err(|status| drop_if_broken(node, &connection, status))?;
         Ok(OpenStream { node: Arc::clone(node), connection, messages })
@@ -271,7 +271,8 @@ async fn open_on_random_member<F: Subscription>(
             let first = stream.next_message(false).await?;
             Ok((stream, first))
         };
-        if let Ok((stream, first)) = within(client.ping_timeout(), &member, start).await
+        if let Ok((stream, first)) =
+            within(client.options().connect_timeout + client.options().attempt_timeout, &member, start).await
             && subscription.continues_with(&first)
         {
             return Some((stream, first));
