@@ -10,14 +10,24 @@ use std::time::Duration;
 use bytes::Bytes;
 use lectern_proto::v1;
 use lectern_rpc::Call as _;
+use tokio::time::timeout;
 
-use crate::Client;
-use crate::attempt::{Attempt, LARGE_REQUEST_BYTES};
+use crate::attempt::{Attempt, LARGE_REQUEST_BYTES, RawRequest};
 use crate::error::FailureKind;
 use crate::failure::AttemptError;
 use crate::node::Node;
+use crate::{Client, Reason};
 
-const HEDGED_PATHS: [&str; 2] = [v1::PledgeRequest::PATH, v1::SubmitRequest::PATH];
+/// On a slow link, two copies of a longer text would delay each other. A pledge has the bare pledge for that case.
+const MAX_TEXT_BYTES: usize = 32 << 10;
+
+fn is_hedged(raw: &RawRequest) -> bool {
+    match raw.path {
+        v1::PledgeRequest::PATH => raw.request.len() < LARGE_REQUEST_BYTES,
+        v1::SubmitRequest::PATH => raw.request.len() < MAX_TEXT_BYTES,
+        _ => false,
+    }
+}
 
 /// Returns how long a submission waits for its first node alone: half a second by default, which outlasts an election.
 fn delay(client: &Client) -> Duration {
@@ -27,10 +37,11 @@ fn delay(client: &Client) -> Duration {
 /// Sends an attempt to `node`. A small submission also goes to another node, unless that is in `avoid`.
 pub(crate) async fn send(attempt: &Attempt<'_>, node: &Node, avoid: &[String]) -> Result<Bytes, AttemptError> {
     let mut first = pin!(attempt.send(node));
-    if !HEDGED_PATHS.contains(&attempt.raw.path) || attempt.raw.request.len() >= LARGE_REQUEST_BYTES {
+    if !is_hedged(attempt.raw) {
         return first.await;
     }
-    if let Ok(result) = tokio::time::timeout(delay(attempt.client), &mut first).await {
+    let delay = delay(attempt.client);
+    if let Ok(result) = timeout(delay, &mut first).await {
         return result;
     }
 
@@ -49,7 +60,9 @@ pub(crate) async fn send(attempt: &Attempt<'_>, node: &Node, avoid: &[String]) -
             if is_answer(&result) {
                 return result;
             }
-            (result, second.await)
+            // The second node may be the one that has failed, so the next attempt doesn't wait long for it.
+            let unanswered = |_| Err(AttemptError::no_response(&other.address, delay));
+            (result, timeout(delay, second).await.unwrap_or_else(unanswered))
         }
         result = &mut second => {
             if is_answer(&result) {
@@ -64,17 +77,19 @@ pub(crate) async fn send(attempt: &Attempt<'_>, node: &Node, avoid: &[String]) -
     combine(first, second)
 }
 
-/// Returns true if the cluster has accepted or refused the request.
+/// Returns true if the cluster has accepted or refused the request. Another server's refusal says nothing about that.
 fn is_answer(result: &Result<Bytes, AttemptError>) -> bool {
-    result.as_ref().err().is_none_or(|failure| failure.kind == FailureKind::Final)
+    let Err(failure) = result else { return true };
+    failure.kind == FailureKind::Final && failure.has_server_reason() && failure.reason != Reason::OtherCluster.as_str()
 }
 
 /// Returns either copy's answer. Otherwise returns the first copy's failure, with what may have become of the second.
 fn combine(first: Result<Bytes, AttemptError>, second: Result<Bytes, AttemptError>) -> Result<Bytes, AttemptError> {
     match (first, second) {
-        (Err(_), second) if is_answer(&second) => second,
-        (Err(first), Err(second)) if first.kind == FailureKind::NotApplied => {
-            Err(AttemptError { kind: second.kind, ..first })
+        (first, _) if is_answer(&first) => first,
+        (_, second) if is_answer(&second) => second,
+        (Err(first), Err(second)) if matches!(second.kind, FailureKind::MaybeApplied | FailureKind::NodeFailed) => {
+            Err(AttemptError { kind: FailureKind::MaybeApplied, ..first })
         }
         (first, _) => first,
     }
@@ -94,5 +109,8 @@ mod tests {
         assert_eq!(kind(unsent(), unanswered()), Some(FailureKind::MaybeApplied));
         assert_eq!(kind(unanswered(), unsent()), Some(FailureKind::MaybeApplied));
         assert_eq!(kind(unanswered(), Ok(Bytes::new())), None);
+
+        let stranger = AttemptError { kind: FailureKind::Final, ..AttemptError::not_sent("node", "unknown call") };
+        assert_eq!(kind(unanswered(), Err(stranger)), Some(FailureKind::MaybeApplied));
     }
 }
