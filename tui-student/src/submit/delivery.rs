@@ -1,9 +1,11 @@
 //! Gets a student's work to the cluster: directly if possible, and otherwise through the outbox.
 
+use std::pin::pin;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use lectern_client::outbox::{Outbox, Queued, is_cluster_unavailable};
-use lectern_client::{Client, Link, NewSubmission, OnStage, Reason, SubmitOutcome, submit_work};
+use lectern_client::outbox::{Outbox, Queued, SafetyCopy, Sent, is_cluster_unavailable};
+use lectern_client::{Client, Link, NewSubmission, OnStage, Reason, Stage, SubmitOutcome};
 use lectern_session::{Error, Session, guest};
 use lectern_tui_kit::program::{RETRY_DELAY, Reply};
 use lectern_tui_kit::remote::Failure;
@@ -21,7 +23,6 @@ const QUEUE_AFTER: Duration = Duration::from_secs(1);
 pub(super) struct Delivery<'a> {
     pub(super) session: &'a Session,
     pub(super) reply: &'a Reply<Student>,
-    pub(super) owner: String,
     pub(super) outbox: Outbox,
     pub(super) work: NewSubmission,
     pub(super) on_stage: OnStage<'a>,
@@ -56,45 +57,59 @@ impl Delivery<'_> {
     }
 
     /// Sends the work at once, whatever the state of the connection, and sets `item` if the work had to be queued.
-    ///
-    /// A try can take half a minute, and a user who quit meanwhile would lose the work. So a try that stalls goes on,
-    /// while a copy is queued. Both have the same idempotency keys.
     async fn try_directly(&self, item: &mut Option<Queued>) -> Result<Option<SubmitOutcome>, Error> {
-        let client = self.session.client();
-        let mut sending = Box::pin(async {
-            outbox::send_earlier(self.session, &self.outbox, &self.work, None).await?;
-            submit_work(client, self.session.profiles().dirs(), &self.owner, &self.work, self.on_stage).await
-        });
-
-        let sent = tokio::select! {
-            sent = &mut sending => sent,
-            problem = stalled(client) => {
-                let queueing = async {
-                    // The request may have arrived without its answer.
-                    *item = self.queue(&Error::outcome_unknown(None, &*problem)).await;
-                    self.report_waiting(Error::unavailable(Reason::Unreachable, &*problem).into(), item.is_some());
-                    item.as_ref().and_then(|copy| self.outbox.lock(copy))
-                };
-                let (sent, _lock) = tokio::join!(sending, queueing);
-                sent
-            }
-        };
-
-        match (sent, &*item) {
-            (Ok(outcome), Some(copy)) => {
-                // If another window is sending the copy, that window removes it.
-                let _ = self.outbox.discard(copy);
-                outbox::notify_queued(self.session, self.reply).await;
+        match Box::pin(self.send_with_safety_copy()).await {
+            (Some(Ok(sent)), copy) => {
+                let had_copy = copy.is_some();
+                let outcome = self.outbox.finish(sent, copy);
+                if had_copy {
+                    outbox::notify_queued(self.session, self.reply).await;
+                }
                 Ok(Some(outcome))
             }
-            // The user was told that the copy is safe, and may have changed the files since.
-            (Err(error), Some(copy)) if !is_cluster_unavailable(&error) => self.try_queued(copy).await,
-            (Err(error), None) if is_cluster_unavailable(&error) => {
-                *item = self.queue(&error).await;
+            (Some(Err(error)), None) => {
+                if is_cluster_unavailable(&error) {
+                    *item = self.queue(self.outbox.queue(&self.work, &error)).await;
+                }
                 Err(error)
             }
-            (sent, _) => sent.map(Some),
+            // The user was told that the copy is safe, and may have changed the files since.
+            (_, Some(copy)) => self.try_queued(item.insert(copy.release())).await,
+            (None, None) => Ok(None),
         }
+    }
+
+    /// Tries to send the work from its own files. The result is `None` if the copy should be sent instead.
+    ///
+    /// A try can take half a minute, and a user who quit meanwhile would lose the work. So if it stalls, a copy is
+    /// queued. The try goes on until it has set the submission time.
+    async fn send_with_safety_copy(&self) -> (Option<Result<Sent, Error>>, Option<SafetyCopy>) {
+        let client = self.session.client();
+        let is_pledged = AtomicBool::new(false);
+        let on_stage = |stage: Stage<'_>| {
+            is_pledged.fetch_or(matches!(stage, Stage::Pledged(_)), Ordering::Relaxed);
+            (self.on_stage)(stage);
+        };
+        let mut sending = pin!(async {
+            outbox::send_earlier(self.session, &self.outbox, &self.work, None).await?;
+            self.outbox.send_directly(client, &self.work, &on_stage).await
+        });
+        let problem = tokio::select! {
+            sent = &mut sending => return (Some(sent), None),
+            problem = stalled(client) => problem,
+        };
+
+        let mut queueing = pin!(self.queue(self.outbox.queue_safety_copy(&self.work)));
+        let copy = tokio::select! {
+            sent = &mut sending => return (Some(sent), queueing.await),
+            copy = &mut queueing => copy,
+        };
+        self.report_waiting(Error::unavailable(Reason::Unreachable, problem).into(), copy.is_some());
+
+        if copy.is_some() && is_pledged.load(Ordering::Relaxed) {
+            return (None, copy);
+        }
+        (Some(sending.await), copy)
     }
 
     /// Sends the work from the outbox. Returns `None` if it is gone, or if another window is sending it.
@@ -114,12 +129,12 @@ impl Delivery<'_> {
         }
     }
 
-    /// Puts a copy of the work into the outbox. Returns `None` over ssh, where nothing outlasts the connection.
-    async fn queue(&self, cause: &Error) -> Option<Queued> {
+    /// Puts the work into the outbox, and tells the screens. Does nothing over ssh, where nothing outlasts the connection.
+    async fn queue<T>(&self, queueing: impl Future<Output = Result<T, Error>>) -> Option<T> {
         if guest::is_on() {
             return None;
         }
-        match self.outbox.queue(&self.work, cause).await {
+        match queueing.await {
             Ok(item) => {
                 outbox::notify_queued(self.session, self.reply).await;
                 Some(item)

@@ -189,9 +189,8 @@ pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Stude
         };
         reply.send_lossy(Message::Progress(progress));
     };
-    let owner = session.owner_of(&username);
-    let outbox = Outbox::new(session.profiles().dirs(), &owner);
-    Delivery { session, reply, owner, outbox, work, on_stage: &on_stage }.run().await
+    let outbox = Outbox::new(session.profiles().dirs(), &session.owner_of(&username));
+    Delivery { session, reply, outbox, work, on_stage: &on_stage }.run().await
 }
 
 /// Converts the cluster's response into a `SubmitResult`. For an accepted attempt, also fetches and saves the receipt.

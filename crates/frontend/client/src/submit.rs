@@ -145,14 +145,25 @@ pub async fn submit_work(
     work: &NewSubmission,
     on_stage: OnStage<'_>,
 ) -> Result<SubmitOutcome, ClientError> {
+    let (outcome, journal) = submit_keeping_journal(client, dirs, owner, work, on_stage).await?;
+    delete_journal(&journal);
+    Ok(outcome)
+}
+
+/// Like [`submit_work`], but returns the journal's path instead of deleting it.
+pub(crate) async fn submit_keeping_journal(
+    client: &Client,
+    dirs: &Dirs,
+    owner: &str,
+    work: &NewSubmission,
+    on_stage: OnStage<'_>,
+) -> Result<(SubmitOutcome, PathBuf), ClientError> {
     let (outcome, journal) = submit_with_journal(client, dirs, owner, work, None, None, on_stage).await?;
-    delete_journal(&journal);
     if !outcome.resumed || !is_superseded(client, work, &outcome).await {
-        return Ok(outcome);
+        return Ok((outcome, journal));
     }
-    let (fresh, journal) = submit_with_journal(client, dirs, owner, work, None, None, on_stage).await?;
     delete_journal(&journal);
-    Ok(fresh)
+    submit_with_journal(client, dirs, owner, work, None, None, on_stage).await
 }
 
 /// Submits `work` with idempotency keys derived from `key_seed`. Calls with the same seed create only one submission,

@@ -733,3 +733,27 @@ async fn whole_pledge_goes_to_another_member_after_a_silence() {
     assert!(first.node != second.node && first.key == second.key);
     assert_eq!(cluster.world().applied, [v1::PledgeRequest::PATH]);
 }
+
+/// The user can quit at any moment after being told that the work is queued.
+#[tokio::test(flavor = "multi_thread")]
+async fn safety_copy_is_never_submitted_again() {
+    for has_quit in [false, true] {
+        let cluster = Cluster::start(1);
+        cluster.world().accepts_content = true;
+        let fixture = Fixture::new();
+        let work = homework(vec![fixture.file("a.py", b"pass")]);
+        let outbox = Outbox::new(&fixture.dirs(), "ada");
+        let client = cluster.client(&[0]);
+
+        let copy = outbox.queue_safety_copy(&work).await.unwrap();
+        let sent = outbox.send_directly(&client, &work, &|_| {}).await.unwrap();
+        if has_quit {
+            outbox.send(&client, &copy.release(), &|_| {}).await.unwrap().unwrap();
+        } else {
+            outbox.finish(sent, Some(copy));
+        }
+
+        assert_eq!(cluster.world().applied, [v1::PledgeRequest::PATH]);
+        assert_eq!((outbox.list().unwrap().len(), fixture.journals()), (0, 0));
+    }
+}

@@ -13,6 +13,7 @@
 //! response can't cause a duplicate submission.
 
 pub(crate) mod conflicts;
+mod direct;
 
 use std::fs::{self, File};
 use std::io;
@@ -27,6 +28,8 @@ use crate::submit::{
     MAX_JOURNAL_AGE, NewSubmission, OnStage, SubmitOutcome, content_hash, delete_journal, submit_with_journal,
 };
 use crate::{Client, ClientError, Dirs, Reason, now_ms, private_file, v1};
+
+pub use direct::{SafetyCopy, Sent};
 
 const ITEM_FILE: &str = "item.json";
 const LOCK_FILE: &str = "lock";
@@ -398,11 +401,6 @@ impl Outbox {
             let after = Queued { problem, uncertain, ..before.clone() };
             if after == before { Ok(()) } else { write(&item.place, &after) }
         })
-    }
-
-    /// Marks an item as being sent, until the returned file is closed. Nobody can send or delete it meanwhile.
-    pub fn lock(&self, item: &Queued) -> Option<File> {
-        try_lock_item(&item.place).ok().flatten()
     }
 
     /// Returns true if the item is still queued.
