@@ -114,16 +114,22 @@ fn post_is_shown_without_a_read_and_counts_once() {
 }
 
 #[test]
-fn post_causes_a_read_if_the_home_may_be_out_of_date() {
+fn post_in_an_unknown_course_causes_a_read() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     send_post(&mut harness, "joined-just-now", 1, 1);
     assert_eq!(reads(&mut harness), [name(&HomeData)]);
+}
 
-    // The first read may have missed the post.
+#[test]
+fn post_survives_an_older_answer() {
+    let mut harness = open(Home::default());
+    settle(&mut harness);
     send(&mut harness, EventKind::ReadState, 0);
     send_post(&mut harness, "cs101", 1, 1);
-    assert_eq!(reads(&mut harness), [name(&HomeData), name(&HomeData)]);
+
+    assert_eq!(reads(&mut harness), [name(&HomeData)]);
+    harness.assert_shows("Off by one?");
 }
 
 #[test]

@@ -84,6 +84,8 @@ pub struct Home {
     home: Live<HomeData>,
     /// The timestamp of the displayed data, if that data came from the local cache.
     cached_at_ms: Option<i64>,
+    /// The posts that arrived while the home was loading. The answer may be older than they are.
+    early_posts: Vec<v1::UnreadThread>,
     due: Table<Task>,
     courses: Table<CourseEntry>,
     /// Whether past courses are shown.
@@ -110,6 +112,7 @@ impl Default for Home {
         Self {
             home: Live::default(),
             cached_at_ms: None,
+            early_posts: Vec::new(),
             due: task::table(),
             courses: courses_table(),
             show_past_courses: false,
@@ -130,6 +133,7 @@ impl Default for Home {
 impl Home {
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
         cx.model.stale_home.is_stale = false;
+        self.early_posts.clear();
         self.home.set_next(HomeData);
     }
 
@@ -319,8 +323,11 @@ impl Home {
 
     /// Shows a forum post from its event. Returns false if the home must be loaded instead.
     fn show_post(&mut self, post: &v1::UnreadThread, cx: &mut Cx<'_, Student>) -> bool {
-        // An answer that is on its way may be older than the post.
-        if !self.home.is_current() || self.cached_at_ms.is_some() {
+        if self.home.is_reloading() {
+            self.early_posts.push(post.clone());
+            return true;
+        }
+        if self.cached_at_ms.is_some() || self.home.remote().failure().is_some() {
             return false;
         }
         let Some(home) = self.home.value_mut() else { return false };
@@ -563,6 +570,9 @@ impl Screen<Student> for Home {
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
         if let Some(home) = self.home.arrived().cloned() {
             self.show_loaded(home, cx);
+            for post in std::mem::take(&mut self.early_posts) {
+                self.show_post(&post, cx);
+            }
         }
         if let Some(Ok(found)) = self.quiz_requests.iter_mut().find_map(Ticket::take) {
             let quiz = found.quiz.unwrap_or_default();

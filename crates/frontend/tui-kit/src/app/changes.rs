@@ -2,7 +2,7 @@
 //!
 //! Each change makes screens read again, and one post reaches a whole class. So a hidden screen gets its changes
 //! when it is shown again. With [`Program::GATHERS_CHANGES`], changes for many people also wait for a random time.
-//! A forum post with its unread row doesn't wait, because the node has spread those out already.
+//! The home gets a forum post's unread row at once, because that causes no read.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::ops::Range;
@@ -12,7 +12,7 @@ use lectern_proto::v1::EventKind;
 
 use super::App;
 use crate::program::{Program, concerns};
-use crate::screen::Cx;
+use crate::screen::{Cx, Screen};
 
 /// How long changes are gathered. The rest of five seconds is left for the read.
 const DELAY_MS: Range<i64> = 500..3_500;
@@ -75,13 +75,15 @@ impl<P: Program> App<P> {
     /// Handles an event from the server. The model learns of it at once.
     pub(super) fn server_changed(&mut self, change: WatchItem) {
         self.with_model(|cx| P::changed(&change, cx));
-        // A row that waited could overwrite the result of a later change.
-        let has_row = matches!(&change, WatchItem::Event(event) if event.unread.is_some());
-        if P::GATHERS_CHANGES && !has_row && concerns(&change, None, &COURSE_WIDE) {
-            self.gathering.push(change, self.local_ms);
-        } else {
-            self.tell_screens(&change);
+        if !P::GATHERS_CHANGES || !concerns(&change, None, &COURSE_WIDE) {
+            return self.tell_screens(&change);
         }
+
+        // A row that waited could overwrite the result of a later change.
+        if has_row(&change) {
+            self.tell_screens_that(&change, |screen| screen.is_home());
+        }
+        self.gathering.push(change, self.local_ms);
     }
 
     /// Makes the next update deliver all gathered changes.
@@ -91,10 +93,14 @@ impl<P: Program> App<P> {
 
     /// Gives a change to the screens that need it now, and keeps it for the others.
     pub(super) fn tell_screens(&mut self, change: &WatchItem) {
+        self.tell_screens_that(change, |_| true);
+    }
+
+    fn tell_screens_that(&mut self, change: &WatchItem, is_told: impl Fn(&dyn Screen<P>) -> bool) {
         let now_ms = self.now_ms();
         let shown = [self.top(), self.shown_dock().map(|layer| layer.id)];
         let Self { layers, dock, model, out, .. } = self;
-        for layer in layers.iter_mut().chain(dock) {
+        for layer in layers.iter_mut().chain(dock).filter(|layer| is_told(&*layer.screen)) {
             if shown.contains(&Some(layer.id)) || layer.screen.needs_while_hidden(change, model) {
                 layer.screen.notify(change, &mut Cx { model, now_ms, screen: Some(layer.id), out });
             } else {
@@ -106,7 +112,7 @@ impl<P: Program> App<P> {
     /// Delivers the gathered changes if they are due, and those that the shown screens missed while they were hidden.
     pub(super) fn deliver_deferred(&mut self) {
         for change in self.gathering.take_due(self.local_ms) {
-            self.tell_screens(&change);
+            self.tell_screens_that(&change, |screen| !screen.is_home() || !has_row(&change));
         }
         let now_ms = self.now_ms();
         let is_dock_shown = self.shown_dock().is_some();
@@ -117,6 +123,10 @@ impl<P: Program> App<P> {
             }
         }
     }
+}
+
+fn has_row(change: &WatchItem) -> bool {
+    matches!(change, WatchItem::Event(event) if event.unread.is_some())
 }
 
 #[cfg(test)]

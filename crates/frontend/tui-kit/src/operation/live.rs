@@ -82,9 +82,9 @@ impl<Q: Query> Live<Q> {
         self.remote.value_mut()
     }
 
-    /// Returns true if the result is loaded, and no newer one is wanted or on its way.
-    pub fn is_current(&self) -> bool {
-        self.value().is_some() && self.remote.failure().is_none() && !self.is_stale && !self.ticket.is_running()
+    /// Returns true if a newer result is wanted or on its way.
+    pub fn is_reloading(&self) -> bool {
+        self.is_stale || self.ticket.is_running()
     }
 
     /// Returns the result if it has arrived since the last call.
