@@ -358,7 +358,7 @@ impl SubmitScreen {
                 (message, theme.warn)
             }
             None if matches!(progress, Some(Progress::Waiting { queued: true, .. })) => {
-                ("You can quit. It is sent the next time you start.".into(), theme.dim)
+                ("You can quit. It is then sent when you start again, which may be late.".into(), theme.dim)
             }
             None => ("You can leave this screen. It continues in the background.".into(), theme.dim),
         };
@@ -457,7 +457,9 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
 fn progress_lines(progress: &Progress, width: u16, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
     let theme = canvas.ctx.theme;
     let (message, style) = match progress {
-        Progress::Reading(bytes) => (format!("Reading your files: {}", text::size(*bytes)), theme.info),
+        Progress::Reading(bytes) => {
+            (format!("Reading your files ({}) and calling the server …", text::size(*bytes)), theme.info)
+        }
         Progress::Pledged { at_ms, after_lock: false } => {
             (format!("Your submission time is {}.", canvas.ctx.time(*at_ms)), theme.info)
         }

@@ -97,16 +97,12 @@ impl<P: Program> App<P> {
             1 => "1 change is".to_owned(),
             count => format!("{count} changes are"),
         };
-        let consequence =
-            if lectern_session::guest::is_on() { "unsaved work is lost" } else { "you won't see whether it worked" };
+        let consequence = if lectern_session::guest::is_on() { "unsaved work is lost" } else { "it may not be saved" };
         canvas.lines(
             inner,
             [
                 Line::raw(format!("Quitting once {pending} saved.")),
-                Line::styled(
-                    format!("Press esc to stay. If you quit now with q, {consequence}."),
-                    canvas.ctx.theme.dim,
-                ),
+                Line::styled(format!("Press esc to stay, or q to quit now: {consequence}."), canvas.ctx.theme.dim),
             ],
         );
     }
@@ -137,6 +133,11 @@ impl<P: Program> App<P> {
     fn view_health(&self, area: Rect, free: usize, canvas: &mut Canvas<'_>) -> Rect {
         let ctx = canvas.ctx;
         let Some(health) = &self.cluster.health else { return area };
+        // Silent servers take seconds to show up in the status, which meanwhile would contradict the warning.
+        if health.is_whole() && self.link.is_in_outage(self.local_ms) {
+            return area;
+        }
+
         let [mut long, short] = health.indicators(ctx);
         // Hide the panel's shortcut while a text field has focus, since the key would type a character. Clicking the
         // indicator still works.

@@ -47,6 +47,11 @@ impl LinkStatus {
         sentence
     }
 
+    /// Returns true if calls have been failing for long enough to be noticed.
+    pub(super) fn is_in_outage(&self, now_ms: i64) -> bool {
+        self.outage_since_ms.is_some_and(|since| now_ms - since >= MIN_REPORTED_OUTAGE_MS)
+    }
+
     /// Returns the warning to show during an outage. The cause is appended only if the whole text fits into `width`
     /// columns.
     pub(super) fn warning(&self, now_ms: i64, width: usize) -> Option<String> {
@@ -61,6 +66,9 @@ impl LinkStatus {
             }
             Link::Retrying { reason, .. } | Link::Down { reason } if lectern_session::guest::is_on() => {
                 (format!("Server down for {waited}. Stay connected, or unsaved work is lost."), reason)
+            }
+            Link::Retrying { reason, .. } if !self.is_in_outage(now_ms) => {
+                ("Reconnecting. Your work is safe.".into(), reason)
             }
             Link::Retrying { reason, .. } => (format!("Reconnecting for {waited}. Your work is safe."), reason),
             Link::Down { reason } => (format!("No connection for {waited}. Trying again. Your text is kept."), reason),
@@ -113,6 +121,8 @@ mod tests {
         assert_eq!(status.update(up(), 0), None);
         assert_eq!(status.update(retrying(), 1_000), None);
         assert_eq!(status.wakes_at(1_300), Some(2_000));
+        assert!(status.warning(1_300, 80).unwrap().starts_with("Reconnecting. Your"));
+        assert_eq!([status.is_in_outage(1_300), status.is_in_outage(2_000)], [false, true]);
         assert!(status.warning(4_000, 80).unwrap().ends_with("for 3 seconds. Your work is safe. (no leader)"));
         assert!(
             status.warning(4_000, 50).unwrap().ends_with("Your work is safe."),

@@ -90,6 +90,11 @@ impl Health {
         self.servers.iter().any(|server| server.role == Role::Leader)
     }
 
+    /// Returns true if all servers are up, and one of them leads.
+    pub(crate) fn is_whole(&self) -> bool {
+        self.has_leader() && self.up() == self.servers.len()
+    }
+
     fn up(&self) -> usize {
         self.servers.iter().filter(|server| server.is_up()).count()
     }
@@ -114,7 +119,7 @@ impl Health {
     pub(crate) fn style(&self, ctx: &RenderContext) -> Style {
         match self.failure_tolerance() {
             None => ctx.theme.bad,
-            Some(_) if self.has_leader() && self.up() == self.servers.len() => ctx.theme.good,
+            Some(_) if self.is_whole() => ctx.theme.good,
             Some(_) => ctx.theme.warn,
         }
     }
@@ -150,8 +155,7 @@ impl Health {
             Some(_) if up == all => format!("{} up", text::count(all as u64, "server")),
             Some(_) => format!("{up} of {all} servers"),
         };
-        let is_healthy = self.has_leader() && up == all;
-        let style = if is_healthy { ctx.theme.dim } else { self.style(ctx) };
+        let style = if self.is_whole() { ctx.theme.dim } else { self.style(ctx) };
         if ctx.plain || !(1..=MAX_DOTS).contains(&all) {
             let short = if up == 0 { label.clone() } else { format!("{up}/{all} up") };
             return [Span::styled(label, style).into(), Span::styled(short, style).into()];
