@@ -1,8 +1,9 @@
 //! Delivers change events to watchers. Holds a ring buffer of recent events and this node's applied index.
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use foldhash::{HashMap, HashSet};
 use lectern_lms::Event;
 use lectern_lms::watch::Topic;
 use tokio::sync::watch;
@@ -94,8 +95,8 @@ impl Events {
 
     /// Publishes the events of newly applied entries, and advances the applied index to `applied`.
     pub(crate) fn publish(&self, events: Vec<Event>, applied: u64) {
-        let mut at_once = HashSet::new();
-        let mut in_turns = HashSet::new();
+        let mut at_once = HashSet::default();
+        let mut in_turns = HashSet::default();
         for event in &events {
             if event.is_forum_post() {
                 at_once.extend([Topic::Admins, Topic::Staff(event.course_id.clone())]);
@@ -140,7 +141,7 @@ impl Events {
             ring.complete_after_index = applied;
         }
         self.applied.send_replace(applied);
-        self.wakers.wake(&[Topic::Everybody].into());
+        self.wakers.wake(&HashSet::from_iter([Topic::Everybody]));
     }
 
     /// Subscribes to this node's applied index.
@@ -323,7 +324,7 @@ mod tests {
         events.publish(vec![of_course(11, EventKind::Thread)], 11);
         assert!(ta.was_woken());
         assert_eq!(count_woken(&class), 0);
-        assert_eq!(class.iter().filter_map(Waker::take_turn).collect::<HashSet<_>>(), [0, 1, 2].into());
+        assert_eq!(class.iter().filter_map(Waker::take_turn).collect::<HashSet<_>>(), (0..3).collect());
 
         events.publish(vec![of_course(12, EventKind::Announcement)], 12);
         assert_eq!(count_woken(&class), 3);
@@ -333,7 +334,7 @@ mod tests {
     fn idle_watchers_wake_in_turns_within_a_quarter_of_the_ring() {
         let events = Events::new(0, 4 * GROUPS);
         let class = students(&events, 3 * GROUPS);
-        let mut woken = HashSet::new();
+        let mut woken = HashSet::default();
         for index in (1..).take(GROUPS) {
             events.publish(vec![event(index)], index);
             let turn: Vec<usize> = (0..class.len()).filter(|student| class[*student].was_woken()).collect();

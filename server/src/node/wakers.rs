@@ -1,10 +1,10 @@
 //! Wakes only the watchers that an event may concern, so that a write costs nothing for people in other courses.
 
-use std::collections::{HashMap, HashSet};
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use foldhash::{HashMap, HashSet};
 use lectern_lms::watch::Topic;
 use tokio::sync::Notify;
 
@@ -148,10 +148,10 @@ mod tests {
         let course = |id: &str| Topic::Course(id.into());
         let ada = wakers.register(vec![course("a")]);
         let mut bob = wakers.register(vec![course("b")]);
-        wakers.wake(&[course("a")].into());
+        wakers.wake(&HashSet::from_iter([course("a")]));
         assert_eq!([ada.was_woken(), bob.was_woken()], [true, false]);
         bob.set_topics(vec![course("c")]);
-        wakers.wake(&[course("c")].into());
+        wakers.wake(&HashSet::from_iter([course("c")]));
         assert_eq!([ada.was_woken(), bob.was_woken()], [false, true]);
         drop((ada, bob));
         assert!(wakers.lock().is_empty());
