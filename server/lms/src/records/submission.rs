@@ -255,6 +255,7 @@ pub(crate) fn summary(
         marked: marking::marked_criteria(view.store, assignment, user_id, counted.attempt)?,
         counted: Some(counted),
         team: anonymous::team(view, access, assignment, user_id, submission.as_ref())?,
+        excused: grade::is_excused(view.store, assignment, user_id)?,
     }))
 }
 

@@ -569,7 +569,7 @@ fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::Submissi
             }),
         Column::new("", Width::Fixed(8), move |row: &Row, ctx| {
             let own = extensions.borrow().get(&labels::username(row.submitter.as_ref())).copied().unwrap_or_default();
-            if own.excused {
+            if row.excused {
                 Line::styled("excused", ctx.theme.info)
             } else if labels::needs_grading(row) {
                 // Grading has begun if some rubric criteria already have a score.

@@ -1,10 +1,8 @@
 //! The `submission` subcommands list, show and download students' work. The `next` subcommand lists work to grade.
 
-use std::collections::BTreeSet;
-
 use lectern_features::courses::section::SectionArg;
 use lectern_features::courses::{course, mirror_dir};
-use lectern_features::coursework::assignment::{self, grades_to_post};
+use lectern_features::coursework::assignment::grades_to_post;
 use lectern_features::coursework::{folder, submission, transfer};
 use lectern_features::json;
 use lectern_proto::v1;
@@ -18,7 +16,6 @@ use super::args::{StaffSubmissionArgs, SubmissionCommand};
 use super::diff::{Base, Changes};
 use super::{describe_submitted, is_counted, submit_files};
 use crate::app::model::WorkRef;
-use crate::deadlines::extensions::Extensions;
 use crate::grading::offline::{Download, Downloaded, GRADES};
 use crate::ui::dates;
 use crate::ui::records::summaries;
@@ -106,13 +103,12 @@ pub async fn list(
     section.require_names(assignment, session).await?;
     let rows = summaries(assignment, needs_grading, session).await?;
     let rows = section.filter(&assignment.course, rows, session).await?;
-    let excused = excused_students(assignment, session).await?;
     let value = json::list("submissions", rows.iter().map(json::submission_summary).collect());
     session.show(value, || {
         let lines = rows.iter().map(|row| {
             let person = row.submitter.clone().unwrap_or_default();
             let remark = match (row.missing, row.late) {
-                _ if excused.contains(&person.username) => "excused",
+                _ if row.excused => "excused",
                 (true, _) => "missing",
                 (_, true) => "late",
                 _ => "",
@@ -139,17 +135,6 @@ pub async fn list(
         ];
         text::table(&columns, lines, section.empty_message(empty))
     })
-}
-
-/// Returns the usernames of the excused students. During anonymous grading it returns none, to keep them anonymous.
-async fn excused_students(target: &AssignmentRef, session: &Session) -> Result<BTreeSet<String>> {
-    if assignment::get(target, session).await?.names_hidden {
-        return Ok(BTreeSet::new());
-    }
-    let mut extensions = Extensions::of(target).run(session).await?;
-    extensions.retain(|extension| extension.settings.is_some_and(|settings| settings.excused));
-    let students = extensions.into_iter().filter_map(|extension| extension.student);
-    Ok(students.map(|student| student.username).collect())
 }
 
 /// Lists the assignments with work to grade or grades to post, in every course where the caller is on the staff.

@@ -153,6 +153,18 @@ fn excusing_a_section_removes_missing_scores() {
 }
 
 #[test]
+fn submission_list_names_an_excused_section() {
+    let (mut class, _) = class();
+    assign(&mut class, "ines", &[]).unwrap();
+    excuse(&mut class, "A").unwrap();
+
+    let request = v1::ListSubmissionsRequest { assignment: "lab".into(), ..cs101() };
+    let rows = class.ask("ines", &request).unwrap().submissions;
+    let excused = rows.into_iter().filter(|row| row.excused).map(|row| row.submitter.unwrap().username);
+    assert_eq!(excused.collect::<Vec<_>>(), ["ada"]);
+}
+
+#[test]
 fn excusing_section_is_refused_at_older_feature_level() {
     let (mut class, _) = class();
     class.world.set_feature_level(levels::AUDIENCES - 1);

@@ -10,10 +10,8 @@ use super::work::{Attempt, FileContent, FileText, Work};
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::assignments::assignment::Assignments;
-use crate::deadlines::extensions::Extensions;
 use crate::grading::submissions::Submissions;
 use crate::people::roster::Roster;
-use crate::tests::fake::dates::overrides;
 use crate::tests::fake::{Call, Fake, HOUR, data};
 use crate::tests::{keys, start_and_press};
 
@@ -96,9 +94,9 @@ fn serve_rows(program: &mut Harness<Instructor>, fake: &mut Fake, rows: &[v1::Su
 fn submissions_show_who_is_excused() {
     let (mut program, mut fake) = start_and_press("enter");
     program.keys("enter");
-    let mut all = overrides();
-    all[0].settings.get_or_insert_default().excused = true;
-    program.serve_with(&mut fake, |call| call.query(|_: &Extensions| all.clone()));
+    let mut rows = fake.submissions();
+    rows[0].excused = true;
+    serve_rows(&mut program, &mut fake, &rows);
     program.assert_shows("excused");
 }
 
