@@ -167,6 +167,7 @@ fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::ChangeGrades(request) if request.raw_scores || matches!(request.what, Some(What::Clear(_))) => V0_5,
         Body::Pledge(request) if request.content.is_some() => V0_5,
+        Body::ImportRoster(request) if request.by_hand => V0_6,
         _ if has_tutor_notes_or_topic(body) => V0_5,
         _ if uses_time_limit(body) => V0_5,
         Body::UpdateGradingPolicy(request)

@@ -1,5 +1,6 @@
 //! Adds one person by name and email. Instructors can create accounts only by importing, so this imports one row.
 
+use lectern_proto::Release;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_session::{Change, Error, Query as _, Result, Session};
 use lectern_sis::{Enrollment, People, Person, Role};
@@ -40,7 +41,8 @@ impl Change for AddNewPerson {
             return Ok(session.call(self.enroll).await?.enrollment.unwrap_or_default());
         }
 
-        let response = session.call(self.import_request()).await?;
+        let by_hand = session.supports(Release::V0_6).await?;
+        let response = session.call(v1::ImportRosterRequest { by_hand, ..self.import_request() }).await?;
         if let Some(row) = response.rows.iter().find(|row| is_refused(row)) {
             return Err(Error::usage(row.message.clone()));
         }

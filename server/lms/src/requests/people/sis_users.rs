@@ -125,10 +125,11 @@ pub(crate) fn plan(store: &dyn Store, csv: &[u8], partial: bool) -> Result<Plann
     Ok(people)
 }
 
-/// Refuses a second account for a person who is added by hand, which is a file of one row without an SIS id.
+/// Checks whether a file of one row without an SIS id would give somebody a second account. That is refused if the row
+/// was typed by hand, and otherwise gets a warning.
 ///
 /// Class lists aren't checked, because they may give several people the same address.
-pub(crate) fn refuse_second_account(store: &dyn Store, people: &mut PlannedUsers) -> Result<()> {
+pub(crate) fn check_second_account(store: &dyn Store, people: &mut PlannedUsers, by_hand: bool) -> Result<()> {
     let [person] = people.users.as_mut_slice() else { return Ok(()) };
     let AccountMatch::New(user) = &person.account_match else { return Ok(()) };
     if !user.sis_user_id.is_empty() || user.email.is_empty() || store.is_below(levels::V0_5)? {
@@ -142,10 +143,17 @@ pub(crate) fn refuse_second_account(store: &dyn Store, people: &mut PlannedUsers
         Ok(())
     })?;
 
-    if has_account {
+    if !has_account {
+        return Ok(());
+    }
+
+    // Release 0.5 took every such file for a person who is added by hand.
+    if by_hand || store.is_below(levels::V0_6)? {
         person.message = rows::email_has_account(&user.email);
         person.account_match = AccountMatch::Conflict;
         people.problems.push(bad_row(person.line, &*person.subject, person.message.clone()));
+    } else {
+        person.message = rows::second_account(&user.email);
     }
     Ok(())
 }

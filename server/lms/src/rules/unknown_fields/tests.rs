@@ -62,6 +62,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("EraseUserRequest.with_work", "an option of the action"),
     ("FileDeclaration.executable", "describes a new file"),
     ("GradeRule.scale_from", "another kind of rule"),
+    ("ImportRosterRequest.by_hand", "an option of the action"),
     ("ImportRosterRequest.lower", "an option of the action"),
     ("ImportRosterRequest.partial", "an option of the action"),
     ("ImportTeamsRequest.lower", "an option of the action"),

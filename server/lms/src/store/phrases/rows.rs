@@ -37,6 +37,7 @@ phrases! {
     two_accounts(login): "user_id and login_id `{login}` belong to two different accounts";
     email_has_account(email): "{email} already has an account under another username",
         "ask its owner for that username, and add them by it";
+    second_account(email): "will be invited, although {email} already has an account under another username";
     other_person(column): "an account with another name has this {column}",
         "correct the row, or ask an administrator to correct that account with `account update`";
     other_user_id(account): "the account `{account}` has another user_id";

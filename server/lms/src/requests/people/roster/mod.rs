@@ -265,7 +265,7 @@ fn plan_roster(store: &dyn Store, actor: &Actor, request: &ImportRosterRequest) 
         [] => PlannedUsers::default(),
         users => sis_users::plan(store, users, partial)?,
     };
-    sis_users::refuse_second_account(store, &mut people)?;
+    sis_users::check_second_account(store, &mut people, request.by_hand)?;
 
     let columns = if partial { COLUMNS } else { &COLUMNS[..NON_PARTIAL_COLUMNS] };
     let sheet = sis::import(&FILE, &request.enrollments_csv, columns)?;

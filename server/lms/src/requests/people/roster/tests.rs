@@ -460,20 +460,32 @@ fn refuses_row_that_matches_somebody_else() {
     }
 }
 
-#[test]
-fn adding_by_email_makes_no_second_account() {
-    let add = |world: &mut World, login: &str, email: &str| {
+/// Imports a file of one row twice, with the same email address and two usernames. Returns the second account's row.
+fn import_second_account(level: u32, by_hand: bool) -> lectern_proto::v1::ImportRow {
+    let mut world = world();
+    world.set_feature_level(level);
+    let mut add = |login: &str, email: &str| {
         let users = format!("user_id,login_id,full_name,email\n,{login},Jo March,{email}\n");
         let enrollments = format!("user_id,login_id,role\n,{login},student\n");
-        let request = ImportRosterRequest { partial: true, ..roster(&enrollments, &users) };
-        import(world, &request).unwrap().rows[0].action()
+        let request = ImportRosterRequest { partial: true, by_hand, ..roster(&enrollments, &users) };
+        import(&mut world, &request).unwrap().rows.remove(0)
     };
 
-    for (level, action) in [(levels::V0_5, ImportAction::Refused), (levels::SAME_PERSON, ImportAction::Create)] {
-        let mut world = world();
-        world.set_feature_level(level);
+    assert_eq!(add("jmarch", "jo@example.org").action(), ImportAction::Create);
+    add("jo@example.org", "Jo@example.org")
+}
 
-        assert_eq!(add(&mut world, "jmarch", "jo@example.org"), ImportAction::Create);
-        assert_eq!(add(&mut world, "jo@example.org", "Jo@example.org"), action, "level {level}");
-    }
+#[test]
+fn adding_by_hand_makes_no_second_account() {
+    assert_eq!(import_second_account(levels::V0_6, true).action(), ImportAction::Refused);
+    assert_eq!(import_second_account(levels::V0_5, false).action(), ImportAction::Refused);
+}
+
+#[test]
+fn file_of_one_row_may_repeat_a_known_email() {
+    let row = import_second_account(levels::V0_6, false);
+    assert_eq!(row.action(), ImportAction::Create);
+    assert!(row.message.contains("already has an account under another username"), "{row:?}");
+
+    assert_eq!(import_second_account(levels::SAME_PERSON, false).action(), ImportAction::Create);
 }
