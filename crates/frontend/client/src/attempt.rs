@@ -1,7 +1,8 @@
 //! One attempt at a unary call: connects to a node, sends the request, and waits for the answer.
 //!
 //! A subcommand gives up on a silent node after a timeout. An open app waits for as long as its node answers pings,
-//! because a class that repeats its slow calls keeps the cluster overloaded.
+//! because a class that repeats its slow calls keeps the cluster overloaded. A bulk call waits in the same way, because
+//! a retry would only start its work again.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -31,6 +32,17 @@ const MAX_RESPONSE_BYTES: usize = 32 * 1024 * 1024;
 const MAX_TOKEN_BYTES: usize = 1024;
 /// A request of this size can clog a slow link.
 pub(crate) const LARGE_REQUEST_BYTES: usize = 128 << 10;
+/// The calls that preview or make a change to a whole class. Their time grows with the class.
+const BULK_CALLS: [&str; 8] = [
+    v1::ChangeGradesRequest::PATH,
+    v1::GiveFeedbackRequest::PATH,
+    v1::ImportRosterRequest::PATH,
+    v1::ImportTeamsRequest::PATH,
+    v1::ImportUsersRequest::PATH,
+    v1::PreviewDeletionRequest::PATH,
+    v1::PreviewFeedbackRequest::PATH,
+    v1::PreviewRuleChangesRequest::PATH,
+];
 
 /// An encoded request with its idempotency key.
 pub(crate) struct RawRequest {
@@ -54,7 +66,7 @@ pub(crate) struct Attempt<'a> {
 impl Attempt<'_> {
     /// Picks the node for this attempt. An open app stays with its own node, which forwards its writes.
     pub(crate) fn pick_node(&self, avoid: &[String]) -> Arc<Node> {
-        self.client.nodes().pick(self.raw.kind != Kind::Read && !self.waits_for_pings(), avoid)
+        self.client.nodes().pick(self.raw.kind != Kind::Read && !self.stays_with_its_node(), avoid)
     }
 
     /// Sends the request to `node`, and records what its answer says about the cluster.
@@ -206,8 +218,12 @@ impl Attempt<'_> {
         if is_upload && self.client.stays_open() { Lane::Uploads } else { Lane::Calls }
     }
 
-    fn waits_for_pings(&self) -> bool {
+    fn stays_with_its_node(&self) -> bool {
         self.client.stays_open() && self.lane() == Lane::Calls
+    }
+
+    fn waits_for_pings(&self) -> bool {
+        self.stays_with_its_node() || BULK_CALLS.contains(&self.raw.path)
     }
 
     /// Returns how long the attempt may wait for its answer. This grows with each attempt, so that a slow cluster isn't

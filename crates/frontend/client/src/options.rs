@@ -34,8 +34,8 @@ pub struct ClientOptions {
     /// The total timeout for a call if no node has ever responded. It is shorter than `call_deadline`, because the
     /// address may be wrong.
     pub first_contact_deadline: Duration,
-    /// The timeout for a call's first attempt. Later attempts get more time. An open app's calls have none, but its pings
-    /// follow from it.
+    /// The timeout for a call's first attempt. Later attempts get more time. Bulk calls and those of an open app
+    /// have none, but their pings follow from it.
     pub attempt_timeout: Duration,
     /// The longest pause between two attempts.
     pub max_backoff: Duration,

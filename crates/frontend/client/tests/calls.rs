@@ -378,6 +378,31 @@ async fn open_app_never_repeats_a_call_that_is_merely_slow() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn slow_bulk_preview_is_not_restarted() {
+    let cluster = Cluster::start(1);
+    let client = Client::connect(cluster.short_attempt_options(&[0])).unwrap();
+    cluster.fail::<v1::PreviewFeedbackRequest>([Fault::Delay(client.options().attempt_timeout * 3 / 2)]);
+
+    client.call(v1::PreviewFeedbackRequest::default()).await.unwrap();
+
+    assert_eq!(cluster.received::<v1::PreviewFeedbackRequest>().len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn bulk_preview_leaves_a_frozen_node() {
+    let cluster = Cluster::start(2);
+    let options = ClientOptions { attempt_timeout: Duration::from_millis(500), ..cluster.options(&[0, 1]) };
+    let client = Client::connect(options).unwrap();
+    client.call(v1::PreviewFeedbackRequest::default()).await.unwrap();
+    let first_node = cluster.received::<v1::PreviewFeedbackRequest>()[0].node;
+
+    cluster.freeze(first_node);
+    client.call(v1::PreviewFeedbackRequest::default()).await.unwrap();
+
+    assert_ne!(cluster.received::<v1::PreviewFeedbackRequest>().last().unwrap().node, first_node);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn open_program_waits_for_its_turn_beyond_deadline() {
     let cluster = Cluster::start(1);
     cluster.world().sends_heartbeat = true;

@@ -12,6 +12,7 @@ use lectern_proto::{CHUNK_BYTES, v1};
 use lectern_rpc::v1::announcement_service_server::{AnnouncementService, AnnouncementServiceServer};
 use lectern_rpc::v1::auth_service_server::{AuthService, AuthServiceServer};
 use lectern_rpc::v1::cluster_service_server::{ClusterService, ClusterServiceServer};
+use lectern_rpc::v1::feedback_service_server::{FeedbackService, FeedbackServiceServer};
 use lectern_rpc::v1::file_service_server::{FileService, FileServiceServer};
 use lectern_rpc::v1::submission_service_server::{SubmissionService, SubmissionServiceServer};
 use lectern_rpc::v1::watch_service_server::{WatchService, WatchServiceServer};
@@ -126,7 +127,13 @@ unanswered! {
     ActivateRequest SignOutRequest ChangePasswordRequest BeginUploadRequest WithdrawPledgeRequest ChooseAttemptRequest ListSubmissionsRequest SaveDraftRequest GetDraftRequest
     SubmitForStudentRequest
     ListDraftRevisionsRequest ListExtensionRequestsRequest DecideExtensionRequestRequest UpdateAnnouncementRequest
-    ListAnnouncementsRequest GetHistoryRequest
+    ListAnnouncementsRequest GetHistoryRequest GiveFeedbackRequest
+}
+
+impl Handler for v1::PreviewFeedbackRequest {
+    fn handle(self, _world: &mut World) -> Result<v1::GiveFeedbackResponse, Status> {
+        Ok(v1::GiveFeedbackResponse::default())
+    }
 }
 
 impl Handler for v1::SignInRequest {
@@ -332,6 +339,11 @@ service!(AuthService {
     revoke_token: RevokeTokenRequest => RevokeTokenResponse,
 });
 
+service!(FeedbackService {
+    preview_feedback: PreviewFeedbackRequest => GiveFeedbackResponse,
+    give_feedback: GiveFeedbackRequest => GiveFeedbackResponse,
+});
+
 service!(SubmissionService {
     pledge: PledgeRequest => PledgeResponse,
     submit: SubmitRequest => SubmitResponse,
@@ -532,6 +544,7 @@ impl Cluster {
                     .add_service(AnnouncementServiceServer::new(node.clone()))
                     .add_service(AuthServiceServer::new(node.clone()))
                     .add_service(SubmissionServiceServer::new(node.clone()))
+                    .add_service(FeedbackServiceServer::new(node.clone()))
                     .add_service(FileServiceServer::new(node.clone()))
                     .add_service(WatchServiceServer::new(node.clone()))
                     .add_service(ClusterServiceServer::new(node))
