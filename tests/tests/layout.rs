@@ -10,6 +10,10 @@ use serde_json::Value;
 /// The groups in `crates/`, from the lowest layer to the highest.
 const GROUPS: [&str; 5] = ["system", "domain", "formats", "frontend", "bin"];
 
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace's folder")
+}
+
 /// Returns the workspace's packages, as `cargo metadata` describes them.
 fn packages() -> Vec<Value> {
     let mut cargo = Command::new(env!("CARGO"));
@@ -35,7 +39,7 @@ fn module_name(entry: &Path) -> Option<&str> {
 /// Returns the layer of the crate in `folder`. The API is below all groups, and the top-level programs are level with
 /// `crates/bin`.
 fn layer(folder: &Path) -> usize {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace's folder");
+    let root = root();
     if folder.starts_with(root.join("proto")) {
         return 0;
     }
@@ -110,4 +114,40 @@ fn long_tests_exist_and_are_ignored() {
         let function = name.rsplit("::").next().unwrap_or(name);
         assert!(ignored.contains(&format!("fn {function}(")), "tests/long-tests.txt: {name} is not an ignored test");
     }
+}
+
+fn add_sources(folder: &Path, sources: &mut Vec<PathBuf>) {
+    for entry in fs::read_dir(folder).expect("a folder of sources") {
+        let path = entry.expect("an entry").path();
+        if path.is_dir() {
+            add_sources(&path, sources);
+        } else if path.extension().is_some_and(|extension| extension == "rs") {
+            sources.push(path);
+        }
+    }
+}
+
+/// A read that has timed out must not look like an empty list or an old server.
+#[test]
+fn apps_drop_no_error_of_a_read() {
+    let mut sources = Vec::new();
+    for app in ["tui-student", "tui-instructor", "crates/frontend/features", "crates/frontend/git"] {
+        add_sources(&root().join(app).join("src"), &mut sources);
+    }
+
+    let mut dropped = Vec::new();
+    for path in sources {
+        let source = fs::read_to_string(&path).expect("a source file");
+        for statement in source.split([';', '{', '}']) {
+            let statement: String = statement.split_whitespace().collect();
+            let drops_error = [".ok()", ".unwrap_or_default()", ".unwrap_or(", ".map_or("]
+                .iter()
+                .any(|method| statement.contains(&format!(".await{method}")));
+            // An offline copy is a file on this machine.
+            if drops_error && statement.contains("session") && !statement.contains("offline::read(") {
+                dropped.push(format!("{}: {statement}", path.display()));
+            }
+        }
+    }
+    assert!(dropped.is_empty(), "use `?` or `OptionalRead` in {dropped:#?}");
 }

@@ -5,7 +5,7 @@
 
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Query, Result, Session};
+use lectern_session::{OptionalRead as _, Query, Result, Session};
 
 use crate::assignments::assignment::Assignments;
 
@@ -51,8 +51,7 @@ impl Query for Agenda {
         let assignments = Assignments { course: self.course.clone() }.run(session).await?;
         let pending =
             v1::ListTimeRequestsRequest { course: self.course.clone(), pending_only: true, ..Default::default() };
-        // Older servers have no such requests.
-        let pending = session.list(pending).await.unwrap_or_default();
+        let pending = session.list(pending).await.if_available()?.unwrap_or_default();
         Ok(CourseAgenda { assignments, time_requests: u32::try_from(pending.len()).unwrap_or(u32::MAX) })
     }
 }
@@ -81,10 +80,7 @@ impl Query for Charts {
         let AssignmentRef { course, assignment } = self.hw.clone();
         let request = v1::GetStatisticsRequest { course: course.clone(), assignment: assignment.clone() };
         let statistics = session.call(request).await?;
-        let activity = match session.call(v1::GetActivityRequest { course, assignment }).await {
-            Err(error) if error.is_unknown_call() || error.is_permanent_refusal() => None,
-            result => Some(result?),
-        };
+        let activity = session.call(v1::GetActivityRequest { course, assignment }).await.if_available()?;
         Ok(ChartData { statistics, activity })
     }
 }

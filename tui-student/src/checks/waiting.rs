@@ -6,7 +6,7 @@ use lectern_features::checks::check;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::progress::Spinner;
-use lectern_session::{Session, output};
+use lectern_session::{OptionalRead as _, Session, output};
 
 use super::has_failed_test;
 
@@ -18,7 +18,7 @@ const RESULT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Waits a few seconds for the test result of a new submission and prints it. Does nothing unless a user is watching
 /// the terminal.
 ///
-/// Errors are ignored, because the submission itself has already succeeded.
+/// A failed read is only a warning, because the submission itself has already succeeded.
 pub async fn wait_for_result(submission: &v1::Submission, session: &Session) {
     if session.is_json() || !output::stderr_is_terminal() {
         return;
@@ -26,15 +26,16 @@ pub async fn wait_for_result(submission: &v1::Submission, session: &Session) {
     let assignment_ref = AssignmentRef::new(&submission.course_slug, &submission.assignment_slug);
     let (line, began) = (Spinner::new(false), Instant::now());
     let found = loop {
-        let Ok(Some(found)) = check::get(&assignment_ref, "", submission.attempt, session).await else { break None };
-        if !check::is_pending(&found) || began.elapsed() > RESULT_TIMEOUT {
-            break Some(found);
-        }
+        let read = check::get(&assignment_ref, "", submission.attempt, session).await;
+        let found = match read {
+            Ok(Some(found)) if check::is_pending(&found) && began.elapsed() <= RESULT_TIMEOUT => found,
+            read => break read,
+        };
         line.set_message(&format!("Autograder: {}", check::status_text(&found)));
         tokio::time::sleep(POLL_INTERVAL).await;
     };
     line.finish();
-    if let Some(found) = found {
+    if let Some(found) = found.or_warn("the test results").flatten() {
         output::note(&format_result(&assignment_ref, &found));
     }
 }

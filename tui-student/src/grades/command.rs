@@ -143,7 +143,7 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     };
     let mut value = json::my_grade(&row);
     value["line_comments"] = json::submission(&comments)["line_comments"].clone();
-    let explanation = if row.grade.is_some() { explanation::try_fetch(assignment, "", session).await } else { None };
+    let explanation = if row.grade.is_some() { explanation::try_fetch(assignment, "", session).await? } else { None };
     value["explanation"] = explanation.as_ref().map(explanation::to_json).into();
     let comments = if session.is_json() { Vec::new() } else { source::quoted_comments(&comments, session).await };
     let work = work_states(&assignment.course, std::slice::from_ref(&row), session).await?;

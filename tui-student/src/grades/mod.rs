@@ -162,7 +162,7 @@ impl Query for Explanation {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        Ok(explanation::try_fetch(&self.0, "", session).await)
+        explanation::try_fetch(&self.0, "", session).await
     }
 }
 

@@ -16,7 +16,7 @@ use lectern_files::zip_file;
 use lectern_proto::v1;
 use lectern_proto::v1::SubmissionType;
 use lectern_session::args::{AssignmentRef, ForceArg};
-use lectern_session::{Error, Result, Session, guest, input, output};
+use lectern_session::{Error, OptionalRead as _, Result, Session, guest, input, output};
 use lectern_text as text;
 use serde_json::json;
 
@@ -150,7 +150,8 @@ async fn report(
             if session.is_json() {
                 session.show(json!({ "extension_request": json::extension_request(&request) }), String::new)?;
             }
-            let found = fetch_assignment(assignment, session).await.ok().and_then(|details| details.assignment);
+            let details = fetch_assignment(assignment, session).await.or_warn("the assignment's dates");
+            let found = details.and_then(|details| details.assignment);
             Err(late_work_error(assignment, found.as_ref(), &request))
         }
         (None, None) => Err(Error::refused(

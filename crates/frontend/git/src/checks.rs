@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use lectern_proto::v1::{self, CheckState, TestResult};
-use lectern_session::{Session, output};
+use lectern_session::{OptionalRead as _, Session, output};
 use lectern_text as text;
 
 /// How long to wait for test results.
@@ -17,8 +17,8 @@ const MAX_DETAIL_CHARS: usize = 80;
 /// If more tests pass, they are counted instead of named.
 const MAX_NAMED_PASSES: usize = 10;
 
-/// Waits for a submission's tests to finish and returns a summary. Returns `None` if the submission has no tests or the
-/// request fails.
+/// Waits for a submission's tests to finish and returns a summary. Returns `None` if the submission has no tests. A
+/// failed read is only a warning, because the work has been submitted.
 pub async fn wait_for_results(submission: &v1::Submission, session: &Session) -> Option<String> {
     let (started, mut printed_progress) = (Instant::now(), false);
     loop {
@@ -28,8 +28,7 @@ pub async fn wait_for_results(submission: &v1::Submission, session: &Session) ->
             user: String::new(),
             attempt: submission.attempt,
         };
-        // Clusters running an older release don't support tests, so ignore errors.
-        let check = session.call(request).await.ok()?.check?;
+        let check = session.call(request).await.or_warn("the test results")?.check?;
         let is_done = check.shown_at_ms.is_some() || matches!(check.state(), CheckState::Checked | CheckState::Failed);
         if is_done || started.elapsed() >= RESULTS_TIMEOUT {
             return Some(describe(&check));

@@ -30,6 +30,7 @@ mod command_line;
 pub mod guest;
 pub mod input;
 pub mod operation;
+mod optional_read;
 pub mod output;
 pub mod pages;
 pub mod progress;
@@ -43,6 +44,7 @@ use std::process::ExitCode;
 pub use command_line::{no_subcommand, parse};
 pub use lectern_client::ClientError as Error;
 pub use operation::{Change, Query};
+pub use optional_read::{OptionalRead, could_not_read};
 pub use screen_link::{Observer, RetryMemory};
 pub use session::{Connected, EndpointTracker, Session};
 

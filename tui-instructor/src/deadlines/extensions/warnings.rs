@@ -1,10 +1,10 @@
-//! Notes on extensions that no longer do what the staff meant. A failed read only drops the note, because the change
-//! that it follows has been saved.
+//! Notes on extensions that no longer do what the staff meant. A failed read is only a warning, because the change
+//! that the note follows has been saved.
 
 use lectern_proto::v1;
 use lectern_proto::v1::ExamineeState;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Query as _, Session};
+use lectern_session::{OptionalRead as _, Query as _, Session};
 use lectern_text as text;
 
 use super::{Extensions, Target, target_name};
@@ -12,8 +12,10 @@ use super::{Extensions, Target, target_name};
 /// Warns if an extension's due date is earlier than the assignment's. This can happen because a relative date such as
 /// `+3d` counts from now, not from the assignment's due date.
 pub async fn warn_if_earlier(assignment: &AssignmentRef, own_due_ms: i64, session: &Session) {
-    let read = lectern_features::coursework::assignment::get(assignment, session).await.unwrap_or_default();
-    if let Some(due_ms) = read.settings.and_then(|settings| settings.due_at_ms).filter(|due_ms| own_due_ms < *due_ms) {
+    let read = lectern_features::coursework::assignment::get(assignment, session).await.or_warn("the due date");
+    if let Some(due_ms) =
+        read.unwrap_or_default().settings.and_then(|settings| settings.due_at_ms).filter(|due_ms| own_due_ms < *due_ms)
+    {
         session.note(&format!(
             "This is earlier than everyone else's due date, {}. To give more time, use `--by 7d`.",
             text::time(due_ms)
@@ -29,7 +31,7 @@ pub async fn warn_overtaken_extensions(
     new_due: Option<i64>,
     session: &Session,
 ) {
-    let all = Extensions::of(assignment).run(session).await.unwrap_or_default();
+    let all = Extensions::of(assignment).run(session).await.or_warn("the extensions").unwrap_or_default();
     if let Some(warning) = overtaken_warning(&all, old_due, new_due) {
         session.note(&warning);
     }
@@ -55,7 +57,7 @@ fn overtaken_warning(all: &[v1::Override], old_due: Option<i64>, new_due: Option
 
 /// Warns that fixed amounts of extra time don't scale with a quiz's time limit. Call this after the limit changes.
 pub async fn warn_fixed_extra_time(quiz: &AssignmentRef, session: &Session) {
-    let all = Extensions::of(quiz).run(session).await.unwrap_or_default();
+    let all = Extensions::of(quiz).run(session).await.or_warn("the extensions").unwrap_or_default();
     if let Some(warning) = extra_time_warning(quiz, &all) {
         session.note(&warning);
     }
@@ -82,7 +84,7 @@ pub async fn note_ended_attempts(quiz: &AssignmentRef, target: &Target, session:
     let Target { user, section } = target;
     let AssignmentRef { course, assignment } = quiz.clone();
     let request = v1::ListExamineesRequest { course, assignment, section: section.clone(), ..Default::default() };
-    let examinees = session.list(request).await.unwrap_or_default();
+    let examinees = session.list(request).await.or_warn("the students' attempts").unwrap_or_default();
     let ended = examinees.iter().filter(|it| matches!(it.state(), ExamineeState::Submitted | ExamineeState::TimedOut));
     let meant =
         ended.filter_map(|it| it.student.as_ref()).filter(|student| user.is_empty() || target.is_student(student));

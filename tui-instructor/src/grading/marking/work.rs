@@ -1,7 +1,6 @@
 //! Loads a student's submission and the contents of its files for grading.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use lectern_client::Reason;
 use lectern_extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_docx, is_notebook};
@@ -9,7 +8,7 @@ use lectern_features::coursework::transfer;
 use lectern_files::archive;
 use lectern_platform::fs::create_private_dir;
 use lectern_proto::v1::{self, EventKind};
-use lectern_session::{Error, Query, Result, Session};
+use lectern_session::{Error, OptionalRead as _, Query, Result, Session};
 use lectern_text as text;
 use lectern_tui_kit::remote::Failure;
 
@@ -23,8 +22,6 @@ const MAX_TEXT_BYTES: u64 = 512 * 1024;
 const MAX_ARCHIVE_BYTES: u64 = 16 * 1024 * 1024;
 /// The maximum number of pages of a PDF or Word document to show.
 const MAX_DOCUMENT_PAGES: u32 = 50;
-/// How long to wait for test results before showing a submission without them.
-const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum number of files to download and show for one submission.
 pub const MAX_SHOWN_FILES: usize = 20;
 
@@ -89,23 +86,24 @@ impl Query for Attempt {
             user: work_ref.user.clone(),
             attempt: self.number,
         };
-        let (response, mut check) = tokio::join!(session.call(request), fetch_check(session, work_ref, self.number));
+        let (response, check) = tokio::join!(session.call(request), fetch_check(session, work_ref, self.number));
         let response = match response {
             Err(error) if error.is_refused_for(Reason::NotFound) => {
                 return Marks { work_ref: work_ref.clone() }.run(session).await.map(without_files);
             }
             response => response?,
         };
+        let mut check = check?;
         let mut submission = response.submission.unwrap_or_default();
         if submission.files.len() > 1 {
             // Grading also works with the files in any order.
-            let handouts = Box::pin(Handouts::of(&work_ref.hw, session)).await.unwrap_or_default();
-            own_work_first(&mut submission.files, &handouts);
+            let handouts = Box::pin(Handouts::of(&work_ref.hw, session)).await.or_warn("the starter files");
+            own_work_first(&mut submission.files, &handouts.unwrap_or_default());
         }
 
         if check.as_ref().is_some_and(|check| check.attempt != submission.attempt) {
             // These test results belong to the latest attempt, but an earlier one counts.
-            check = fetch_check(session, work_ref, submission.attempt).await;
+            check = fetch_check(session, work_ref, submission.attempt).await?;
         }
         Ok(Work {
             submission,
@@ -117,11 +115,10 @@ impl Query for Attempt {
     }
 }
 
-/// Fetches an attempt's automatic test results. Attempt 0 selects the latest. Returns `None` on an error or timeout,
-/// since grading works without the results.
-async fn fetch_check(session: &Session, work_ref: &WorkRef, attempt: u32) -> Option<Box<v1::Check>> {
-    let found = lectern_features::checks::check::get(&work_ref.hw, &work_ref.user, attempt, session);
-    tokio::time::timeout(CHECK_TIMEOUT, found).await.ok()?.ok()?.map(Box::new)
+/// Fetches an attempt's test results. Attempt 0 selects the latest.
+async fn fetch_check(session: &Session, work_ref: &WorkRef, attempt: u32) -> Result<Option<Box<v1::Check>>> {
+    let found = lectern_features::checks::check::get(&work_ref.hw, &work_ref.user, attempt, session).await;
+    Ok(found.if_available()?.flatten().map(Box::new))
 }
 
 /// Builds the `Work` for a student who submitted on paper or not at all. Such work can still have rubric scores and a

@@ -1,9 +1,8 @@
 //! Tells the staff about scores that a correction or a curve doesn't reach.
 
-use lectern_client::Reason;
 use lectern_proto::v1::{self, ScoreNoteKind};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Result, Session};
+use lectern_session::{Change, OptionalRead as _, Result, Session, could_not_read};
 use lectern_text as text;
 
 /// The most students that a sentence names.
@@ -12,16 +11,16 @@ const MAX_NAMED: usize = 8;
 /// Reads the notes on an assignment's scores, or on those of `user`. Servers before version 0.5 have none.
 pub async fn read(hw: &AssignmentRef, user: &str, session: &Session) -> Result<Vec<v1::ScoreNote>> {
     let AssignmentRef { course, assignment } = hw.clone();
-    match session.call(v1::ListScoreNotesRequest { course, assignment, user: user.into() }).await {
-        Ok(response) => Ok(response.notes),
-        Err(error) if error.is_refused_for(Reason::Unimplemented) => Ok(Vec::new()),
-        Err(error) => Err(error),
-    }
+    let response = session.call(v1::ListScoreNotesRequest { course, assignment, user: user.into() }).await;
+    Ok(response.if_available()?.unwrap_or_default().notes)
 }
 
 /// Returns what to tell somebody who has just graded `user`. The grade is saved, so a failed read is no error.
 pub async fn after_grading(hw: &AssignmentRef, user: &str, session: &Session) -> Option<String> {
-    describe_for_grader(&read(hw, user, session).await.ok()?)
+    match read(hw, user, session).await {
+        Ok(notes) => describe_for_grader(&notes),
+        Err(error) => Some(could_not_read("the warnings about this score", &error)),
+    }
 }
 
 /// Prints the result of [`after_grading`].
@@ -35,7 +34,10 @@ pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Sessio
 
 /// Names the typed scores, which a regrade or a rerun leaves alone.
 pub async fn left_alone(hw: &AssignmentRef, session: &Session) -> Option<String> {
-    describe_typed(&read(hw, "", session).await.ok()?)
+    match read(hw, "", session).await {
+        Ok(notes) => describe_typed(&notes),
+        Err(error) => Some(could_not_read("which scores were typed and stay as they are", &error)),
+    }
 }
 
 /// Prints the result of [`left_alone`].

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_proto::v1;
-use lectern_session::{Result, Session, output};
+use lectern_session::{OptionalRead as _, Result, Session, output};
 use lectern_sis::Note;
 use lectern_text as text;
 
@@ -37,8 +37,8 @@ pub async fn missed_work_note(course: &str, newcomers: &[String], session: &Sess
 
 /// Warns if a student who has just changed sections has neither section's assignment.
 pub async fn warn_after_move(request: v1::GetStudentRequest, session: &Session) {
-    // Ignore read errors, because the student has already moved.
-    let book = session.call(request.clone()).await.ok().and_then(|it| it.gradebook).unwrap_or_default();
+    let student = session.call(request.clone()).await.or_warn("the student's work");
+    let book = student.and_then(|it| it.gradebook).unwrap_or_default();
     let v1::GetStudentRequest { course, user } = request;
     for slug in book.rows.iter().flat_map(|row| &row.skipped_by_move) {
         output::note(&format!(
@@ -110,10 +110,7 @@ async fn attendance(course: &str, slug: &str, session: &Session) -> Result<Vec<v
         v1::ListAttendanceRequest { course: course.into(), assignment: slug.into(), ..Default::default() };
     let mut rows = Vec::new();
     loop {
-        let page = match session.call(request.clone()).await {
-            Err(error) if error.is_unknown_call() => return Ok(rows),
-            page => page?,
-        };
+        let Some(page) = session.call(request.clone()).await.if_available()? else { return Ok(rows) };
         rows.extend(page.rows);
         if page.next_page_token.is_empty() {
             return Ok(rows);

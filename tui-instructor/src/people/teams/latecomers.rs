@@ -4,7 +4,7 @@
 use lectern_features::coursework::submission as work;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Query as _, Result, Session, output};
+use lectern_session::{OptionalRead as _, Query as _, Result, Session, output};
 use lectern_text as text;
 
 use super::Teams;
@@ -14,8 +14,8 @@ pub async fn warn_after_team_change(teams: &Teams, team: &v1::Team, session: &Se
     if session.is_json() {
         return;
     }
-    // Ignore read errors: the team has already been changed.
-    for warning in team_change_warnings(teams, team, session).await.unwrap_or_default() {
+    let warnings = team_change_warnings(teams, team, session).await.or_warn("what the team has submitted");
+    for warning in warnings.unwrap_or_default() {
         output::note(&warning);
     }
 }
@@ -44,8 +44,7 @@ pub async fn warn_after_grading(assignment: &AssignmentRef, user: &str, session:
     if session.is_json() {
         return;
     }
-    // Ignore read errors: the grade has already been set.
-    if let Some(warning) = grading_warning(assignment, user, session).await.ok().flatten() {
+    if let Some(warning) = grading_warning(assignment, user, session).await.or_warn("the student's team").flatten() {
         output::note(&warning);
     }
 }

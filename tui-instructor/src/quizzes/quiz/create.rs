@@ -39,8 +39,11 @@ impl Change for Create {
             ..Default::default()
         };
         if let Err(error) = session.call(request).await {
-            let incomplete =
-                if error.has_reason(Reason::DuplicateName) { find_incomplete(&hw, &quiz, session).await } else { None };
+            let incomplete = if error.has_reason(Reason::DuplicateName) {
+                find_incomplete(&hw, &quiz, session).await?
+            } else {
+                None
+            };
             let Some(v1::Quiz { revision, points_possible, .. }) = incomplete else { return Err(error) };
             if revision > 0 {
                 update_assignment(&hw, |_| v1::AssignmentSettings { published, points_possible, ..hidden }, session)
@@ -59,11 +62,17 @@ async fn find_incomplete(
     quiz: &AssignmentRef,
     quiz_settings: &v1::QuizSettings,
     session: &Session,
-) -> Option<v1::Quiz> {
-    let found = quiz::get(quiz, session).await.ok()?.quiz?;
-    let settings = lectern_features::coursework::assignment::get(quiz, session).await.ok()?.settings?;
+) -> Result<Option<v1::Quiz>> {
+    // The name may belong to an assignment of another kind.
+    let found = match quiz::get(quiz, session).await {
+        Err(error) if error.is_permanent_refusal() => None,
+        response => response?.quiz,
+    };
+    let Some(found) = found else { return Ok(None) };
+
+    let settings = lectern_features::coursework::assignment::get(quiz, session).await?.settings.unwrap_or_default();
     let is_match = found.settings.as_ref().is_some_and(|stored| settings_match(stored, quiz_settings));
-    (found.revision == 0 || (is_match && !settings.published)).then_some(found)
+    Ok((found.revision == 0 || (is_match && !settings.published)).then_some(found))
 }
 
 /// Returns true if the stored settings match the requested `quiz_settings`. Values that the request omits are ignored,

@@ -12,7 +12,7 @@ mod warnings;
 
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Query, Result, Session};
+use lectern_session::{Change, OptionalRead as _, Query, Result, Session};
 use lectern_text as text;
 
 use crate::grading::{grades, score_notes};
@@ -50,8 +50,7 @@ impl Query for FinalGrades {
         let home = session.call(v1::GetHomeRequest {}).await?;
         let home = home.courses.iter().find(|it| it.slug == *course || it.course_id == *course);
         let request = v1::ListTimeRequestsRequest { course: course.clone(), pending_only: true, ..Default::default() };
-        // Servers before version 0.3 don't support extension requests and fail this call, so count an error as 0.
-        let time_requests = session.list(request).await.map_or(0, |requests| requests.len());
+        let time_requests = session.list(request).await.if_available()?.map_or(0, |requests| requests.len());
 
         let mut notes = Vec::new();
         for column in &book.columns {

@@ -5,7 +5,7 @@ use lectern_client::{Code, Reason};
 use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Query as _, Result, Session};
+use lectern_session::{Error, OptionalRead as _, Query as _, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep};
 use serde_json::json;
@@ -68,8 +68,8 @@ async fn show(arg: &AssignmentRef, group: &v1::AssignmentGroup, session: &Sessio
         format!("{arg}: {}, {weight}, dropped: {}.", text::clean(&settings.name), format_drop_rules(&settings))
     })?;
     if !session.is_json() {
-        // Ignore errors, since the group has already been saved.
-        let groups = Policy::of(&arg.course).run(session).await.unwrap_or_default().groups;
+        let groups =
+            Policy::of(&arg.course).run(session).await.or_warn("the course's groups").unwrap_or_default().groups;
         if let Some(note) = weight_scaling_note(&groups) {
             session.note(&note);
         }

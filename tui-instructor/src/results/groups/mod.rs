@@ -10,7 +10,7 @@ pub mod tests;
 
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Query as _, Session};
+use lectern_session::{OptionalRead as _, Query as _, Session};
 
 use super::policy::Policy;
 
@@ -46,8 +46,8 @@ pub async fn warn_if_uncounted(assignment: &AssignmentRef, group: &str, session:
     if !group.is_empty() || session.is_json() {
         return;
     }
-    // Ignore errors, since the assignment has already been created.
-    let groups = Policy::of(&assignment.course).run(session).await.unwrap_or_default().groups;
+    let groups =
+        Policy::of(&assignment.course).run(session).await.or_warn("the course's groups").unwrap_or_default().groups;
     let is_weighted = |group: &&v1::AssignmentGroup| group.settings.as_ref().is_some_and(|it| it.weight > 0);
     if let Some(weighted) = groups.iter().find(is_weighted) {
         session.note(&format!(

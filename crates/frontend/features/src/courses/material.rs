@@ -8,7 +8,7 @@ use lectern_client::{Code, LocalFile, Reason};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::args::{AssignmentRef, CourseArg, ForceArg, PagesArg};
-use lectern_session::{Error, Query, Result, Session};
+use lectern_session::{Error, OptionalRead as _, Query, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
@@ -88,7 +88,7 @@ async fn with_advice(error: Error, wanted: &AssignmentRef, session: &Session) ->
     if !matches!(error, Error::Refused { code: Code::NotFound, .. }) {
         return error;
     }
-    let materials = Box::pin(all(&wanted.course, session)).await.unwrap_or_default();
+    let materials = Box::pin(all(&wanted.course, session)).await.or_warn("the course's materials").unwrap_or_default();
     error.if_not_found(advice(wanted, &materials))
 }
 

@@ -4,7 +4,7 @@ use clap::Subcommand;
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Result, Session, output};
+use lectern_session::{OptionalRead as _, Result, Session, output};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 
@@ -152,7 +152,8 @@ async fn uncounted_attempt_note(name: &AssignmentRef, found: &v1::Assignment, se
         return None;
     }
     let AssignmentRef { course, assignment } = name.clone();
-    let response = session.call(v1::GetSubmissionRequest { course, assignment, ..Default::default() }).await.ok()?;
+    let response = session.call(v1::GetSubmissionRequest { course, assignment, ..Default::default() }).await;
+    let response = response.or_warn("which attempt counts")?;
     let counted = response.counted.filter(|counted| counted.attempt < response.attempts)?;
     Some(format!("Your latest attempt doesn't count. {}", submission::explain_counted_attempt(&counted, "you")))
 }

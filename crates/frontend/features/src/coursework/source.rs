@@ -2,7 +2,7 @@
 
 use lectern_extract::{CellLine, MAX_NOTEBOOK_BYTES, Notebook, is_notebook};
 use lectern_proto::v1;
-use lectern_session::{Result, Session};
+use lectern_session::{OptionalRead as _, Result, Session};
 use lectern_text as text;
 
 use crate::coursework::transfer;
@@ -79,7 +79,8 @@ pub async fn quoted_comments(submission: &v1::Submission, session: &Session) -> 
     for file in &submission.files {
         let comments = comments_on(submission, &file.file_id);
         if !comments.is_empty() {
-            sources.extend(Source::fetch(file, comments, session).await.ok());
+            sources
+                .extend(Source::fetch(file, comments, session).await.or_warn("the lines that the comments are about"));
         }
     }
     let quote = |(comment, described): (&v1::LineComment, String)| match sources.iter().find_map(|it| it.quote(comment))

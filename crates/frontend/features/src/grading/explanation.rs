@@ -3,7 +3,7 @@
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CountsBecause, DeductionBasis, DeductionLimit, ScoreStepKind as Kind};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
+use lectern_session::{OptionalRead as _, Result, Session};
 use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
@@ -19,9 +19,14 @@ pub async fn fetch(course: &str, assignment: &str, user: &str, session: &Session
     Ok(session.call(request).await?.scores)
 }
 
-/// Fetches the explanation of one score. Returns `None` on any error, because older servers don't support this call.
-pub async fn try_fetch(assignment: &AssignmentRef, user: &str, session: &Session) -> Option<v1::ScoreExplanation> {
-    fetch(&assignment.course, &assignment.assignment, user, session).await.ok()?.pop()
+/// Fetches the explanation of one score. Older servers have none.
+pub async fn try_fetch(
+    assignment: &AssignmentRef,
+    user: &str,
+    session: &Session,
+) -> Result<Option<v1::ScoreExplanation>> {
+    let scores = fetch(&assignment.course, &assignment.assignment, user, session).await.if_available()?;
+    Ok(scores.unwrap_or_default().pop())
 }
 
 /// Explains how a grade was calculated. Returns `None` if the grader's score wasn't adjusted. If `explanation` is

@@ -8,7 +8,7 @@ use lectern_proto::v1;
 use lectern_proto::v1::ExplanationStyle;
 use lectern_questions::kind_name;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session};
+use lectern_session::{OptionalRead as _, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
@@ -195,14 +195,14 @@ pub fn passage_query(asked: &v1::PracticeQuestion, answered: &v1::AnswerPractice
 }
 
 /// Finds the passage of the course that explains a missed question. Without a tutor, falls back to the cluster's search
-/// for the question's topic. Errors are ignored, because the passage is optional.
+/// for the question's topic. A failure is only a warning, because the passage is optional.
 pub async fn find_passage(session: &Session, course: &str, query: &str, topic: &str) -> Option<v1::Excerpt> {
     if let Ok(Ok(excerpt)) = tokio::time::timeout(PASSAGE_TIMEOUT, session.client().find_passage(course, query)).await {
         return excerpt;
     }
     let kinds = vec![v1::SearchKind::Material.into()];
     let request = v1::SearchRequest { query: topic.into(), course: course.into(), kinds, limit: 1 };
-    let hit = session.client().call(request).await.ok()?.hits.pop()?;
+    let hit = session.client().call(request).await.or_warn("the course's materials")?.hits.pop()?;
     let words: String = hit.excerpt.iter().map(|part| part.text.as_str()).collect();
     let citation = v1::Citation {
         material_id: hit.id,
