@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use lectern_spreadsheet::{Line, fold, is_truncated_id, strip_float_suffix};
 
-use crate::files::FileError;
+use crate::files::{FileError, Notes};
+use crate::unread::{describe_unread, unread_columns};
 
 /// The number of leading rows that are searched for the header, since title rows may precede it.
 const HEADER_SEARCH_ROWS: usize = 30;
@@ -87,12 +88,18 @@ const NAMES: [(Column, &[&str]); 20] = [
 /// Columns that hold ids. Spreadsheets tend to convert ids to numbers.
 const IDS: [Column; 4] = [Course, User, Login, Section];
 
+/// The columns that say who a row is about.
+pub(crate) const IDENTITY: [Column; 9] =
+    [User, Login, Email, FullName, Name, FirstName, LastName, SortableName, ShortName];
+
 /// The recognized columns of a table and their positions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Columns {
     positions: BTreeMap<Column, usize>,
     /// The folded names of all columns, including unrecognized ones.
     pub header: Vec<String>,
+    /// The names of all columns, as the file writes them.
+    pub titles: Vec<String>,
 }
 
 impl Columns {
@@ -128,7 +135,7 @@ impl Columns {
         let header: Vec<String> = line.cells.iter().map(|cell| fold(cell)).collect();
         let find_position = |names: &[&str]| names.iter().find_map(|name| header.iter().position(|head| head == name));
         let positions = NAMES.iter().filter_map(|(column, names)| Some((*column, find_position(names)?))).collect();
-        Self { positions, header }
+        Self { positions, header, titles: line.cells.clone() }
     }
 
     pub(crate) fn has(&self, column: Column) -> bool {
@@ -146,6 +153,14 @@ impl Columns {
 
     pub(crate) fn cell<'a>(&self, line: &'a Line, column: Column) -> &'a str {
         self.positions.get(&column).map_or("", |position| line.cell(*position))
+    }
+
+    /// Adds a note that names the filled columns other than those in `read` and [`IDENTITY`].
+    pub(crate) fn note_unread(&self, read: &[Column], lines: &[Line], notes: &mut Notes<'_>) {
+        let is_read = |at: usize| IDENTITY.iter().chain(read).any(|column| self.positions.get(column) == Some(&at));
+        if let Some(message) = describe_unread(&unread_columns(&self.titles, lines, is_read)) {
+            notes.add_once(0, &message);
+        }
     }
 
     /// Returns an error message if a row has more cells than the header, or contains an id that a spreadsheet

@@ -17,6 +17,7 @@ mod people;
 mod roster;
 mod shared_ids;
 mod teams;
+mod unread;
 
 pub use files::{File, FileError, Note};
 pub use grades::{
@@ -26,3 +27,4 @@ pub use grades::{
 pub use people::{People, Person, read_people};
 pub use roster::{Enrollment, Role, Roster, read_roster};
 pub use teams::{Teams, read_teams};
+pub use unread::{describe_unread, unread_columns};

@@ -35,5 +35,6 @@ pub fn read_teams(file: &File) -> Result<Teams, FileError> {
             None => rows.push((line.line, cells.to_vec())),
         }
     }
+    columns.note_unread(&[Column::Team], &lines, &mut notes);
     Ok(Teams { csv: to_csv_preserving_lines(&["team", "user_id", "login_id"], rows), notes: notes.notes })
 }

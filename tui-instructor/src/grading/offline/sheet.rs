@@ -10,6 +10,7 @@ use std::path::Path;
 use lectern_features::courses::mirror_dir::MirrorDir;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, input, output};
+use lectern_sis::{describe_unread, unread_columns};
 use lectern_spreadsheet::{EncodingWarning, Line, NumberFormat, Table, to_csv};
 use lectern_text::format;
 use serde_json::json;
@@ -18,6 +19,8 @@ use crate::ui::table_file::{escape_cell, unescape_cell};
 
 /// The accepted names of the username column, including those that other systems use.
 const USERNAME: &[&str] = &["username", "student_id", "login_id"];
+/// The other columns about a student, in Lectern's and nbgrader's sheets.
+const PERSONAL: &[&str] = &["name", "first_name", "last_name", "email"];
 const SCORE: &[&str] = &["score"];
 const FEEDBACK_TEXT: &[&str] = &["feedback", "comment"];
 /// The column that holds the score without nbgrader's late penalty. Lectern prefers this column to `score`, because the
@@ -134,6 +137,16 @@ impl Sheet {
         names.iter().find_map(|name| self.header.iter().position(|head| head.trim().eq_ignore_ascii_case(name)))
     }
 
+    /// Names the filled columns that [`Sheet::marks`] doesn't read, unless they only say who the student is.
+    pub fn describe_unread_columns(&self) -> Option<String> {
+        let read = [USERNAME, SCORE, FEEDBACK_TEXT, &[RAW_SCORE], &[ASSIGNMENT], &[POSSIBLE], &[TIMESTAMP]];
+        let read = read.map(|names| self.column(names));
+        let is_about_student = |at: usize| PERSONAL.contains(&&*self.header[at].trim().to_lowercase());
+        describe_unread(&unread_columns(&self.header, &self.rows, |at| {
+            read.contains(&Some(at)) || is_about_student(at)
+        }))
+    }
+
     fn cell(row: &Line, column: Option<usize>) -> String {
         column.map(|column| unescape_cell(row.cell(column).trim())).unwrap_or_default()
     }
@@ -244,6 +257,12 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    #[test]
+    fn names_a_misspelled_column() {
+        let sheet = Sheet::parse(b"username,name,score,comments,room\nada,Ada,8,Clear.,\n").unwrap();
+        assert_eq!(sheet.describe_unread_columns().unwrap(), "the column `comments` was not read");
+    }
 
     fn person(username: &str, name: &str) -> v1::PersonRef {
         v1::PersonRef { username: username.into(), name: name.into(), ..v1::PersonRef::default() }

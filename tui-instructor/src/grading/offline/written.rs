@@ -193,7 +193,15 @@ fn read_marks(
         Layout::Plain => &args.assignment.assignment,
         Layout::Nbgrader(name) => name,
     };
-    let (marks, mistakes) = Sheet::read(&path)?.marks(assignment_name, possible);
+    let sheet = Sheet::read(&path)?;
+    if let Some(unread) = sheet.describe_unread_columns() {
+        output::note(&format!(
+            "{}: {unread}; scores go in a column `score`, and comments in `feedback`",
+            path.display()
+        ));
+    }
+
+    let (marks, mistakes) = sheet.marks(assignment_name, possible);
     let (skipped, messages): (BTreeSet<String>, Vec<String>) = mistakes.into_iter().unzip();
     if !messages.is_empty() && !args.skip_bad_rows {
         return Err(Error::local_file(format!("{}: {}; {NOTHING_SAVED}", path.display(), messages.join("; "))));

@@ -1,9 +1,12 @@
 //! Works out which columns of a grades file identify students, and which hold each assignment's scores.
 
+use std::collections::BTreeSet;
+
 use lectern_spreadsheet::{Line, Lines, fold, normalize_width, unescape_formula};
 
 use super::Reader;
 use crate::files::FileError;
+use crate::unread::{describe_unread, unread_columns};
 
 /// The number of leading rows that are searched for the header, since title rows may precede it.
 const HEADER_SEARCH_ROWS: usize = 30;
@@ -92,6 +95,10 @@ const MAX_POINTS: &str = " - max points";
 const GRADESCOPE_SUFFIXES: [&str; 3] = [MAX_POINTS, " - submission time", " - lateness (h:m:s)"];
 /// Header suffixes of Moodle's columns that hold no points.
 const MOODLE_SUFFIXES: [&str; 3] = ["(percentage)", "(letter)", "(feedback)"];
+/// Header suffixes of the columns that Lectern and Moodle calculate from the scores.
+const CALCULATED_SUFFIXES: [&str; 4] = ["(read only)", "(calculated)", "(percentage)", "(letter)"];
+/// Words in the headers of columns with comments.
+const COMMENT_WORDS: [&str; 4] = ["feedback", "comment", "note", "remark"];
 
 /// The positions of the recognized columns in a grades file.
 #[derive(Debug, Default)]
@@ -115,6 +122,21 @@ pub(super) struct Columns {
     pub assignment_name: Option<usize>,
     /// The column with nbgrader's submission time.
     pub timestamp: Option<usize>,
+}
+
+impl Columns {
+    fn contains(&self, at: usize) -> bool {
+        let single = [self.canvas_id, self.first_name, self.last_name, self.assignment_name];
+        let mut numbers = self.scores.iter().chain(&self.criteria).chain(&self.possible);
+        // The submission time only tells nbgrader's missing work from its zeros.
+        let is_nbgrader_time = self.assignment_name.is_some() && self.timestamp == Some(at);
+
+        single.contains(&Some(at))
+            || self.ids.contains(&at)
+            || self.full_names.contains(&at)
+            || numbers.any(|(column, _)| *column == at)
+            || is_nbgrader_time
+    }
 }
 
 impl Reader<'_> {
@@ -279,11 +301,30 @@ impl Reader<'_> {
         }
     }
 
+    /// Describes the filled columns that were not read. Leaves out those that have a note of their own, and those that
+    /// the exporting system has calculated.
+    pub(super) fn describe_unread_columns(&self, header: &Line, columns: &Columns, rows: &[Line]) -> Option<String> {
+        let on_header = self.notes.notes.iter().filter(|note| note.line == header.line);
+        let noted: BTreeSet<&str> = on_header.map(|note| &*note.subject).collect();
+        let is_covered = |at: usize| {
+            let head = &header.cells[at];
+            columns.contains(at) || noted.contains(&**head) || is_calculated(head, columns.canvas_id.is_some())
+        };
+
+        let unread = unread_columns(&header.cells, rows, is_covered);
+        let mut message = describe_unread(&unread)?;
+        if unread.iter().any(|name| COMMENT_WORDS.iter().any(|word| fold(name).contains(word))) {
+            message.push_str(
+                "; `feedback upload` saves comments, from a sheet with the columns username, score and feedback",
+            );
+        }
+        Some(message)
+    }
+
     /// Adds a note about a column that contains numbers but matches no assignment. Ignores known non-score columns,
     /// such as totals.
     fn report_unmatched_column(&mut self, line: u64, head: &str, at: usize, rows: &[Line]) {
-        let name = fold(head.rsplit_once('(').map_or(head, |(before, _)| before));
-        let is_known = OTHERS.contains(&&*fold(head)) || TOTALS.iter().any(|total| name.ends_with(total));
+        let is_known = OTHERS.contains(&&*fold(head)) || is_total(head);
         let is_read_only =
             rows.iter().take(3).any(|row| row.cell(at).starts_with('(')) || head.ends_with("(read only)");
         let lower = head.to_lowercase();
@@ -298,6 +339,21 @@ impl Reader<'_> {
             self.notes.add_skipped(line, head, message);
         }
     }
+}
+
+/// Returns true for the header of one of Canvas's or Moodle's totals.
+fn is_total(head: &str) -> bool {
+    let name = fold(head.rsplit_once('(').map_or(head, |(before, _)| before));
+    TOTALS.iter().any(|total| name.ends_with(total))
+}
+
+/// Returns true for the header of a column that follows from the scores.
+fn is_calculated(head: &str, is_canvas_export: bool) -> bool {
+    let lower = head.to_lowercase();
+    // In an instructor's own sheet, `Final score` may be the final exam. Canvas's overrides are typed.
+    let is_exported = (is_canvas_export && !lower.starts_with("override")) || lower.ends_with("(real)");
+
+    (is_exported && is_total(head)) || CALCULATED_SUFFIXES.iter().any(|suffix| lower.ends_with(suffix))
 }
 
 /// Returns the indexes of the assignments or criteria that a column header may refer to. `titles` holds their short

@@ -109,10 +109,15 @@ pub fn read_grades(file: &File, course: &Course, only: Option<&Assignment>) -> R
     let mut reader = Reader::new(&sheet, course, only);
     let (header, rows) = reader.take_header(sheet.lines.clone());
     let columns = reader.detect_columns(&header, &rows)?;
+    let unread = reader.describe_unread_columns(&header, &columns, &rows);
     let student_scores = match columns.assignment_name {
         Some(assignment_column) => reader.read_score_rows(&columns, assignment_column, &rows),
         None => reader.read_student_rows(&columns, rows),
     };
+    if let Some(message) = unread {
+        reader.notes.add_once(0, &message);
+    }
+
     let before_deductions = header.cells.iter().any(|cell| fold(cell) == fold(DEDUCTION_COLUMN));
     Ok(reader.finish(student_scores, before_deductions))
 }

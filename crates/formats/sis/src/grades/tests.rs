@@ -68,6 +68,21 @@ fn reads_row_with_blank_first_score() {
 }
 
 #[test]
+fn names_the_filled_columns_that_it_does_not_read() {
+    let remarks = |text, only| read(text, only).1.notes.into_iter().map(|note| note.message).collect::<Vec<_>>();
+    let advice = "; `feedback upload` saves comments, from a sheet with the columns username, score and feedback";
+
+    let one = remarks("username,name,score,Feedback,Room\nada,Ada Lovelace,8,Clear.,\n", Some(0));
+    assert_eq!(one, [format!("the column `Feedback` was not read{advice}")]);
+
+    let all = remarks("student,hw1,Grader,Final score,Course total (Real)\nada,8,Tom,71,8\n", None);
+    assert_eq!(all, ["the columns `Grader` and `Final score` were not read"]);
+
+    // A column of numbers that matches no assignment has its own note.
+    assert_eq!(remarks("student,hw1,hw9\nada,8,7\n", None).len(), 1);
+}
+
+#[test]
 fn reads_canvas_gradebook() {
     let text = "Student,ID,SIS User ID,SIS Login ID,Section,Notes,Minutes (731),Loops: a proof (732),Homework Current Score,Override Score (Autumn)\n\
                 ,,,,,,Manual Posting (scores hidden from instructors),Manual Posting,,\n\

@@ -25,6 +25,19 @@ const HEADER: [&str; 8] = [
     "limit_section_privileges",
 ];
 
+/// The columns that describe a person's place in a course.
+const ENROLLMENT_COLUMNS: [Column; 9] = [
+    Column::Course,
+    Column::Role,
+    Column::BaseRole,
+    Column::Section,
+    Column::SectionName,
+    Column::Status,
+    Column::Limited,
+    Column::Start,
+    Column::End,
+];
+
 /// A person's role in a course.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
@@ -255,6 +268,7 @@ impl Roster {
             }
             self.enrollments.push(row);
         }
+        columns.note_unread(&ENROLLMENT_COLUMNS, &lines, &mut notes);
         note_line_offset(&mut notes, line_offset);
         self.notes.extend(notes.notes);
         Ok(())
