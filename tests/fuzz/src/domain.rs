@@ -170,7 +170,9 @@ fn assert_accounts_match_preview(csv: &[u8], partial: bool) {
 pub(crate) fn teams(bytes: &[u8]) {
     assert_teams_match_preview(bytes, false);
     let file = File { name: "teams.csv".into(), bytes: bytes.to_vec() };
-    if let Ok(read) = read_teams(&file) {
+    let ada = Student { username: "ada".into(), name: "Ada Lovelace".into(), ..Student::default() };
+    let course = Course { slug: "cs101".into(), students: vec![ada], ..Course::default() };
+    if let Ok(read) = read_teams(&file, &course) {
         assert_teams_match_preview(&read.csv, true);
     }
 }

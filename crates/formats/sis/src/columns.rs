@@ -82,7 +82,10 @@ const NAMES: [(Column, &[&str]); 20] = [
     (ShortName, &["short name", "preferred name"]),
     (Email, &["email", "email address", "e mail", "e mail address", "mail"]),
     (Password, &["password", "ssha password"]),
-    (Team, &["team", "group", "team name", "group name"]),
+    (
+        Team,
+        &["team", "group", "team name", "group name", "team number", "group number", "team no", "group no", "team id"],
+    ),
 ];
 
 /// Columns that hold ids. Spreadsheets tend to convert ids to numbers.
@@ -145,6 +148,10 @@ impl Columns {
     /// Returns true if a column holds ids, usernames or email addresses.
     pub(crate) fn identify_people(&self) -> bool {
         [User, Login, Email].into_iter().any(|column| self.has(column))
+    }
+
+    pub(crate) fn position(&self, column: Column) -> Option<usize> {
+        self.positions.get(&column).copied()
     }
 
     pub(crate) fn has_named(&self, name: &str) -> bool {

@@ -68,7 +68,10 @@ pub enum TeamCommand {
         /// The number of members in a team.
         size: u32,
     },
-    /// Import teams from a table with the columns `team` and `user_id` or `login_id`.
+    /// Import teams from a table or a sign-up sheet.
+    ///
+    /// The table needs a column `team` or `group`. Each row names one student by `login_id`, `user_id`, `email` or
+    /// `name`, or a whole team in columns such as `member 1` and `member 2`, or in one column `members`.
     Import {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -38,15 +38,16 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             session.show(value, || team::describe_draw(&drawn))
         }
         TeamCommand::Import { course, team_set, file, all_or_nothing, consent } => {
-            let (mut request, notes) = import::read(&Teams::of(&course, &team_set), &file, all_or_nothing)?;
+            let mut file =
+                import::TeamFile::read(&Teams::of(&course, &team_set), &file, all_or_nothing, session).await?;
             let preview = consent.preview;
-            if !rule_change::confirm_import(&mut request, consent, session).await? {
+            if !rule_change::confirm_import(&mut file.request, consent, session).await? {
                 return Ok(());
             }
-            let response = session.call(v1::ImportTeamsRequest { preview, ..request }).await?;
+            let response = file.send(preview, session).await?;
             require_some(&response.rows)?;
             let totals = [("teams", response.teams), ("moved", response.moved), ("unchanged", response.unchanged)];
-            show_import(&response.rows, &totals, &notes, preview, session)
+            show_import(&response.rows, &totals, file.notes(), preview, session)
         }
         TeamCommand::Delete { team: None, consent, .. } if consent.dry_run => {
             Err(Error::usage("--dry-run needs the name of a team"))

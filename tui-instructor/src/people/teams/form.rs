@@ -131,7 +131,7 @@ fn usernames(team: &v1::Team) -> Vec<String> {
 
 /// Builds the form that imports teams from a CSV file into a team set.
 pub(super) fn import(teams: &Teams) -> FormScreen {
-    let hint = "CSV or workbook with the columns team and user_id or login_id";
+    let hint = "CSV or workbook with a team column, and emails, usernames or names";
     let form = Form::new([Field::paths("teams", "Teams").required().hint(hint)]);
     let teams = teams.clone();
     FormScreen::new(format!("Import teams into {}", teams.team_set), "this", form, move |form| {

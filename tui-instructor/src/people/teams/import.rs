@@ -4,20 +4,68 @@ use std::path::{Path, PathBuf};
 
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Query, Result, Session};
-use lectern_sis::{Note, read_teams};
+use lectern_sis::{Course, Note, Student, read_teams};
 
 use super::Teams;
 use crate::app::Cx;
 use crate::rule_change::Reviewed;
 use crate::ui::import::{Counts, Import, Preview, report};
 use crate::ui::import_rows::{bad_file, read_file, require_all, with_notes};
+use crate::ui::records::Roster;
 
-/// Reads a file of teams. Returns the request that imports them, and the notes about the file.
-pub fn read(teams: &Teams, file: &Path, all_or_nothing: bool) -> Result<(v1::ImportTeamsRequest, Vec<Note>)> {
-    let lectern_sis::Teams { csv, notes } = read_teams(&read_file(file)?).map_err(bad_file)?;
-    let partial = require_all(&notes, all_or_nothing)?;
-    let Teams { course, team_set } = teams.clone();
-    Ok((v1::ImportTeamsRequest { course, team_set, csv, partial, ..Default::default() }, notes))
+/// A file of teams that has been read.
+pub struct TeamFile {
+    /// The request that imports the teams.
+    pub request: v1::ImportTeamsRequest,
+    contents: lectern_sis::Teams,
+}
+
+impl TeamFile {
+    /// Reads a file, and matches the names and email addresses in it against the course's students.
+    pub async fn read(teams: &Teams, file: &Path, all_or_nothing: bool, session: &Session) -> Result<Self> {
+        let file = read_file(file)?;
+        let Teams { course, team_set } = teams.clone();
+        let roster = Roster::of(&course).run(session).await?;
+        let students = roster
+            .into_iter()
+            .filter(|member| member.r#type() == v1::EnrollmentType::Student)
+            .map(to_student)
+            .collect();
+
+        let class = Course { slug: course.clone(), students, assignments: Vec::new() };
+        let contents = read_teams(&file, &class).map_err(bad_file)?;
+        let partial = require_all(&contents.notes, all_or_nothing)?;
+
+        let request =
+            v1::ImportTeamsRequest { course, team_set, csv: contents.csv.clone(), partial, ..Default::default() };
+        Ok(Self { request, contents })
+    }
+
+    /// Returns the notes about the file.
+    pub fn notes(&self) -> &[Note] {
+        &self.contents.notes
+    }
+
+    /// Sends the request. The rows of the response have the file's line numbers.
+    pub async fn send(&self, preview: bool, session: &Session) -> Result<v1::ImportTeamsResponse> {
+        let mut response = session.call(v1::ImportTeamsRequest { preview, ..self.request.clone() }).await?;
+        for row in &mut response.rows {
+            row.line = self.contents.file_line(row.line);
+        }
+        Ok(response)
+    }
+}
+
+fn to_student(member: v1::Enrollment) -> Student {
+    let person = member.person.unwrap_or_default();
+    Student {
+        user_id: person.user_id,
+        username: person.username,
+        name: person.name,
+        sis_id: member.sis_user_id,
+        email: member.email,
+        ..Student::default()
+    }
 }
 
 /// What importing a file of teams would do.
@@ -34,9 +82,11 @@ impl Query for PreviewImport {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let (request, notes) = read(&self.teams, &self.file, false)?;
-        let response = session.call(v1::ImportTeamsRequest { preview: true, ..request.clone() }).await?;
-        Ok(Preview { change: Reviewed(request), counts: counts(&response), rows: with_notes(response.rows, &notes) })
+        let file = TeamFile::read(&self.teams, &self.file, false, session).await?;
+        let response = file.send(true, session).await?;
+        let counts = counts(&response);
+        let rows = with_notes(response.rows, file.notes());
+        Ok(Preview { change: Reviewed(file.request), counts, rows })
     }
 }
 

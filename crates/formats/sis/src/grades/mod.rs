@@ -14,7 +14,7 @@ use lectern_spreadsheet::{NumberFormat, fold, to_csv_preserving_lines};
 use crate::files::{File, FileError, Note, Notes, Sheet};
 pub use criteria::{Criterion, CriterionScores};
 pub use fill::{Filled, Score, fill_grades};
-use people::StudentIndex;
+pub(crate) use people::StudentIndex;
 use rows::StudentScores;
 
 /// The header that marks a file's scores as before late deductions. The scores of any other file are final.

@@ -9,7 +9,7 @@ use super::{Course, Student};
 use crate::people::given_name_first;
 
 /// Looks up course members by id or by name.
-pub(super) struct StudentIndex<'a> {
+pub(crate) struct StudentIndex<'a> {
     course: &'a Course,
     /// Student indexes by lowercased account id, username, SIS id and email address.
     ids: BTreeMap<String, Vec<usize>>,
@@ -18,7 +18,7 @@ pub(super) struct StudentIndex<'a> {
 }
 
 impl<'a> StudentIndex<'a> {
-    pub(super) fn new(course: &'a Course) -> Self {
+    pub(crate) fn new(course: &'a Course) -> Self {
         let (mut ids, mut names): (BTreeMap<String, Vec<usize>>, BTreeMap<_, Vec<usize>>) = Default::default();
         for (at, student) in course.students.iter().enumerate() {
             let student_ids = [&student.user_id, &student.username, &student.sis_id, &student.email];
@@ -34,8 +34,27 @@ impl<'a> StudentIndex<'a> {
     }
 
     /// Returns true if `id` identifies a course member.
-    pub(super) fn has(&self, id: &str) -> bool {
+    pub(crate) fn has(&self, id: &str) -> bool {
         self.ids.contains_key(&id.to_lowercase())
+    }
+
+    /// Returns the member whose id, username, email address or name is `text`, or a message that says why there is none.
+    pub(crate) fn with_id_or_name(&self, text: &str) -> Result<&'a Student, String> {
+        match self.ids.get(&text.to_lowercase()).map(Vec::as_slice) {
+            Some([person]) => Ok(&self.course.students[*person]),
+            Some(_) => Err(format!("belongs to several people in {}; write the username", self.course.slug)),
+            None => self.with_name(text),
+        }
+    }
+
+    /// Returns the only member with this name, or a message that says why there is none.
+    pub(crate) fn with_name(&self, name: &str) -> Result<&'a Student, String> {
+        let slug = &self.course.slug;
+        match self.names.get(&sorted_words(name)).map(Vec::as_slice) {
+            Some([person]) => Ok(&self.course.students[*person]),
+            Some(_) => Err(format!("is the name of several people in {slug}; give an email address")),
+            None => Err(format!("matches no student of {slug}; check the spelling")),
+        }
     }
 
     /// Returns the student with this account id.

@@ -1,0 +1,109 @@
+//! Reads the sheets on which students sign up: a row for each student or for each team, with whatever they typed to name
+//! themselves.
+
+use std::collections::BTreeMap;
+
+use lectern_spreadsheet::{Line, unescape_formula};
+
+use super::Membership;
+use super::member_columns::{self, Content, Member};
+use crate::columns::{Column, Columns};
+use crate::files::Notes;
+use crate::grades::{Course, Student, StudentIndex};
+use crate::unread::{describe_unread, unread_columns};
+
+/// What separates the people in one cell.
+const SEPARATORS: [char; 5] = [',', ';', '\n', '&', '/'];
+
+/// Reads the members that each row lists. Adds a note for each entry that names no student, or one who has a team already.
+pub(super) fn read(columns: &Columns, lines: &[Line], course: &Course, notes: &mut Notes<'_>) -> Vec<Membership> {
+    let students = StudentIndex::new(course);
+    let members = member_columns::find(columns);
+
+    let mut memberships: Vec<Membership> = Vec::new();
+    let mut by_username: BTreeMap<&str, usize> = BTreeMap::new();
+    for line in lines {
+        let team = columns.cell(line, Column::Team);
+        for (entry, found) in members.iter().flat_map(|member| identify(member, line, &students)) {
+            let student = match found {
+                Ok(student) => student,
+                Err(problem) => {
+                    notes.add_skipped(line.line, &entry, problem);
+                    continue;
+                }
+            };
+
+            // Each member of a team may have filled in the form.
+            if let Some(earlier) = by_username.get(&*student.username).map(|at| &memberships[*at]) {
+                if earlier.team.to_lowercase() != team.to_lowercase() {
+                    let problem = format!("is also in {}, on line {}, and stays there", earlier.team, earlier.line);
+                    notes.add_skipped(line.line, &entry, problem);
+                }
+                continue;
+            }
+
+            by_username.insert(&student.username, memberships.len());
+            let login = student.username.clone();
+            memberships.push(Membership { line: line.line, team: team.to_owned(), user_id: String::new(), login });
+        }
+    }
+
+    let is_about_member = |at| members.iter().flatten().any(|(column, _)| *column == at);
+    let is_read = |at| columns.position(Column::Team) == Some(at) || is_about_member(at);
+    if let Some(message) = describe_unread(&unread_columns(&columns.titles, lines, is_read)) {
+        notes.add_once(0, &message);
+    }
+    memberships
+}
+
+/// What a student typed, and who that is.
+type Entry<'a> = (String, Result<&'a Student, String>);
+
+/// Finds the people that a row names in one member's columns.
+fn identify<'a>(member: &Member, line: &Line, students: &StudentIndex<'a>) -> Vec<Entry<'a>> {
+    let cell = |at: usize| unescape_formula(line.cell(at)).trim();
+    let mut entries = Vec::new();
+    let mut name_parts = Vec::new();
+    for (at, content) in member {
+        match (cell(*at), content) {
+            ("" | "-", _) => {}
+            (text, Content::List) => return read_list(text, students),
+            (text, Content::NamePart) => name_parts.push(text),
+            (text, Content::Name) if !text.contains('@') => entries.push((text.to_owned(), students.with_name(text))),
+            (text, _) => entries.extend(read_person(text, students)),
+        }
+    }
+    if !name_parts.is_empty() {
+        let name = name_parts.join(" ");
+        entries.push((name.clone(), students.with_name(&name)));
+    }
+
+    // Students spell their names in many ways, so one match among the member's cells is enough.
+    if entries.iter().any(|(_, found)| found.is_ok()) {
+        entries.retain(|(_, found)| found.is_ok());
+    } else {
+        entries.truncate(1);
+    }
+    entries
+}
+
+fn read_list<'a>(cell: &str, students: &StudentIndex<'a>) -> Vec<Entry<'a>> {
+    // The comma in `Lovelace, Ada` separates nobody.
+    if let Ok(student) = students.with_name(cell) {
+        return vec![(cell.to_owned(), Ok(student))];
+    }
+
+    let parts = cell.split(SEPARATORS).flat_map(|part| part.split(" and ")).map(str::trim);
+    parts.filter(|part| !part.is_empty()).flat_map(|part| read_person(part, students)).collect()
+}
+
+/// Looks up the email addresses in a text such as `Ada <ada@example.org>`, or else the text itself.
+fn read_person<'a>(text: &str, students: &StudentIndex<'a>) -> Vec<Entry<'a>> {
+    let words = text.split(|c: char| c.is_whitespace() || "<>(),;".contains(c));
+    let mut identifiers: Vec<&str> = words.filter(|word| word.contains('@')).collect();
+    if identifiers.is_empty() {
+        identifiers.push(text);
+    }
+
+    identifiers.into_iter().map(|it| (it.to_owned(), students.with_id_or_name(it))).collect()
+}

@@ -1,0 +1,109 @@
+use super::*;
+use crate::grades::Student;
+
+fn course() -> Course {
+    let student = |(username, name): (&str, &str)| Student {
+        user_id: format!("id-{username}"),
+        username: username.into(),
+        name: name.into(),
+        email: format!("{username}@example.org"),
+        ..Student::default()
+    };
+    let people =
+        [("ada", "Ada Lovelace"), ("bob", "Bob Floyd"), ("cy", "Cy Kay"), ("jo1", "Jo March"), ("jo2", "Jo March")];
+    Course { slug: "cs101".into(), students: people.map(student).into(), ..Course::default() }
+}
+
+fn read(text: &str) -> Teams {
+    read_teams(&File { name: "teams.csv".into(), bytes: text.into() }, &course()).unwrap()
+}
+
+fn rows(teams: &Teams) -> Vec<&str> {
+    str::from_utf8(&teams.csv).unwrap().lines().skip(1).filter(|line| !line.is_empty()).collect()
+}
+
+fn notes(teams: &Teams) -> Vec<String> {
+    teams.notes.iter().map(|note| format!("{} {}: {}", note.line, note.subject, note.message)).collect()
+}
+
+#[test]
+fn ordinary_sheets_give_the_same_teams() {
+    for sheet in [
+        "team,login_id\nOwls,ada\nOwls,bob\nFoxes,cy\n",
+        "Group,Email\nOwls,Ada@example.org\nOwls,bob@example.org\nFoxes,cy@example.org\n",
+        "Group,First name,Last name\nOwls,Ada,Lovelace\nOwls,Bob,Floyd\nFoxes,Cy,Kay\n",
+        "Name,Email,Team\nAddy L.,ada@example.org,Owls\nBob Floyd,,Owls\nCy Kay,cy@example.org,Foxes\n",
+        "Team name,Member 1,Member 2,Member 3\nOwls,ada,\"Floyd, Bob\",\nFoxes,cy@example.org,-,\n",
+        "Team number,Team leader,Team member 2 email address\nOwls,Ada Lovelace,bob@example.org\nFoxes,cy,\n",
+        "Email Address,Team name,Team members\nada@example.org,Owls,Bob Floyd\ncy@example.org,Foxes,\n",
+        "Team,Member,Member\nOwls,ada,bob\nFoxes,cy,\n",
+        "Team;Student1;Student2\nOwls;Ada Lovelace;Bob Floyd\nFoxes;;Cy Kay\n",
+        "Team,Members\nOwls,\"Ada Lovelace, Bob Floyd\"\nFoxes,Cy Kay\n",
+        "Team,Team members\nOwls,\"Ada <ada@example.org>\nbob@example.org\"\nFoxes,cy\n",
+        "Group,Student 1 name,Student 1 e-mail,Student 2 name,Student 2 e-mail\n\
+         Owls,A. L.,ada@example.org,Robert,bob@example.org\nFoxes,Cy Kay,,,\n",
+        "Team,Your email,Partner's email\n\
+         Owls,ada@example.org,bob@example.org\nowls,bob@example.org,ada@example.org\nFoxes,cy@example.org,\n",
+    ] {
+        let teams = read(sheet);
+        assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob", "Foxes,,cy"], "{sheet}");
+        assert!(teams.notes.is_empty(), "{sheet}: {:?}", teams.notes);
+    }
+}
+
+#[test]
+fn names_each_entry_that_it_cannot_place() {
+    let teams = read("Team,Member 1,Member 2,Reviewer\nOwls,ada,Jo March,cy\nFoxes,ada@example.org,bbo,cy\n");
+
+    assert_eq!(rows(&teams), ["Owls,,ada"]);
+    assert_eq!(
+        notes(&teams),
+        [
+            "2 Jo March: is the name of several people in cs101; give an email address",
+            "3 ada@example.org: is also in Owls, on line 2, and stays there",
+            "3 bbo: matches no student of cs101; check the spelling",
+            "0 : the column `Reviewer` was not read",
+        ]
+    );
+}
+
+#[test]
+fn response_numbers_are_not_student_ids() {
+    let teams = read("ID,Email,Team\n1,ada@example.org,Owls\n2,bob@example.org,Owls\n");
+    assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob"]);
+    assert_eq!(notes(&teams), ["0 : the column `ID` was not read"]);
+}
+
+#[test]
+fn given_name_is_not_taken_for_a_username() {
+    for sheet in
+        ["Group,First name,Last name\nOwls,Ada,Lovelace\nOwls,Bob,Smith\n", "Group,Name\nOwls,Ada Lovelace\nOwls,Bob\n"]
+    {
+        let teams = read(sheet);
+        assert_eq!(rows(&teams), ["Owls,,ada"]);
+        assert_eq!(teams.notes.len(), 1, "{:?}", teams.notes);
+    }
+}
+
+#[test]
+fn sheet_of_another_course_is_refused() {
+    let file = File { name: "teams.csv".into(), bytes: "Group,Email\nOwls,eve@example.org\n".into() };
+    let error = read_teams(&file, &course()).unwrap_err();
+    assert_eq!(
+        error.problem,
+        "has nobody to put into a team; on line 2, eve@example.org matches no student of cs101; check the spelling"
+    );
+}
+
+#[test]
+fn rows_lead_back_to_their_lines() {
+    let teams = read("Team,Member 1,Member 2\nOwls,ada,bob\nFoxes,cy,jo1\n");
+    assert_eq!([2, 3, 4, 5].map(|line| teams.file_line(line)), [2, 2, 3, 3]);
+}
+
+#[test]
+fn sheet_without_members_is_refused() {
+    let file = File { name: "teams.csv".into(), bytes: "Team,Topic\nOwls,Sorting\n".into() };
+    let error = read_teams(&file, &course()).unwrap_err();
+    assert!(error.problem.contains("columns for its members"), "{error}");
+}
