@@ -28,6 +28,26 @@ pub(super) struct Delivery<'a> {
     pub(super) on_stage: OnStage<'a>,
 }
 
+/// How a try to send the work from its own files has ended.
+enum FirstTry {
+    /// The cluster has answered. A copy may have been queued meanwhile.
+    Sent(Box<Sent>, Option<SafetyCopy>),
+    /// The try has failed, and nothing is queued.
+    Failed(Error),
+    /// The queued copy must be sent instead. The user was told that it is safe, and may have changed the files since.
+    Queued(SafetyCopy),
+}
+
+impl FirstTry {
+    fn new(result: Result<Sent, Error>, copy: Option<SafetyCopy>) -> Self {
+        match (result, copy) {
+            (Ok(sent), copy) => Self::Sent(Box::new(sent), copy),
+            (Err(error), None) => Self::Failed(error),
+            (Err(_), Some(copy)) => Self::Queued(copy),
+        }
+    }
+}
+
 impl Delivery<'_> {
     /// Tries until the cluster accepts or refuses the work.
     pub(super) async fn run(&self) -> Result<SubmitResult, Failure> {
@@ -59,31 +79,29 @@ impl Delivery<'_> {
     /// Sends the work at once, whatever the state of the connection, and sets `item` if the work had to be queued.
     async fn try_directly(&self, item: &mut Option<Queued>) -> Result<Option<SubmitOutcome>, Error> {
         match Box::pin(self.send_with_safety_copy()).await {
-            (Some(Ok(sent)), copy) => {
+            FirstTry::Sent(sent, copy) => {
                 let had_copy = copy.is_some();
-                let outcome = self.outbox.finish(sent, copy);
+                let outcome = self.outbox.finish(*sent, copy);
                 if had_copy {
                     outbox::notify_queued(self.session, self.reply).await;
                 }
                 Ok(Some(outcome))
             }
-            (Some(Err(error)), None) => {
+            FirstTry::Failed(error) => {
                 if is_cluster_unavailable(&error) {
                     *item = self.queue(self.outbox.queue(&self.work, &error)).await;
                 }
                 Err(error)
             }
-            // The user was told that the copy is safe, and may have changed the files since.
-            (_, Some(copy)) => self.try_queued(item.insert(copy.release())).await,
-            (None, None) => Ok(None),
+            FirstTry::Queued(copy) => self.try_queued(item.insert(copy.release())).await,
         }
     }
 
-    /// Tries to send the work from its own files. The result is `None` if the copy should be sent instead.
+    /// Tries to send the work from its own files.
     ///
     /// A try can take half a minute, and a user who quit meanwhile would lose the work. So if it stalls, a copy is
     /// queued. The try goes on until it has set the submission time.
-    async fn send_with_safety_copy(&self) -> (Option<Result<Sent, Error>>, Option<SafetyCopy>) {
+    async fn send_with_safety_copy(&self) -> FirstTry {
         let client = self.session.client();
         let is_pledged = AtomicBool::new(false);
         let on_stage = |stage: Stage<'_>| {
@@ -95,21 +113,21 @@ impl Delivery<'_> {
             self.outbox.send_directly(client, &self.work, &on_stage).await
         });
         let problem = tokio::select! {
-            sent = &mut sending => return (Some(sent), None),
+            sent = &mut sending => return FirstTry::new(sent, None),
             problem = stalled(client) => problem,
         };
 
         let mut queueing = pin!(self.queue(self.outbox.queue_safety_copy(&self.work)));
         let copy = tokio::select! {
-            sent = &mut sending => return (Some(sent), queueing.await),
+            sent = &mut sending => return FirstTry::new(sent, queueing.await),
             copy = &mut queueing => copy,
         };
         self.report_waiting(Error::unavailable(Reason::Unreachable, problem).into(), copy.is_some());
 
-        if copy.is_some() && is_pledged.load(Ordering::Relaxed) {
-            return (None, copy);
+        match copy {
+            Some(copy) if is_pledged.load(Ordering::Relaxed) => FirstTry::Queued(copy),
+            copy => FirstTry::new(sending.await, copy),
         }
-        (Some(sending.await), copy)
     }
 
     /// Sends the work from the outbox. Returns `None` if it is gone, or if another window is sending it.
