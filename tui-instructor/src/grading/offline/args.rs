@@ -21,7 +21,7 @@ pub enum FeedbackCommand {
 pub struct UploadFeedbackArgs {
     /// The assignment, such as `cs101/hw3`.
     pub assignment: AssignmentRef,
-    /// The folder, in the layout that `submission download` writes.
+    /// The folder, in the layout that `submission download` writes, or only a sheet with scores and comments.
     pub dir: PathBuf,
     /// The CSV file or workbook with the scores; by default `grades.csv` in the folder.
     #[arg(long, value_name = "FILE")]

@@ -182,7 +182,11 @@ fn read_marks(
     layout: &Layout,
     possible: i64,
 ) -> Result<(BTreeMap<String, Marks>, BTreeSet<String>)> {
-    let path = args.scores.clone().unwrap_or_else(|| args.dir.join(GRADES));
+    let path = match &args.scores {
+        Some(sheet) => sheet.clone(),
+        None if args.dir.is_file() => args.dir.clone(),
+        None => args.dir.join(GRADES),
+    };
     if args.scores.is_none() && !path.exists() {
         if args.dir.join("gradebook.db").exists() {
             output::note(&format!("{} can't be read; create {GRADES} from it with `nbgrader export`", "gradebook.db"));
