@@ -206,6 +206,10 @@ impl Reader<'_> {
                 let keys = keys.join(", ");
                 Err(refused(&format!("has no column with scores; name one `score`, or use the rubric's keys: {keys}")))
             }
+            (true, true) if !self.single_assignment && find(&SCORES).is_some() => Err(refused(&format!(
+                "doesn't say which assignment its scores are for; name it in the command, such as {}/hw1",
+                self.course.slug
+            ))),
             (true, true) => Err(refused(
                 "has no column with scores; name one `score`, or use the short name of a published assignment",
             )),

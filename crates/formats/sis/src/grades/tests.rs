@@ -158,6 +158,7 @@ fn rejects_file_without_students_or_scores() {
     for (text, only, expected) in [
         ("colour,size\nred,big\n", None, "needs a column `student`"),
         ("student,colour\nada,red\n", None, "no column with scores"),
+        ("student,Score\nada,8\n", None, "which assignment its scores are for"),
         ("student,colour\nada,red\n", Some(0), "no column with scores"),
         ("", None, "is empty"),
     ] {
