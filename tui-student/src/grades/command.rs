@@ -5,7 +5,7 @@ use lectern_features::coursework::assignment::unsubmitted_status;
 use lectern_features::coursework::{source, transfer};
 use lectern_features::deadlines::late_rule;
 use lectern_features::grading::course_grade::{current_grade, final_grade};
-use lectern_features::grading::{course_grade, explanation, rubric, what_if};
+use lectern_features::grading::{course_grade, explanation, rubric, score_parts, what_if};
 use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
@@ -172,7 +172,7 @@ fn describe(
     let grade = row.grade.clone().unwrap_or_default();
     let mut lines = vec![format!("{}: {} ({})", text::clean(&row.title), score(row), status(row, work))];
     lines.extend(explanation::of_grade(&grade, explanation));
-    lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
+    lines.extend(rubric::describe_marks(&grade.marks, score_parts::adjustment(&grade)));
     if !grade.feedback.is_empty() {
         lines.push(text::clean_body(&grade.feedback));
     }

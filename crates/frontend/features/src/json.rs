@@ -7,6 +7,8 @@ use lectern_questions::scoring_name;
 use lectern_text::format::{hex, points, rfc3339};
 use serde_json::{Value, json};
 
+use crate::grading::score_parts::{self, ScoreParts};
+
 /// Converts Unix milliseconds to an RFC 3339 string, or `None` to `null`.
 pub fn time(ms: Option<i64>) -> Value {
     ms.map_or(Value::Null, |ms| Value::String(rfc3339(ms)))
@@ -234,12 +236,12 @@ pub fn grade(grade: Option<&v1::Grade>) -> Value {
     let Some(grade) = grade else { return Value::Null };
     json!({
         "score": points(grade.score), "entered_score": points(grade.entered_score),
-        "curve_points": points(grade.curve_points),
+        "raw_score": points(ScoreParts::of_grade(grade).raw_score), "curve_points": points(grade.curve_points),
             "frozen": grade.frozen, "points_deducted": points(grade.points_deducted), "points_possible": points(grade.points_possible),
         "feedback": grade.feedback, "grader": person(grade.grader.as_ref()), "graded_at": rfc3339(grade.graded_at_ms),
         "posted": grade.posted, "posted_at": time(grade.posted_at_ms), "attempt": grade.attempt,
         "grade_matches_current_submission": grade.grade_matches_current_submission, "revision": grade.revision,
-        "automatic": grade.automatic, "by_checker": grade.by_checker, "late_waived": grade.late_waived, "adjustment": points(grade.adjustment),
+        "automatic": grade.automatic, "by_checker": grade.by_checker, "late_waived": grade.late_waived, "adjustment": points(score_parts::adjustment(grade)),
         "marks": marks(&grade.marks),
         "feedback_files": files(&grade.feedback_files),
     })
@@ -647,7 +649,7 @@ pub fn regrade(regrade: &v1::Regrade) -> Value {
         "criterion": regrade.criterion, "routed_to": person(regrade.routed_to.as_ref()), "mine": regrade.mine,
         "score_before": regrade.score_before.map(points), "score_after": regrade.score_after.map(points),
         "points_possible": points(regrade.points_possible), "entered_score": regrade.entered_score.map(points),
-        "points_deducted": points(regrade.points_deducted),
+        "points_deducted": points(regrade.points_deducted), "curve_points": points(regrade.curve_points),
         "team": regrade.team.iter().map(|member| person(Some(member))).collect::<Vec<_>>(),
         "decided_by": person(regrade.decided_by.as_ref()), "decided_at": regrade.decided_at_ms.map(rfc3339),
     })

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use lectern_client::{BadRow, Code, Reason};
 use lectern_features::coursework::assignment;
+use lectern_features::grading::score_parts::ScoreParts;
 use lectern_features::quizzes::quiz::is_quiz;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
@@ -306,7 +307,8 @@ fn username(summary: &v1::SubmissionSummary) -> String {
 impl ScoreTable {
     /// Formats the table as CSV. The column `score` holds the total score before any late deduction. If there are columns
     /// for criteria or questions, the total is their sum, and is marked as read-only. Otherwise, if any work is
-    /// late, a last column shows the deductions, which tells an import that they still apply.
+    /// late, a column shows the deductions, which tells an import that they still apply. `score` includes curves, so if
+    /// there are any, a last column has the raw scores.
     fn to_csv(&self) -> Vec<u8> {
         let read_only = |is_editable: bool| if is_editable { "" } else { READ_ONLY };
         let mut header = vec!["student".to_owned(), "name".to_owned()];
@@ -318,12 +320,18 @@ impl ScoreTable {
         let shows_deductions =
             self.columns.is_empty() && self.rows.iter().any(|(it, _)| it.late || deduction(it) > Some(0));
         header.extend(shows_deductions.then(|| DEDUCTION_COLUMN.to_owned()));
+
+        let parts = |summary: &v1::SubmissionSummary| summary.grade.as_ref().map(ScoreParts::of_grade);
+        let is_curved = self.rows.iter().any(|(summary, _)| parts(summary).is_some_and(|parts| parts.curve != 0));
+        header.extend(is_curved.then(|| format!("raw score{READ_ONLY}")));
+
         let mut rows: Vec<Vec<String>> = Vec::new();
         for (summary, scores) in &self.rows {
             let person = summary.submitter.clone().unwrap_or_default();
             let points = self.columns.iter().map(|(criterion, _)| scores.get(&criterion.key).copied());
             let points = points.chain([summary.grade.as_ref().map(|grade| grade.entered_score)]);
             let points = points.chain(shows_deductions.then(|| deduction(summary)));
+            let points = points.chain(is_curved.then(|| parts(summary).map(|parts| parts.raw_score)));
             let points = points.map(|points| points.map(format::points).unwrap_or_default());
             rows.push([escape_cell(&person.username), escape_cell(&person.name)].into_iter().chain(points).collect());
         }
@@ -366,6 +374,24 @@ mod tests {
         let rows = vec![(v1::SubmissionSummary { grade, ..Default::default() }, BTreeMap::new())];
         let csv = String::from_utf8(ScoreTable { columns: Vec::new(), rows }.to_csv()).unwrap();
         assert_eq!(csv.lines().collect::<Vec<_>>(), ["student,name,score,late deduction (read only)", ",,9,2"]);
+    }
+
+    #[test]
+    fn export_of_curved_work_adds_raw_score_that_import_ignores() {
+        let submitter = Some(v1::PersonRef { username: "ada".into(), ..v1::PersonRef::default() });
+        let grade = Some(v1::Grade { entered_score: 9 * POINT, curve_points: 2 * POINT, ..v1::Grade::default() });
+        let rows = vec![(v1::SubmissionSummary { submitter, grade, ..Default::default() }, BTreeMap::new())];
+        let bytes = ScoreTable { columns: Vec::new(), rows }.to_csv();
+
+        let csv = String::from_utf8(bytes.clone()).unwrap();
+        assert_eq!(csv.lines().collect::<Vec<_>>(), ["student,name,score,raw score (read only)", "ada,,9,7"]);
+
+        let ada = Student { user_id: "u1".into(), username: "ada".into(), ..Student::default() };
+        let course = Course { students: vec![ada], ..Course::default() };
+        let exam = Assignment { slug: "exam".into(), possible: 10 * POINT, ..Assignment::default() };
+        let grades = read_grades(&File { name: "exam.csv".into(), bytes }, &course, Some(&exam)).unwrap();
+        assert!(String::from_utf8(grades.csv).unwrap().trim_end().ends_with(",9"));
+        assert!(grades.notes.is_empty(), "{:?}", grades.notes);
     }
 
     #[test]

@@ -13,7 +13,7 @@ use serde_json::json;
 use super::args::SetGradeArgs;
 use super::running_exams::StillWorking;
 use super::{
-    CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, late_penalty_note, set_score,
+    CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, parts_note, set_score,
 };
 use crate::grading::score_notes;
 use crate::people::teams::latecomers;
@@ -112,7 +112,7 @@ fn is_above_maximum(grade: &v1::Grade) -> bool {
 fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     let shown = if grade.posted { "the student sees it" } else { "hidden until you post it" };
     let above = if is_above_maximum(grade) { ". This is above the maximum" } else { "" };
-    let late = late_penalty_note(grade);
+    let late = parts_note(grade);
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
     let frozen = if grade.frozen { " The grade is frozen above what the current rules give." } else { "" };
     let automatic = if grade.automatic || grade.by_checker { " The score stays automatic." } else { "" };
@@ -166,8 +166,8 @@ mod tests {
     #[test]
     fn explains_score_lowered_by_lateness() {
         let grade = v1::Grade { entered_score: 80_000, points_deducted: 20_000, ..v1::Grade::default() };
-        assert_eq!(late_penalty_note(&grade), ": raw score 8, late penalty 2");
-        assert_eq!(late_penalty_note(&v1::Grade::default()), "");
+        assert_eq!(parts_note(&grade), ": raw score 8, late penalty 2");
+        assert_eq!(parts_note(&v1::Grade::default()), "");
     }
 
     #[test]

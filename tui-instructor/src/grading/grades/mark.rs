@@ -9,7 +9,7 @@ use lectern_text as text;
 use serde_json::json;
 
 use super::args::{MarkArg, MarkArgs};
-use crate::grading::grades::{excused_warning, graded_attempt, late_penalty_note};
+use crate::grading::grades::{excused_warning, graded_attempt, parts_note};
 use crate::grading::{rubrics, score_notes};
 
 /// Runs `grade mark`, which scores the rubric criteria of an attempt. By default, it uses the attempt that counts. Each
@@ -55,16 +55,11 @@ pub async fn run(args: MarkArgs, session: &Session) -> Result<()> {
         if !unscored.is_empty() {
             lines.push(format!("No score yet: {unscored}."));
         }
-        if let Some(grade) = &response.grade
-            && grade.curve_points != 0
-        {
-            lines.push(format!("The curve adds {}.", text::points(grade.curve_points)));
-        }
         lines.push(match &response.grade {
             Some(grade) => {
                 let score = text::points(grade.score);
                 let possible = text::points(grade.points_possible);
-                format!("{user}: {score} of {possible}{}.{}", late_penalty_note(grade), excused_warning(grade))
+                format!("{user}: {score} of {possible}{}.{}", parts_note(grade), excused_warning(grade))
             }
             None if marking.of_answers => format!("{user} gets a grade when every written answer has a score."),
             None => format!("{user} gets a grade when every criterion has a score."),

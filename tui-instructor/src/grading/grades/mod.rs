@@ -11,10 +11,10 @@ pub mod tests;
 use lectern_client::Reason;
 use lectern_features::coursework::submission;
 use lectern_features::grading::explanation;
+use lectern_features::grading::score_parts::ScoreParts;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Query, Result, Session};
-use lectern_text as text;
 
 use crate::app::model::WorkRef;
 use crate::rule_change::require_new_server;
@@ -153,13 +153,10 @@ pub fn graded_attempt(named: Option<u32>, latest: u32, user: &str) -> Result<u32
     }
 }
 
-/// Returns the words to add to a score that a late penalty has lowered.
-pub fn late_penalty_note(grade: &v1::Grade) -> String {
-    if grade.points_deducted == 0 {
-        return String::new();
-    }
-
-    format!(": raw score {}, late penalty {}", text::points(grade.entered_score), text::points(grade.points_deducted))
+/// Returns the words to add to a score that a late penalty or a curve has changed.
+pub fn parts_note(grade: &v1::Grade) -> String {
+    let parts = ScoreParts::of_grade(grade);
+    if parts.is_plain() { String::new() } else { format!(": {parts}") }
 }
 
 /// Returns the sentences to add if a new score doesn't count.

@@ -12,6 +12,7 @@ use crate::courses::material;
 use crate::coursework::transfer;
 use crate::deadlines::lateness;
 use crate::grading::rubric;
+use crate::grading::score_parts::{self, ScoreParts};
 use crate::json;
 
 /// Fetches an attempt by `user`, or by the caller if `user` is empty. Attempt 0 selects the attempt that counts.
@@ -197,8 +198,8 @@ pub fn describe(submission: &v1::Submission) -> String {
             text::points(grade.score),
             text::points(grade.points_possible)
         ));
-        lines.extend(lateness::describe_deduction(grade));
-        lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
+        lines.extend(ScoreParts::of_grade(grade).sentence());
+        lines.extend(rubric::describe_marks(&grade.marks, score_parts::adjustment(grade)));
         if !grade.feedback.is_empty() {
             lines.push(text::clean_body(&grade.feedback));
         }

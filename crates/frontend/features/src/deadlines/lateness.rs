@@ -23,15 +23,6 @@ pub fn describe_penalty(late: Option<v1::LatePolicy>, days_left: Option<u32>) ->
     }
 }
 
-/// Describes a grade's late deduction, such as `Raw score 10, late penalty 0.5`. Returns `None` if nothing was
-/// deducted.
-pub fn describe_deduction(grade: &v1::Grade) -> Option<String> {
-    (grade.points_deducted > 0).then(|| {
-        let (entered, deduction) = (text::points(grade.entered_score), text::points(grade.points_deducted));
-        format!("Raw score {entered}, late penalty {deduction}")
-    })
-}
-
 /// Describes whether an attempt was on time and how many late days it used. If the lateness was waived, the attempt
 /// uses no late days.
 pub fn timeliness(submission: &v1::Submission) -> String {

@@ -30,9 +30,9 @@ pub async fn try_fetch(
 }
 
 /// Explains how a grade was calculated. Returns `None` if the grader's score wasn't adjusted. If `explanation` is
-/// `None`, describes only the late deduction.
+/// `None`, gives only the raw score, the late penalty and the curve.
 pub fn of_grade(grade: &v1::Grade, explanation: Option<&v1::ScoreExplanation>) -> Option<String> {
-    let Some(explanation) = explanation else { return crate::deadlines::lateness::describe_deduction(grade) };
+    let Some(explanation) = explanation else { return super::score_parts::ScoreParts::of_grade(grade).sentence() };
     explanation
         .steps
         .iter()

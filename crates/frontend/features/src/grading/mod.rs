@@ -4,4 +4,5 @@ pub mod course_grade;
 pub mod explanation;
 pub mod regrade;
 pub mod rubric;
+pub mod score_parts;
 pub mod what_if;

@@ -9,6 +9,7 @@ use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
 use crate::courses::section::SectionArg;
+use crate::grading::score_parts::ScoreParts;
 use crate::json;
 
 /// Returns the name of the request's reviewer, as shown to the staff. Returns an empty string once the request is
@@ -115,22 +116,17 @@ pub async fn list(
 pub fn show(thread: &v1::Thread, default_reviewer: &str, session: &Session) -> Result<()> {
     session.show(json::thread(thread), || {
         let regrade = thread.regrade.clone().unwrap_or_default();
-        let deduction = describe_deduction(&regrade).map(|it| format!(" {it}.")).unwrap_or_default();
+        let parts = ScoreParts::of_regrade(&regrade).and_then(ScoreParts::sentence);
+        let parts = parts.map(|it| format!(" {it}.")).unwrap_or_default();
         let is_shared = regrade.outcome() == v1::RegradeOutcome::Granted && !regrade.team.is_empty();
         let team = if is_shared { format!(" The grade is shared with {}.", team(&regrade)) } else { String::new() };
         format!(
-            "{}/{}: {}.{deduction}{team}",
+            "{}/{}: {}.{parts}{team}",
             thread.course_slug,
             thread.number,
             describe_status(&regrade, default_reviewer)
         )
     })
-}
-
-/// Describes the late penalty in the current grade, such as `Raw score 85, late penalty 20`.
-pub fn describe_deduction(regrade: &v1::Regrade) -> Option<String> {
-    let (entered_score, points_deducted) = (regrade.entered_score?, regrade.points_deducted);
-    crate::deadlines::lateness::describe_deduction(&v1::Grade { entered_score, points_deducted, ..Default::default() })
 }
 
 #[cfg(test)]

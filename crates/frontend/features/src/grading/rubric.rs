@@ -99,8 +99,9 @@ pub fn feedback_markdown(grade: &v1::Grade) -> String {
         let comment = if mark.comment.trim().is_empty() { String::new() } else { format!("\n\n{}", mark.comment) };
         parts.push(format!("**{}** {}{comment}", escape_markdown(&mark.title), escape_markdown(&describe_mark(mark))));
     }
-    if grade.adjustment != 0 {
-        parts.push(format!("**Adjustment** {}", escape_markdown(&format_adjustment(grade.adjustment))));
+    let adjustment = super::score_parts::adjustment(grade);
+    if adjustment != 0 {
+        parts.push(format!("**Adjustment** {}", escape_markdown(&format_adjustment(adjustment))));
     }
     if !parts.is_empty() && !grade.feedback.trim().is_empty() {
         parts.push("---".into());

@@ -30,13 +30,8 @@ pub fn projection(grades: &[v1::MyGrade], page: &v1::ListMyGradesResponse, score
 pub fn deductions(scores: &Scores, projection: &v1::GradeProjection) -> Option<String> {
     let describe = |left: &v1::WhatIfScore| {
         let raw_score = (*scores.get(&left.assignment_slug)?)?;
-        Some(format!(
-            "{}: raw score {}, late penalty {}, counts as {}.",
-            text::clean(&left.assignment_slug),
-            text::points(raw_score),
-            text::points(raw_score - left.score()),
-            text::points(left.score())
-        ))
+        let parts = super::score_parts::ScoreParts { raw_score, late_penalty: raw_score - left.score(), curve: 0 };
+        Some(format!("{}: {parts}, counts as {}.", text::clean(&left.assignment_slug), text::points(left.score())))
     };
     let sentences: Vec<String> = projection.after_deductions.iter().filter_map(describe).collect();
     (!sentences.is_empty()).then(|| sentences.join(" "))

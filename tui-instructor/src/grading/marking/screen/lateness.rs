@@ -1,5 +1,6 @@
 //! Shows and waives the late deduction for the current submission.
 
+use lectern_features::grading::score_parts::ScoreParts;
 use lectern_grading::calendar::Calendar;
 use lectern_grading::late_rule::{self, Rule};
 use lectern_proto::v1;
@@ -49,12 +50,8 @@ impl GradingScreen {
             && grade.curve_points != 0
             && !model.grading.is_typed(work_ref)
         {
-            let mut parts =
-                vec![format!("Grade {}", points(grade.score)), format!("curve {}", points(grade.curve_points))];
-            if grade.points_deducted > 0 {
-                parts.push(format!("late -{}", points(grade.points_deducted)));
-            }
-            return Some(Line::styled(parts.join(", "), ctx.theme.info));
+            let summary = format!("Grade {}", ScoreParts::of_grade(grade).with_score());
+            return Some(Line::styled(summary, ctx.theme.info));
         }
         if model.grading.is_waived(work_ref) {
             return Some(Line::styled("penalty waived", ctx.theme.info));

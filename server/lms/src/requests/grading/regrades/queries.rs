@@ -7,7 +7,7 @@ use super::{affected_students, assignee, is_active};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::points_possible;
-use crate::records::grade;
+use crate::records::{curves, grade};
 use crate::requests::messages::threads;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
@@ -113,6 +113,9 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
         {
             proto.entered_score = Some(grade::score(grade) + grade.points_deducted);
             proto.points_deducted = grade.points_deducted;
+            if view.store.is_at_least(levels::V0_6)? {
+                proto.curve_points = curves::added_points(grade);
+            }
         }
     }
 

@@ -182,8 +182,7 @@ fn grade_summary(fixture: &RubricFixture, user: &str) -> (i64, i64, usize) {
     (grade.score / POINT, grade.adjustment / POINT, grade.marks.len())
 }
 
-/// A curve or a CSV import changes only the grade's adjustment, so the marks are still intact after the change is
-/// undone.
+/// A curve lies on top of the marks, and an import changes only the adjustment, so an undo finds the marks intact.
 #[test]
 fn marks_are_preserved_by_bulk_changes() {
     use v1::change_grades_request::What;
@@ -192,7 +191,7 @@ fn marks_are_preserved_by_bulk_changes() {
     fixture.mark("tom", "bob", &[mark("right", 0, &["l3"])]).unwrap();
     let how = Some(v1::grade_rule::How::Add(-2 * POINT));
     let curved = fixture.class.change_grades("hw1", What::Rule(v1::GradeRule { how, ..v1::GradeRule::default() }));
-    assert_eq!((curved.changed, grade_summary(&fixture, "ada")), (1, (8, -2, 3)));
+    assert_eq!((curved.changed, grade_summary(&fixture, "ada")), (1, (8, 0, 3)));
     fixture.class.change_grades("hw1", What::Undo(curved.change_id));
     assert_eq!(grade_summary(&fixture, "ada"), (10, 0, 3));
     let imported = fixture.class.change_grades("hw1", What::Csv(b"username,hw1\nada,7\nbob,6\n".to_vec()));
