@@ -109,6 +109,10 @@ fn curve_can_be_previewed_and_undone() {
     assert_eq!(score(&class), "6");
     let changes = class.instructor.run(&["grade", "changes", "cs101"]).json();
     assert_eq!(changes["changes"].as_array().map(Vec::len), Some(2), "{changes}");
+
+    class.instructor.run(&["grade", "curve", HW, "--add", "2"]).ok();
+    let corrected = class.instructor.run(&["grade", "set", HW, "ada", "7", "--keep-curve"]).json();
+    assert_eq!((text(&corrected["before"], "score"), text(&corrected["grade"], "score")), ("8", "9"));
 }
 
 #[test]

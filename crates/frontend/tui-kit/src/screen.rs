@@ -238,6 +238,29 @@ pub struct Confirm {
     pub yes: String,
 }
 
+/// An open question from [`Cx::choose`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Choice {
+    yes: RequestId,
+    no: RequestId,
+}
+
+impl Choice {
+    /// Returns the user's answer, if [`Screen::confirmed`] was called with `request` for this question.
+    pub fn answer(self, request: RequestId) -> Option<bool> {
+        (request == self.yes || request == self.no).then_some(request == self.yes)
+    }
+}
+
+/// A question that a screen has asked, and that isn't shown yet.
+pub(crate) struct Prompt {
+    pub(crate) screen: ScreenId,
+    pub(crate) request: RequestId,
+    pub(crate) question: Confirm,
+    /// The id and the label of the second answer, if there is one besides cancelling.
+    pub(crate) alternative: Option<(RequestId, &'static str)>,
+}
+
 /// An effect that the kit performs itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KitWork {
@@ -313,7 +336,7 @@ pub(crate) struct UpdateOutput<P: Program> {
     pub(crate) moves: Vec<(Option<ScreenId>, Navigation<P>)>,
     /// Toasts to show, each with the screen that raised it.
     pub(crate) toasts: Vec<(Option<ScreenId>, Tone, String)>,
-    pub(crate) confirm: Option<(ScreenId, RequestId, Confirm)>,
+    pub(crate) confirm: Option<Prompt>,
     pub(crate) cluster_time: Option<i64>,
     pub(crate) next_request: u64,
     pub(crate) operations: Operations<P>,
@@ -420,9 +443,23 @@ impl<P: Program> Cx<'_, P> {
         let request = RequestId(self.out.next_request);
         self.out.next_request += 1;
         if let Some(screen) = self.screen {
-            self.out.confirm = Some((screen, request, question));
+            self.out.confirm = Some(Prompt { screen, request, question, alternative: None });
         }
         request
+    }
+
+    /// Asks a question with two answers, of which the second is labelled `no`. Either one calls [`Screen::confirmed`],
+    /// and Esc cancels.
+    ///
+    /// Neither answer is selected at first, so that an Enter that was meant for the screen decides nothing.
+    pub fn choose(&mut self, question: Confirm, no: &'static str) -> Choice {
+        let choice = Choice { yes: self.confirm(question), no: RequestId(self.out.next_request) };
+        self.out.next_request += 1;
+
+        if let Some(prompt) = self.out.confirm.as_mut().filter(|prompt| prompt.request == choice.yes) {
+            prompt.alternative = Some((choice.no, no));
+        }
+        choice
     }
 
     /// Sets the cluster time from a timestamp that the server reported.

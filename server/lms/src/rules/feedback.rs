@@ -8,6 +8,7 @@ use crate::records::quizzes::written;
 use crate::records::{grade, marking};
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
+use crate::rules::typed_score::TypedScore;
 use crate::rules::{grading, usage};
 use crate::store::levels;
 use crate::store::phrases::Value;
@@ -17,16 +18,15 @@ use crate::store::refusal::Result;
 /// Returns true if `request` repeats the stored score only because `SetGrade` can't send feedback without one.
 ///
 /// If it repeats the feedback too, the grader means the score, and it becomes theirs.
-pub(crate) fn is_alone(tx: &Tx<'_, '_>, before: &GradeRecord, request: &v1::SetGradeRequest) -> bool {
+pub(crate) fn is_alone(tx: &Tx<'_, '_>, before: &GradeRecord, request: &v1::SetGradeRequest) -> Result<bool> {
     if tx.is_below(levels::V0_4) {
-        return false;
+        return Ok(false);
     }
 
-    let repeats_score = request.score == before.entered_score
-        && request.attempt == before.attempt
-        && request.waive_late == before.late_waived;
+    let repeats_score = TypedScore::of(request).repeats(&*tx.store, before)?;
+    let keeps_waiver = request.waive_late == before.late_waived;
     let rejoins_team = before.own && !request.only_this_student;
-    repeats_score && !rejoins_team && request.feedback != before.feedback
+    Ok(repeats_score && keeps_waiver && !rejoins_team && request.feedback != before.feedback)
 }
 
 /// New feedback for one student.

@@ -9,6 +9,7 @@ use crate::records::{curves, effective_attempt, grade, late_terms, team};
 use crate::rules::feedback::{self, Feedback};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
+use crate::rules::typed_score::TypedScore;
 use crate::rules::{anonymity, audit, calculated_score, counts, level9, settle, usage};
 use crate::store::phrases::Value;
 use crate::store::prelude::*;
@@ -16,6 +17,8 @@ use crate::store::refusal::Result;
 use crate::store::{levels, limits, validate};
 
 /// Applies a `SetGrade` request to `student` only. Ignores the user named in the request, and doesn't grade teammates.
+///
+/// If `replaces_curves` is true, the score stands for a final one, so repeating the raw score doesn't keep the curves.
 pub(crate) fn set_one_grade(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -23,6 +26,7 @@ pub(crate) fn set_one_grade(
     student: &v1::PersonRef,
     request: &v1::SetGradeRequest,
     reason: Option<&Words>,
+    replaces_curves: bool,
 ) -> Result<GradeRecord> {
     grade::check_score(assignment, request.score)?;
     validate::body("feedback", &request.feedback, limits::BODY_BYTES)?;
@@ -36,7 +40,7 @@ pub(crate) fn set_one_grade(
     let reason: &dyn Value = reason.map_or(&given_reason, |reason| reason);
     let needs_grading = attempt != effective.counted.attempt;
     if let Some(before) = &before
-        && feedback::is_alone(tx, before, request)
+        && feedback::is_alone(tx, before, request)?
     {
         counts::set_needs_grading(tx, assignment, student.user_id(), needs_grading)?;
 
@@ -52,15 +56,21 @@ pub(crate) fn set_one_grade(
 
     // `SetGrade` can't change a waiver without repeating the score. That is no new score, so the curves stay.
     let mut request = request.clone();
-    let mut replaced = calculated_score::replaced(&*tx.store, assignment, student.user_id(), attempt, before.as_ref())?;
-    let mut curved = None;
     if let Some(before) = &before
         && before.curved.is_some()
         && changes_only_waiver(before, &request)
     {
         request.score = curves::raw_score(before);
-        curved.clone_from(&before.curved);
-        replaced.get_or_insert_default().curved = before.replaced.clone().and_then(|it| it.curved);
+        request.keep_curve = true;
+    }
+
+    let mut replaced = calculated_score::replaced(&*tx.store, assignment, student.user_id(), attempt, before.as_ref())?;
+    let mut curved = None;
+    if let Some(before) = &before
+        && (request.keep_curve || !replaces_curves)
+        && let Some(kept) = TypedScore::of(&request).kept_curves(&*tx.store, assignment, before)?
+    {
+        curved = Some(kept.take_from(&mut replaced));
     }
 
     let by_rubric = marking::apply_total_score(tx, assignment, student.user_id(), attempt, &request)?;
@@ -91,9 +101,10 @@ pub(crate) fn set_one_grade(
     Ok(record)
 }
 
-/// Returns true if `request` repeats the stored score, and begins or ends a waiver.
+/// Returns true if `request` repeats the stored score including its curves, and begins or ends a waiver.
 pub(crate) fn changes_only_waiver(before: &GradeRecord, request: &v1::SetGradeRequest) -> bool {
     request.score == before.entered_score
+        && !request.keep_curve
         && request.attempt == before.attempt
         && request.waive_late != before.late_waived
 }

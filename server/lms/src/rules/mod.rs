@@ -39,6 +39,7 @@ pub(crate) mod team_files;
 pub(crate) mod team_grades;
 pub(crate) mod team_work;
 pub(crate) mod timed;
+pub(crate) mod typed_score;
 pub(crate) mod unknown_fields;
 pub(crate) mod usage;
 pub(crate) mod what_counts;

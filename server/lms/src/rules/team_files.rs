@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 
 use crate::access::context::Tx;
 use crate::records::origin::Origin;
-use crate::records::{former_students, grade, team};
+use crate::records::{curves, former_students, grade, team};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
@@ -66,11 +66,22 @@ fn differs_from_team(store: &dyn Store, given: &GradeRecord) -> Result<bool> {
             && (theirs.from_file || !theirs.own)
             && Origin::of(&theirs) != Origin::Missing
             && theirs.attempt == given.attempt
-            && theirs.entered_score != given.entered_score
+            && !has_same_score(store, &theirs, given)?
             && !former_students::is_former(store, given.course_id(), &other)?
         {
             return Ok(true);
         }
     }
     Ok(false)
+}
+
+/// Returns true if two members have the same score. A factor adds less for the member with the higher late penalty, so
+/// curved scores are compared without their curves too.
+fn has_same_score(store: &dyn Store, one: &GradeRecord, other: &GradeRecord) -> StoreResult<bool> {
+    if one.entered_score == other.entered_score {
+        return Ok(true);
+    }
+
+    let are_curved = one.curved.is_some() && other.curved.is_some();
+    Ok(are_curved && curves::raw_score(one) == curves::raw_score(other) && store.is_at_least(levels::V0_6)?)
 }

@@ -8,8 +8,9 @@ use lectern_proto::v1;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
-use crate::records::{anonymous, grade, team};
+use crate::records::{anonymous, curves, grade, team};
 use crate::rules::settle::Cause;
+use crate::rules::typed_score::TypedScore;
 use crate::rules::{feedback, grading, settle};
 use crate::store::levels;
 use crate::store::prelude::*;
@@ -24,6 +25,8 @@ pub(crate) struct TeamGrade<'a> {
     pub(crate) reason: Option<&'a Words>,
     /// The most that a teammate may get after their own late deduction.
     pub(crate) limit: Option<i64>,
+    /// Whether the score stands for a final one, which replaces the curves even if it repeats the raw score.
+    pub(crate) replaces_curves: bool,
 }
 
 /// The grades that [`TeamGrade::set`] has stored.
@@ -67,9 +70,9 @@ impl Raise {
 impl TeamGrade<'_> {
     /// Stores the grades of the student and their teammates.
     pub(crate) fn set(&self, tx: &mut Tx<'_, '_>, student: &v1::PersonRef) -> Result<SavedGrades> {
-        let Self { access, assignment, request, reason, .. } = *self;
+        let Self { access, assignment, request, reason, replaces_curves, .. } = *self;
         let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
-        let record = grading::set_one_grade(tx, access, assignment, student, request, reason)?;
+        let record = grading::set_one_grade(tx, access, assignment, student, request, reason, replaces_curves)?;
         let mut saved = SavedGrades { student: record, teammates: Vec::new() };
         if request.only_this_student {
             return Ok(saved);
@@ -84,7 +87,7 @@ impl TeamGrade<'_> {
         for user_id in team::graded_with(&*tx.store, access, assignment, student.user_id(), saved.student.attempt)? {
             let Some(request) = self.request_for(tx, &user_id, shared.as_ref())? else { continue };
             let teammate = teammate(&tx.view(), assignment, &user_id)?;
-            let theirs = grading::set_one_grade(tx, access, assignment, &teammate, &request, reason)?;
+            let theirs = grading::set_one_grade(tx, access, assignment, &teammate, &request, reason, replaces_curves)?;
             if access.sees_user(&*tx.store, &user_id)? {
                 saved.teammates.push(theirs);
             }
@@ -104,7 +107,14 @@ impl TeamGrade<'_> {
         let base_revision = theirs.as_ref().map_or(0, |theirs| theirs.revision);
         let mut request = v1::SetGradeRequest { base_revision, ..self.request.clone() };
 
-        let raise = shared.and_then(|shared| Raise::of(&request, shared));
+        let mut raise = None;
+        let mut keeps_curves = false;
+        if let Some(shared) = shared {
+            let replaced = self.replaced_part(tx, &request, shared)?;
+            raise = Raise::of(&request, &replaced);
+            keeps_curves = shared.curved.is_some() && replaced.curved.is_none();
+        }
+
         if raise.is_some()
             && let Some(theirs) = &theirs
             && self.lowers_other_attempt(tx, theirs)?
@@ -129,9 +139,14 @@ impl TeamGrade<'_> {
         }
 
         if let Some(shared) = shared
-            && feedback::is_alone(tx, shared, self.request)
+            && feedback::is_alone(tx, shared, self.request)?
         {
             return Ok(theirs.and_then(|theirs| feedback_only(request, &theirs)));
+        }
+
+        // If the edited grade keeps its curves, so does a teammate with another raw score.
+        if keeps_curves && theirs.as_ref().is_some_and(|theirs| theirs.curved.is_some()) {
+            request.keep_curve = true;
         }
 
         if let Some(highest) = self.highest_raw_score(tx, user_id, &request)? {
@@ -141,9 +156,23 @@ impl TeamGrade<'_> {
             && let Some(theirs) = &theirs
             && theirs.posted
         {
-            request.score = request.score.max(raise.floor(theirs));
+            let replaced = self.replaced_part(tx, &request, theirs)?;
+            request.score = request.score.max(raise.floor(&replaced));
         }
         Ok(Some(request))
+    }
+
+    /// Returns what to compare the score in `request` with: `grade`, without its curves if they stay.
+    fn replaced_part(
+        &self,
+        tx: &Tx<'_, '_>,
+        request: &v1::SetGradeRequest,
+        grade: &GradeRecord,
+    ) -> Result<GradeRecord> {
+        if self.replaces_curves || TypedScore::of(request).kept_curves(&*tx.store, self.assignment, grade)?.is_none() {
+            return Ok(grade.clone());
+        }
+        Ok(curves::with_raw_score(grade.clone(), curves::raw_score(grade), None))
     }
 
     /// Returns true if a teammate's grade is posted, is for another attempt, and is better than the new one would be.
@@ -185,11 +214,11 @@ fn feedback_only(request: v1::SetGradeRequest, theirs: &GradeRecord) -> Option<v
     if request.feedback == theirs.feedback {
         return None;
     }
-    Some(v1::SetGradeRequest { score: theirs.entered_score, ..request })
+    Some(v1::SetGradeRequest { score: theirs.entered_score, keep_curve: false, ..request })
 }
 
-/// Returns enough of the grade that `request` would give a teammate to calculate its late deduction.
-fn probe(tx: &Tx<'_, '_>, user_id: &UserId, request: &v1::SetGradeRequest) -> GradeRecord {
+/// Returns enough of the grade that `request` would give a student to calculate its late deduction.
+pub(crate) fn probe(tx: &Tx<'_, '_>, user_id: &UserId, request: &v1::SetGradeRequest) -> GradeRecord {
     GradeRecord {
         user_id: user_id.into(),
         grader_user_id: tx.actor.user_id().into(),

@@ -158,6 +158,9 @@ const _: () = assert!(Body::NEWEST_LEVEL <= NEWEST, "the contract declares a fea
 
 /// Returns the minimum feature level at which a command may be proposed.
 pub fn required_level(body: &Body) -> u32 {
+    if keeps_curve(body) {
+        return V0_6;
+    }
     body.rules().level.max(needed_by_fields(body))
 }
 
@@ -215,6 +218,17 @@ fn needed_by_fields(body: &Body) -> u32 {
         _ if deletes_work(body) => RETENTION,
         Body::CreateThread(request) if !request.answer.is_empty() => PUBLISHED_ANSWERS,
         _ => FLOOR,
+    }
+}
+
+/// Returns true if the command asks to keep a grade's curves with a new score.
+fn keeps_curve(body: &Body) -> bool {
+    match body {
+        Body::SetGrade(request) => request.keep_curve,
+        Body::ChangeGrades(request) => request.keep_curve,
+        Body::GiveFeedback(request) => request.keep_curve,
+        Body::DecideRegrade(request) => request.keep_curve,
+        _ => false,
     }
 }
 

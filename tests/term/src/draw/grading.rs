@@ -23,16 +23,25 @@ impl Author {
         })
     }
 
+    /// Decides whether a new score asks to keep the curve, if the work has one.
+    fn keeps_curve(&mut self, term: &Term, cell: Cell) -> bool {
+        term.grade(cell).is_some_and(|it| it.curved != 0) && self.dice.chance(40)
+    }
+
     pub(super) fn grade(&mut self, term: &Term) -> Option<()> {
         let cell = self.gradable(term, |_| true)?;
         let Cell { assignment, user } = cell;
         let grade = term.grade(cell);
         let score = match grade {
+            Some(grade) if grade.curved != 0 && self.dice.chance(30) => grade.raw(),
             Some(grade) if self.dice.chance(40) => grade.entered + self.dice.pick(&[0, POINT]),
             _ => self.score(term, assignment),
         };
+        let keep_curve = self.keeps_curve(term, cell);
         let body = match self.dice.below(12) {
-            0 | 1 => command!(GiveFeedback { assignment, students: [message!(StudentFeedback { user, score })] }),
+            0 | 1 => {
+                command!(GiveFeedback { assignment, students: [message!(StudentFeedback { user, score })], keep_curve })
+            }
             2 => {
                 let comment =
                     message!(StudentFeedback { user, attempt: grade?.attempt, feedback: "See me.".to_owned() });
@@ -46,6 +55,7 @@ impl Author {
                 attempt: self.dice.chance(8),
                 waive_late: grade.is_some_and(|it| it.waived) != self.dice.chance(12),
                 only_this_student: term.is_team_work(assignment) && self.dice.chance(20),
+                keep_curve,
             }),
         };
         self.send_as_staff(body)
@@ -101,7 +111,9 @@ impl Author {
                 command!(DecideRegrade { number, grant: true, body: "Yes.", score: grade.score + change })
             }
             (_, Some(grade)) => {
-                command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: grade.entered + change })
+                let keep_curve = self.keeps_curve(term, self.focus);
+                let entered_score = if keep_curve { grade.raw() + change } else { grade.entered + change };
+                command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score, keep_curve })
             }
         };
         self.send_as_staff(body)
@@ -120,7 +132,8 @@ impl Author {
                 let rows: Vec<String> = users.map(|user| format!("{user},{}\n", points::format(score))).collect();
                 let what = What::Csv(format!("student,score\n{}", rows.concat()).into());
                 let raw_scores = self.dice.chance(30);
-                return self.send_as_staff(command!(ChangeGrades { assignment, what, raw_scores }));
+                let keep_curve = self.keeps_curve(term, Cell { assignment, user });
+                return self.send_as_staff(command!(ChangeGrades { assignment, what, raw_scores, keep_curve }));
             }
             14.. => return self.clear_score(term),
             7 => How::Highest(score),

@@ -7,7 +7,7 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, Presence, SubmissionType};
 
 use super::{Check, Event, Judge};
-use crate::book::{Cell, Origin};
+use crate::book::{Cell, Grade, Origin};
 use crate::class::{DAY_MS, INSTRUCTOR, SECTIONS, TEAM_SET};
 use crate::client;
 use crate::term::Term;
@@ -69,17 +69,19 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let old = before.grade(cell);
     let new = after.grade(cell)?;
     let attempt = new.attempt;
-    let score = request.score;
+    let v1::SetGradeRequest { score, keep_curve, .. } = *request;
     let team = after.coauthors(cell, attempt);
-    let is_plain =
-        |user| before.grade(Cell { assignment, user }).is_none_or(|it| !it.own && !it.waived && it.entered != score);
+    let is_new = |it: Grade| it.entered != score && it.raw() != score;
+    let is_plain = |user| before.grade(Cell { assignment, user }).is_none_or(|it| !it.own && !it.waived && is_new(it));
+    // The part of a grade that the new score replaces.
+    let replaced = |it: Grade| if keep_curve { it.raw() } else { it.entered };
     (!request.only_this_student && !request.waive_late && team.iter().copied().all(is_plain)).then_some(())?;
     // Raising one member's score doesn't ask to lower a teammate's, but naming that teammate does.
     let is_above = |user| {
         let posted = before.grade(Cell { assignment, user }).filter(|it| it.posted);
-        posted.is_some_and(|it| it.entered > score || (it.attempt != attempt && it.score > new.score))
+        posted.is_some_and(|it| replaced(it) > score || (it.attempt != attempt && it.score > new.score))
     };
-    let may_lower = |user| before.grade(Cell { assignment, user }).is_none_or(|it| it.entered > score);
+    let may_lower = |user| before.grade(Cell { assignment, user }).is_none_or(|it| replaced(it) > score);
     let is_comparable = |user| may_lower(user) || !team.iter().copied().any(is_above);
     is_comparable(user).then_some(())?;
     let mut compare = |route, other: Option<Term>| other.map(|other| judge.same_scores(route, after, &other));
@@ -92,9 +94,12 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     team.iter().all(|user| counted(Cell { assignment, user }) == counted(cell)).then_some(())?;
     let students: Vec<_> = team.iter().map(|&user| message!(StudentFeedback { user, attempt, score })).collect();
-    compare("upload", before.after(step.who, command!(GiveFeedback { assignment, students })));
+    compare("upload", before.after(step.who, command!(GiveFeedback { assignment, students, keep_curve })));
     if let Some(&user) = team.iter().find(|it| **it != user && is_comparable(it)) {
-        compare("teammate", before.after(step.who, command!(SetGrade { assignment, user, attempt, score })));
+        compare(
+            "teammate",
+            before.after(step.who, command!(SetGrade { assignment, user, attempt, score, keep_curve })),
+        );
     }
     (attempt == client::counted(before, cell)).then_some(())?;
     if team.iter().all(|it| *it == user) {
@@ -103,7 +108,7 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             client::alias(before, cell),
             points::format(score)
         );
-        compare("import", before.with(command!(ChangeGrades { assignment, what: What::Csv(csv.into()) })));
+        compare("import", before.with(command!(ChangeGrades { assignment, what: What::Csv(csv.into()), keep_curve })));
         if score > 0 && old.is_none() {
             compare(
                 "attendance",
@@ -122,10 +127,18 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         .then_some(())?;
     let asked = before.after(user, command!(RequestRegrade { assignment, body: "Please." }))?;
     let number = read!(asked, user, list_regrades {})?.regrades.first()?.number;
-    compare(
-        "regrade",
-        asked.after(step.who, command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score })),
-    )
+    let grant = command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score, keep_curve });
+    let granted = asked.after(step.who, grant)?;
+
+    // A regrade keeps the curve by itself if a higher raw score would gain nothing without it.
+    if !keep_curve && old.is_some_and(|old| old.curved > 0 && score > old.raw() && new.score <= old.score) {
+        let kept =
+            before.after(step.who, Body::SetGrade(v1::SetGradeRequest { keep_curve: true, ..request.clone() }))?;
+        judge.same_scores("regrade with its curve", &kept, &granted);
+    } else {
+        judge.same_scores("regrade", after, &granted);
+    }
+    Some(())
 }
 
 fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {

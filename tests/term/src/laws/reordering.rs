@@ -58,7 +58,8 @@ fn repeats_automatic_score(term: &Term, step: &Step) -> bool {
     };
     let grade = step.assignment().and_then(|it| term.grade(client::cell(it, user)?));
     grade.is_some_and(|it| {
-        matches!(it.origin, Origin::Automatic | Origin::Tests | Origin::Missing) && Some(it.entered) == score
+        matches!(it.origin, Origin::Automatic | Origin::Tests | Origin::Missing)
+            && score.is_some_and(|score| score == it.entered || score == it.raw())
     })
 }
 

@@ -1,6 +1,7 @@
 //! Checks that a rule about one score has no side effect on what other scores are worth. Each belongs to one of the
 //! laws.
 
+use lectern_grading::points;
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::change_grades_request::What;
@@ -8,7 +9,7 @@ use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::{self, CheckScores};
 
 use super::{Check, Event, Judge, Law};
-use crate::book::{Cell, Origin};
+use crate::book::{Cell, Grade, Origin};
 use crate::class::{DAY_MS, INSTRUCTOR, Name, RUNNER};
 use crate::client;
 use crate::term::{Term, username};
@@ -16,6 +17,8 @@ use crate::term::{Term, username};
 pub(super) const CHECKS: &[(Law, Check)] = &[
     (Law::EqualRoutes, Check::effect(100, "adding points before or after an extension", curve_and_extension)),
     (Law::EqualRoutes, Check::effect(50, "adding points before or after a correction", curve_and_correction)),
+    (Law::Repetition, Check::effect(100, "repeating a raw score keeps its curve", repeated_raw_score)),
+    (Law::EqualRoutes, Check::effect(100, "a new score before or after a curve that it keeps", curve_and_new_score)),
     (Law::Repetition, Check::effect(100, "clearing takes a typed score back", typed_and_cleared)),
     (Law::Bounds, Check::effect(100, "a typed score keeps its share of a rubric", typed_share)),
     (Law::Bounds, Check::effect(100, "an attempt that is no better spends no units", equal_attempt)),
@@ -68,6 +71,83 @@ fn curve_and_correction(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> 
             judge.equal(event.step.name(), change, &score(&curved_first), &score(&curved_last));
         }
     }
+    Some(())
+}
+
+/// Returns one of the grades to which the step has added a curve.
+fn newly_curved(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<(Cell, Grade)> {
+    event.step.fields["rule"].is_object().then_some(())?;
+    let mut curved = Vec::new();
+    for change in event.before.differences(&event.after) {
+        if let Some((old, new)) = change.old.zip(change.new)
+            && old.curved != new.curved
+            && !old.frozen
+            && old.attempt == client::counted(&event.after, change.cell)
+        {
+            curved.push((change.cell, new));
+        }
+    }
+    (!curved.is_empty()).then(|| judge.dice.pick(&curved))
+}
+
+/// Gives one student a raw score for the graded attempt, by the route with that number.
+fn give_raw_score(term: &Term, route: u32, cell: Cell, score: i64, keep_curve: bool) -> Option<Grade> {
+    let Cell { assignment, user } = cell;
+    let Grade { attempt, waived, own, .. } = term.grade(cell)?;
+    let body = match route {
+        0 => command!(SetGrade {
+            assignment,
+            user,
+            attempt,
+            score,
+            waive_late: waived,
+            only_this_student: own,
+            keep_curve
+        }),
+        1 => {
+            let students = [message!(StudentFeedback { user, attempt, score })];
+            command!(GiveFeedback { assignment, students, keep_curve })
+        }
+        _ => {
+            let row = format!("{},{},", client::alias(term, cell), points::format(score));
+            let what = What::Csv(format!("student,score,late deduction (read only)\n{row}\n").into());
+            command!(ChangeGrades { assignment, what, keep_curve })
+        }
+    };
+    term.with(body)?.grade(cell)
+}
+
+fn repeated_raw_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let (cell, curved) = newly_curved(event, judge)?;
+    let route = judge.dice.below(3);
+    let repeated = give_raw_score(&event.after, route, cell, curved.raw(), false)?;
+    judge.equal(&format!("route {route}"), (cell, curved), &curved.score, &repeated.score);
+    Some(())
+}
+
+/// A curve to a mean or a top score depends on the scores that it finds, so only added points are compared.
+fn curve_and_new_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    event.step.fields["rule"]["add"].is_number().then_some(())?;
+    let (cell, curved) = newly_curved(event, judge)?;
+    let Cell { assignment, user } = cell;
+    let Grade { attempt, waived, own, .. } = curved;
+
+    // A fraction, so that it isn't the curved score.
+    let score = curved.raw() + POINT / 8;
+    let typed = command!(SetGrade {
+        assignment,
+        user,
+        attempt,
+        score,
+        waive_late: waived,
+        only_this_student: own,
+        keep_curve: true
+    });
+    let typed_first = event.before.with(typed)?.after_step(event.step)?.grade(cell)?;
+
+    let route = judge.dice.below(3);
+    let curved_first = give_raw_score(&event.after, route, cell, score, true)?;
+    judge.equal(&format!("route {route}"), (cell, curved), &typed_first.score, &curved_first.score);
     Some(())
 }
 

@@ -28,6 +28,9 @@ pub enum BulkCommand {
         /// The file has raw scores, so apply the late penalty to them. By default, imported scores are final.
         #[arg(long)]
         raw: bool,
+        /// Take each changed score as a raw score, and apply the student's curve to it. Without this, it replaces the curve.
+        #[arg(long)]
+        keep_curve: bool,
         /// The `--preview` and `--reason` options.
         #[command(flatten)]
         how: BulkChangeArgs,
@@ -35,7 +38,8 @@ pub enum BulkCommand {
     /// Export an assignment's scores by criterion or question.
     ///
     /// You can edit the file and read it with `grade import`. Columns that are marked `(read only)` are ignored. The
-    /// scores are before late penalties, and the column `late deduction` tells the import so.
+    /// scores are before late penalties, and the column `late deduction` tells the import so. They include curves,
+    /// so a curved assignment also gets the column `raw score`.
     Export {
         /// The assignment, such as `cs101/midterm`.
         assignment: AssignmentRef,

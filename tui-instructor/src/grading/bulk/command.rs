@@ -21,10 +21,11 @@ use crate::ui::{import_rows, table_file};
 
 pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
     match command {
-        BulkCommand::Import { scope, file, all_or_nothing, raw, how } => {
+        BulkCommand::Import { scope, file, all_or_nothing, raw, keep_curve, how } => {
             let file = import_rows::read_file(&file)?;
             let import = grade_file::read(&file, (&scope.course, &scope.assignment), all_or_nothing, session).await?;
-            change_grades(scope.course, scope.assignment, GradeImport { raw_scores: raw, ..import }, how, session).await
+            let import = GradeImport { raw_scores: raw, keep_curve, ..import };
+            change_grades(scope.course, scope.assignment, import, how, session).await
         }
         BulkCommand::Export { assignment, output, force } => {
             let destination = table_file::destination(output.as_deref(), force)?;
@@ -98,7 +99,7 @@ async fn change_grades(
         "excused": excuses.iter().map(|it| json!({
             "line": it.line, "student": it.username, "assignment": it.slug,
         })).collect::<Vec<_>>(),
-        "notes": notes_to_json(notes),
+        "notes": notes_to_json(notes), "curves_removed": response.curves_removed,
     });
     session.show(value, || {
         let rows = response.changes.iter().map(|row| {
@@ -120,7 +121,8 @@ async fn change_grades(
         });
         let columns = ["line", "student", "assignment", "before", "after", ""];
         let table = text::table(&columns, rows.chain(already_excused), "No scores change.");
-        let table = format!("{table}\n\n{}", format_notes(notes)).trim_end().to_owned();
+        let curve_notes = curve_notes(&response, preview).join("\n");
+        let table = format!("{table}\n\n{}{curve_notes}", format_notes(notes)).trim_end().to_owned();
         let already_excused = if excuses.is_empty() { String::new() } else { format!(", {} excused", excuses.len()) };
         let totals = format!("{} changed, {} unchanged{already_excused}", response.changed, response.unchanged);
         match (preview, change_id.is_empty()) {
@@ -131,6 +133,17 @@ async fn change_grades(
             }
         }
     })
+}
+
+/// Says how many curves an import removes.
+fn curve_notes(response: &v1::ChangeGradesResponse, is_preview: bool) -> Vec<String> {
+    let mut notes = Vec::new();
+    if response.curves_removed > 0 {
+        let scores = text::count(response.curves_removed, "score", "scores");
+        let remedy = if is_preview { "add --keep-curve" } else { "undo this, and import with --keep-curve" };
+        notes.push(format!("This removes the curve from {scores}. To keep it, {remedy}."));
+    }
+    notes
 }
 
 fn points(score: Option<i64>) -> String {

@@ -28,6 +28,8 @@ pub struct GradeImport {
     pub what: Option<What>,
     /// Whether the late penalty applies to the scores, whatever columns the file has.
     pub raw_scores: bool,
+    /// Whether the curves of a grade apply to its new score.
+    pub keep_curve: bool,
     /// The changes to scores by criterion.
     pub criteria: CriteriaImport,
     /// Students who are marked as excused in the file, but aren't excused in the course yet.
@@ -88,6 +90,7 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
     Ok(GradeImport {
         what: (!csv.is_empty()).then_some(What::Csv(csv)),
         raw_scores: false,
+        keep_curve: false,
         criteria,
         excuses,
         already_excused: already,

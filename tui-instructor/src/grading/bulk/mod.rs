@@ -15,6 +15,7 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Error, Query, Result, Session};
 
+use crate::grading::keep_curve;
 use grade_file::GradeImport;
 pub use preview::PreviewChange;
 
@@ -62,6 +63,7 @@ impl BulkChange {
             what: self.import.what.clone(),
             reason: self.reason.clone(),
             raw_scores: self.import.raw_scores,
+            keep_curve: self.import.keep_curve,
             ..Default::default()
         };
         let is_clearing = matches!(request.what, Some(What::Clear(_)));
@@ -69,6 +71,8 @@ impl BulkChange {
             let feature = if is_clearing { "clearing a score" } else { "importing raw scores" };
             return Err(Error::usage(format!("{feature} needs a server of version 0.5; nothing was changed")));
         }
+
+        keep_curve::check_server(request.keep_curve, session).await?;
 
         grade_file::add_excuses(&mut request, &self.import.excuses, session).await?;
         Ok(request)

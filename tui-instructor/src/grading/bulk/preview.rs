@@ -34,6 +34,7 @@ impl Query for PreviewChange {
             let file = import_rows::read_file(path)?;
             change.import = grade_file::read(&file, (&change.course, &change.assignment), false, session).await?;
             change.import.raw_scores = self.change.import.raw_scores;
+            change.import.keep_curve = self.change.import.keep_curve;
         }
         let (planned, response) = change.plan(session).await?;
         let rows = response.changes.iter().map(grade_row).chain(change.import.excuses.iter().map(excuse_row)).collect();
@@ -57,7 +58,13 @@ impl Import for BulkChange {
 }
 
 fn counts(response: &v1::ChangeGradesResponse) -> Counts {
-    vec![(response.changed, "changed"), (response.unchanged, "unchanged")]
+    let about_curves = [
+        (response.curves_removed, "no longer curved"),
+    ];
+
+    let mut counts = vec![(response.changed, "changed"), (response.unchanged, "unchanged")];
+    counts.extend(about_curves.into_iter().filter(|(count, _)| *count > 0));
+    counts
 }
 
 /// Builds the preview row for a change to one grade.

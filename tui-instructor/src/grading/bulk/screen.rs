@@ -32,6 +32,7 @@ pub fn import(course: &str) -> FormScreen {
         reason(),
         Field::text("assignment", "Assignment").hint("only if the file has one column of scores, or one per criterion"),
         Field::toggle("raw", "Raw scores").hint("the late penalty applies to them; otherwise they are final"),
+        Field::toggle("curve", "Keep curves").hint("apply them to changed scores too"),
     ]);
     let course = course.to_owned();
     FormScreen::new(format!("Import grades of {course}"), "this", form, move |form| {
@@ -39,7 +40,11 @@ pub fn import(course: &str) -> FormScreen {
             course: course.clone(),
             assignment: form.text("assignment"),
             reason: form.text("reason"),
-            import: GradeImport { raw_scores: form.toggle("raw"), ..GradeImport::default() },
+            import: GradeImport {
+                raw_scores: form.toggle("raw"),
+                keep_curve: form.toggle("curve"),
+                ..GradeImport::default()
+            },
             ..BulkChange::default()
         };
         Ok(preview(PreviewChange { change, file: Some(one_path(form, "file")?) }))

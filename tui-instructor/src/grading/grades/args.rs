@@ -30,6 +30,9 @@ pub struct SetGradeArgs {
     /// Whether to waive the late penalty; by default unchanged.
     #[arg(long)]
     pub waive_late: Option<bool>,
+    /// Apply the student's curve to the new score. Without this, a different score replaces the curve too.
+    #[arg(long)]
+    pub keep_curve: bool,
     /// For teams: whether the grade applies only to this student; by default unchanged. An individual grade is kept
     /// when the team is graded again.
     #[arg(long)]

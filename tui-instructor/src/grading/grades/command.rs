@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use lectern_features::grading::score_parts::ScoreParts;
 use lectern_features::grading::{course_grade, explanation};
 use lectern_features::json;
 use lectern_proto::v1;
@@ -12,27 +13,39 @@ use serde_json::json;
 
 use super::args::SetGradeArgs;
 use super::running_exams::StillWorking;
-use super::{
-    CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, parts_note, set_score,
-};
-use crate::grading::score_notes;
+use super::{CourseGrade, Scores, current_attempt_and_grade, excused_warning, graded_attempt, parts_note, set_score};
+use crate::grading::{keep_curve, score_notes};
 use crate::people::teams::latecomers;
 
 /// Runs `grade set`.
 pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {
-    let SetGradeArgs { assignment, user, score, feedback, feedback_file, attempt, waive_late, only, base, reason } =
-        args;
+    let SetGradeArgs {
+        assignment,
+        user,
+        score,
+        feedback,
+        feedback_file,
+        attempt,
+        waive_late,
+        keep_curve,
+        only,
+        base,
+        reason,
+    } = args;
+    keep_curve::check_server(keep_curve, session).await?;
+
     let (latest, current) = current_attempt_and_grade(&assignment, &user, session).await?;
-    let kept = set_score(&assignment, &user, score, graded_attempt(attempt, latest, &user)?, current);
+    let kept = set_score(&assignment, &user, score, graded_attempt(attempt, latest, &user)?, current.clone());
     let request = v1::SetGradeRequest {
         feedback: feedback_text(feedback, feedback_file)?.unwrap_or(kept.feedback),
         base_revision: base.unwrap_or(kept.base_revision),
         reason: reason.reason,
         waive_late: waive_late.unwrap_or(kept.waive_late),
         only_this_student: only.unwrap_or(kept.only_this_student),
+        keep_curve,
         ..kept
     };
-    save(request, session).await?;
+    save(request, current.as_ref(), session).await?;
     score_notes::warn_after_grading(&assignment, &user, session).await;
     latecomers::warn_after_grading(&assignment, &user, session).await;
     Ok(())
@@ -46,7 +59,7 @@ fn feedback_text(feedback: Option<String>, file: Option<PathBuf>) -> Result<Opti
     }
 }
 
-async fn save(request: v1::SetGradeRequest, session: &Session) -> Result<()> {
+async fn save(request: v1::SetGradeRequest, before: Option<&v1::Grade>, session: &Session) -> Result<()> {
     let user = request.user.clone();
     let set = session.call(request).await?;
     let grade = set.grade.unwrap_or_default();
@@ -54,9 +67,21 @@ async fn save(request: v1::SetGradeRequest, session: &Session) -> Result<()> {
     value["above_maximum"] = is_above_maximum(&grade).into();
     let also: Vec<&str> = set.also.iter().map(|person| &*person.username).collect();
     let also_scores: Vec<String> = set.also_scores.iter().map(|score| text::points(*score)).collect();
-    session.show(json!({ "grade": value, "also": also, "also_scores": also_scores }), || {
-        describe_grade(&user, &grade) + &describe_teammates(&grade, &also, &set.also_scores)
+    let value = json!({ "grade": value, "before": json::grade(before), "also": also, "also_scores": also_scores });
+    session.show(value, || {
+        let replaced = describe_replaced(before, &grade);
+        describe_grade(&user, &grade) + &replaced + &describe_teammates(&grade, &also, &set.also_scores)
     })
+}
+
+/// Names the curved score that a new one has replaced, if any.
+fn describe_replaced(before: Option<&v1::Grade>, after: &v1::Grade) -> String {
+    match before.map(ScoreParts::of_grade) {
+        Some(before) if before.curve != 0 && before != ScoreParts::of_grade(after) => {
+            format!(" It replaces {}.", before.with_score())
+        }
+        _ => String::new(),
+    }
 }
 
 /// Names the teammates who were graded too. If a teammate has a different late deduction, also gives that teammate's
@@ -66,6 +91,8 @@ fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> 
     for (index, username) in usernames.iter().enumerate() {
         match scores.get(index).filter(|score| **score != grade.score) {
             None => same.push(*username),
+            // The response doesn't say how much of the difference is a curve.
+            Some(&score) if grade.curve_points != 0 => others.push(format!(" {username}: {}.", text::points(score))),
             Some(&score) if score > grade.entered_score => {
                 others.push(format!(" {username} keeps {}.", text::points(score)));
             }
@@ -112,11 +139,11 @@ fn is_above_maximum(grade: &v1::Grade) -> bool {
 fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     let shown = if grade.posted { "the student sees it" } else { "hidden until you post it" };
     let above = if is_above_maximum(grade) { ". This is above the maximum" } else { "" };
-    let late = parts_note(grade);
+    let parts = parts_note(grade);
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
     let frozen = if grade.frozen { " The grade is frozen above what the current rules give." } else { "" };
     let automatic = if grade.automatic || grade.by_checker { " The score stays automatic." } else { "" };
-    format!("{user}: {score} of {possible}{late} ({shown}){above}.{frozen}{automatic}{}", excused_warning(grade))
+    format!("{user}: {score} of {possible}{parts} ({shown}){above}.{frozen}{automatic}{}", excused_warning(grade))
 }
 
 /// Runs `grade post` for one assignment.
@@ -168,6 +195,16 @@ mod tests {
         let grade = v1::Grade { entered_score: 80_000, points_deducted: 20_000, ..v1::Grade::default() };
         assert_eq!(parts_note(&grade), ": raw score 8, late penalty 2");
         assert_eq!(parts_note(&v1::Grade::default()), "");
+    }
+
+    #[test]
+    fn names_replaced_curved_score() {
+        let curved = v1::Grade { entered_score: 780_000, curve_points: 80_000, ..v1::Grade::default() };
+        let typed = v1::Grade { entered_score: 730_000, ..v1::Grade::default() };
+
+        assert_eq!(describe_replaced(Some(&curved), &typed), " It replaces 78 (raw score 70, curve +8).");
+        assert_eq!(describe_replaced(Some(&curved), &curved), "");
+        assert_eq!(describe_replaced(Some(&typed), &curved), "");
     }
 
     #[test]

@@ -133,6 +133,7 @@ pub fn set_score(
         only_this_student: current.own,
         feedback: current.feedback,
         reason: String::new(),
+        keep_curve: false,
     }
 }
 

@@ -16,6 +16,8 @@ pub struct GradeInput {
     pub alone: Option<bool>,
     /// Whether the late deduction is waived, or `None` if it wasn't edited.
     pub waived: Option<bool>,
+    /// Whether the grade's curve applies to the typed score, or `None` if the grader hasn't said.
+    pub keep_curve: Option<bool>,
     /// The attempt shown when typing began, or `None` if the submission wasn't loaded yet.
     pub attempt: Option<u32>,
     /// The grade's revision when typing began. If `None`, the save is based on the newest known revision.
@@ -58,12 +60,17 @@ pub struct ParsedGrade {
     pub individual: bool,
     /// Whether the late deduction is waived.
     pub waived: bool,
+    /// Whether the grade's curve applies to the score.
+    pub keep_curve: bool,
 }
 
 impl GradeInput {
     /// Fills in the input from a grade that was already sent. Any field that was edited since then keeps its edited
     /// value.
     pub fn restore(&mut self, sent: ParsedGrade) {
+        if self.score.is_none() && sent.keep_curve {
+            self.keep_curve = Some(true);
+        }
         self.score.get_or_insert_with(|| points(sent.score));
         self.feedback.get_or_insert(sent.feedback);
         self.alone.get_or_insert(sent.individual);
@@ -85,9 +92,10 @@ impl Save {
     }
 
     pub fn sent_grade(&self) -> ParsedGrade {
-        let v1::SetGradeRequest { score, attempt, only_this_student: individual, waive_late: waived, .. } =
-            self.request;
-        ParsedGrade { score, feedback: self.request.feedback.clone(), attempt, individual, waived }
+        let v1::SetGradeRequest {
+            score, attempt, only_this_student: individual, waive_late: waived, keep_curve, ..
+        } = self.request;
+        ParsedGrade { score, feedback: self.request.feedback.clone(), attempt, individual, waived, keep_curve }
     }
 }
 
@@ -102,7 +110,8 @@ impl ParsedGrade {
     }
 }
 
-/// Returns the score that the grader entered, before the late deduction.
+/// Returns the score to edit, which is the raw score. Servers before version 0.6 would remove the curve if they got that
+/// back, so for them it includes the curve.
 pub fn entered_score(grade: &v1::Grade) -> i64 {
-    grade.score + grade.points_deducted
+    grade.raw_score.unwrap_or(grade.score + grade.points_deducted)
 }

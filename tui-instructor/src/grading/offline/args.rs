@@ -32,6 +32,9 @@ pub struct UploadFeedbackArgs {
     /// Save the other students if some have errors. By default, nothing is saved then.
     #[arg(long)]
     pub skip_bad_rows: bool,
+    /// Take each changed score as a raw score, and apply the student's curve to it. Without this, it replaces the curve.
+    #[arg(long)]
+    pub keep_curve: bool,
     /// Only show what would be saved.
     #[arg(long)]
     pub preview: bool,

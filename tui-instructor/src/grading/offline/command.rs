@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use lectern_client::{BadRow, Code, Reason};
 use lectern_features::coursework::transfer;
+use lectern_features::grading::score_parts::ScoreParts;
 use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session, output};
@@ -18,6 +19,7 @@ use super::sheet::Baseline;
 use super::written::{EditedFeedback, FolderFeedback, read_feedback};
 use super::{FetchedState, Layout};
 use crate::grading::grades::EXCUSED_NOTE;
+use crate::grading::keep_curve;
 use crate::grading::offline::args::{FeedbackCommand, UploadFeedbackArgs};
 
 /// The maximum number of students in one call.
@@ -29,6 +31,8 @@ const MAX_BATCH_TEXT_BYTES: usize = 1 << 20;
 
 pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
     let FeedbackCommand::Upload(args) = command;
+    keep_curve::check_server(args.keep_curve, session).await?;
+
     let layout = Layout::new(args.nbgrader.nbgrader.as_deref(), &args.assignment);
     // Keep the folder locked against other runs until everything is saved and recorded.
     let mut folder = super::open_existing(&args.dir, &layout, &args.assignment)?;
@@ -64,6 +68,7 @@ fn request(args: &UploadFeedbackArgs, students: Vec<v1::StudentFeedback>) -> v1:
         assignment: args.assignment.assignment.clone(),
         students,
         reason: args.reason.reason.clone(),
+        keep_curve: args.keep_curve,
     }
 }
 
@@ -229,8 +234,22 @@ fn show(changes: &[v1::FeedbackChange], others: &[v1::GradeChange], preview: boo
         let table = text::table(&["student", "score", "", "feedback", "files"], rows, "");
         let head = if preview { "Nothing was saved yet. To save:" } else { "Saved:" };
         let others: String = others.iter().map(describe_other).collect();
-        format!("{table}\n\n{others}{head} {}; {same} unchanged.", text::count(count, "student", "students"))
+        let curves = curve_advice(&changes, preview);
+        format!("{table}\n\n{others}{curves}{head} {}; {same} unchanged.", text::count(count, "student", "students"))
     })
+}
+
+/// Returns a line that says how to keep the curves that the new scores replace. It is empty if they replace none.
+fn curve_advice(changes: &[&v1::FeedbackChange], is_preview: bool) -> String {
+    let is_curved = |grade: Option<&v1::Grade>| grade.is_some_and(|grade| grade.curve_points != 0);
+    let removed = changes.iter().filter(|it| is_curved(it.before.as_ref()) && !is_curved(it.after.as_ref())).count();
+    if removed == 0 {
+        return String::new();
+    }
+
+    let scores = text::count(removed, "score", "scores");
+    let remedy = if is_preview { "To keep it, add --keep-curve" } else { "`grade set --keep-curve` brings it back" };
+    format!("This removes the curve from {scores}. {remedy}.\n")
 }
 
 /// Returns a line about other work that gains or loses late days.
@@ -247,14 +266,30 @@ fn other_to_json(change: &v1::GradeChange) -> Value {
     })
 }
 
-/// Returns notes on a new score. The notes say if the grade is now for a different attempt, and mention any late
-/// deduction.
+/// Returns notes on a new score: whether it is for another attempt, its parts, and the curved score that it replaces.
 fn remarks(before: Option<&v1::Grade>, after: &v1::Grade) -> String {
-    let earlier = before.map(|grade| grade.attempt).filter(|attempt| ![0, after.attempt].contains(attempt));
-    let moved = earlier.map(|earlier| format!("for attempt {} instead of {earlier}", after.attempt));
-    let deducted = Some(after.points_deducted).filter(|points| *points != 0);
-    let late = deducted.map(|points| format!("late penalty {}", text::points(points)));
-    moved.into_iter().chain(late).chain(after.excused.then(|| EXCUSED_NOTE.into())).collect::<Vec<_>>().join(", ")
+    let mut remarks = Vec::new();
+    if let Some(before) = before
+        && ![0, after.attempt].contains(&before.attempt)
+    {
+        remarks.push(format!("for attempt {} instead of {}", after.attempt, before.attempt));
+    }
+
+    let parts = ScoreParts::of_grade(after);
+    if !parts.is_plain() {
+        remarks.push(parts.to_string());
+    }
+    if let Some(before) = before.map(ScoreParts::of_grade)
+        && before.curve != 0
+        && parts.curve == 0
+    {
+        remarks.push(format!("replaces {}", before.with_score()));
+    }
+
+    if after.excused {
+        remarks.push(EXCUSED_NOTE.into());
+    }
+    remarks.join(", ")
 }
 
 fn to_json(change: &v1::FeedbackChange) -> Value {
@@ -262,6 +297,7 @@ fn to_json(change: &v1::FeedbackChange) -> Value {
         None => Value::Null,
         Some(grade) => json!({
             "score": text::points(grade.score), "entered_score": text::points(grade.entered_score),
+            "raw_score": text::points(ScoreParts::of_grade(grade).raw_score), "curve_points": text::points(grade.curve_points),
             "points_deducted": text::points(grade.points_deducted), "feedback": grade.feedback, "attempt": grade.attempt,
             "posted": grade.posted, "files": grade.feedback_files.iter().map(|file| {
                 json!({"name": file.name, "size": file.size, "digest": json::digest(&file.digest)})
@@ -282,10 +318,32 @@ mod tests {
 
     #[test]
     fn remarks_mention_changed_attempt_and_deduction() {
-        let grade = |attempt, points_deducted| v1::Grade { attempt, points_deducted, ..v1::Grade::default() };
-        assert_eq!(remarks(Some(&grade(1, 0)), &grade(2, POINT)), "for attempt 2 instead of 1, late penalty 1");
+        let grade = |attempt, points_deducted| v1::Grade {
+            attempt,
+            points_deducted,
+            entered_score: 9 * POINT,
+            ..v1::Grade::default()
+        };
+        assert_eq!(
+            remarks(Some(&grade(1, 0)), &grade(2, POINT)),
+            "for attempt 2 instead of 1, raw score 9, late penalty 1"
+        );
         assert_eq!(remarks(Some(&grade(0, 0)), &grade(1, 0)), "");
         assert_eq!(remarks(None, &grade(1, 0)), "");
+
+        let curved = v1::Grade { curve_points: POINT, ..grade(1, 0) };
+        assert_eq!(remarks(Some(&curved), &grade(1, 0)), "replaces 9 (raw score 8, curve +1)");
+    }
+
+    #[test]
+    fn removed_curve_comes_with_advice() {
+        let before = Some(v1::Grade { curve_points: POINT, ..v1::Grade::default() });
+        let removing = v1::FeedbackChange { before, after: Some(v1::Grade::default()), ..Default::default() };
+        let keeping = v1::FeedbackChange { after: removing.before.clone(), ..removing.clone() };
+
+        let advice = curve_advice(&[&removing, &keeping], true);
+        assert_eq!(advice, "This removes the curve from 1 score. To keep it, add --keep-curve.\n");
+        assert_eq!(curve_advice(&[&keeping], true), "");
     }
 
     #[test]

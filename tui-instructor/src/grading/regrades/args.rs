@@ -35,6 +35,10 @@ pub enum RegradeCommand {
         /// The new score after any late penalty.
         #[arg(long, value_parser = format::parse_points)]
         score: Option<i64>,
+        /// Apply the student's curve to the raw score in `--given`. The curve also stays if a higher raw score wouldn't
+        /// raise the grade without it.
+        #[arg(long, requires = "given", conflicts_with = "score")]
+        keep_curve: bool,
         /// A message to the student.
         #[command(flatten)]
         body: BodyArgs,

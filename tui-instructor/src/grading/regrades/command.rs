@@ -1,6 +1,7 @@
 //! The `regrade` subcommands, which list, decide and reassign students' regrade requests.
 
 use lectern_features::grading::regrade;
+use lectern_features::grading::score_parts::ScoreParts;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, NumberedArg};
 use lectern_session::{Change as _, Result, Session};
@@ -14,8 +15,9 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
         RegradeCommand::List { course, open, mine, section } => {
             regrade::list(&course, open, mine, regrade::INSTRUCTORS, &section, session).await
         }
-        RegradeCommand::Grant { request, given, score, body } => {
-            decide(&request, Decision { grant: true, body: body.read()?, entered_score: given, score }, session).await
+        RegradeCommand::Grant { request, given, score, keep_curve, body } => {
+            let decision = Decision { grant: true, body: body.read()?, entered_score: given, score, keep_curve };
+            decide(&request, decision, session).await
         }
         RegradeCommand::Deny { request, body } => {
             decide(&request, Decision { body: body.read()?, ..Decision::default() }, session).await
@@ -36,8 +38,14 @@ async fn decide(request: &NumberedArg, decision: Decision, session: &Session) ->
     let get = v1::GetThreadRequest { course: course.clone(), number, ..Default::default() };
     let current = session.call(get).await?.thread.and_then(|thread| thread.regrade).unwrap_or_default();
     let grant = decision.grant;
+    let before = ScoreParts::of_regrade(&current).unwrap_or_default();
     let thread = Decide { course, number, current, decision }.apply(session).await?;
     regrade::show(&thread, regrade::INSTRUCTORS, session)?;
+
+    let after = thread.regrade.as_ref().and_then(ScoreParts::of_regrade).unwrap_or_default();
+    if before.curve != 0 && after.curve == 0 && !session.is_json() {
+        session.note(&format!("The new score replaces {}.", before.with_score()));
+    }
 
     if grant && let Some(student) = &thread.author {
         let hw = AssignmentRef::new(&request.course, &thread.assignment_slug);

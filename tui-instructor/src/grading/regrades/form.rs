@@ -1,6 +1,7 @@
 //! The forms for granting, declining and reassigning a regrade request.
 
 use lectern_features::grading::regrade::{reviewer, team};
+use lectern_features::grading::score_parts::ScoreParts;
 use lectern_proto::v1;
 use lectern_text::format::{parse_points, points, regrade_state};
 use lectern_tui_kit::screen::Tone;
@@ -18,15 +19,16 @@ use crate::ui::labels;
 pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {
     let who = labels::name(thread.author.as_ref());
     let mut fields = Vec::new();
+    let is_curved = grant && regrade.curve_points != 0;
     if grant {
-        let before = regrade.entered_score.or(regrade.score_before).map(points).unwrap_or_default();
-        let basis = match regrade.entered_score {
-            Some(_) if regrade.points_deducted == 0 => String::new(),
-            Some(_) => format!(", before a late penalty of {}", points(regrade.points_deducted)),
-            None => ", after any late penalty".into(),
-        };
-        let hint = format!("currently {before} of {}{basis}", points(regrade.points_possible));
-        fields.push(Field::points("score", "New score").required().hint(hint));
+        fields.push(Field::points("score", "New score").required().hint(score_hint(regrade)));
+    }
+    if is_curved {
+        fields.push(
+            Field::toggle("curve", "Keep the curve")
+                .value("true")
+                .hint("it stays anyway if the grade wouldn't rise without it"),
+        );
     }
     fields.push(Field::body("body", "Reply").required().hint("for the student (Markdown)").rows(2));
     let (course, number, current) = (thread.course_slug.clone(), thread.number, regrade.clone());
@@ -50,6 +52,7 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
                 body: form.text("body"),
                 entered_score: score.filter(|_| is_before_deduction),
                 score: score.filter(|_| !is_before_deduction),
+                keep_curve: is_curved && form.toggle("curve"),
             };
             let change = Decide { course: course.clone(), number, current: current.clone(), decision };
             Ok(Job::change(WithNote { change, hw: hw.clone(), user: user.clone() }, |(thread, note), cx| {
@@ -69,6 +72,19 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
         team if grant && !team.is_empty() => format!("A decision is final. The new score is also that of {team}."),
         _ => "A decision is final. The student sees it with the score before and after.".into(),
     })
+}
+
+/// Describes the score that the grader's new one replaces.
+fn score_hint(regrade: &v1::Regrade) -> String {
+    let possible = points(regrade.points_possible);
+    match ScoreParts::of_regrade(regrade) {
+        Some(parts) if parts.is_plain() => format!("currently {} of {possible}", points(parts.raw_score)),
+        Some(parts) => format!("out of {possible}; currently {parts}"),
+        None => {
+            let before = regrade.score_before.map(points).unwrap_or_default();
+            format!("currently {before} of {possible}, after any late penalty")
+        }
+    }
 }
 
 /// Builds the form for reassigning a regrade request to another staff member.

@@ -13,6 +13,7 @@ use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Query, Result, Session};
 use lectern_text::format::regrade_state;
 
+use crate::grading::keep_curve;
 use crate::rule_change::old_server;
 
 /// A course's regrade requests, including decided ones.
@@ -46,6 +47,8 @@ pub struct Decision {
     pub entered_score: Option<i64>,
     /// The new score after any late deduction.
     pub score: Option<i64>,
+    /// Whether the grade's curves apply to the new score.
+    pub keep_curve: bool,
 }
 
 /// Grants or declines a regrade request, unless the grade has changed since `current` was read.
@@ -65,12 +68,16 @@ impl Change for Decide {
     type Output = v1::Thread;
 
     async fn apply(self, session: &Session) -> Result<v1::Thread> {
-        let Self { course, number, current, decision: Decision { grant, body, entered_score, score } } = self;
+        let Self { course, number, current, decision: Decision { grant, body, entered_score, score, keep_curve } } =
+            self;
         if entered_score.is_some() && current.score_before.is_some() && current.entered_score.is_none() {
             return Err(old_server("--given"));
         }
+        keep_curve::check_server(keep_curve, session).await?;
+
         let grade_revision = current.grade_revision;
-        let request = v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision, entered_score };
+        let request =
+            v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision, entered_score, keep_curve };
         Ok(session.call(request).await?.thread.unwrap_or_default())
     }
 }

@@ -65,3 +65,22 @@ fn reading_requests_changes_no_grade() {
     keys(&mut program, &mut fake, "5 esc");
     assert!(fake.grades.is_empty() && program.sent::<WithNote<Decide>>().is_empty());
 }
+
+#[test]
+fn grant_offers_to_keep_the_curve() {
+    let (mut program, mut fake) = start_and_press("");
+    let mut threads = regrades();
+    for regrade in threads.iter_mut().filter_map(|it| it.regrade.as_mut()) {
+        (regrade.entered_score, regrade.curve_points) = (Some(7 * POINT), POINT);
+    }
+    program.keys("R");
+    program.serve_with(&mut fake, |call| call.query(|_: &RegradeRequests| threads.clone()));
+
+    program.keys("y 8");
+    program.assert_shows("raw score 6, curve +1");
+    program.assert_shows("Keep the curve");
+
+    program.keys("tab tab O K ctrl-s");
+    let decision = program.last::<WithNote<Decide>>().change.decision;
+    assert_eq!((decision.entered_score, decision.keep_curve), (Some(8 * POINT), true));
+}

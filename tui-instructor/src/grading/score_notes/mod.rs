@@ -91,7 +91,9 @@ fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {
         let name = username(note);
         match note.kind() {
             ScoreNoteKind::NotCurved => Some(format!("The class was curved earlier. {name}'s score is not curved.")),
-            ScoreNoteKind::CurveRemoved => Some(format!("{name}'s score is no longer curved, because it was typed.")),
+            ScoreNoteKind::CurveRemoved => {
+                Some(format!("{name}'s score is no longer curved. `grade set --keep-curve` brings the curve back."))
+            }
             ScoreNoteKind::Individual => {
                 Some(format!("{name} keeps an individual score of {}.", text::points(note.score)))
             }

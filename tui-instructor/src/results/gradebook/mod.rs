@@ -18,7 +18,7 @@ use lectern_session::{Change, Error, Query, Result, Session};
 use crate::app::model::WorkRef;
 use crate::deadlines::extensions;
 use crate::grading::bulk::{BulkChange, criteria};
-use crate::grading::{grades, score_notes};
+use crate::grading::{grades, keep_curve, score_notes};
 use crate::ui::records;
 
 /// The reason in the audit trail when the user excuses a student by typing `ex` into a cell.
@@ -110,6 +110,8 @@ pub struct TypedScore {
     pub base_revision: u64,
     /// The student's number of attempts when typing began.
     pub attempts: u32,
+    /// Whether the grade's curve applies to the score, or `None` if the user hasn't said.
+    pub keep_curve: Option<bool>,
 }
 
 /// The result of [`SetCell`].
@@ -119,6 +121,8 @@ pub struct SavedCell {
     pub grade: Option<v1::Grade>,
     /// Whether the student was excused.
     pub is_excuse: bool,
+    /// The score, if it wasn't saved because the user must first say whether to keep the curve of `grade`.
+    pub awaits_choice: Option<TypedScore>,
     /// The number of teammates who got the same score.
     pub teammates: usize,
     /// Something to point out to the grader.
@@ -130,12 +134,7 @@ impl Change for SetCell {
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
         match self {
-            Self::Score(typed) => {
-                let WorkRef { hw, user } = typed.work_ref.clone();
-                let saved = set_score(typed, session).await?;
-                let note = score_notes::after_grading(&hw, &user, session).await;
-                Ok(SavedCell { grade: saved.grade, is_excuse: false, teammates: saved.also.len(), note })
-            }
+            Self::Score(typed) => set_score(typed, session).await,
             Self::Clear { work_ref, base_revision } => clear_score(work_ref, base_revision, session).await,
             Self::Excuse { hw, user_id } => {
                 extensions::excuse(&hw, &[&user_id], EXCUSE_REASON, session).await?;
@@ -156,18 +155,29 @@ async fn clear_score(work_ref: WorkRef, base_revision: u64, session: &Session) -
     Ok(SavedCell { grade, note: Some(note), ..SavedCell::default() })
 }
 
-async fn set_score(typed: TypedScore, session: &Session) -> Result<v1::SetGradeResponse> {
-    let TypedScore { work_ref: WorkRef { hw, user }, score, base_revision, attempts } = typed;
+async fn set_score(typed: TypedScore, session: &Session) -> Result<SavedCell> {
+    let TypedScore { work_ref: WorkRef { hw, user }, score, base_revision, attempts, keep_curve } = typed.clone();
     let (attempt, grade) = grades::current_attempt_and_grade(&hw, &user, session).await?;
     if attempt > attempts {
         return Err(Error::usage("the student has just submitted new work"));
     }
+
     // The score may be set already: the user typed it into a teammate's cell, or an earlier try's response was lost.
-    if grade
-        .as_ref()
-        .is_some_and(|it| it.revision > base_revision && it.entered_score == score && it.attempt == attempt)
-    {
-        return Ok(v1::SetGradeResponse { grade, ..Default::default() });
-    }
-    session.call(v1::SetGradeRequest { base_revision, ..grades::set_score(&hw, &user, score, attempt, grade) }).await
+    let is_set = |it: &v1::Grade| {
+        it.revision > base_revision && it.raw_score.unwrap_or(it.entered_score) == score && it.attempt == attempt
+    };
+    let saved = match &grade {
+        Some(current) if is_set(current) => v1::SetGradeResponse { grade, ..Default::default() },
+        Some(current) if keep_curve.is_none() && keep_curve::needs_choice(current, score, attempt) => {
+            return Ok(SavedCell { grade, awaits_choice: Some(typed), ..SavedCell::default() });
+        }
+        _ => {
+            let request = grades::set_score(&hw, &user, score, attempt, grade);
+            let keep_curve = keep_curve == Some(true);
+            session.call(v1::SetGradeRequest { base_revision, keep_curve, ..request }).await?
+        }
+    };
+
+    let note = score_notes::after_grading(&hw, &user, session).await;
+    Ok(SavedCell { grade: saved.grade, teammates: saved.also.len(), note, ..SavedCell::default() })
 }

@@ -5,7 +5,7 @@ use ratatui::text::{Line, Span};
 
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
-use crate::screen::{Confirm, ScreenId};
+use crate::screen::{Confirm, Prompt, ScreenId};
 use crate::text;
 
 /// The dialog's width, if the terminal is wide enough.
@@ -19,18 +19,37 @@ pub(super) enum OnConfirm {
     Quit,
 }
 
+/// How the user has closed a dialog.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Reply {
+    Yes,
+    No,
+    Cancel,
+}
+
 /// A confirmation dialog and its selected answer.
 pub(super) struct ConfirmDialog {
     confirm: Confirm,
-    pub(super) on_confirm: OnConfirm,
-    /// The label of the safe answer.
+    on_confirm: OnConfirm,
+    /// The action to take if the user says no. Without one, that is the same as cancelling.
+    on_decline: Option<OnConfirm>,
+    /// The label of the second answer.
     cancel_label: &'static str,
-    yes_selected: bool,
+    selected: Option<Reply>,
 }
 
 impl ConfirmDialog {
     pub(super) fn new(confirm: Confirm, on_confirm: OnConfirm) -> Self {
-        Self { confirm, on_confirm, cancel_label: "cancel", yes_selected: false }
+        Self { confirm, on_confirm, on_decline: None, cancel_label: "cancel", selected: Some(Reply::No) }
+    }
+
+    /// Creates the dialog for a screen's question.
+    pub(super) fn of_prompt(prompt: Prompt) -> Self {
+        let dialog = Self::new(prompt.question, OnConfirm::Confirmed(prompt.screen, prompt.request));
+        let Some((request, cancel_label)) = prompt.alternative else { return dialog };
+
+        let on_decline = Some(OnConfirm::Confirmed(prompt.screen, request));
+        Self { on_decline, cancel_label, selected: None, ..dialog }
     }
 
     /// Creates the dialog shown when closing a screen or quitting would discard typed text.
@@ -64,21 +83,35 @@ impl ConfirmDialog {
     }
 
     /// Returns the dialog's keys and their labels for the key bar.
-    pub(super) fn keys(&self) -> [(&'static str, &str); 2] {
-        [("y", &self.confirm.yes), ("n", self.cancel_label)]
+    pub(super) fn keys(&self) -> Vec<(&'static str, &str)> {
+        let mut keys = vec![("y", &*self.confirm.yes), ("n", self.cancel_label)];
+        if self.on_decline.is_some() {
+            keys.push(("esc", "cancel"));
+        }
+        keys
     }
 
     /// Handles a key press. Returns the user's answer if the key press answers the question.
-    pub(super) fn key(&mut self, chord: &str) -> Option<bool> {
+    pub(super) fn key(&mut self, chord: &str) -> Option<Reply> {
         match chord {
-            "y" => Some(true),
-            "n" | "esc" | "q" | "ctrl-c" => Some(false),
-            "enter" => Some(self.yes_selected),
+            "y" => Some(Reply::Yes),
+            "n" => Some(Reply::No),
+            "esc" | "q" | "ctrl-c" => Some(Reply::Cancel),
+            "enter" => self.selected,
             "left" | "right" | "tab" | "shift-tab" | "h" | "l" => {
-                self.yes_selected = !self.yes_selected;
+                self.selected = Some(if self.selected == Some(Reply::Yes) { Reply::No } else { Reply::Yes });
                 None
             }
             _ => None,
+        }
+    }
+
+    /// Returns the action to take after `reply`, if any.
+    pub(super) fn outcome(&self, reply: Reply) -> Option<OnConfirm> {
+        match reply {
+            Reply::Yes => Some(self.on_confirm),
+            Reply::No => self.on_decline,
+            Reply::Cancel => None,
         }
     }
 
@@ -97,9 +130,9 @@ impl ConfirmDialog {
         let button =
             |label: String, selected: bool| Span::styled(label, if selected { theme.selected } else { theme.text });
         lines.push(Line::from(vec![
-            button(format!(" {} (y) ", text::clean(&self.confirm.yes)), self.yes_selected),
+            button(format!(" {} (y) ", text::clean(&self.confirm.yes)), self.selected == Some(Reply::Yes)),
             Span::raw("  "),
-            button(format!(" {} (n) ", self.cancel_label), !self.yes_selected),
+            button(format!(" {} (n) ", self.cancel_label), self.selected == Some(Reply::No)),
         ]));
         let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(2).min(area.height);
         let window = super::frame::centred(area, width, height);

@@ -273,7 +273,7 @@ fn entries_that_fit(entries: Vec<Entry>, width: u16) -> Vec<Entry> {
 /// Returns the key bar entries for an overlay. The screen's own keys are inactive while an overlay is open.
 fn overlay_keys(overlay: &Overlay) -> Vec<(&str, &str)> {
     match overlay {
-        Overlay::Confirm(question) => question.keys().to_vec(),
+        Overlay::Confirm(question) => question.keys(),
         Overlay::Help(_) => vec![("j k", "scroll"), ("esc", "close")],
         Overlay::Finder(_) => vec![("enter", "open"), ("up down", "select"), ("esc", "close")],
         Overlay::Quitting { .. } => vec![("esc", "stay"), ("q", "quit now")],

@@ -580,8 +580,8 @@ impl<P: Program> App<P> {
         for (source, tone, message) in std::mem::take(&mut self.out.toasts) {
             self.show_toast_from(source, tone, message);
         }
-        if let Some((screen, request, confirm)) = self.out.confirm.take() {
-            self.questions.push_back((screen, ConfirmDialog::new(confirm, OnConfirm::Confirmed(screen, request))));
+        if let Some(prompt) = self.out.confirm.take() {
+            self.questions.push_back((prompt.screen, ConfirmDialog::of_prompt(prompt)));
         }
         self.show_next_confirmation();
         let issued = std::mem::take(&mut self.out.issued);

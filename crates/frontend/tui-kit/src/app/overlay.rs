@@ -4,7 +4,7 @@
 use crossterm::event::{KeyCode, KeyEvent, MouseEvent, MouseEventKind};
 
 use super::App;
-use super::confirm::{ConfirmDialog, OnConfirm};
+use super::confirm::{ConfirmDialog, OnConfirm, Reply};
 use super::finder::{Choice, Finder, KeyOutcome};
 use super::help::Help;
 use crate::action::BACK;
@@ -46,8 +46,8 @@ impl<P: Program> App<P> {
                 self.show_toast(Tone::Plain, "Choose your answer with the arrow keys, and press enter.".into());
             }
             Some(Overlay::Confirm(question)) => {
-                if let Some(yes) = question.key(&chord) {
-                    self.answer_question(yes);
+                if let Some(reply) = question.key(&chord) {
+                    self.answer_question(reply);
                 }
             }
             Some(Overlay::Quitting { .. }) => match chord.as_str() {
@@ -111,12 +111,10 @@ impl<P: Program> App<P> {
         }
     }
 
-    fn answer_question(&mut self, yes: bool) {
+    fn answer_question(&mut self, reply: Reply) {
         let Some(Overlay::Confirm(question)) = self.overlay.take() else { return };
-        if !yes {
-            return;
-        }
-        match question.on_confirm {
+        let Some(outcome) = question.outcome(reply) else { return };
+        match outcome {
             OnConfirm::Confirmed(screen, request) => {
                 self.accept_dialog(screen, request);
             }

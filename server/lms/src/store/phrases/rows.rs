@@ -78,6 +78,8 @@ phrases! {
     late_but_final(): "late, but imported as final, not raw";
     late_penalty_taken(points): "late penalty {points}";
     curve_removed(): "curve removed";
+    curve_kept(points): "raw score {points}, curve kept";
+    already_with_curve(): "same as the curved score; if it is a raw score, use `grade set --keep-curve`";
     not_curved(): "not curved, unlike the class";
     individual_score(): "individual score";
     changed_alone(who): "handed in with {who}, who is changed alone";

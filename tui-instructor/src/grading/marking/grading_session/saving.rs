@@ -44,9 +44,16 @@ impl GradingSession {
         if !self.is_rubric_loaded(&work_ref.hw) {
             return Err("Not saved yet: the rubric is not loaded.".into());
         }
+        if self.score_awaiting_curve_choice(work_ref).is_some() {
+            return Err("Not saved yet: say whether to keep the curve.".into());
+        }
+        // Feedback that replaces a queued save must not lose that save's answer.
+        let keeps_queued_curve = input.score.is_none() && self.pending_grade(work_ref).is_some_and(|it| it.keep_curve);
+        let keep_curve = input.keep_curve.unwrap_or(keeps_queued_curve);
+
         let base_revision = input.seen.unwrap_or_else(|| self.revision(work_ref));
         let (individual, waived) = (self.is_individual(work_ref), self.is_waived(work_ref));
-        let parsed = ParsedGrade { score, feedback: self.feedback(work_ref), attempt, individual, waived };
+        let parsed = ParsedGrade { score, feedback: self.feedback(work_ref), attempt, individual, waived, keep_curve };
         self.inputs.remove(work_ref);
         if let Some(save) = self.saves.get_mut(work_ref).filter(|save| save.is_in_flight()) {
             save.next = (save.sent_grade() != parsed).then_some(parsed);
@@ -70,6 +77,7 @@ impl GradingSession {
             reason: String::new(),
             waive_late: parsed.waived,
             only_this_student: parsed.individual,
+            keep_curve: parsed.keep_curve,
         };
         let key = lectern_client::new_key();
         let save = Save { key: key.clone(), request: request.clone(), state: SaveState::Pending, next: None };

@@ -1,4 +1,5 @@
 mod attempts;
+mod curves;
 mod rubric;
 mod saving;
 mod slow;

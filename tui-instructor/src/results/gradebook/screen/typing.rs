@@ -5,13 +5,14 @@
 //! stays in its cell until the user sends it again or discards it.
 
 use crossterm::event::{KeyCode, KeyEvent};
+use lectern_features::grading::score_parts::ScoreParts;
 use lectern_proto::v1;
 use lectern_text::format::parse_points;
 use lectern_tui_kit::action::{Action, DOWN, UP};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Tone, Unsaved};
+use lectern_tui_kit::screen::{Choice, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::line::LineInput;
@@ -21,6 +22,7 @@ use super::GradebookSection;
 use super::pages::Reload;
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Cx;
+use crate::grading::keep_curve;
 use crate::results::gradebook::{SavedCell, SetCell, TypedScore};
 use crate::ui::grid::{CellKind, GridCell, GridRow as _};
 use crate::ui::keys::{LEFT, RIGHT};
@@ -65,6 +67,8 @@ struct Entry {
     /// A correction that was typed while the request was in flight. It is sent once the response arrives, because it
     /// must be based on the revision in that response.
     correction: Option<SetCell>,
+    /// The dialog that asks whether to keep the curve, and the score to send again with the answer.
+    curve_question: Option<(Choice, TypedScore)>,
 }
 
 impl Typing {
@@ -90,7 +94,7 @@ impl Typing {
         }
         let request = Some(cx.apply(change));
         self.entries.retain(|entry| entry.target.work_ref != target.work_ref);
-        self.entries.push(Entry { target, text, request, correction: None });
+        self.entries.push(Entry { target, text, request, correction: None, curve_question: None });
     }
 
     /// Removes `entries[at]` once its score is saved, and sends the queued correction, if any. Newer input for the same
@@ -111,6 +115,19 @@ impl Typing {
         if let Some(change) = correction {
             self.send(target, text, change, cx);
         }
+    }
+
+    /// Asks whether the score in `entries[at]` keeps the curve of `grade`. Until the user answers, it counts as refused.
+    fn ask_about_curve(&mut self, at: usize, grade: &v1::Grade, typed: TypedScore, cx: &mut Cx<'_>) {
+        let entry = &mut self.entries[at];
+        if let Some(correction) = entry.correction.take() {
+            entry.request = Some(cx.apply(correction));
+            return;
+        }
+
+        let name = labels::name(Some(&entry.target.student));
+        entry.request = None;
+        entry.curve_question = Some((keep_curve::ask(&name, grade, typed.score, cx), typed));
     }
 
     pub(super) fn refused_count(&self) -> usize {
@@ -251,7 +268,7 @@ impl GradebookSection {
                     }
                     let (work_ref, base_revision, attempts) =
                         (target.work_ref.clone(), target.revision, target.attempts);
-                    SetCell::Score(TypedScore { work_ref, score, base_revision, attempts })
+                    SetCell::Score(TypedScore { work_ref, score, base_revision, attempts, keep_curve: None })
                 }
                 Err(_) => return cx.toast(Tone::Bad, "Type a score such as 7.5, or ex to excuse the student."),
             };
@@ -263,11 +280,22 @@ impl GradebookSection {
         self.load_next_page(cx);
     }
 
-    /// Saves a score that exceeds the assignment's maximum points, once the user has confirmed it.
+    /// Saves a score once the user has confirmed that it exceeds the maximum, or has said whether to keep the curve.
     pub(super) fn confirm_score(&mut self, request: RequestId, cx: &mut Cx<'_>) {
         if let Some((_, step)) = self.typing.question.take_if(|(asked, _)| *asked == request) {
             self.save_and_move(step, true, cx);
         }
+
+        for entry in &mut self.typing.entries {
+            if let Some((question, typed)) = &entry.curve_question
+                && let Some(keep_curve) = question.answer(request)
+            {
+                let typed = TypedScore { keep_curve: Some(keep_curve), ..typed.clone() };
+                entry.request = Some(cx.apply(SetCell::Score(typed)));
+                entry.curve_question = None;
+            }
+        }
+        self.show_typed();
     }
 
     /// Handles the server's responses to saving scores.
@@ -282,6 +310,9 @@ impl GradebookSection {
         let Target { work_ref, student, .. } = self.typing.entries[at].target.clone();
         let name = labels::name(Some(&student));
         match result {
+            Ok(SavedCell { grade: Some(grade), awaits_choice: Some(typed), .. }) => {
+                self.typing.ask_about_curve(at, &grade, typed, cx);
+            }
             Ok(saved) => {
                 self.typing.finish(at, &saved, cx);
                 self.update_cell(&work_ref, &name, &saved, cx);
@@ -296,7 +327,7 @@ impl GradebookSection {
     }
 
     /// Shows a saved score in its cell, without waiting for the gradebook page to reload. Tells the user if the student
-    /// is excused, if a late penalty applies, or if teammates were graded too.
+    /// is excused, if a curve or a late penalty applies, or if teammates were graded too.
     fn update_cell(&mut self, work_ref: &WorkRef, name: &str, saved: &SavedCell, cx: &mut Cx<'_>) {
         let column = self.columns.iter().position(|column| column.slug == work_ref.hw.assignment);
         let row = self.grid.rows_mut().iter_mut().find(|row| row.key() == work_ref.user);
@@ -316,6 +347,8 @@ impl GradebookSection {
             cx.toast(Tone::Plain, note.clone());
         } else if cell.excused {
             cx.toast(Tone::Plain, format!("{name} is excused, so this score doesn't count. Press o to change that."));
+        } else if grade.curve_points != 0 {
+            cx.toast(Tone::Plain, format!("{name} gets {}.", ScoreParts::of_grade(&grade).with_score()));
         } else if grade.points_deducted > 0 {
             cx.toast(Tone::Plain, format!("{name} gets {} after the late penalty.", text::points(grade.score)));
         } else if saved.teammates > 0 {

@@ -8,7 +8,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
-use crate::records::{anonymous, former_students, grade, team};
+use crate::records::{anonymous, curves, former_students, grade, team};
 use crate::requests::grading::bulk::{Plan, find_assignment};
 use crate::rules::calculated_score;
 use crate::store::phrases::{self, rows};
@@ -145,7 +145,9 @@ pub(super) fn annotate_import(view: &View<'_>, plan: &Plan, preview: &mut [v1::G
             notes.push(rows::late_penalty_taken(&points::format(after.points_deducted)));
         }
 
-        if change.before.as_ref().is_some_and(|before| before.curved.is_some()) {
+        if after.curved.is_some() {
+            notes.push(rows::curve_kept(&points::format(curves::raw_score(after))));
+        } else if change.removes_curves() {
             notes.push(rows::curve_removed());
         } else if curved[change.assignment] {
             notes.push(rows::not_curved());

@@ -23,6 +23,14 @@ pub(crate) struct Change {
     pub(crate) after: NewGrade,
 }
 
+impl Change {
+    /// Returns true if a new score takes the place of a curved one, and keeps none of its curves.
+    pub(super) fn removes_curves(&self) -> bool {
+        let was_curved = self.before.as_ref().is_some_and(|before| before.curved.is_some());
+        was_curved && matches!(&self.after, NewGrade::Grade(after) if after.curved.is_none())
+    }
+}
+
 /// The new state of a grade.
 pub(crate) enum NewGrade {
     /// Sets the grade to this record. The time, author and revision are filled in when the grade is written. If the

@@ -33,6 +33,10 @@ pub(super) fn preview_plan(
         notes::annotate_import(view, &plan, &mut response.changes)?;
     }
 
+    if view.store.is_at_least(levels::V0_6)? {
+        response.curves_removed = count(plan.changes.iter().filter(|change| change.removes_curves()).count());
+    }
+
     let mut unseen = Vec::new();
     for change in &plan.changes {
         if plan.hides(view.store, change)? {
@@ -84,7 +88,7 @@ pub(super) fn to_response(
         changed: count(plan.changes.len()),
         unchanged: count(plan.unchanged),
         plan: plan.digest(store)?,
-        change_id: String::new(),
+        ..Default::default()
     })
 }
 

@@ -16,6 +16,7 @@ use crate::records::{anonymous, grade};
 use crate::requests::grading::grades;
 use crate::rules::feedback::Feedback;
 use crate::rules::settle::Cause;
+use crate::rules::typed_score::TypedScore;
 use crate::rules::{preview, settle, team_files};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -69,7 +70,13 @@ fn apply_feedback(
         return refuse(because::too_much_feedback(&limits::FEEDBACK_STUDENTS));
     }
 
-    let batch = Batch { access: &access, assignment: &assignment, reason: &request.reason, file_state };
+    let batch = Batch {
+        access: &access,
+        assignment: &assignment,
+        reason: &request.reason,
+        keep_curve: request.keep_curve,
+        file_state,
+    };
     let mut seen = BTreeSet::new();
     let mut changes = Vec::new();
     let mut problems = Vec::new();
@@ -101,6 +108,7 @@ struct Batch<'a> {
     access: &'a CourseAccess,
     assignment: &'a AssignmentRecord,
     reason: &'a str,
+    keep_curve: bool,
     file_state: FileState,
 }
 
@@ -131,7 +139,10 @@ impl Batch<'_> {
         let current_files = before.as_ref().map(|grade| &grade.feedback_files[..]).unwrap_or_default();
         let feedback = row.feedback.as_deref().unwrap_or(current_feedback);
 
-        let keeps_score = stored.is_some_and(|stored| repeats_score(tx, row, stored));
+        let keeps_score = match stored {
+            Some(stored) => repeats_score(tx, row, stored)?,
+            None => false,
+        };
         let keeps_feedback = stored.is_some_and(|stored| stored.feedback == feedback);
         let keeps_files = !row.replace_files || files::are_same(&row.files, current_files);
         if keeps_score && keeps_feedback && keeps_files {
@@ -151,6 +162,7 @@ impl Batch<'_> {
             waive_late: stored.is_some_and(|stored| stored.late_waived && stored.attempt == row.attempt),
             // The feedback folder has a row for each team member, so don't apply this grade to the whole team.
             only_this_student: tx.store.contains(tables::TeamAssignments, assignment.id())?,
+            keep_curve: self.keep_curve,
         };
         let mut after = if tx.is_at_least(levels::V0_4)
             && keeps_score
@@ -214,15 +226,17 @@ impl Batch<'_> {
 }
 
 /// Returns true if `row` leaves the stored score as it is.
-fn repeats_score(tx: &Tx<'_, '_>, row: &v1::StudentFeedback, stored: &GradeRecord) -> bool {
-    let is_same_score = row.score.is_none_or(|score| score == stored.entered_score);
-    let is_repeated = is_same_score && row.attempt == stored.attempt;
+fn repeats_score(tx: &Tx<'_, '_>, row: &v1::StudentFeedback, stored: &GradeRecord) -> Result<bool> {
+    // A downloaded folder has each score with its curves, so an unedited row must not get them again.
+    let score = row.score.unwrap_or(stored.entered_score);
+    let typed = TypedScore { score, attempt: row.attempt, keep_curve: false };
+    let is_repeated = typed.repeats(&*tx.store, stored)?;
 
     // Up to release 0.3, any row turned an automatic score into a typed one.
     if tx.is_below(levels::V0_4) {
-        return is_repeated && !stored.automatic;
+        return Ok(is_repeated && !stored.automatic);
     }
-    is_repeated || row.score.is_none()
+    Ok(is_repeated || row.score.is_none())
 }
 
 /// Makes a student's new grade the team's grade, unless a teammate has another score. Returns true if it did.

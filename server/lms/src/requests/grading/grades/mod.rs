@@ -33,14 +33,17 @@ pub(crate) use posting::post_grades;
 
 /// Sets a student's grade, and that of the teammates who share it.
 pub(crate) fn set_grade(tx: &mut Tx<'_, '_>, request: &v1::SetGradeRequest) -> Result<v1::SetGradeResponse> {
-    set_grade_with_reason(tx, request, None)
+    set_grade_with_reason(tx, request, None, false)
 }
 
 /// Sets a grade. If the server supplies the `reason` argument, it replaces the reason in the request.
+///
+/// See [`TeamGrade`] for `replaces_curves`.
 pub(crate) fn set_grade_with_reason(
     tx: &mut Tx<'_, '_>,
     request: &v1::SetGradeRequest,
     reason: Option<&Words>,
+    replaces_curves: bool,
 ) -> Result<v1::SetGradeResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(tx.store, &access, &request.assignment)?;
@@ -48,7 +51,8 @@ pub(crate) fn set_grade_with_reason(
     let graded = [(&assignment, student.user_id())];
     late_terms::require_graded_retakes_paid(&*tx.store, assignment.course_id(), graded.into_iter())?;
 
-    let team_grade = TeamGrade { access: &access, assignment: &assignment, request, reason, limit: None };
+    let team_grade =
+        TeamGrade { access: &access, assignment: &assignment, request, reason, limit: None, replaces_curves };
     let saved = team_grade.set(tx, &student)?;
 
     let grade = grade::to_proto(tx.store, &assignment, &saved.student)?;

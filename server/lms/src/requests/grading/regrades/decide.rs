@@ -14,7 +14,7 @@ use crate::rules::audit;
 use crate::store::phrases::{audit_messages, because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{lookup, tables};
+use crate::store::{levels, lookup, tables};
 
 /// Grants or denies a regrade request. Only the assignee or an instructor can decide.
 ///
@@ -31,7 +31,7 @@ pub(crate) fn decide_regrade(
 
     let before = grade::grade(&*tx.store, assignment.id(), thread.author_user_id())?;
     if let Some(score) = NewScore::of(request)? {
-        new_score::set(tx, &access, &assignment, &thread, score, request.grade_revision)?;
+        new_score::set(tx, &access, &assignment, &thread, score, request)?;
     }
 
     let current_grade = grade::grade(&*tx.store, assignment.id(), thread.author_user_id())?;
@@ -40,8 +40,9 @@ pub(crate) fn decide_regrade(
         return refuse(because::same_score(&points::format(score_after)));
     }
 
-    // A typed score drops the curves, so even a higher raw score can lower the grade.
-    if let Some(before) = &before
+    // In release 0.5, a typed score always dropped the curves, so even a higher raw score could lower the grade.
+    if tx.is_below(levels::V0_6)
+        && let Some(before) = &before
         && curves::added_points(before) > 0
         && request.entered_score.is_some_and(|raw_score| raw_score >= curves::raw_score(before))
         && score_after < grade::score(before)

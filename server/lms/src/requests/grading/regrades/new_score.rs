@@ -5,10 +5,10 @@ use lectern_proto::v1;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
-use crate::records::{anonymous, assignment, grade};
+use crate::records::{anonymous, assignment, curves, grade};
 use crate::requests::grading::grades;
-use crate::rules::settle;
-use crate::rules::team_grades::TeamGrade;
+use crate::rules::settle::{self, Cause};
+use crate::rules::team_grades::{self, TeamGrade};
 use crate::store::levels;
 use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
@@ -27,12 +27,13 @@ pub(super) enum NewScore {
 }
 
 impl NewScore {
-    /// Returns the score in `request`, if any. Refuses two scores, and a score in a denial.
+    /// Returns the score in `request`, if any. Refuses two scores, a score in a denial, and a curve on a final score.
     pub(super) fn of(request: &v1::DecideRegradeRequest) -> Result<Option<Self>> {
         match (request.score, request.entered_score) {
             (None, None) => Ok(None),
             _ if !request.grant => refuse(because::denied_with_score()),
             (Some(_), Some(_)) => refuse(because::two_regrade_scores()),
+            (Some(_), None) if request.keep_curve => refuse(because::final_score_with_curve()),
             (Some(net), None) => Ok(Some(Self::Net(net))),
             (None, Some(raw)) => Ok(Some(Self::Raw(raw))),
         }
@@ -46,7 +47,7 @@ pub(super) fn set(
     assignment: &AssignmentRecord,
     thread: &ThreadRecord,
     new_score: NewScore,
-    base_revision: u64,
+    decision: &v1::DecideRegradeRequest,
 ) -> Result<()> {
     let stored = grade::grade(&*tx.store, assignment.id(), thread.author_user_id())?;
     let grade = GradeRecord { user_id: thread.author_user_id.clone(), ..stored.unwrap_or_default() };
@@ -63,19 +64,25 @@ pub(super) fn set(
     };
 
     let reason = audit_messages::regrade(&access.course.slug, &thread.number);
-    let request = v1::SetGradeRequest {
+    let mut request = v1::SetGradeRequest {
         course: access.course.course_id.clone(),
         assignment: assignment.assignment_id.clone(),
         user: thread.author_user_id.clone(),
         score,
-        feedback: grade.feedback,
+        feedback: grade.feedback.clone(),
         attempt: grade.attempt,
-        base_revision,
+        base_revision: decision.grade_revision,
         reason: String::new(),
         waive_late,
         // If the team shares the grade, the regrade changes it for all members.
         only_this_student: grade.own,
+        keep_curve: decision.keep_curve,
     };
+
+    let replaces_curves = matches!(new_score, NewScore::Net(_));
+    if tx.is_at_least(levels::V0_6) && !replaces_curves {
+        request.keep_curve |= needs_curves(tx, &access.course, assignment, thread, &grade, &request)?;
+    }
 
     if tx.is_at_least(levels::DERIVED_GRADES)
         && !grade.own
@@ -83,12 +90,35 @@ pub(super) fn set(
     {
         let student = anonymous::student_by_name(&tx.view(), access, assignment, &request.user)?;
         let limit = Some(teammate_limit(tx, assignment, net));
-        let team_grade = TeamGrade { access, assignment, request: &request, reason: Some(&reason), limit };
+        let team_grade =
+            TeamGrade { access, assignment, request: &request, reason: Some(&reason), limit, replaces_curves };
         team_grade.set(tx, &student)?;
     } else {
-        grades::set_grade_with_reason(tx, &request, Some(&reason))?;
+        grades::set_grade_with_reason(tx, &request, Some(&reason), replaces_curves)?;
     }
     Ok(())
+}
+
+/// Returns true if `request` raises the raw score of `grade`, but would gain the student nothing without the curves.
+fn needs_curves(
+    tx: &Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    thread: &ThreadRecord,
+    grade: &GradeRecord,
+    request: &v1::SetGradeRequest,
+) -> Result<bool> {
+    if curves::added_points(grade) <= 0 || request.score < curves::raw_score(grade) {
+        return Ok(false);
+    }
+    grade::check_score(assignment, request.score)?;
+
+    let probe = team_grades::probe(tx, grade.user_id(), request);
+    let derived = settle::derived(&tx.view(), course, assignment, probe, Cause::Grader)?;
+    let uncurved = derived.as_ref().map_or(request.score, grade::score);
+
+    let is_disputed_score = thread.regrade.as_ref().is_some_and(|regrade| regrade.score_before == uncurved);
+    Ok(uncurved < grade::score(grade) || is_disputed_score)
 }
 
 /// Returns the most that a teammate may get if the requester gets `net`.

@@ -200,8 +200,9 @@ fn undone_import_brings_back_no_undone_curve() {
 }
 
 #[test]
-fn regrade_to_higher_raw_score_cannot_lower_curved_grade() {
+fn release_0_5_refuses_regrade_that_loses_curve() {
     let mut class = Class::new();
+    class.world.set_feature_level(levels::V0_5);
     class.assignment("hw1", 10, |settings| settings.post_manually = false);
     class.submit("ada", "hw1", "my work", "").unwrap();
     set_grade(&mut class, "hw1", "ada", 1, 5, false);

@@ -8,6 +8,7 @@ mod order;
 mod origin;
 mod team;
 mod term;
+mod typed_curves;
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::{ScheduleRecord, ScheduledRecheck, schedule_record};

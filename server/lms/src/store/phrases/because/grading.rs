@@ -78,6 +78,7 @@ refusals! {
     regrade_loses_curve(before, after) InvalidArgument:
         "this score replaces the curve too, so the grade would fall from {before} to {after}",
         "give a score that includes the curve, or correct the rubric scores instead";
+    final_score_with_curve() InvalidArgument: "a curve can't be added to a final score", "give the raw score instead";
     nobody_to_clear() InvalidArgument: "the student is missing", "name the students whose scores to clear";
     no_score_to_clear(name, assignment) NotFound: "{name} has no score for {assignment}";
     score_is_automatic(name) InvalidArgument: "the score of {name} is automatic, so there is nothing to clear",

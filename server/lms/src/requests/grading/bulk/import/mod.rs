@@ -131,6 +131,7 @@ fn plan_scores(view: &View<'_>, access: CourseAccess, request: &ChangeGradesRequ
         view,
         is_v0_4: view.store.is_at_least(levels::V0_4)?,
         score_kind: if request.raw_scores { ScoreKind::Raw } else { ScoreKind::Final },
+        keep_curve: request.keep_curve,
         problems: Vec::new(),
         first_lines: BTreeMap::new(),
     };
@@ -164,6 +165,8 @@ struct Reader<'a> {
     /// Whether the cluster has reached [`levels::V0_4`].
     is_v0_4: bool,
     score_kind: ScoreKind,
+    /// Whether a grade's curves apply to its new score.
+    keep_curve: bool,
     problems: Vec<RowProblem>,
     /// The line on which each student first appeared, by user id.
     first_lines: BTreeMap<UserIdBuf, u64>,

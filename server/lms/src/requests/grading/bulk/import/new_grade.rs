@@ -7,13 +7,34 @@ use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, SubmissionRecor
 
 use super::{Reader, ScoreKind};
 use crate::records::assignment::points_possible;
-use crate::records::{effective_attempt, grade, lateness};
+use crate::records::{curves, effective_attempt, grade, lateness};
 use crate::requests::grading::bulk::Plan;
 use crate::rules::settle::{self, Cause};
+use crate::rules::typed_score::TypedScore;
 use crate::rules::{calculated_score, team_files};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, levels, tables};
+
+/// Who has waived the late penalty of an attempt.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum WaivedBy {
+    Nobody,
+    /// An import of final scores.
+    Import,
+    Grader,
+}
+
+impl WaivedBy {
+    fn of(before: Option<&GradeRecord>, attempt: u32) -> Self {
+        match before {
+            Some(grade) if grade.attempt != attempt => Self::Nobody,
+            Some(grade) if is_waived_by_import(grade) => Self::Import,
+            Some(grade) if grade.late_waived => Self::Grader,
+            _ => Self::Nobody,
+        }
+    }
+}
 
 impl Reader<'_> {
     /// Builds the grade for an imported score.
@@ -25,56 +46,83 @@ impl Reader<'_> {
         before: Option<&GradeRecord>,
         score: i64,
     ) -> Result<GradeRecord> {
-        let view = self.view;
         let attempt = self.attempt_for(assignment, user_id, before)?;
-        let graded = view.store.get(tables::Submissions, (assignment.id(), user_id, attempt))?;
-        let late = graded.filter(lateness::is_late);
-        let replaced = calculated_score::replaced(view.store, assignment, user_id, attempt, before)?;
+        let typed = TypedScore { score, attempt, keep_curve: self.keep_curve };
+        let mut grade = self.on_time_grade(assignment, user_id, before, typed)?;
 
-        // Raw scores correct an earlier import of the same file as final scores, so they end its waivers.
-        let before = before.cloned().unwrap_or_default();
-        let was_waived = before.late_waived && before.attempt == attempt;
-        let is_waived_by_grader = was_waived && !is_waived_by_import(&before);
-        let is_waived = if self.score_kind == ScoreKind::Raw { is_waived_by_grader } else { was_waived };
+        let graded = self.view.store.get(tables::Submissions, (assignment.id(), user_id, attempt))?;
+        if let Some(late) = graded.filter(lateness::is_late) {
+            let waived_by = WaivedBy::of(before, attempt);
+            if self.may_deduct(waived_by)
+                && let Some(penalized) = self.with_late_penalty(plan, assignment, grade.clone(), &late)?
+            {
+                return Ok(penalized);
+            }
 
-        let mut final_replaced = replaced.clone();
-        if view.store.is_at_least(levels::V0_5)? && late.is_some() && !is_waived_by_grader {
-            final_replaced.get_or_insert_default().waived_by_import = true;
+            grade.late_waived = true;
+            if waived_by != WaivedBy::Grader && self.view.store.is_at_least(levels::V0_5)? {
+                grade.replaced.get_or_insert_default().waived_by_import = true;
+            }
         }
 
-        let frozen = if before.attempt == attempt { before.frozen } else { None };
-        let as_final = GradeRecord {
+        if grade.curved.is_none() {
+            return Ok(grade);
+        }
+        settle::apply_curves(self.view, &plan.access.course, assignment, grade)
+    }
+
+    /// Builds the grade without a late penalty or a waiver. The curves that it keeps are yet to be applied.
+    fn on_time_grade(
+        &self,
+        assignment: &AssignmentRecord,
+        user_id: &UserId,
+        before: Option<&GradeRecord>,
+        typed: TypedScore,
+    ) -> Result<GradeRecord> {
+        let store = self.view.store;
+        let TypedScore { score, attempt, .. } = typed;
+        let mut replaced = calculated_score::replaced(store, assignment, user_id, attempt, before)?;
+
+        let before = before.cloned().unwrap_or_default();
+        let kept = typed.kept_curves(store, assignment, &before)?;
+        let curved = kept.map(|kept| kept.take_from(&mut replaced));
+
+        // A check-in would replace a score that is still marked as an absence, and a 0 doesn't mean present.
+        let mut check_in = before.check_in.clone();
+        if self.is_v0_4 {
+            check_in = check_in.filter(|mark| mark.present && score > 0);
+        }
+
+        let grade = GradeRecord {
             user_id: user_id.into(),
-            entered_score: score,
             points_deducted: 0,
-            late_waived: late.is_some(),
+            late_waived: false,
             attempt,
             grader_user_id: String::new(),
             automatic: false,
-            frozen,
+            frozen: if before.attempt == attempt { before.frozen } else { None },
             quiz_curve: None,
-            curved: None,
-            replaced: final_replaced,
-            from_file: team_files::follows_team(view.store, assignment, Some(&before))?,
-            // A check-in would replace a score that is still marked as an absence, and a 0 doesn't mean present.
-            check_in: if self.is_v0_4 {
-                before.check_in.clone().filter(|mark| mark.present && score > 0)
-            } else {
-                before.check_in.clone()
-            },
+            replaced,
+            from_file: team_files::follows_team(store, assignment, Some(&before))?,
+            check_in,
             ..before
         };
+        Ok(curves::with_raw_score(grade, score, curved))
+    }
 
-        if !self.is_v0_4 || is_waived {
-            return Ok(as_final);
+    /// Returns true if the late penalty may apply to an imported score.
+    fn may_deduct(&self, waived_by: WaivedBy) -> bool {
+        // Up to release 0.3, every imported score was final.
+        if !self.is_v0_4 {
+            return false;
         }
 
-        let Some(late) = late else { return Ok(as_final) };
-
-        let grader_user_id = view.actor.user_id().into();
-        let as_typed = GradeRecord { late_waived: false, replaced, grader_user_id, ..as_final.clone() };
-        let penalized = self.with_late_penalty(plan, assignment, as_typed, &late)?;
-        Ok(penalized.unwrap_or(as_final))
+        match waived_by {
+            WaivedBy::Nobody => true,
+            // Raw scores correct an earlier import of the same file as final scores, so they end its waivers.
+            WaivedBy::Import => self.score_kind == ScoreKind::Raw,
+            WaivedBy::Grader => false,
+        }
     }
 
     /// Returns the attempt that an imported score is for.
@@ -96,18 +144,19 @@ impl Reader<'_> {
         Ok(attempt)
     }
 
-    /// Applies the late penalty to `typed`, which holds the file's score. Returns `None` if the penalty must be waived.
+    /// Applies the late penalty and the curves to `on_time`, which holds the file's score. Returns `None` if the penalty must be waived.
     ///
     /// A final score keeps the penalty only if the work used late days, and some entered score gives exactly that result.
     fn with_late_penalty(
         &self,
         plan: &Plan,
         assignment: &AssignmentRecord,
-        typed: GradeRecord,
+        on_time: GradeRecord,
         late: &SubmissionRecord,
     ) -> Result<Option<GradeRecord>> {
         let view = self.view;
         let course = &plan.access.course;
+        let typed = GradeRecord { grader_user_id: view.actor.user_id().into(), ..on_time };
         let score = typed.entered_score;
         let is_before_deductions = self.score_kind != ScoreKind::Final;
 
@@ -123,14 +172,14 @@ impl Reader<'_> {
 
         let Some(entered_score) = entered else { return Ok(None) };
 
-        let penalized =
-            settle::derived(view, course, assignment, GradeRecord { entered_score, ..typed }, Cause::Grader)?;
-        match penalized {
-            Some(penalized) if is_before_deductions || grade::score(&penalized) == score => {
-                Ok(Some(GradeRecord { grader_user_id: String::new(), ..penalized }))
-            }
-            _ => Ok(None),
+        let typed = GradeRecord { entered_score, ..typed };
+        let Some(penalized) = settle::derived(view, course, assignment, typed, Cause::Grader)? else { return Ok(None) };
+
+        let uncurved = grade::score(&penalized) - curves::added_points(&penalized);
+        if !is_before_deductions && uncurved != score {
+            return Ok(None);
         }
+        Ok(Some(GradeRecord { grader_user_id: String::new(), ..penalized }))
     }
 }
 

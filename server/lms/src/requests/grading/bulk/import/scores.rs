@@ -6,9 +6,11 @@ use super::cells::{ScoreCell, read_score};
 use super::new_grade::is_waived_by_import;
 use super::{Columns, Reader, ScoreKind, Student, anonymous_assignment};
 use crate::records::{anonymous, audience, curves, grade};
-use crate::requests::grading::bulk::{Change, NewGrade, Plan};
+use crate::requests::grading::bulk::{Change, NewGrade, Plan, SkippedGrade};
 use crate::requests::people::sis::Line;
 use crate::requests::people::sis_users::ok_or_record;
+use crate::rules::typed_score::TypedScore;
+use crate::store::levels;
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
@@ -63,22 +65,32 @@ impl Reader<'_> {
                 }
             };
 
-            let read = || grade::grade(self.view.store, assignment.id(), user_id);
-            let is_unchanged = if self.score_kind == ScoreKind::Final {
-                current.score == Some(score)
-            } else {
-                read()?.is_some_and(|stored| self.has_raw_score(&stored, score))
-            };
-
-            if is_unchanged {
+            // Most cells of an export are unedited, and need no read of the grade.
+            let is_current = self.score_kind == ScoreKind::Final && current.score == Some(score);
+            if is_current && !self.keep_curve {
                 plan.unchanged += 1;
+                continue;
+            }
+
+            let before = grade::grade(self.view.store, assignment.id(), user_id)?;
+            if let Some(stored) = &before
+                && (is_current || self.is_unchanged(stored, score)?)
+            {
+                plan.unchanged += 1;
+                if self.keep_curve && self.is_with_curves(stored, score) {
+                    plan.skipped.push(SkippedGrade {
+                        student: student.person.clone(),
+                        assignment: column.assignment,
+                        score: Some(grade::score(stored)),
+                        reason: rows::already_with_curve(),
+                    });
+                }
                 continue;
             }
             if ok_or_record(grade::check_score(&assignment, score), errors)?.is_none() {
                 continue;
             }
 
-            let before = read()?;
             let grade = self.new_grade(plan, &assignment, user_id, before.as_ref(), score)?;
             let user_id = user_id.to_owned();
             let student = student.person.clone();
@@ -95,11 +107,25 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// Returns true if a score before the late penalty is already the stored one. An export includes the curves in it.
-    fn has_raw_score(&self, stored: &GradeRecord, score: i64) -> bool {
-        if self.score_kind == ScoreKind::Exported {
-            return stored.entered_score == score;
-        }
-        !is_waived_by_import(stored) && (stored.entered_score == score || curves::raw_score(stored) == score)
+    /// Returns true if the file's score is the stored one in another form than the gradebook shows.
+    fn is_unchanged(&self, stored: &GradeRecord, score: i64) -> Result<bool> {
+        Ok(match self.score_kind {
+            ScoreKind::Final => {
+                let uncurved = grade::score(stored) - curves::added_points(stored);
+                stored.curved.is_some() && score == uncurved && self.view.store.is_at_least(levels::V0_6)?
+            }
+            ScoreKind::Exported => {
+                TypedScore { score, attempt: stored.attempt, keep_curve: false }.repeats(self.view.store, stored)?
+            }
+            // The same number now gets the late penalty that an import of final scores waived.
+            ScoreKind::Raw if is_waived_by_import(stored) => false,
+            ScoreKind::Raw => score == curves::raw_score(stored) || score == stored.entered_score,
+        })
+    }
+
+    /// Returns true if an unchanged cell has the curved score. It may be an unedited export, or a new raw score.
+    fn is_with_curves(&self, stored: &GradeRecord, score: i64) -> bool {
+        let exported = if self.score_kind == ScoreKind::Final { grade::score(stored) } else { stored.entered_score };
+        curves::added_points(stored) != 0 && score == exported
     }
 }

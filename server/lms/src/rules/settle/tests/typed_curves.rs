@@ -1,0 +1,275 @@
+//! Every route that takes a score treats the grade's curves in the same way.
+
+use lectern_proto::POINT;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
+use lectern_proto::v1;
+
+use super::clearing::{clear, notes, points};
+use super::{both, late_class, rule};
+use crate::fixture::{Class, on};
+use crate::records::origin::Origin;
+use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::requests::grading::bulk::preview_grades;
+use crate::rules::settle::fixture::{send, set_grade, stored};
+use crate::store::levels;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Route {
+    Set,
+    Upload,
+    Import,
+    RawImport,
+    ExportedImport,
+}
+
+const ROUTES: [Route; 5] = [Route::Set, Route::Upload, Route::Import, Route::RawImport, Route::ExportedImport];
+
+/// Returns a class in which Ada has a posted raw score of 70, curved by 8.
+fn curved_class(level: u32) -> Class {
+    let mut class = Class::new();
+    class.world.set_feature_level(level);
+    class.assignment("hw1", 100, |settings| settings.post_manually = false);
+    class.submit("ada", "hw1", "my work", "").unwrap();
+    set_grade(&mut class, "hw1", "ada", 1, 70, false);
+    class.curve("hw1", 8);
+    class
+}
+
+fn set_request(class: &Class, points: i64, keep_curve: bool) -> v1::SetGradeRequest {
+    let base_revision = stored(class, "hw1", "ada").unwrap().revision;
+    v1::SetGradeRequest {
+        user: "ada".into(),
+        score: points * POINT,
+        attempt: 1,
+        base_revision,
+        keep_curve,
+        ..on("hw1")
+    }
+}
+
+fn import_request(csv: &str, keep_curve: bool) -> v1::ChangeGradesRequest {
+    v1::ChangeGradesRequest { what: Some(What::Csv(csv.into())), keep_curve, ..on("hw1") }
+}
+
+fn preview(class: &Class, request: &v1::ChangeGradesRequest) -> v1::ChangeGradesResponse {
+    class.world.query("ines", |view| preview_grades(view, request)).unwrap()
+}
+
+/// As a TA, gives Ada a score.
+fn give(class: &mut Class, route: Route, points: i64, keep_curve: bool) {
+    let set = set_request(class, points, keep_curve);
+    match route {
+        Route::Set => drop(class.send("tom", set).unwrap()),
+        Route::Upload => {
+            let v1::SetGradeRequest { user, score, attempt, base_revision, .. } = set;
+            let row = v1::StudentFeedback { user, score: Some(score), attempt, base_revision, ..Default::default() };
+            class.send("tom", v1::GiveFeedbackRequest { students: vec![row], keep_curve, ..on("hw1") }).unwrap();
+        }
+        Route::Import | Route::RawImport => {
+            let request = import_request(&format!("student,score\nada,{points}\n"), keep_curve);
+            class.send("tom", v1::ChangeGradesRequest { raw_scores: route == Route::RawImport, ..request }).unwrap();
+        }
+        Route::ExportedImport => {
+            let csv = format!("student,score,late deduction (read only)\nada,{points},\n");
+            class.send("tom", import_request(&csv, keep_curve)).unwrap();
+        }
+    }
+}
+
+#[test]
+fn all_routes_agree() {
+    for route in ROUTES {
+        for (typed, keep_curve, expected) in [(70, false, 78), (70, true, 78), (73, false, 73), (73, true, 81)] {
+            let mut class = curved_class(levels::V0_6);
+            give(&mut class, route, typed, keep_curve);
+            assert_eq!(points(&class, "ada"), Some(expected), "{route:?} {typed} {keep_curve}");
+        }
+    }
+}
+
+#[test]
+fn release_0_5_removes_curve_from_repeated_score() {
+    for route in ROUTES {
+        let mut class = curved_class(levels::V0_5);
+        give(&mut class, route, 70, false);
+        assert_eq!(points(&class, "ada"), Some(if route == Route::RawImport { 78 } else { 70 }), "{route:?}");
+    }
+}
+
+/// Lectern's files hold curved scores, so only a typed score gets the curve on top of that number.
+#[test]
+fn unedited_export_is_not_curved_twice() {
+    for route in ROUTES {
+        let mut class = curved_class(levels::V0_6);
+        give(&mut class, route, 78, true);
+
+        assert_eq!(points(&class, "ada"), Some(if route == Route::Set { 86 } else { 78 }), "{route:?}");
+    }
+}
+
+#[test]
+fn forgotten_flag_brings_curve_back() {
+    let mut class = curved_class(levels::V0_6);
+    give(&mut class, Route::Set, 73, false);
+    give(&mut class, Route::Set, 73, false);
+    give(&mut class, Route::Import, 73, true);
+    assert_eq!(points(&class, "ada"), Some(73));
+
+    give(&mut class, Route::Set, 73, true);
+    assert_eq!(points(&class, "ada"), Some(81));
+    assert!(notes(&class, "hw1", "ada").is_empty());
+}
+
+#[test]
+fn kept_curve_can_be_undone_and_is_cleared_once() {
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "5");
+    checked.check_all();
+    let class = &mut checked.class;
+    let first = class.curve("hw1", 1);
+    class.curve("hw1", 2);
+
+    give(class, Route::Import, 3, true);
+    class.change_grades("hw1", What::Undo(first));
+    assert_eq!(points(class, "ada"), Some(5));
+
+    class.change_grades("hw1", clear("ada"));
+    assert_eq!(points(class, "ada"), Some(7));
+}
+
+#[test]
+fn feedback_with_raw_score_leaves_it_automatic() {
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "5");
+    checked.check_all();
+    let class = &mut checked.class;
+    class.curve("hw1", 1);
+
+    let request = v1::SetGradeRequest { feedback: "Good.".into(), ..set_request(class, 5, false) };
+    let grade = class.send("ines", request).unwrap().grade.unwrap();
+
+    assert_eq!((grade.score, grade.raw_score), (6 * POINT, Some(5 * POINT)));
+    assert_eq!(Origin::of(&stored(class, "hw1", "ada").unwrap()), Origin::Tests);
+}
+
+#[test]
+fn same_number_for_another_attempt_is_a_new_score() {
+    let mut class = curved_class(levels::V0_6);
+    class.submit("ada", "hw1", "better work", "").unwrap();
+
+    set_grade(&mut class, "hw1", "ada", 2, 70, false);
+    assert_eq!(points(&class, "ada"), Some(70));
+}
+
+/// Ada has a raw score of 90 and a late penalty of 20. The curve multiplies by 1.1.
+#[test]
+fn curve_applies_after_late_penalty_or_waiver() {
+    let late = || {
+        let mut class = late_class(levels::V0_6);
+        send(&mut class, rule(How::Highest(77 * POINT)));
+        class
+    };
+
+    let mut class = late();
+    set_grade(&mut class, "hw1", "ada", 1, 90, true);
+    assert_eq!(both(&class), [(99, false), (77, false)]);
+
+    // A final score waives the penalty, unless it is what the student had before the curve.
+    for (route, typed, keep_curve, expected) in [
+        (Route::Set, 100, true, 88),
+        (Route::RawImport, 100, true, 88),
+        (Route::Import, 80, true, 88),
+        (Route::Import, 90, false, 99),
+        (Route::Import, 70, false, 77),
+    ] {
+        let mut class = late();
+        give(&mut class, route, typed, keep_curve);
+        assert_eq!(points(&class, "ada"), Some(expected), "{route:?} {typed}");
+    }
+}
+
+#[test]
+fn teammates_keep_their_curves() {
+    for (typed, keep_curve, expected) in [(6, false, 9), (7, true, 10), (5, true, 8), (7, false, 7)] {
+        let mut class = Class::new();
+        class.team_up();
+        class.submit_as_team("hw1");
+        set_grade(&mut class, "hw1", "ada", 1, 6, false);
+        class.curve("hw1", 3);
+
+        give(&mut class, Route::Set, typed, keep_curve);
+        assert_eq!(both(&class), [(expected, false); 2], "{typed} {keep_curve}");
+    }
+}
+
+#[test]
+fn feedback_with_flag_curves_no_teammate_twice() {
+    let mut class = Class::new();
+    class.team_up();
+    class.submit_as_team("hw1");
+    set_grade(&mut class, "hw1", "ada", 1, 6, false);
+    class.curve("hw1", 3);
+
+    let request = v1::SetGradeRequest { feedback: "Good.".into(), ..set_request(&class, 6, true) };
+    class.send("ines", request).unwrap();
+
+    assert_eq!(both(&class), [(9, false); 2]);
+    assert_eq!(stored(&class, "hw1", "bob").unwrap().feedback, "Good.");
+}
+
+/// Lets Ada request a regrade of her curved score, and returns the class with a grant that has no score yet.
+fn disputed() -> (Class, v1::DecideRegradeRequest) {
+    let mut class = curved_class(levels::V0_6);
+    class.send("ada", v1::RequestRegradeRequest { body: "See part 2.".into(), ..on("hw1") }).unwrap();
+
+    let grant = v1::DecideRegradeRequest {
+        course: "cs101".into(),
+        number: 1,
+        grant: true,
+        body: "You are right.".into(),
+        grade_revision: 2,
+        ..Default::default()
+    };
+    (class, grant)
+}
+
+#[test]
+fn regrade_keeps_curve_unless_score_beats_it() {
+    let cases = [(73, false, 81), (78, false, 86), (80, false, 80), (80, true, 88), (65, false, 65)];
+    for (given, keep_curve, expected) in cases {
+        let (mut class, grant) = disputed();
+        let entered_score = Some(given * POINT);
+
+        class.send("ines", v1::DecideRegradeRequest { entered_score, keep_curve, ..grant }).unwrap();
+        assert_eq!(points(&class, "ada"), Some(expected), "{given} {keep_curve}");
+    }
+}
+
+#[test]
+fn regrade_to_final_score_gives_exactly_that() {
+    let (mut class, grant) = disputed();
+    let grant = v1::DecideRegradeRequest { score: Some(70 * POINT), ..grant };
+    assert!(class.send("ines", v1::DecideRegradeRequest { keep_curve: true, ..grant.clone() }).is_err());
+
+    class.send("ines", grant).unwrap();
+    assert_eq!(points(&class, "ada"), Some(70));
+}
+
+#[test]
+fn import_preview_says_what_happens_to_curves() {
+    let class = curved_class(levels::V0_6);
+    let previewed = |points, keep_curve| {
+        let response = preview(&class, &import_request(&format!("student,score\nada,{points}\n"), keep_curve));
+        (response.curves_removed, response.changes[0].clone())
+    };
+
+    let (removed, row) = previewed(73, false);
+    assert_eq!((removed, &*row.note, row.after), (1, "curve removed", Some(73 * POINT)));
+
+    let (removed, row) = previewed(73, true);
+    assert_eq!((removed, &*row.note, row.after), (0, "raw score 73, curve kept", Some(81 * POINT)));
+
+    let (_, row) = previewed(78, true);
+    assert!(row.kept.starts_with("same as the curved score"), "{row:?}");
+}

@@ -1,0 +1,88 @@
+//! Decides what a typed or imported score does to a grade's curves. Every route that takes a score asks here.
+//!
+//! Say that a raw 70 with a curve of +8 shows 78. Entering 70 again is no new score, so the grade stays 78. Entering 73
+//! replaces the curve too, and gives 73. With `keep_curve`, it gives 81.
+
+use lectern_proto::internal::v1::{AssignmentRecord, CurvedRecord, GradeRecord, ReplacedRecord};
+use lectern_proto::v1;
+
+use crate::records::assignment::points_possible;
+use crate::records::curves;
+use crate::store::{Store, StoreResult, levels};
+
+/// A score that a person gives, before any late penalty.
+#[derive(Clone, Copy)]
+pub(crate) struct TypedScore {
+    pub(crate) score: i64,
+    pub(crate) attempt: u32,
+    /// Whether the grader asked to apply the curves to this score.
+    pub(crate) keep_curve: bool,
+}
+
+/// The curves that apply to a typed score.
+pub(crate) struct KeptCurves {
+    curved: CurvedRecord,
+    /// The curves that an earlier typed score replaced, and that stay replaced.
+    dropped: Option<CurvedRecord>,
+}
+
+impl TypedScore {
+    pub(crate) fn of(request: &v1::SetGradeRequest) -> Self {
+        Self { score: request.score, attempt: request.attempt, keep_curve: request.keep_curve }
+    }
+
+    /// Returns true if this is the score that `stored` already has, with or without its curves.
+    pub(crate) fn repeats(self, store: &dyn Store, stored: &GradeRecord) -> StoreResult<bool> {
+        if self.keep_curve {
+            let restores_curves = stored.curved.is_none() && dropped_curves(stored).is_some();
+            return Ok(self.is_raw_score_of(stored) && !restores_curves);
+        }
+
+        let is_entered_score = self.attempt == stored.attempt && self.score == stored.entered_score;
+        Ok(is_entered_score || (self.is_raw_score_of(stored) && store.is_at_least(levels::V0_6)?))
+    }
+
+    /// Returns the curves of `stored` that apply to this score, or `None` if it replaces them.
+    ///
+    /// `keep_curve` also brings back the curves that an earlier score replaced, so that a grader can add a forgotten flag.
+    pub(crate) fn kept_curves(
+        self,
+        store: &dyn Store,
+        assignment: &AssignmentRecord,
+        stored: &GradeRecord,
+    ) -> StoreResult<Option<KeptCurves>> {
+        let is_repeated = self.is_raw_score_of(stored);
+        let keeps_curves = self.keep_curve || (is_repeated && store.is_at_least(levels::V0_6)?);
+        if !keeps_curves {
+            return Ok(None);
+        }
+
+        let mut kept = match (stored.curved.clone(), dropped_curves(stored)) {
+            (Some(curved), dropped) => KeptCurves { curved, dropped },
+            (None, Some(dropped)) if self.keep_curve => KeptCurves { curved: dropped, dropped: None },
+            (None, _) => return Ok(None),
+        };
+
+        // A new score is out of today's points, even if the old one was never scaled to them.
+        if !is_repeated {
+            kept.curved.out_of = points_possible(assignment);
+        }
+        Ok(Some(kept))
+    }
+
+    fn is_raw_score_of(self, stored: &GradeRecord) -> bool {
+        self.attempt == stored.attempt && self.score == curves::raw_score(stored)
+    }
+}
+
+impl KeptCurves {
+    /// Takes the curves out of what the new score replaces, and returns them.
+    pub(crate) fn take_from(self, replaced: &mut Option<ReplacedRecord>) -> CurvedRecord {
+        replaced.get_or_insert_default().curved = self.dropped;
+        self.curved
+    }
+}
+
+fn dropped_curves(grade: &GradeRecord) -> Option<CurvedRecord> {
+    grade.replaced.as_ref()?.curved.clone()
+}
