@@ -99,7 +99,8 @@ async fn change_grades(
         "excused": excuses.iter().map(|it| json!({
             "line": it.line, "student": it.username, "assignment": it.slug,
         })).collect::<Vec<_>>(),
-        "notes": notes_to_json(notes), "curves_removed": response.curves_removed,
+        "notes": notes_to_json(notes), "missing_work": response.missing_work,
+        "already_curved": response.already_curved, "curves_removed": response.curves_removed,
     });
     session.show(value, || {
         let rows = response.changes.iter().map(|row| {
@@ -135,9 +136,17 @@ async fn change_grades(
     })
 }
 
-/// Says how many curves an import removes.
+/// Says what a curve includes that may surprise, and how many curves an import removes.
 fn curve_notes(response: &v1::ChangeGradesResponse, is_preview: bool) -> Vec<String> {
     let mut notes = Vec::new();
+    if response.missing_work > 0 {
+        let scores = text::count(response.missing_work, "score", "scores");
+        notes.push(format!("The curve includes {scores} for missing work."));
+    }
+    if response.already_curved > 0 {
+        let scores = text::count(response.already_curved, "score was", "scores were");
+        notes.push(format!("{scores} already curved. This curve applies on top."));
+    }
     if response.curves_removed > 0 {
         let scores = text::count(response.curves_removed, "score", "scores");
         let remedy = if is_preview { "add --keep-curve" } else { "undo this, and import with --keep-curve" };
@@ -174,4 +183,19 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
         });
         text::table(&["change", "when", "who", "what", "grades", ""], rows, "No imports or curves yet.")
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn notes_count_missing_work_and_earlier_curves() {
+        let response = v1::ChangeGradesResponse { missing_work: 3, already_curved: 1, ..Default::default() };
+        let expected =
+            ["The curve includes 3 scores for missing work.", "1 score was already curved. This curve applies on top."];
+
+        assert_eq!(curve_notes(&response, true), expected);
+        assert!(curve_notes(&v1::ChangeGradesResponse::default(), true).is_empty());
+    }
 }

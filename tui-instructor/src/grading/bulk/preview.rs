@@ -59,6 +59,8 @@ impl Import for BulkChange {
 
 fn counts(response: &v1::ChangeGradesResponse) -> Counts {
     let about_curves = [
+        (response.missing_work, "with missing work"),
+        (response.already_curved, "already curved"),
         (response.curves_removed, "no longer curved"),
     ];
 
@@ -88,4 +90,15 @@ fn grade_row(change: &v1::GradeChange) -> v1::ImportRow {
 fn excuse_row(excuse: &Excuse) -> v1::ImportRow {
     let subject = format!("{} {}", excuse.username, excuse.slug);
     v1::ImportRow { line: excuse.line, action: v1::ImportAction::Update.into(), subject, message: "is excused".into() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn totals_say_what_a_curve_includes() {
+        let response = v1::ChangeGradesResponse { changed: 3, already_curved: 2, ..Default::default() };
+        assert_eq!(counts(&response), [(3, "changed"), (0, "unchanged"), (2, "already curved")]);
+    }
 }

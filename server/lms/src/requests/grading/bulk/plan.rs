@@ -65,6 +65,10 @@ pub(crate) struct Plan {
     /// Whether this is an import of scores to which no late penalty applies.
     pub(super) has_final_scores: bool,
     pub(crate) unchanged: usize,
+    /// For a curve, how many of its scores are for missing work.
+    pub(super) missing_work: usize,
+    /// For a curve, how many of its scores already have a curve.
+    pub(super) already_curved: usize,
     /// The action name for the audit trail, such as `grade.import`.
     pub(crate) action: &'static str,
     /// The description shown in the history of bulk changes.
@@ -90,6 +94,8 @@ impl Plan {
             quiet_changes: Vec::new(),
             has_final_scores: false,
             unchanged: 0,
+            missing_work: 0,
+            already_curved: 0,
             action,
             description,
             undoes: None,

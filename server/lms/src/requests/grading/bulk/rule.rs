@@ -12,6 +12,7 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::assignment::points_possible;
 use crate::records::audience;
+use crate::records::origin::Origin;
 use crate::records::{absence, anonymous, curves, grade, missed_work, submission};
 use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment, kept_curves};
 use crate::rules::quizzes;
@@ -162,6 +163,13 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
 
     for Student { user_id, grade, has_left } in students {
         let Some(before) = grade else { continue };
+        if is_for_missing_work(view, plan, &before)? {
+            plan.missing_work += 1;
+        }
+        if before.curved.is_some() || before.quiz_curve.is_some() {
+            plan.already_curved += 1;
+        }
+
         let mut score = fixed.apply(grade::score(&before));
         if has_left {
             score = score.min(grade::max_score(&assignment).max(grade::score(&before)));
@@ -197,6 +205,16 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         add_change(view, plan, user_id, Some(before), after)?;
     }
     Ok(())
+}
+
+/// Returns true if the score comes from the policy for missing work, or is a 0 that a grader gave for such work.
+fn is_for_missing_work(view: &View<'_>, plan: &Plan, grade: &GradeRecord) -> Result<bool> {
+    if Origin::of(grade) == Origin::Missing {
+        return Ok(true);
+    }
+
+    let is_zero_for_no_work = grade.attempt == 0 && curves::raw_score(grade) == 0;
+    Ok(is_zero_for_no_work && grade::is_missing(view, &plan.access.course, &plan.assignments[0], grade.user_id())?)
 }
 
 /// What a curve makes of one grade.

@@ -3,11 +3,11 @@
 use lectern_proto::POINT;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, GradingPolicy};
 
 use super::clearing::{clear, notes, points};
 use super::{both, late_class, rule};
-use crate::fixture::{Class, on};
+use crate::fixture::{Class, HOUR_MS, on};
 use crate::records::origin::Origin;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::bulk::preview_grades;
@@ -272,4 +272,26 @@ fn import_preview_says_what_happens_to_curves() {
 
     let (_, row) = previewed(78, true);
     assert!(row.kept.starts_with("same as the curved score"), "{row:?}");
+}
+
+#[test]
+fn curve_preview_counts_missing_work_and_earlier_curves() {
+    let mut class = curved_class(levels::V0_6);
+    let counts = |class: &Class, users: &[&str]| {
+        let users = users.iter().map(|&user| user.to_owned()).collect();
+        let rule = v1::GradeRule { how: Some(How::Add(POINT)), users, ..Default::default() };
+        let response = preview(class, &v1::ChangeGradesRequest { what: Some(What::Rule(rule)), ..on("hw1") });
+        (response.missing_work, response.already_curved)
+    };
+    assert_eq!(counts(&class, &[]), (0, 1));
+
+    class.set_policy(GradingPolicy { missing_percent: Some(0), ..Default::default() }).unwrap();
+    class.advance(3 * HOUR_MS);
+    assert_eq!(counts(&class, &["bob"]), (1, 0));
+
+    set_grade(&mut class, "hw1", "bob", 0, 0, false);
+    assert_eq!(counts(&class, &["bob"]), (1, 0), "a typed 0 counts too");
+
+    set_grade(&mut class, "hw1", "bob", 0, 50, false);
+    assert_eq!(counts(&class, &["bob"]), (0, 0));
 }
