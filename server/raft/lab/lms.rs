@@ -271,7 +271,7 @@ fn announce(_: u64, rng: &mut Rng) -> (String, Body) {
         course: course(),
         title: "News".to_owned(),
         body: random_text(rng),
-        sections: Vec::new(),
+        ..Default::default()
     };
     (instructor(), Body::CreateAnnouncement(request))
 }

@@ -125,7 +125,7 @@ impl FakeNode {
             course: "cs101".into(),
             title: title.into(),
             body: "Merge conflicts are on Monday.".into(),
-            sections: Vec::new(),
+            ..Default::default()
         };
         self.run("ines", Body::CreateAnnouncement(request), notify);
     }

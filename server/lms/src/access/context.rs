@@ -45,6 +45,8 @@ impl Context {
 pub enum Audience {
     /// Everyone with an active enrolment in the event's course.
     Course,
+    /// The course's staff, and the students who have started the quiz or timed assignment with this id.
+    Examinees(String),
     /// The course's staff.
     Staff,
     /// The given user and the course's staff.

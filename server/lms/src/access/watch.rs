@@ -45,7 +45,7 @@ impl Topic {
         match &event.audience {
             // A roster's event doesn't name the people who have just joined.
             Audience::Course if event.kind == EventKind::Enrollment => vec![Self::Everybody],
-            Audience::Course => vec![Self::Admins, Self::Course(course_id)],
+            Audience::Course | Audience::Examinees(_) => vec![Self::Admins, Self::Course(course_id)],
             Audience::Staff | Audience::StaffOf(_) => vec![Self::Admins, Self::Staff(course_id)],
             Audience::UserAndStaff(user) | Audience::Case { author: user, .. } => {
                 vec![Self::Admins, Self::Staff(course_id), Self::User(user.clone())]
@@ -71,7 +71,7 @@ pub fn may_see(store: &dyn Store, user_id: &UserId, admin: bool, event: &Event) 
                 && may_see(store, user_id, admin, &as_private)?);
         }
         Audience::User(user) | Audience::UserAndStaff(user) => user == user_id,
-        Audience::Course | Audience::Staff | Audience::StaffOf(_) => false,
+        Audience::Course | Audience::Examinees(_) | Audience::Staff | Audience::StaffOf(_) => false,
     };
     if event.course_id.is_empty() || event.kind == EventKind::Enrollment {
         if is_addressee {
@@ -82,8 +82,12 @@ pub fn may_see(store: &dyn Store, user_id: &UserId, admin: bool, event: &Event) 
         }
     }
     let (staff, member) = membership(store, user_id, admin, event)?;
-    Ok(match event.audience {
+    Ok(match &event.audience {
         Audience::Course => member,
+        Audience::Examinees(assignment_id) => {
+            let attempts = (AssignmentId::new(assignment_id), user_id);
+            staff || (member && store.contains_prefix(tables::QuizAttempts, attempts)?)
+        }
         Audience::Staff | Audience::StaffOf(_) => staff,
         Audience::UserAndStaff(_) => staff || (is_addressee && member),
         Audience::User(_) => is_addressee && member,
@@ -108,9 +112,12 @@ fn membership(store: &dyn Store, user_id: &UserId, admin: bool, event: &Event) -
         Audience::UserAndStaff(student) | Audience::StaffOf(student) => {
             has_staff_role && sections::sees(store, &enrollment, UserId::new(student))?
         }
-        Audience::Course | Audience::Staff | Audience::User(_) | Audience::Admins | Audience::Case { .. } => {
-            has_staff_role
-        }
+        Audience::Course
+        | Audience::Examinees(_)
+        | Audience::Staff
+        | Audience::User(_)
+        | Audience::Admins
+        | Audience::Case { .. } => has_staff_role,
     };
     let course = store.get(tables::Courses, course_id)?;
     Ok(match course.unwrap_or_default().state() {

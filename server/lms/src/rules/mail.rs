@@ -47,7 +47,7 @@ fn subject(event: &Event, level: u32) -> Option<(String, String)> {
             "thread"
         }
         _ if level < levels::MORE_MAIL || event.id.is_empty() => return None,
-        (EventKind::Announcement, Audience::Course) => "announcement",
+        (EventKind::Announcement, Audience::Course | Audience::Examinees(_)) => "announcement",
         (EventKind::Assignment, Audience::Course | Audience::UserAndStaff(_)) => "dates",
         (EventKind::ExtensionRequest, Audience::UserAndStaff(_)) => "request",
         _ => return None,

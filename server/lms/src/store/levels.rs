@@ -168,6 +168,7 @@ pub fn required_level(body: &Body) -> u32 {
 /// command. The first matching arm wins, so higher levels come first. `tests/field_levels.rs` finds missing arms.
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
+        Body::CreateAnnouncement(request) if !request.assignment.is_empty() => V0_6,
         Body::ChangeGrades(request) if request.raw_scores || matches!(request.what, Some(What::Clear(_))) => V0_5,
         Body::Pledge(request) if request.content.is_some() => V0_5,
         Body::ImportRoster(request) if request.by_hand => V0_6,

@@ -101,6 +101,11 @@ impl Author {
             ("section", _) if field.parent_message().name() == "RemindStudentsRequest" => return None,
             ("username", _) if field.parent_message().name() == "IssueAdminCodeRequest" => json!(ADMIN),
             ("subject" | "announcement_id", _) if self.dice.chance(40) => return None,
+            ("assignment", _)
+                if field.parent_message().name() == "CreateAnnouncementRequest" && self.dice.chance(50) =>
+            {
+                return None;
+            }
             ("asked_of", _) => json!(AskedOf::Tutor as i32),
             ("answers", _) => json!(1),
             ("message", Kind::Uint32) => json!(2),

@@ -17,7 +17,8 @@ pub async fn run(command: AnnouncementCommand, session: &Session) -> Result<()> 
                 section::require_audiences(session).await?;
             }
             let (course, body) = (course.to_string(), body.read()?);
-            let request = v1::CreateAnnouncementRequest { course: course.clone(), title, body, sections };
+            let request =
+                v1::CreateAnnouncementRequest { course: course.clone(), title, body, sections, ..Default::default() };
             let announcement = session.call(request).await?.announcement.unwrap_or_default();
             session.show(json::announcement(&announcement), || {
                 let audience = section::audience(&announcement.sections).map(|it| format!(" {it}")).unwrap_or_default();

@@ -25,7 +25,8 @@ pub fn announcement(hw: &AssignmentRef, section: Option<String>, model: &Model) 
     let (course, fields) = (hw.course.clone(), Form::new([Field::text("body", "Message").required()]));
     FormScreen::new(format!("Tell those taking {title}"), "the message", fields, move |form| {
         let (course, title, sections) = (course.clone(), title.clone(), section.iter().cloned().collect());
-        let request = v1::CreateAnnouncementRequest { course, title, body: form.text("body"), sections };
+        let request =
+            v1::CreateAnnouncementRequest { course, title, body: form.text("body"), sections, ..Default::default() };
         Ok(Job::save(request).saying("Sent. Students who have started see it now."))
     })
     .note(note)

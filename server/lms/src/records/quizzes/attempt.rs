@@ -31,6 +31,15 @@ pub(crate) fn own(
     shown.collect()
 }
 
+/// Returns a student's first attempt.
+pub(crate) fn first(
+    store: &dyn Store,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+) -> StoreResult<Option<QuizAttemptRecord>> {
+    Ok(store.scan(tables::QuizAttempts, (assignment_id, user_id), 1)?.pop())
+}
+
 /// Returns a student's latest attempt.
 pub(crate) fn latest(
     store: &dyn Store,

@@ -2,6 +2,8 @@
 //!
 //! An edited announcement keeps its creation time, list position and read status, so fixing a typo doesn't make it
 //! unread again. The announcement shows who edited it and when. The staff can still read the original text.
+//!
+//! An announcement that names an exam is a correction (`corrections.rs`).
 
 use lectern_proto::internal::v1::{AnnouncementRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, EventKind};
@@ -9,13 +11,14 @@ use lectern_proto::v1::{self, EventKind};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::sections;
-use crate::records::document;
+use crate::records::{assignment, document};
+use crate::requests::messages::corrections;
 use crate::rules::{audit, usage};
 use crate::store::ids::is_id;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, because};
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, check_revision};
+use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
 
@@ -30,20 +33,40 @@ pub(crate) fn create_announcement(
     let title = validate::line("title", &request.title)?;
     validate::body("body", &request.body, limits::BODY_BYTES)?;
     usage::charge_text(tx, &access.course, None, title.len() + request.body.len())?;
+
+    let content = AnnouncementRecord {
+        title,
+        body: request.body.clone(),
+        section_ids: sections::resolve(&*tx.store, &access.course, &request.sections)?,
+        assignment_id: corrections::resolve(&*tx.store, &access, &request.assignment)?,
+        ..AnnouncementRecord::default()
+    };
+    let record = post(tx, &access, content);
+    Ok(v1::CreateAnnouncementResponse { announcement: Some(to_proto(&tx.view(), &access, record)?) })
+}
+
+/// Stores `content` as a new announcement by the caller.
+pub(super) fn post(tx: &mut Tx<'_, '_>, access: &CourseAccess, content: AnnouncementRecord) -> AnnouncementRecord {
     let record = AnnouncementRecord {
         announcement_id: tx.ids.next_id(),
         course_id: access.course.course_id.clone(),
-        title,
-        body: request.body.clone(),
         author_user_id: tx.actor.user_id().into(),
         created_at_ms: tx.now_ms(),
-        section_ids: sections::resolve(&*tx.store, &access.course, &request.sections)?,
-        ..AnnouncementRecord::default()
+        ..content
     };
+
     tx.put(tables::Announcements, (record.course_id(), &record.announcement_id), &record);
     tx.put_raw(tables::AnnouncementReads, (record.author_user_id(), &record.announcement_id), Vec::new());
-    tx.event(EventKind::Announcement, record.course_id(), &record.announcement_id, Audience::Course);
-    Ok(v1::CreateAnnouncementResponse { announcement: Some(to_proto(&tx.view(), &access, record)?) })
+    notify_watchers(tx, &record);
+    record
+}
+
+fn notify_watchers(tx: &mut Tx<'_, '_>, record: &AnnouncementRecord) {
+    let audience = match &*record.assignment_id {
+        "" => Audience::Course,
+        assignment_id => Audience::Examinees(assignment_id.into()),
+    };
+    tx.event(EventKind::Announcement, record.course_id(), &record.announcement_id, audience);
 }
 
 pub(crate) fn update_announcement(
@@ -101,7 +124,7 @@ fn replace(
         ..audit::Entry::default()
     };
     audit::write(tx, entry);
-    tx.event(EventKind::Announcement, course_id, &record.announcement_id, Audience::Course);
+    notify_watchers(tx, record);
     Ok(())
 }
 
@@ -127,7 +150,7 @@ pub(crate) fn delete_announcement(
         ..audit::Entry::default()
     };
     audit::write(tx, entry);
-    tx.event(EventKind::Announcement, course_id, &record.announcement_id, Audience::Course);
+    notify_watchers(tx, &record);
     Ok(v1::DeleteAnnouncementResponse {})
 }
 
@@ -138,21 +161,33 @@ pub fn list_announcements(
 ) -> Result<v1::ListAnnouncementsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
+    let assignment_id = match &*request.assignment {
+        "" => None,
+        name => Some(assignment::open(view.store, &access, name)?.assignment_id),
+    };
+
     let rows = (tables::Announcements, access.course.id(), Order::Descending);
     let (announcements, next_page_token) = paging::scan(view.store, rows, &page, |record: AnnouncementRecord| {
-        is_visible(&access, &record).then(|| to_proto(view, &access, record)).transpose()
+        let is_wanted = assignment_id.as_ref().is_none_or(|id| *id == record.assignment_id);
+        (is_wanted && is_visible(view.store, &access, &record)?).then(|| to_proto(view, &access, record)).transpose()
     })?;
     Ok(v1::ListAnnouncementsResponse { announcements, next_page_token })
 }
 
-/// Returns true if the announcement is for everyone, or for a section that the member is in now.
-pub(crate) fn is_for(record: &AnnouncementRecord, member: &EnrollmentRecord) -> bool {
-    record.section_ids.is_empty() || sections::ids(member).any(|id| record.section_ids.contains(id))
+/// Returns true if the announcement is for everyone, or for a section that the member is in now. A correction also needs
+/// the member to have started.
+pub(crate) fn is_for(store: &dyn Store, record: &AnnouncementRecord, member: &EnrollmentRecord) -> StoreResult<bool> {
+    let is_in_section =
+        record.section_ids.is_empty() || sections::ids(member).any(|id| record.section_ids.contains(id));
+    Ok(is_in_section && corrections::reaches(store, record, member.user_id())?)
 }
 
 /// Returns true if the caller can read the announcement. Staff can read all of them.
-pub(crate) fn is_visible(access: &CourseAccess, record: &AnnouncementRecord) -> bool {
-    access.is_staff() || access.enrollment.as_ref().is_some_and(|member| is_for(record, member))
+pub(crate) fn is_visible(store: &dyn Store, access: &CourseAccess, record: &AnnouncementRecord) -> StoreResult<bool> {
+    if access.is_staff() {
+        return Ok(true);
+    }
+    access.enrollment.as_ref().map_or(Ok(false), |member| is_for(store, record, member))
 }
 
 /// Marks an announcement as read by the actor.
@@ -186,7 +221,7 @@ pub(crate) fn latest(view: &View<'_>, access: &CourseAccess, unread_only: bool) 
             continue;
         }
         let record: AnnouncementRecord = decode(Table::Announcements, &bytes)?;
-        if !is_visible(access, &record) {
+        if !is_visible(view.store, access, &record)? {
             continue;
         }
         let item = v1::UnreadItem {
@@ -214,8 +249,10 @@ fn find(store: &dyn Store, access: &CourseAccess, announcement_id: &str) -> Resu
     } else {
         None
     };
-    let slug = &access.course.slug;
-    record.filter(|it| is_visible(access, it)).ok_or_else(|| because::no_announcement(&announcement_id, &slug).into())
+    match record {
+        Some(record) if is_visible(store, access, &record)? => Ok(record),
+        _ => refuse(because::no_announcement(&announcement_id, &access.course.slug)),
+    }
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, record: AnnouncementRecord) -> Result<v1::Announcement> {
@@ -225,8 +262,9 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, record: AnnouncementRecord) 
         course_slug: access.course.slug.clone(),
         sections: sections::names(view.store, record.course_id(), &record.section_ids)?,
         author: Some(lookup::person(view.store, record.author_user_id())?),
+        assignment_slug: corrections::assignment_slug(view.store, &record)?,
+        body: document::text_for(access, corrections::body(&record)),
         title: record.title,
-        body: document::text_for(access, &record.body),
         created_at_ms: record.created_at_ms,
         unread: !view.store.contains(tables::AnnouncementReads, read_key)?,
         edited_by: edited_by.map(|user_id| lookup::person(view.store, UserId::new(user_id))).transpose()?,

@@ -1,6 +1,7 @@
 //! Threads and announcements, and how users hear of what is new.
 
 pub mod announcements;
+pub(crate) mod corrections;
 pub mod mail;
 pub mod notifications;
 pub mod reminders;

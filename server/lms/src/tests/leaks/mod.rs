@@ -79,15 +79,14 @@ fn assert_visibility(scene: &Scene, who: &str, secrets: &[&str], is_visible: boo
 
 #[test]
 fn responses_contain_only_permitted_data() {
-    let scene = Scene::new();
+    let mut scene = Scene::new();
     let draft = ["draft-of-bob"];
     assert_visibility(&scene, "ada", &COURSE_SECRETS, true);
     for secrets in [&BOB_SECRETS[..], &STAFF_SECRETS, &GRADER_SECRETS, &INSTRUCTOR_SECRETS, &QUIZ_SECRETS, &draft] {
         assert_visibility(&scene, "ada", secrets, false);
     }
     assert_visibility(&scene, "bob", &QUIZ_SECRETS, false);
-    assert_visibility(&scene, "bob", &COURSE_SECRETS, true);
-    assert_visibility(&scene, "bob", &BOB_SECRETS, true);
+    assert_visibility(&scene, "bob", &["prompt-of-the-quiz"], true);
     assert_visibility(&scene, "bob", &draft, true);
     assert_visibility(&scene, "bob", &STAFF_SECRETS, false);
     for staff in ["tom", "ines", "root"] {
@@ -101,6 +100,13 @@ fn responses_contain_only_permitted_data() {
         assert_visibility(&scene, "eve", secrets, false);
     }
     assert_visibility(&scene, "eve", &["Title of cs101", "Name of bob", "ada@example.org"], false);
+
+    // The forum is closed to bob until he has finished his exam.
+    scene.finish_quiz();
+    let mut own = BOB_SECRETS.to_vec();
+    own.retain(|secret| *secret != "prompt-of-the-quiz");
+    assert_visibility(&scene, "bob", &own, true);
+    assert_visibility(&scene, "bob", &COURSE_SECRETS, true);
 }
 
 /// Finishing the attempt must not reveal the questions or the correct answers.
@@ -176,6 +182,8 @@ mod blind;
 mod checks;
 
 mod events;
+
+mod exams;
 
 mod gate;
 

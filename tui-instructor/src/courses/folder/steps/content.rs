@@ -115,7 +115,8 @@ impl Planner<'_> {
             let part = PartId::new(Kind::Announcement, &it.key);
             let (course, title, body) = (self.course.clone(), it.title.clone(), it.body.clone());
             if self.is_new(&part) {
-                let request = v1::CreateAnnouncementRequest { course, title, body, sections: it.sections.clone() };
+                let sections = it.sections.clone();
+                let request = v1::CreateAnnouncementRequest { course, title, body, sections, ..Default::default() };
                 self.push(&part, Write::CreateAnnouncement(request));
             } else if self.differs(&part) {
                 let request = v1::UpdateAnnouncementRequest {

@@ -223,7 +223,7 @@ impl<P: SharedScreens> WriteScreen<P> {
             }
             Kind::Announcement => {
                 let sections = self.section.iter().cloned().collect();
-                Change::Announce(v1::CreateAnnouncementRequest { course, title, body, sections })
+                Change::Announce(v1::CreateAnnouncementRequest { course, title, body, sections, ..Default::default() })
             }
             Kind::Edit { announcement_id, revision } => Change::Edit(v1::UpdateAnnouncementRequest {
                 course,

@@ -105,7 +105,7 @@ impl PictureUses {
         uses.add("syllabus", &Pictures::of(&access.course.syllabus, Format::Page), true);
         paging::each(store, tables::Announcements, course, usize::MAX, |it: AnnouncementRecord| {
             let name = format!("announcement/{}", it.announcement_id);
-            uses.add(&name, &Pictures::of(&it.body, Format::Page), announcements::is_visible(access, &it));
+            uses.add(&name, &Pictures::of(&it.body, Format::Page), announcements::is_visible(store, access, &it)?);
             Ok(())
         })?;
         let reserved = ReservedItems::read(view, &access.course)?;

@@ -293,7 +293,7 @@ fn check_candidate(
         DocumentId::Announcement(id) => {
             hit.id.clone_from(id);
             let record = view.store.get(tables::Announcements, (access.course.id(), id))?;
-            record.is_some_and(|record| announcements::is_visible(access, &record))
+            record.map_or(Ok(false), |record| announcements::is_visible(view.store, access, &record))?
         }
     };
     Ok(visible.then_some(hit))

@@ -27,6 +27,7 @@ use crate::records::{
     late_settings, late_work, lateness, policy, rubric, submission, team, timed,
 };
 use crate::requests::coursework::{drafts, uploads};
+use crate::requests::messages::corrections;
 use crate::requests::people::teams;
 use crate::rules::late_cost::Terms;
 use crate::rules::quizzes::closing;
@@ -150,6 +151,7 @@ pub(crate) fn update_assignment(
     if let Some(upload_id) = &request.attachments_upload_id {
         assignment.attachment_file_ids = take_attachments(tx, access.course.id(), upload_id, assignment.id())?;
     }
+    corrections::announce_edit(tx, &access, &before, &assignment)?;
     starter_versions::update(tx, &before, &mut assignment, request.forget_starters)?;
     audit_changes(tx, &access, &before, &assignment, &request.reason);
     audit_audience(tx, &access, &before, &assignment, &request.reason)?;

@@ -126,7 +126,7 @@ pub(super) fn announcement_emails(ctx: &TaskContext<'_>, id: &str) -> Result<Bat
     ctx.for_members(|member| {
         let is_reader = enrollment::is_graded_student(member) && member.state() == EnrollmentState::Active;
         if !is_reader
-            || !announcements::is_for(&announcement, member)
+            || !announcements::is_for(ctx.store, &announcement, member)?
             || ctx.store.contains(tables::AnnouncementReads, (member.user_id(), id))?
         {
             return Ok(None);

@@ -217,6 +217,17 @@ fn unread_announcement_is_mailed_once() {
 }
 
 #[test]
+fn correction_is_mailed_only_to_those_who_started() {
+    let mut exam = crate::requests::quizzes::fixture::Exam::new();
+    exam.start("ada").unwrap();
+    exam.class.send("", NoteMail { begins: true, ..NoteMail::default() }).unwrap();
+
+    let correction = v1::CreateAnnouncementRequest { title: "Question 2".into(), ..on("q1") };
+    exam.class.send("ines", correction).unwrap();
+    assert_eq!(topics(&exam.class), ["ada Announcement"]);
+}
+
+#[test]
 fn moved_date_is_mailed_with_own_due_date() {
     let mut class = class();
     let due_at_ms = class.world.now_ms + 100 * HOUR_MS;

@@ -9,7 +9,8 @@ use std::ops::RangeInclusive;
 use lectern_proto::internal::v1::ThreadRecord;
 use lectern_proto::v1;
 
-use super::{decode_mark, is_others_chat, may_see, moderation, read_mark, waits_for_staff};
+use super::exam_guard::ExamGuard;
+use super::{decode_mark, is_others_chat, may_see_with, moderation, read_mark, waits_for_staff};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::store::keys::Parts as _;
@@ -104,13 +105,14 @@ pub(crate) fn counts_listing(
         |store| ReadMarks::read(store, user_id, &threads.0),
     )?;
 
+    let guard = ExamGuard::for_course(view, access)?;
     let (known, mut marks) = (&marks.numbers, marks.by_number.as_slice());
     let mut unread = Vec::new();
     for thread in &threads.0 {
         while marks.first().is_some_and(|(number, _)| *number > thread.number) {
             marks = &marks[1..];
         }
-        if !may_see(view, access, thread)? {
+        if !may_see_with(view, access, &guard, thread)? {
             continue;
         }
         counts.open_threads += u32::from(waits_for_staff(thread));

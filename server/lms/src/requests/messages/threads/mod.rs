@@ -13,12 +13,14 @@
 //! * A question to the tutor is private (`threads/tutor/`). It isn't listed as waiting for the staff until a staff
 //!   member answers or the asker hands the question over.
 //! * A similarity case is visible only to staff who see both students (`access/cases/`).
+//! * Exams keep threads private, and close the forum to those who take them (`exam_guard.rs`).
 //! * Staff can hide messages and threads from the course (`messages/threads/moderation.rs`).
 //! * Staff can publish a question with its answer, so that the tutor can show the answer to students
 //!   (`threads/published/`).
 
 mod counts;
 mod difficulties;
+mod exam_guard;
 pub(crate) mod guarded;
 pub(crate) mod moderation;
 pub(crate) mod own_work;
@@ -29,12 +31,12 @@ pub(crate) mod tutor;
 use lectern_proto::internal::v1::{AssignmentRecord, ThreadMessageRecord, ThreadRecord};
 use lectern_proto::v1::{self, AskedOf, EventKind, PersonRef, ThreadState, ThreadVisibility};
 
+use self::exam_guard::ExamGuard;
 use crate::access::actor::CourseAccess;
 use crate::access::cases;
 use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment;
 use crate::requests::grading::regrades;
-use crate::rules::quizzes::exams;
 use crate::rules::usage;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::because;
@@ -58,7 +60,7 @@ pub(crate) fn create_thread(
 ) -> Result<v1::CreateThreadResponse> {
     let mut access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
     access.require_open()?;
-    exams::require_no_running_exam(tx.store, tx.actor.user_id())?;
+    let assignment = exam_guard::check_question(tx, &access, request)?;
     let title = validate::line("title", &request.title)?;
     check_message(&request.body)?;
     if request.anonymous && !access.is_student() {
@@ -67,7 +69,7 @@ pub(crate) fn create_thread(
     if request.asked_of() == AskedOf::Tutor {
         tutor::check_question(&access, request)?;
     }
-    let assignment_id = match &*request.assignment {
+    let assignment_id = match &*assignment {
         "" => String::new(),
         name => visible_assignment(tx.store, &access, name)?.assignment_id,
     };
@@ -125,7 +127,7 @@ pub(crate) fn start_thread(
 pub(crate) fn reply_thread(tx: &mut Tx<'_, '_>, request: &v1::ReplyThreadRequest) -> Result<v1::ReplyThreadResponse> {
     let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
     access.require_open()?;
-    exams::require_no_running_exam(tx.store, tx.actor.user_id())?;
+    exam_guard::check_reply(tx, &access)?;
     let mut thread = visible_thread(&tx.view(), &access, request.number)?;
     check_message(&request.body)?;
     if thread.message_count >= MAX_MESSAGES {
@@ -198,13 +200,15 @@ pub fn list_threads(view: &View<'_>, request: &v1::ListThreadsRequest) -> Result
         "" => None,
         name => Some(visible_assignment(view.store, &access, name)?.assignment_id),
     };
+    let guard = ExamGuard::for_course(view, &access)?;
     let rows = (tables::Threads, access.course.id(), Order::Descending);
     let (threads, next_page_token) = paging::scan(view.store, rows, &page, |thread: ThreadRecord| {
         let wanted = (!request.open_only || waits_for_staff(&thread))
             && assignment_id.as_ref().is_none_or(|id| *id == thread.assignment_id);
-        if wanted && may_see(view, &access, &thread)? { to_proto(view, &access, &thread).map(Some) } else { Ok(None) }
+        let is_listed = wanted && may_see_with(view, &access, &guard, &thread)?;
+        is_listed.then(|| to_proto_with(view, &access, &guard, &thread)).transpose()
     })?;
-    Ok(v1::ListThreadsResponse { threads, next_page_token })
+    Ok(v1::ListThreadsResponse { threads, next_page_token, running_exam: guard.running_exam() })
 }
 
 /// Returns true if the user started the thread. For a team's regrade request, every member counts as an asker.
@@ -269,7 +273,13 @@ pub(crate) fn add_message(
     tx.put(tables::ThreadMessages, (&thread.thread_id, message.number), &message);
     tx.put(tables::Threads, (thread.course_id(), thread.number), &thread);
     set_read(tx, &thread, message.number);
-    notify_watchers(tx, &thread);
+
+    if ExamGuard::for_thread(&tx.view(), access, &thread)?.awaits_exam_end(&thread) {
+        let readers = Audience::UserAndStaff(thread.author_user_id.clone());
+        tx.event(EventKind::Thread, thread.course_id(), &thread.thread_id, readers);
+    } else {
+        notify_watchers(tx, &thread);
+    }
     Ok((thread, message))
 }
 
@@ -336,20 +346,24 @@ fn decode_mark(bytes: &[u8]) -> u32 {
     bytes.try_into().map_or(0, u32::from_be_bytes)
 }
 
-pub(crate) fn may_see(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> StoreResult<bool> {
+pub(crate) fn may_see(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> Result<bool> {
+    Ok(may_see_with(view, access, &ExamGuard::for_thread(view, access, thread)?, thread)?)
+}
+
+fn may_see_with(view: &View<'_>, access: &CourseAccess, guard: &ExamGuard, thread: &ThreadRecord) -> StoreResult<bool> {
     let is_open = match cases::may_read(view.store, thread, view.actor.user_id(), access.admin)? {
         Some(may_read) => may_read && access.is_staff(),
         None => {
-            (thread.visibility() == ThreadVisibility::Course && !access.has_left())
+            (guard.is_public(thread) && !access.has_left())
                 || is_asker(thread, view.actor.user_id())
                 || access.oversees(view.store, thread.author_user_id())?
         }
     };
-    Ok(is_open && view.actor.delegation_allows_thread(thread.number))
+    Ok(is_open && guard.allows(thread) && view.actor.delegation_allows_thread(thread.number))
 }
 
 /// Returns true if the thread with this number exists and the caller can see it.
-pub(crate) fn is_visible(view: &View<'_>, access: &CourseAccess, number: u64) -> StoreResult<bool> {
+pub(crate) fn is_visible(view: &View<'_>, access: &CourseAccess, number: u64) -> Result<bool> {
     let thread = view.store.get(tables::Threads, (access.course.id(), number))?;
     thread.map_or(Ok(false), |thread| may_see(view, access, &thread))
 }
@@ -358,7 +372,11 @@ pub(crate) fn visible_thread(view: &View<'_>, access: &CourseAccess, number: u64
     let thread = view.store.get(tables::Threads, (access.course.id(), number))?;
     match thread {
         Some(thread) if may_see(view, access, &thread)? => Ok(thread),
-        _ => refuse(because::no_thread(&access.course.slug, &number)),
+        _ => {
+            // During an exam, every other number gets the same refusal, so that it reveals nothing.
+            ExamGuard::for_thread(view, access, &ThreadRecord::default())?.require_open_forum()?;
+            refuse(because::no_thread(&access.course.slug, &number))
+        }
     }
 }
 
@@ -378,6 +396,15 @@ fn visible_author(
 }
 
 pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> Result<v1::Thread> {
+    to_proto_with(view, access, &ExamGuard::for_thread(view, access, thread)?, thread)
+}
+
+fn to_proto_with(
+    view: &View<'_>,
+    access: &CourseAccess,
+    guard: &ExamGuard,
+    thread: &ThreadRecord,
+) -> Result<v1::Thread> {
     let assignment_slug = match &*thread.assignment_id {
         "" => String::new(),
         // Omit the slug if the assignment has been deleted, or if the caller can't see it.
@@ -404,6 +431,7 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
         regrade: regrades::to_proto(view, access, thread)?,
         held_answers: thread.held_answers,
         published: thread.published,
+        awaits_exam_end: guard.awaits_exam_end(thread),
     })
 }
 

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::{ThreadMessageRecord, ThreadRecord};
-use lectern_proto::v1::{self, ThreadVisibility};
+use lectern_proto::v1;
 
+use super::exam_guard::ExamGuard;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::store::prelude::*;
@@ -28,8 +29,9 @@ pub(crate) fn for_tutor(
 ) -> Result<Vec<v1::StaffAnswer>> {
     let open: BTreeSet<&str> =
         assignments.iter().filter(|it| !it.content_hidden).map(|it| it.assignment_id.as_str()).collect();
+    let guard = ExamGuard::for_course(view, access)?;
     let is_searchable = |thread: &ThreadRecord| {
-        thread.visibility() == ThreadVisibility::Course
+        guard.is_public(thread)
             && thread.message_count > 1
             && (thread.assignment_id.is_empty() || open.contains(thread.assignment_id.as_str()))
     };
@@ -75,6 +77,7 @@ fn read(store: &dyn Store, thread: &ThreadRecord) -> StoreResult<Option<v1::Staf
 
 #[cfg(test)]
 mod tests {
+    use lectern_proto::v1::ThreadVisibility;
 
     use super::*;
     use crate::fixture::{Class, cs101};

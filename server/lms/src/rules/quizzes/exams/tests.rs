@@ -1,6 +1,6 @@
 use lectern_proto::v1::{self, AskedOf, QuizSettings, ThreadVisibility};
 
-use crate::fixture::{RunResult, cs101};
+use crate::fixture::{RunResult, cs101, on};
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, settings, single};
 
 fn exam() -> Exam {
@@ -32,15 +32,57 @@ fn student_cannot_post_or_ask_tutor_during_exam() {
     let earlier_thread = ask(&mut exam, "ada", AskedOf::Instructor).unwrap();
     exam.start("ada").unwrap();
     let refused = || "EXAM_RUNNING".to_owned();
-    for asked_of in [AskedOf::Instructor, AskedOf::Tutor] {
-        assert_eq!(ask(&mut exam, "ada", asked_of), Err(refused()));
-    }
+    assert_eq!(ask(&mut exam, "ada", AskedOf::Tutor), Err(refused()));
+    assert_eq!(exam.class.by("ada").create_thread("How?", "How?", ThreadVisibility::Course).map(drop), Err(refused()));
     assert_eq!(exam.class.by("ada").reply(earlier_thread, "So.").map(drop), Err(refused()));
     assert!(ask(&mut exam, "bob", AskedOf::Tutor).is_ok(), "bob is not taking an exam");
     assert!(exam.class.by("tom").reply(earlier_thread, "So.").is_ok(), "staff can still reply");
     exam.finish("ada", 1).unwrap();
     assert!(ask(&mut exam, "ada", AskedOf::Tutor).is_ok());
     assert!(exam.class.by("ada").reply(earlier_thread, "So.").is_ok());
+}
+
+#[test]
+fn student_can_ask_staff_about_running_exam() {
+    let mut exam = exam();
+    exam.class.assignment("hw1", 10, |_| {});
+    exam.start("ada").unwrap();
+
+    let number = ask(&mut exam, "ada", AskedOf::Instructor).unwrap();
+    exam.class.by("tom").reply(number, "Which part?").unwrap();
+    exam.class.by("ada").reply(number, "The first.").unwrap();
+    exam.class.by("ada").mark_thread_read(number).unwrap();
+
+    let list = exam.class.ask("ada", &v1::ListThreadsRequest { ..cs101() }).unwrap();
+    assert_eq!(list.running_exam, "cs101/q1");
+    assert_eq!((&*list.threads[0].assignment_slug, list.threads[0].message_count), ("q1", 3));
+
+    let about_homework = v1::CreateThreadRequest { title: "How?".into(), body: "How?".into(), ..on("hw1") };
+    assert_eq!(exam.class.send("ada", about_homework).unwrap_err(), "EXAM_RUNNING");
+}
+
+#[test]
+fn exam_closes_forums_of_other_courses() {
+    let mut exam = exam();
+    let (ada, other) = (exam.class.ada.clone(), exam.class.world.course("cs102"));
+    exam.class.world.enroll(&other, &ada, v1::EnrollmentType::Student);
+    let number = ask_in(&mut exam, "cs102", "ada", AskedOf::Instructor).unwrap();
+
+    exam.start("ada").unwrap();
+    let request = v1::GetThreadRequest { course: "cs102".into(), number, ..Default::default() };
+    assert_eq!(exam.class.ask("ada", &request).unwrap_err(), "EXAM_RUNNING");
+}
+
+#[test]
+fn release_0_5_allows_reading_but_no_question() {
+    let mut exam = exam();
+    exam.class.world.set_feature_level(crate::store::levels::V0_5);
+    let earlier_thread = ask(&mut exam, "ada", AskedOf::Instructor).unwrap();
+
+    exam.start("ada").unwrap();
+    assert_eq!(ask(&mut exam, "ada", AskedOf::Instructor), Err("EXAM_RUNNING".into()));
+    assert_eq!(exam.class.by("ada").reply(earlier_thread, "So.").map(drop), Err("EXAM_RUNNING".into()));
+    assert!(exam.class.by("ada").mark_thread_read(earlier_thread).is_ok());
 }
 
 /// Teammates can read a team's draft, and other students can see a team's name. Either could leak an exam question.

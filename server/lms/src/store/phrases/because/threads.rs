@@ -2,6 +2,11 @@
 
 refusals! {
     no_announcement(id, course) NotFound: "{course} has no announcement `{id}`", "list the announcements for their ids";
+    correction_needs_start(slug) WrongType:
+        "`{slug}` is neither a quiz nor a timed assignment, so it can't have a correction",
+        "post the announcement to the course";
+    forum_is_closed(course, exam) ExamRunning: "the forum is closed to you while your exam {course}/{exam} is running",
+        "finish it first, or ask the staff privately with `ask {course}/{exam} QUESTION`";
     nothing_read() InvalidArgument: "the thread or announcement that was read is missing";
     read_one_thing() InvalidArgument: "both a thread and an announcement are named", "name one of them";
     too_many_notifications(most) TooMany: "at most {most} notifications can be named",

@@ -12,6 +12,7 @@ use lectern_proto::v1::{self, ThreadState, ThreadVisibility};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::assignment;
+use crate::requests::messages::threads::exam_guard::ExamGuard;
 use crate::requests::messages::threads::{add_message, check_message};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -85,8 +86,12 @@ pub(super) fn is_answer(thread: &ThreadRecord, message: &ThreadMessageRecord) ->
 pub(crate) fn answers_for_tutor(view: &View<'_>, access: &CourseAccess) -> Result<Vec<v1::PublishedAnswer>> {
     let course_id = access.course.id();
     let (mut answers, mut remaining_bytes) = (Vec::new(), MAX_OFFERED_BYTES);
+    let guard = ExamGuard::for_course(view, access)?;
     for &number in &access.course.published_threads {
         let Some((thread, answer)) = find(view.store, course_id, number)? else { continue };
+        if !guard.is_public(&thread) {
+            continue;
+        }
         let assignment_slug = match &*thread.assignment_id {
             "" => String::new(),
             id => match lookup::assignment(view.store, course_id, id)?.filter(assignment::is_published) {
