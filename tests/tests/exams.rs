@@ -69,6 +69,8 @@ fn folders_and_copies_keep_the_exam_without_its_code() {
     let applied = staff.run_line("assignment show cs101/midterm").json();
     assert!(applied["time_limit_seconds"] == 7200 && applied["access_code"] == CODE, "{applied}");
 
+    // A correction must stay out of exports too. This one quotes the code, so the same search finds it.
+    staff.run(&["announcement", "create", "cs101/midterm", "--title", "Task 1", "--body", CODE]).ok();
     staff.run_line("course export cs101 --output cs101.zip").ok();
     let mut archive = zip::ZipArchive::new(std::fs::File::open(staff.folder().join("cs101.zip")).unwrap()).unwrap();
     for index in 0..archive.len() {

@@ -214,10 +214,10 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new(
         "Tell students during a quiz",
         PROCTORED,
-        "announcement create COURSE --title TEXT --body TEXT",
+        "announcement create {} --title TEXT --body TEXT",
         "announce message correction running exam writing",
     )
-    .opens(|it, cx| cx.push(proctoring::form::announcement(&hw(it), None, cx.model))),
+    .opens(|it, cx| proctoring::correction::open(hw(it), None, cx)),
     Task::new(
         "Show quiz results",
         QUIZ,

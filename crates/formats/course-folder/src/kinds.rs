@@ -296,7 +296,7 @@ kind! {
         /// The code that starts a timed assignment. Folders, archives and bases only say that there is one.
         #[serde(default, skip_serializing_if = "is_default")]
         access_code: String,
-        /// Whether students can't post, practise or ask the tutor while their time runs.
+        /// Whether students can't use the forum, practise or ask the tutor while their time runs.
         #[serde(default, skip_serializing_if = "is_default")]
         exam: bool,
     }

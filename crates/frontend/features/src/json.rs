@@ -481,6 +481,7 @@ pub fn thread(thread: &v1::Thread) -> Value {
         "messages": thread.message_count, "unread": thread.unread_count,
         "asked_of": enum_name(thread.asked_of().as_str_name(), "ASKED_OF"), "held_answers": thread.held_answers,
         "regrade": thread.regrade.as_ref().map(regrade), "published": thread.published,
+        "awaits_exam_end": thread.awaits_exam_end,
     })
 }
 
@@ -524,7 +525,7 @@ pub fn announcement(announcement: &v1::Announcement) -> Value {
         "created_at": rfc3339(announcement.created_at_ms), "unread": announcement.unread,
         "edited_by": person(announcement.edited_by.as_ref()), "edited_at": time(announcement.edited_at_ms),
         "revision": announcement.revision, "original_body": announcement.original_body,
-        "sections": announcement.sections,
+        "sections": announcement.sections, "assignment": announcement.assignment_slug,
     })
 }
 

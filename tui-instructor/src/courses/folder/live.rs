@@ -364,10 +364,12 @@ async fn read_questions(course: &str, session: &Session) -> Result<Vec<v1::Item>
     Ok(items)
 }
 
-/// Reads the announcements. Returns them with the oldest first.
+/// Reads the announcements, oldest first. Leaves out corrections, because a folder or a copy would post them to the whole
+/// course.
 async fn read_announcements(course: &str, session: &Session) -> Result<Vec<v1::Announcement>> {
     let request = v1::ListAnnouncementsRequest { course: course.into(), ..Default::default() };
     let mut listed: Vec<v1::Announcement> = session.list(request).await?;
+    listed.retain(|it| it.assignment_slug.is_empty());
     listed.sort_by(|one, other| one.announcement_id.cmp(&other.announcement_id));
     Ok(listed)
 }

@@ -3,7 +3,7 @@
 use clap::Subcommand;
 use lectern_features::messages::threads;
 use lectern_features::messages::threads::BodyArgs;
-use lectern_session::args::CourseArg;
+use lectern_session::args::{CourseArg, ScopeArg};
 
 /// Subcommands for managing a course's announcements.
 #[derive(Subcommand, Debug)]
@@ -11,11 +11,13 @@ pub enum AnnouncementCommand {
     /// The read-only subcommands, shared with the student program.
     #[command(flatten)]
     Read(threads::AnnouncementCommand),
-    /// Post an announcement to a course.
+    /// Post an announcement to a course, or a correction to an exam.
+    ///
+    /// Students can read a correction only once they have started its exam or quiz.
     #[command(name = "create", alias = "post")]
     Post {
-        /// The course, such as `cs101`.
-        course: CourseArg,
+        /// The course, such as `cs101`, or `cs101/midterm` for a correction.
+        course: ScopeArg,
         /// The title.
         #[arg(long)]
         title: String,

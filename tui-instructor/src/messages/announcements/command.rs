@@ -3,8 +3,9 @@
 use lectern_features::courses::section;
 use lectern_features::json;
 use lectern_features::messages::threads;
-use lectern_proto::v1;
-use lectern_session::{Result, Session, input};
+use lectern_proto::{Release, v1};
+use lectern_session::args::ScopeArg;
+use lectern_session::{Error, Result, Session, input};
 use serde_json::json;
 
 use crate::messages::announcements::args::AnnouncementCommand;
@@ -16,14 +17,14 @@ pub async fn run(command: AnnouncementCommand, session: &Session) -> Result<()> 
             if !sections.is_empty() {
                 section::require_audiences(session).await?;
             }
-            let (course, body) = (course.to_string(), body.read()?);
-            let request =
-                v1::CreateAnnouncementRequest { course: course.clone(), title, body, sections, ..Default::default() };
+            let ScopeArg { course, assignment } = course;
+            if !assignment.is_empty() && !session.supports(Release::V0_6).await? {
+                return Err(Error::usage("a correction needs a server of version 0.6; nothing was posted"));
+            }
+
+            let request = v1::CreateAnnouncementRequest { course, title, body: body.read()?, sections, assignment };
             let announcement = session.call(request).await?.announcement.unwrap_or_default();
-            session.show(json::announcement(&announcement), || {
-                let audience = section::audience(&announcement.sections).map(|it| format!(" {it}")).unwrap_or_default();
-                format!("Posted to {course}{audience} ({}).", announcement.announcement_id)
-            })
+            session.show(json::announcement(&announcement), || describe_posted(&announcement))
         }
         AnnouncementCommand::Update { course, announcement, title, body } => {
             let request = v1::UpdateAnnouncementRequest {
@@ -43,4 +44,17 @@ pub async fn run(command: AnnouncementCommand, session: &Session) -> Result<()> 
             session.show(json!({ "removed": announcement }), || "Announcement deleted.".into())
         }
     }
+}
+
+fn describe_posted(announcement: &v1::Announcement) -> String {
+    let v1::Announcement { announcement_id, course_slug, assignment_slug, sections, .. } = announcement;
+    let audience = section::audience(sections).map(|it| format!(" {it}")).unwrap_or_default();
+    if assignment_slug.is_empty() {
+        return format!("Posted to {course_slug}{audience} ({announcement_id}).");
+    }
+
+    format!(
+        "Posted a correction of {course_slug}/{assignment_slug}{audience} ({announcement_id}).\n\
+         Students see it once they have started."
+    )
 }

@@ -1,6 +1,7 @@
 //! The `quiz` subcommands for a running quiz or exam: `live`, `add-time` and `reopen`.
 
 use lectern_features::json;
+use lectern_features::messages::threads::ExamQuestions;
 use lectern_proto::v1;
 use lectern_session::{Change as _, Query as _, Result, Session};
 use lectern_text as text;
@@ -16,8 +17,12 @@ use super::{
 pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
     match command {
         ProctorCommand::Live { quiz, section } => {
-            let list = Examinees { hw: quiz, section: section.unwrap_or_default() }.run(session).await?;
-            show(&list.examinees, list.now_ms, &format!("{}.", summary(list.examinees.iter())), session)
+            let list = Examinees { hw: quiz.clone(), section: section.unwrap_or_default() }.run(session).await?;
+            let questions = ExamQuestions { exam: quiz, open_only: true }.run(session).await?;
+
+            let mut lines = vec![format!("{}.", summary(list.examinees.iter()))];
+            lines.extend(questions.iter().filter_map(|thread| describe_question(thread, &list.examinees)));
+            show(&list.examinees, list.now_ms, &lines.join("\n"), session)
         }
         ProctorCommand::AddTime { quiz, seconds, whom, reason } => {
             let done = add_time(&quiz, selection(whom), seconds, reason.reason).apply(session).await?;
@@ -75,4 +80,11 @@ fn to_json(examinee: &v1::Examinee, now_ms: i64) -> Value {
         "sees_results": examinee.sees_results,
         "submissions": examinee.submissions, "last_submitted_at": json::time(examinee.last_submitted_at_ms),
     })
+}
+
+/// Describes an unanswered question, if one of `examinees` has asked it.
+fn describe_question(thread: &v1::Thread, examinees: &[v1::Examinee]) -> Option<String> {
+    let student = examinees.iter().find(|it| super::has_asked(it, thread))?.student.as_ref()?;
+    let line = format!("{} asks in {}/{}: {}", student.username, thread.course_slug, thread.number, thread.title);
+    Some(text::clean(&line))
 }

@@ -1,6 +1,5 @@
-//! The forms for a running quiz: an announcement, more time, and reopening attempts.
+//! The forms for a running quiz that change its attempts.
 
-use lectern_proto::v1;
 use lectern_proto::v1::ExamineeSelection;
 use lectern_session::args::AssignmentRef;
 use lectern_text::span;
@@ -9,28 +8,10 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{describe_reopening, left_ms, parse_minutes};
-use crate::app::{Job, Model};
+use crate::app::Job;
 use crate::ui::fields::reason;
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
-
-/// Builds the form that sends one line to the students who are taking a quiz. The quiz's title becomes the
-/// announcement's.
-pub fn announcement(hw: &AssignmentRef, section: Option<String>, model: &Model) -> FormScreen {
-    let assignments = model.cache.assignments.get(&hw.course).into_iter().flatten();
-    let settings = assignments.filter(|it| it.slug == hw.assignment).find_map(|it| it.settings.as_ref());
-    let title = settings.map_or(&hw.assignment, |it| &it.title).clone();
-    let readers = section.as_ref().map_or_else(|| "the whole course".into(), |name| format!("the section {name}"));
-    let note = format!("Running attempts show it at once. It is an announcement, so {readers} can read it.");
-    let (course, fields) = (hw.course.clone(), Form::new([Field::text("body", "Message").required()]));
-    FormScreen::new(format!("Tell those taking {title}"), "the message", fields, move |form| {
-        let (course, title, sections) = (course.clone(), title.clone(), section.iter().cloned().collect());
-        let request =
-            v1::CreateAnnouncementRequest { course, title, body: form.text("body"), sections, ..Default::default() };
-        Ok(Job::save(request).saying("Sent. Students who have started see it now."))
-    })
-    .note(note)
-}
 
 pub(super) fn add_time(hw: &AssignmentRef, selection: ExamineeSelection, name: &str) -> FormScreen {
     let minutes = Field::text("time", "Minutes").required().hint("such as 10");

@@ -16,14 +16,22 @@ pub const REOPEN: Action =
 /// Reopens all attempts in the displayed section, or everyone's attempts if no section is selected.
 pub const REOPEN_ALL: Action =
     Action::new("reopen-all", &["R"], "reopen all", "Reopen the attempts of the section shown, or of everyone.");
-/// Writes an announcement, which appears on the screens of running attempts.
+/// Writes a correction, which appears on the screens of running attempts.
 pub const ANNOUNCE_DURING_QUIZ: Action =
-    Action::new("announce", &["a"], "announce", "Create an announcement. Running attempts show it.").in_bar();
+    Action::new("announce", &["a"], "announce", "Create a correction. Only students who have started see it.").in_bar();
+/// Opens a student's question.
+pub const ANSWER_QUESTION: Action =
+    Action::new("answer", &["m"], "answer", "Answer the student's question, or else the oldest one.");
 const LIVE_QUIZ_GROUP: Group = Group {
     name: "live-quiz",
     title: "A running quiz",
     actions: &[ANNOUNCE_DURING_QUIZ, ADD_TIME, ADD_TIME_FOR_ALL, REOPEN, REOPEN_ALL],
 };
+const QUESTIONS_GROUP: Group =
+    Group { name: "exam-questions", title: "Students' questions", actions: &[ANSWER_QUESTION] };
 /// Key bindings for the live view of a quiz.
-pub const LIVE_QUIZ_SCOPE: Scope =
-    Scope { name: "live-quiz", title: "A running quiz", groups: &[&LIVE_QUIZ_GROUP, &BY_SECTION, &ROWS] };
+pub const LIVE_QUIZ_SCOPE: Scope = Scope {
+    name: "live-quiz",
+    title: "A running quiz",
+    groups: &[&LIVE_QUIZ_GROUP, &QUESTIONS_GROUP, &BY_SECTION, &ROWS],
+};

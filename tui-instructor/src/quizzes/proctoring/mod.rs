@@ -2,8 +2,10 @@
 
 pub mod args;
 pub mod command;
+pub mod correction;
 pub mod form;
 pub mod keys;
+mod questions;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;
@@ -82,6 +84,12 @@ pub fn parse_minutes(text: &str) -> std::result::Result<u32, String> {
 /// Returns true if the student's latest attempt has ended.
 fn has_ended(examinee: &v1::Examinee) -> bool {
     matches!(examinee.state(), ExamineeState::Submitted | ExamineeState::TimedOut)
+}
+
+/// Returns true if the student started the thread.
+fn has_asked(examinee: &v1::Examinee, thread: &v1::Thread) -> bool {
+    let people = examinee.student.as_ref().zip(thread.author.as_ref());
+    people.is_some_and(|(student, author)| student.user_id == author.user_id)
 }
 
 /// Returns a label for a student's progress in a quiz, such as `not started`.

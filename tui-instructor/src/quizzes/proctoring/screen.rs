@@ -19,6 +19,7 @@ use super::{
     Examinees, NO_EXAMINEES, added, answered, form, has_ended, last_submission, left_ms, state, submits_files, summary,
     time_left,
 };
+use super::{correction, keys::ANSWER_QUESTION, questions};
 use crate::app::effects::{Effect, Message};
 use crate::app::{Cx, Instructor, Model};
 use crate::ui::keys::SECTION_FILTER;
@@ -32,6 +33,7 @@ const LITTLE_TIME_MS: i64 = 5 * 60 * 1000;
 pub struct LiveQuizScreen {
     hw: AssignmentRef,
     list: LiveTable<Examinees, v1::Examinee>,
+    questions: questions::Questions,
     section: Option<String>,
     /// Whether the table has the columns for a timed assignment.
     shows_submissions: bool,
@@ -45,7 +47,7 @@ impl LiveQuizScreen {
             LiveTable::with_rows(Examinees { hw: hw.clone(), section: String::new() }, table, "the students", |all| {
                 all.examinees.clone()
             });
-        Self { hw, list, section: None, shows_submissions: false }
+        Self { questions: questions::Questions::new(hw.clone()), hw, list, section: None, shows_submissions: false }
     }
 
     /// Returns all students in the shown section, including those hidden by the text filter.
@@ -91,6 +93,7 @@ impl Screen<Instructor> for LiveQuizScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
+            ANSWER_QUESTION if self.questions.of(self.room()).is_empty() => Some("No question is waiting.".into()),
             ADD_TIME if !self.list.selected().is_some_and(is_running) => Some("Select an attempt in progress.".into()),
             REOPEN if !self.list.selected().is_some_and(has_ended) => Some("Select an attempt that has ended.".into()),
             ADD_TIME_FOR_ALL if !self.room().any(is_running) => Some("No attempt is in progress.".into()),
@@ -100,7 +103,7 @@ impl Screen<Instructor> for LiveQuizScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
-        vec![&mut self.list]
+        vec![&mut self.list, &mut self.questions.live]
     }
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
@@ -110,6 +113,7 @@ impl Screen<Instructor> for LiveQuizScreen {
 
     fn resumed(&mut self, _cx: &mut Cx<'_>) {
         self.list.live().reload();
+        self.questions.live.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -129,7 +133,8 @@ impl Screen<Instructor> for LiveQuizScreen {
                 let (selection, name) = self.selection(is_for_room);
                 cx.push(form::reopen(&self.hw, selection, &name, warns));
             }
-            ANNOUNCE_DURING_QUIZ => cx.push(form::announcement(&self.hw, self.section.clone(), cx.model)),
+            ANNOUNCE_DURING_QUIZ => correction::open(self.hw.clone(), self.section.clone(), cx),
+            ANSWER_QUESTION => questions::answer(&self.questions.of(self.room()), self.list.selected(), cx),
             SECTION_FILTER => self.select_next_section(),
             _ => return self.list.act(action),
         }
@@ -172,6 +177,7 @@ impl Screen<Instructor> for LiveQuizScreen {
         let inner = canvas.pane(area, &with_section(&self.hw.assignment, self.section.as_deref()), true);
         let counts = self.list.value().map(|_| Line::raw(summary(self.room())));
         let below = canvas.header(inner, counts);
+        let below = self.questions.view(&self.questions.of(self.room()), below, canvas);
         self.list.view(below, canvas);
     }
 }

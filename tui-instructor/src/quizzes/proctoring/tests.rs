@@ -1,3 +1,4 @@
+use lectern_features::messages::threads::ExamQuestions;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::testkit::Harness;
@@ -14,6 +15,8 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.accept::<v1::AddQuizTimeRequest>();
     call.accept::<v1::ReopenQuizAttemptsRequest>();
     call.accept::<v1::CreateAnnouncementRequest>();
+    call.query(|_: &super::correction::HasCorrections| true);
+    call.query(|_: &ExamQuestions| Vec::new());
 }
 
 fn open() -> (Harness<Instructor>, Fake) {
@@ -60,11 +63,50 @@ fn reopening_quiz_attempt_warns_if_results_are_visible() {
 fn announces_from_running_quiz() {
     let (mut program, mut fake) = open();
     keys(&mut program, &mut fake, "a");
-    program.assert_shows("the whole course");
+    program.assert_shows("Only students who have started");
     program.type_text("Give whole minutes.");
     keys(&mut program, &mut fake, "ctrl-s");
     let [request] = &program.sent::<v1::CreateAnnouncementRequest>()[..] else { panic!("{:?}", program.operations()) };
     assert_eq!((&*request.title, &*request.body), ("lab3", "Give whole minutes."));
+    assert_eq!(request.assignment, "lab3");
+}
+
+/// An old server would ignore the exam, so the form must not promise privacy.
+#[test]
+fn old_server_announces_to_the_course() {
+    let (mut program, mut fake) = open();
+    program.keys("a");
+    program.answer_query::<super::correction::HasCorrections>(Ok(false));
+    program.assert_shows("the whole course");
+
+    program.type_text("Give whole minutes.");
+    keys(&mut program, &mut fake, "ctrl-s");
+    assert_eq!(program.last::<v1::CreateAnnouncementRequest>().assignment, "");
+}
+
+#[test]
+fn proctor_sees_and_answers_questions() {
+    let question = |number, user_id: &str, title: &str| v1::Thread {
+        course_slug: "cs101".into(),
+        number,
+        title: title.into(),
+        author: Some(v1::PersonRef { user_id: user_id.into(), name: user_id.to_uppercase(), ..Default::default() }),
+        ..Default::default()
+    };
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = Harness::new(signed_in(), LiveQuizScreen::new(AssignmentRef::new("cs101", "lab3")), NOW);
+    let questions = vec![question(7, "bob", "May n be 0?"), question(8, "cy", "Is it sorted?")];
+    program.answer_query::<ExamQuestions>(Ok(questions));
+    program.serve(&mut fake);
+    program.assert_shows("2 unanswered questions");
+    program.assert_shows("BOB: May n be 0?");
+
+    // Ada is selected and hasn't asked, so the oldest question opens.
+    keys(&mut program, &mut fake, "m");
+    program.type_text("Yes.");
+    program.keys("ctrl-s");
+    let is_reply = |effect: &Effect| format!("{effect:?}").contains(r#"number: 7, body: "Yes.""#);
+    assert!(program.effects().any(is_reply));
 }
 
 #[test]

@@ -61,7 +61,7 @@ pub fn start_warning(assignment: &v1::Assignment, now_ms: i64) -> String {
     };
 
     let is_exam = assignment.settings.as_ref().is_some_and(|settings| settings.exam);
-    let exam = if is_exam { " Until you finish, you can't post, practise or ask the tutor." } else { "" };
+    let exam = if is_exam { " Until you finish, you can't use the forum, practise or ask the tutor." } else { "" };
     format!("{time} Saving a file doesn't submit it.{exam}")
 }
 

@@ -59,7 +59,8 @@ pub async fn publish(args: PublishArgs, session: &Session) -> Result<()> {
     let thread = check_published(session.call(request(course, assignment, question, answer.clone())).await?)?;
     session.show(json::thread(&thread), || {
         let (course, number, answer) = (&thread.course_slug, thread.number, text::clean_body(answer.trim()));
-        format!("Published as {course}/{number}. The tutor shows this answer to students who ask the same:\n\n{answer}")
+        let note = super::threads::exam_note(&thread).map(|note| format!("\n\n{note}")).unwrap_or_default();
+        format!("Published as {course}/{number}. The tutor shows this answer to students who ask the same:\n\n{answer}{note}")
     })
 }
 

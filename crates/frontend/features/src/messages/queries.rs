@@ -1,9 +1,11 @@
 //! Reads threads and announcements.
 
+use lectern_client::{Code, Reason};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
+use lectern_session::args::AssignmentRef;
 use lectern_session::pages::PAGE_SIZE;
-use lectern_session::{Query, Result, Session};
+use lectern_session::{Error, Query, Result, Session};
 
 /// A course's threads.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,7 +26,62 @@ impl Query for ThreadList {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let Self { course, open_only } = self.clone();
-        session.list(v1::ListThreadsRequest { course, open_only, ..Default::default() }).await
+        let all = list_threads(v1::ListThreadsRequest { course, open_only, ..Default::default() }, session).await?;
+
+        // An empty list would claim that nobody has asked anything.
+        match closed_forum_note(&all) {
+            Some(note) if all.threads.is_empty() => {
+                Err(Error::refused(Code::FailedPrecondition, Reason::ExamRunning, note))
+            }
+            _ => Ok(all.threads),
+        }
+    }
+}
+
+/// Fetches every page of a list of threads, as one response.
+pub async fn list_threads(request: v1::ListThreadsRequest, session: &Session) -> Result<v1::ListThreadsResponse> {
+    let mut request = v1::ListThreadsRequest { page_size: PAGE_SIZE, ..request };
+    let mut threads = Vec::new();
+    loop {
+        let mut page = session.call(request.clone()).await?;
+        threads.append(&mut page.threads);
+        if page.next_page_token.is_empty() {
+            return Ok(v1::ListThreadsResponse { threads, ..page });
+        }
+        request.page_token = page.next_page_token;
+    }
+}
+
+/// Returns a sentence about the exam that has closed the forum to the student, if there is one.
+pub fn closed_forum_note(list: &v1::ListThreadsResponse) -> Option<String> {
+    let exam = lectern_text::clean(&list.running_exam);
+    (!exam.is_empty()).then(|| format!("The forum is closed to you while your exam {exam} is running."))
+}
+
+/// The threads about a quiz or an exam, oldest first.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ExamQuestions {
+    /// The quiz or exam.
+    pub exam: AssignmentRef,
+    /// Whether to list only those that wait for the staff.
+    pub open_only: bool,
+}
+
+impl Query for ExamQuestions {
+    type Output = Vec<v1::Thread>;
+    const EVENTS: &[EventKind] = &[EventKind::Thread];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.exam.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let AssignmentRef { course, assignment } = self.exam.clone();
+        let request = v1::ListThreadsRequest { course, assignment, open_only: self.open_only, ..Default::default() };
+
+        let mut threads = session.list(request).await?;
+        threads.reverse();
+        Ok(threads)
     }
 }
 

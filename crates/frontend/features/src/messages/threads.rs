@@ -1,6 +1,8 @@
 //! Subcommands for threads and announcements, for both students and staff.
 
-pub use super::queries::{AnnouncementList, Conversation, ThreadList, ThreadMessages};
+pub use super::queries::{
+    AnnouncementList, Conversation, ExamQuestions, ThreadList, ThreadMessages, closed_forum_note, list_threads,
+};
 
 use std::path::PathBuf;
 
@@ -35,7 +37,7 @@ pub enum ThreadCommand {
         /// The details of your question.
         #[command(flatten)]
         body: BodyArgs,
-        /// Show the question only to the course's staff.
+        /// Show the question only to the course's staff. This also works during your exam.
         #[arg(long)]
         private: bool,
         /// Hide your name from other students.
@@ -117,7 +119,10 @@ pub async fn thread(command: ThreadCommand, session: &Session) -> Result<()> {
                 ..Default::default()
             };
             let thread = session.call(request).await?.thread.unwrap_or_default();
-            session.show(json::thread(&thread), || format!("Asked as {}/{}.", thread.course_slug, thread.number))
+            session.show(json::thread(&thread), || {
+                let note = exam_note(&thread).map(|note| format!(" {note}")).unwrap_or_default();
+                format!("Asked as {}/{}.{note}", thread.course_slug, thread.number)
+            })
         }
         ThreadCommand::List { course, open, section } => list(&course, open, &section, session).await,
         ThreadCommand::Show { thread } => show(&thread, session).await,
@@ -134,8 +139,10 @@ pub async fn thread(command: ThreadCommand, session: &Session) -> Result<()> {
 }
 
 async fn list(course: &CourseArg, open_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
-    let threads = ThreadList { course: course.to_string(), open_only }.run(session).await?;
-    let threads = section.filter(&course.to_string(), threads, session).await?;
+    let request = v1::ListThreadsRequest { course: course.to_string(), open_only, ..Default::default() };
+    let all = list_threads(request, session).await?;
+    let closed_note = closed_forum_note(&all);
+    let threads = section.filter(&course.to_string(), all.threads, session).await?;
     let value = json::list("threads", threads.iter().map(json::thread).collect());
     session.show(value, || {
         let names = Names::new(threads.iter().filter_map(|thread| thread.author.as_ref()));
@@ -150,8 +157,16 @@ async fn list(course: &CourseArg, open_only: bool, section: &SectionArg, session
             ]
         });
         let columns = [keep("thread"), cut("title"), cut("asked by"), keep("state"), keep(""), spare("last")];
-        let empty = if open_only { "No open questions." } else { "No questions yet." };
-        text::table(&columns, rows, empty)
+        match &closed_note {
+            Some(note) => {
+                let table = text::table(&columns, rows, "You have no questions to show.");
+                format!(
+                    "{table}\n{note}\nTo ask the staff privately, run `ask {} QUESTION`.",
+                    text::clean(&all.running_exam)
+                )
+            }
+            None => text::table(&columns, rows, if open_only { "No open questions." } else { "No questions yet." }),
+        }
     })
 }
 
@@ -179,6 +194,7 @@ async fn show(thread: &NumberedArg, session: &Session) -> Result<()> {
         let regrade_status =
             |regrade| format!("Regrade request: {}", regrade::describe_status(regrade, regrade::STAFF));
         blocks.extend(head.regrade.as_ref().map(regrade_status));
+        blocks.extend(exam_note(&head));
         blocks.extend(publication_status(&head, &messages).map(str::to_owned));
         let names = Names::new(messages.iter().filter_map(|message| message.author.as_ref()));
         blocks.extend(messages.iter().map(|message| {
@@ -192,6 +208,12 @@ async fn show(thread: &NumberedArg, session: &Session) -> Result<()> {
         }));
         blocks.join("\n\n")
     })
+}
+
+/// Returns a sentence that says why the class can't read a thread yet, if an exam keeps it private.
+pub fn exam_note(thread: &v1::Thread) -> Option<String> {
+    let exam = text::clean(&thread.assignment_slug);
+    thread.awaits_exam_end.then(|| format!("The thread stays private until {exam} has closed for everybody."))
 }
 
 /// Returns the label "hidden by NAME" for a hidden message. The label is shown to users who can still read the message.
@@ -285,11 +307,21 @@ pub fn edited_label(announcement: &v1::Announcement, format_time: impl Fn(i64) -
     Some(format!("edited by {by}, {}", format_time(announcement.edited_at_ms?)))
 }
 
+/// Returns a label such as "correction of midterm for Lab 1", or `None` for an announcement to the whole course.
+pub fn audience_label(announcement: &v1::Announcement) -> Option<String> {
+    let sections = crate::courses::section::audience(&announcement.sections);
+    if announcement.assignment_slug.is_empty() {
+        return sections;
+    }
+
+    let sections = sections.map(|it| format!(" {it}")).unwrap_or_default();
+    Some(format!("correction of {}{sections}", text::clean(&announcement.assignment_slug)))
+}
+
 fn describe_announcement(announcement: &v1::Announcement) -> String {
     let new = if announcement.unread { " · new" } else { "" };
     let edited = edited_label(announcement, text::time).map(|label| format!(", {label}")).unwrap_or_default();
-    let audience =
-        crate::courses::section::audience(&announcement.sections).map(|it| format!(", {it}")).unwrap_or_default();
+    let audience = audience_label(announcement).map(|it| format!(", {it}")).unwrap_or_default();
     format!(
         "{} – {}, {}{audience}{edited} ({}){new}\n{}",
         text::clean(&announcement.title),

@@ -143,7 +143,7 @@ pub fn describe_rules(quiz: &v1::Quiz) -> Vec<String> {
         (Some(scores), Some(answers)) => format!("scores are shown {scores}, and answers {answers}"),
     });
     if quiz.exam {
-        lines.push("an exam: until you finish, you cannot post, practise or ask the tutor".into());
+        lines.push("an exam: until you finish, you cannot use the forum, practise or ask the tutor".into());
     }
     if quiz.needs_access_code {
         lines.push("you need an access code to start".into());

@@ -3,7 +3,7 @@
 use std::marker::PhantomData;
 
 use crossterm::event::MouseEvent;
-use lectern_features::messages::threads::{AnnouncementList, edited_label};
+use lectern_features::messages::threads::{AnnouncementList, audience_label, edited_label};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -204,9 +204,7 @@ fn announcement_lines(announcement: &v1::Announcement, width: u16, ctx: &RenderC
         announcement.author.as_ref().map(|author| format!("{} {} ", text::clean(&author.name), ctx.glyphs.separator));
     let head = format!("{}{}", author_prefix.unwrap_or_default(), ctx.time(announcement.created_at_ms));
     let mut lines = vec![Line::styled(head, ctx.theme.dim)];
-    lines.extend(
-        lectern_features::courses::section::audience(&announcement.sections).map(|it| Line::styled(it, ctx.theme.dim)),
-    );
+    lines.extend(audience_label(announcement).map(|it| Line::styled(it, ctx.theme.dim)));
     lines.extend(edited_label(announcement, |at_ms| ctx.time(at_ms)).map(|note| Line::styled(note, ctx.theme.dim)));
     lines.push(Line::default());
     lines.extend(markdown::message(announcement.body.trim_end(), width, ctx));

@@ -151,6 +151,7 @@ fn audience(thread: &v1::Thread) -> &'static str {
     match thread.visibility() {
         _ if thread.asked_of() == v1::AskedOf::Tutor => "tutor",
         v1::ThreadVisibility::Private => "staff",
+        _ if thread.awaits_exam_end => "staff",
         _ => "course",
     }
 }
