@@ -13,6 +13,7 @@ mod chat;
 mod checks;
 mod courses;
 mod drafts;
+mod exam_questions;
 mod exams;
 mod extensions;
 mod grades;

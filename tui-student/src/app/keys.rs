@@ -9,6 +9,7 @@ use crate::chat::keys::CHAT_SCOPE;
 use crate::checks::keys::DIAGNOSIS_SCOPE;
 use crate::courses::keys::{ANNOUNCEMENTS_SCOPE, MATERIALS_SCOPE, SYLLABUS_SCOPE, THREADS_SCOPE};
 use crate::drafts::keys::{DRAFT_SCOPE, HISTORY_SCOPE, VERSION_SCOPE};
+use crate::exam_questions::keys::EXAM_QUESTIONS_SCOPE;
 use crate::extensions::keys::MORE_TIME_SCOPE;
 use crate::grades::keys::{COURSE_GRADE_SCOPE, GRADE_SCOPE, GRADES_SCOPE};
 use crate::home::keys::{HOME_SCOPE, OUTBOX};
@@ -69,6 +70,7 @@ pub const SCOPES: &[Scope] = &[
     WORKBENCH_SCOPE,
     DIAGNOSIS_SCOPE,
     GRADE_SCOPE,
+    EXAM_QUESTIONS_SCOPE,
     QUIZ_SCOPE,
     TAKE_QUIZ_SCOPE,
     QUIZ_ANNOUNCEMENTS_SCOPE,

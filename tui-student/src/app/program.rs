@@ -21,6 +21,7 @@ use crate::assignments::screen::AssignmentScreen;
 use crate::chat::Chat;
 use crate::chat::keys::CHAT_SCOPE;
 use crate::drafts;
+use crate::exam_questions::answers;
 use crate::grades::screen::GradeScreen;
 use crate::home::screen::Home;
 use crate::submit::sending::{AcceptedAttempt, SubmitResult};
@@ -143,6 +144,7 @@ impl Program for Student {
 
     fn changed(change: &WatchItem, cx: &mut Cx<'_, Self>) {
         stale_home::changed(change, cx.model);
+        answers::changed(change, cx);
     }
 
     fn has_saved_draft(dirs: &Dirs, text: &str) -> bool {
@@ -175,7 +177,11 @@ impl Program for Student {
     }
 
     fn headline(model: &Model) -> String {
-        if model.account.signed_in { model.account.username.clone() } else { String::new() }
+        if model.account.signed_in {
+            format!("{}{}", answers::notice(model), model.account.username)
+        } else {
+            String::new()
+        }
     }
 }
 

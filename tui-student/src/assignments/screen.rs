@@ -33,6 +33,7 @@ use crate::app::program::Student;
 use crate::checks::poller::CheckPoller;
 use crate::courses::{AssignmentDetails, SavedAssignment};
 use crate::drafts::screen::Draft;
+use crate::exam_questions::{self, keys::ASK_STAFF};
 use crate::exams::clock::ExamClock;
 use crate::exams::keys::FINISH_EXAM;
 use crate::exams::start::StartPrompt;
@@ -423,9 +424,7 @@ impl Screen<Student> for AssignmentScreen {
         match *action {
             FINISH_EXAM | READ_ANNOUNCEMENTS => self.clock.disabled(action),
             _ if self.starts_clock(action) => None,
-            ASK if self.clock.is_running() && self.settings().is_some_and(|it| it.exam) => {
-                Some("You can't post during an exam. Ask the proctor.".into())
-            }
+            ASK_STAFF => exam_questions::screen::disabled_reason(&self.assignment_ref, self.clock.is_running(), model),
             WITHDRAW if !matches!(self.items.selected(), Some(Item::Pledge(_))) => {
                 Some("Select an unfinished upload.".into())
             }
@@ -495,6 +494,10 @@ impl Screen<Student> for AssignmentScreen {
             READ_ANNOUNCEMENTS => self.clock.open_announcements(cx),
             WRITE => cx.push(Draft::new(self.assignment_ref.clone())),
             PICK_FILES => cx.push(FilesScreen::new(self.assignment_ref.clone(), AfterPick::Submit)),
+            ASK_STAFF => exam_questions::screen::open(&self.assignment_ref, cx),
+            ASK if self.clock.is_running() && self.settings().is_some_and(|it| it.exam) => {
+                exam_questions::screen::open(&self.assignment_ref, cx);
+            }
             ASK => cx.push(WriteScreen::question(
                 &self.assignment_ref.course,
                 &self.assignment_ref.assignment,

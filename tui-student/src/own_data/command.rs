@@ -8,6 +8,7 @@ use lectern_features::checks::check;
 use lectern_features::courses::mirror_dir;
 use lectern_features::courses::mirror_dir::{Content, MirrorDir, MirrorFile};
 use lectern_features::json;
+use lectern_features::messages::threads::{closed_forum_note, list_threads};
 use lectern_features::quizzes::{practice, quiz, quiz_json};
 use lectern_files::safe_filename;
 use lectern_proto::v1::own_field;
@@ -204,11 +205,15 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
 
 /// Returns the threads that the user started, in full. From other threads, returns only the user's own messages.
 async fn threads(course: &v1::Course, me: &v1::User, session: &Session) -> Result<Value> {
-    let threads: Vec<v1::Thread> =
-        session.list(v1::ListThreadsRequest { course: course.slug.clone(), ..Default::default() }).await?;
+    let all =
+        list_threads(v1::ListThreadsRequest { course: course.slug.clone(), ..Default::default() }, session).await?;
+    if let Some(note) = closed_forum_note(&all) {
+        lectern_session::output::note(&format!("{note} {}/questions.json is incomplete.", course.slug));
+    }
+
     let is_mine = |person: Option<&v1::PersonRef>| person.is_some_and(|person| person.user_id == me.user_id);
     let mut own = Vec::new();
-    for thread in threads {
+    for thread in all.threads {
         let (course, number) = (course.slug.clone(), thread.number);
         let messages: Vec<v1::ThreadMessage> =
             session.list(v1::GetThreadRequest { course: course.clone(), number, ..Default::default() }).await?;

@@ -3,6 +3,7 @@
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, Scope};
 use lectern_tui_kit::quiz::actions::{OPTIONS_BY_NUMBER, TAKING_A_QUIZ};
 
+use crate::exam_questions::keys::ASK_STAFF;
 use crate::ui::keys::MORE_TIME;
 
 /// Shows the announcements of a running attempt in full.
@@ -11,7 +12,7 @@ pub const READ_ANNOUNCEMENTS: Action =
         .in_text();
 /// The actions of a real attempt that a trial by the staff lacks.
 pub const DURING_AN_ATTEMPT: Group =
-    Group { name: "running", title: "During an attempt", actions: &[READ_ANNOUNCEMENTS] };
+    Group { name: "running", title: "During an attempt", actions: &[READ_ANNOUNCEMENTS, ASK_STAFF] };
 /// Starts a quiz attempt, or continues the current one.
 pub const START_ATTEMPT: Action = Action::new("begin", &["b"], "start", "Start or continue an attempt.").in_bar();
 /// The actions on a quiz's overview screen.

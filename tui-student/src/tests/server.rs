@@ -191,6 +191,8 @@ fn shared_answers(mode: ServerMode, call: &mut Call<'_>) {
     call.accept::<v1::MarkReadRequest>();
     call.accept::<MarkAllRead>();
     call.query(|_: &Search| sample(mode, search_results));
+    call.query(|_: &lectern_features::messages::threads::ExamQuestions| Vec::new());
+    call.query(|_: &crate::exam_questions::QuestionsIfAllowed| Some(Vec::new()));
     call.query(|_: &ThreadList| sample(mode, threads));
     call.query(|_: &ThreadMessages| sample(mode, conversation));
     call.query(|_: &AnnouncementList| sample(mode, announcements));

@@ -44,6 +44,10 @@ pub struct Model {
     pub opened: BTreeMap<AssignmentRef, v1::Assignment>,
     /// The materials and previews that the finder has loaded.
     pub finder: FinderCache,
+    /// The quiz or exam in which the student last opened their questions to the staff.
+    pub asked_about: Option<AssignmentRef>,
+    /// The quizzes and exams with an answer from the staff that the student hasn't read.
+    pub answered_exams: BTreeSet<AssignmentRef>,
     /// The course that the chat is about while no course is on the screen. Empty means the first one.
     pub chat_course: String,
     /// Grades by course.

@@ -31,6 +31,7 @@ use super::view;
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::Student;
+use crate::exam_questions::{self, keys::ASK_STAFF};
 use crate::quizzes::QuizAttempt;
 use crate::quizzes::answers::AnswerRequest;
 use crate::quizzes::keys::{READ_ANNOUNCEMENTS, TAKE_QUIZ_SCOPE};
@@ -303,12 +304,13 @@ impl Screen<Student> for QuizAttemptScreen {
         format!("attempt {}", self.number)
     }
 
-    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         let modifies_attempt =
             *action == PICK || *action == CLEAR_ANSWER || *action == FINISH || OPTIONS.contains(action);
         match *action {
             _ if modifies_attempt && self.attempt.is_none() => Some("The attempt is not loaded yet.".into()),
             _ if modifies_attempt && !self.is_open() => Some("This attempt is over.".into()),
+            ASK_STAFF => exam_questions::screen::disabled_reason(&self.assignment_ref, self.is_open(), model),
             FINISH if self.finish_request.is_under_way() => Some("Still submitting.".into()),
             FINISH if !self.sheet.all_saved() => Some(match self.first_refused() {
                 Some(number) => format!("The answer to question {number} is not saved. Answer it again."),
@@ -351,6 +353,7 @@ impl Screen<Student> for QuizAttemptScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         match *action {
             BACK if self.input.is_some() => self.stop_typing(cx),
+            ASK_STAFF => exam_questions::screen::open(&self.assignment_ref, cx),
             NEXT_QUESTION => self.go_to_question(self.question_index + 1, cx),
             PREVIOUS_QUESTION => self.go_to_question(self.question_index.saturating_sub(1), cx),
             TOP => self.go_to_question(0, cx),

@@ -39,6 +39,7 @@ use crate::app::program::Student;
 use crate::checks::diagnosis::DiagnosisScreen;
 use crate::checks::poller::CheckPoller;
 use crate::courses::ASSIGNMENT_EVENTS;
+use crate::exam_questions::{self, keys::ASK_STAFF};
 use crate::exams::keys::FINISH_EXAM;
 use crate::quizzes::keys::READ_ANNOUNCEMENTS;
 use crate::submit::screen::SubmitScreen;
@@ -429,6 +430,13 @@ impl Screen<Student> for Workbench {
             EDIT_FILE | NEW_FILE | SUBMIT_FOLDER | SWITCH_RESULTS | RUN_ON_SERVER if self.folder.is_none() => {
                 "There is no folder for this work."
             }
+            ASK_STAFF => {
+                return exam_questions::screen::disabled_reason(
+                    &self.assignment_ref,
+                    self.exam.clock.is_running(),
+                    model,
+                );
+            }
             RUN_ON_SERVER if self.server.pending.is_running() => "The tests are running on the server.",
             EDIT_FILE | SUBMIT_FOLDER | RUN_ON_SERVER if self.files.rows().is_empty() => {
                 "Your folder has no files yet. Press a to create one."
@@ -468,6 +476,7 @@ impl Screen<Student> for Workbench {
         self.to_explain = None;
         match *action {
             BACK if self.new_name.is_some() => self.new_name = None,
+            ASK_STAFF => exam_questions::screen::open(&self.assignment_ref, cx),
             NEW_FILE => self.new_name = Some(LineInput::default()),
             WHY if self.is_outdated() => {
                 self.to_explain = self.tests.selected().map(|row| row.key.clone());

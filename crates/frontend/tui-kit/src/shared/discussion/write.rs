@@ -70,6 +70,10 @@ enum Kind {
         tutor: bool,
         role: Role,
     },
+    /// A private question to the staff about the quiz or exam that the student is taking.
+    ExamQuestion {
+        assignment: String,
+    },
     /// A thread's question, reworded and published together with its answer.
     Publication {
         from: u64,
@@ -126,6 +130,12 @@ impl<P: SharedScreens> WriteScreen<P> {
     pub fn private_question(course: &str) -> Self {
         let (assignment, role) = (String::new(), Role::Student);
         Self::new(course, Kind::Question { assignment, private: true, anonymous: false, tutor: false, role })
+    }
+
+    /// Creates a screen for a private question during a quiz or an exam. It needs no title.
+    pub fn exam_question(course: &str, assignment: &str) -> Self {
+        let kind = Kind::ExamQuestion { assignment: assignment.to_owned() };
+        Self { focus: Focus::Body, ..Self::new(course, kind) }
     }
 
     /// Creates a screen for a regrade request. The title field holds the criterion, which is optional. The body is
@@ -194,9 +204,9 @@ impl<P: SharedScreens> WriteScreen<P> {
 
     /// Returns the change to send, or `None` if a required field is empty.
     fn validated_change(&self) -> Option<Change> {
-        // For the tutor, one line is a whole question.
+        // For the tutor and in an exam, one line is a whole question.
         if let Change::Ask(mut request) = self.to_change()
-            && request.asked_of() == v1::AskedOf::Tutor
+            && (request.asked_of() == v1::AskedOf::Tutor || self.is_exam_question())
         {
             if request.body.trim().is_empty() {
                 request.body.clone_from(&request.title);
@@ -232,6 +242,15 @@ impl<P: SharedScreens> WriteScreen<P> {
                 body: Some(body),
                 base_revision: Some(*revision),
             }),
+            Kind::ExamQuestion { assignment } => Change::Ask(v1::CreateThreadRequest {
+                course,
+                assignment: assignment.clone(),
+                title,
+                body,
+                visibility: v1::ThreadVisibility::Private.into(),
+                asked_of: v1::AskedOf::Instructor.into(),
+                ..Default::default()
+            }),
             Kind::Question { assignment, private, anonymous, tutor, .. } => {
                 let visibility =
                     if *private || *tutor { v1::ThreadVisibility::Private } else { v1::ThreadVisibility::Course };
@@ -261,7 +280,15 @@ impl<P: SharedScreens> WriteScreen<P> {
     }
 
     fn required_fields_message(&self) -> &'static str {
-        if self.is_regrade() { "Write a reason first." } else { "Write a title and a message first." }
+        match self.kind {
+            Kind::Regrade { .. } => "Write a reason first.",
+            Kind::ExamQuestion { .. } => "Write your question first.",
+            _ => "Write a title and a message first.",
+        }
+    }
+
+    fn is_exam_question(&self) -> bool {
+        matches!(self.kind, Kind::ExamQuestion { .. })
     }
 
     fn is_publication(&self) -> bool {
@@ -338,6 +365,7 @@ impl<P: SharedScreens> WriteScreen<P> {
     fn heading(&self) -> &'static str {
         match self.kind {
             Kind::Question { .. } => "A question",
+            Kind::ExamQuestion { .. } => "A question to the staff",
             Kind::Publication { .. } => "An answer to publish",
             Kind::Announcement | Kind::Edit { .. } => "An announcement",
             Kind::Regrade { .. } => "A regrade request",
@@ -358,6 +386,9 @@ impl<P: SharedScreens> WriteScreen<P> {
             }
             Kind::Regrade { assignment } => {
                 format!("About {assignment}. Your grader answers it. The staff and your team see it.")
+            }
+            Kind::ExamQuestion { assignment } => {
+                format!("About {assignment}. Only the staff see it. Your time keeps running.")
             }
             Kind::Question { assignment, tutor: true, .. } => {
                 let about = if assignment.is_empty() { String::new() } else { format!("About {assignment}. ") };
@@ -398,6 +429,9 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
             ANONYMOUS if matches!(self.kind, Kind::Announcement | Kind::Edit { .. }) => {
                 Some("An announcement shows your name.".into())
             }
+            AUDIENCE | ANONYMOUS | TUTOR if self.is_exam_question() => {
+                Some("This question goes to the staff, with your name.".into())
+            }
             AUDIENCE | ANONYMOUS if self.is_publication() => {
                 Some("A published answer is for the whole course, with your name.".into())
             }
@@ -435,7 +469,9 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
         match *action {
             SEND => self.send(cx),
             NEXT_FIELD | PREVIOUS_FIELD if !self.draft.is_under_way() => self.cycle_focus(*action == PREVIOUS_FIELD),
-            TYPE if self.title.text().is_empty() && !self.is_regrade() => self.focus = Focus::Title,
+            TYPE if self.title.text().is_empty() && !self.is_regrade() && !self.is_exam_question() => {
+                self.focus = Focus::Title;
+            }
             TYPE => self.focus = Focus::Body,
             EDIT => drop(cx.kit(KitWork::Edit {
                 text: self.body.text(),
@@ -521,13 +557,16 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
             _ => return,
         };
         if let Some(made) = self.draft.finish(request, result) {
+            let is_held = matches!(&made, ChangeResult::Thread(thread) if thread.awaits_exam_end);
             if let (Kind::Question { tutor: true, role, .. }, ChangeResult::Thread(thread)) = (&self.kind, made) {
                 // Open the new thread, where the tutor's answer will appear.
                 cx.replace(ThreadScreen::new(thread, *role));
                 return;
             }
             let done = match self.kind {
+                _ if is_held => "Posted. It stays private until the exam has closed for everybody.",
                 Kind::Question { .. } => "Your question is posted.",
+                Kind::ExamQuestion { .. } => "Your question is sent. The app tells you when the staff answer.",
                 Kind::Publication { .. } => "The answer is published.",
                 Kind::Announcement => "The announcement is posted.",
                 Kind::Edit { .. } => "Announcement saved.",
@@ -557,7 +596,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
 
     fn unsaved(&self, _model: &P::Model) -> Option<Unsaved> {
         let what = match self.kind {
-            Kind::Question { .. } => "this question",
+            Kind::Question { .. } | Kind::ExamQuestion { .. } => "this question",
             Kind::Publication { .. } => "this answer",
             Kind::Announcement => "this announcement",
             Kind::Edit { .. } => "the change to this announcement",
@@ -581,6 +620,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
         let label = match self.kind {
             Kind::Regrade { .. } => "Criterion (empty: all): ",
             Kind::Publication { .. } => "Question: ",
+            Kind::ExamQuestion { .. } => "Title (optional): ",
             _ => "Title: ",
         };
         self.title.view(label, Rect { height: inner.height.min(1), ..inner }, canvas, self.focus == Focus::Title);
