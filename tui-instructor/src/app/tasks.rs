@@ -209,8 +209,13 @@ pub const TASKS: &[Task<Instructor>] = &[
     .opens(|it, cx| cx.push(StatisticsScreen::new(hw(it)))),
     Task::new("Curve scores", ASSIGNMENT, "grade curve {} --add 2 --reason TEXT", "scale bonus points exam")
         .opens(curve),
-    Task::new("Watch a running quiz or exam", PROCTORED, "quiz live {}", "proctor monitor programming add time reopen")
-        .opens(|it, cx| cx.push(LiveQuizScreen::new(hw(it)))),
+    Task::new(
+        "Watch a running quiz or exam",
+        PROCTORED,
+        "quiz live {}",
+        "proctor monitor programming add time end reopen",
+    )
+    .opens(|it, cx| cx.push(LiveQuizScreen::new(hw(it)))),
     Task::new(
         "Tell students during a quiz",
         PROCTORED,

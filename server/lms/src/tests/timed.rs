@@ -263,6 +263,22 @@ fn finishing_closes_and_reopening_continues() {
 }
 
 #[test]
+fn proctor_ends_an_exam_and_can_undo_it() {
+    let mut hall = Hall::new();
+    hall.at(10, 5).start("ada");
+    hall.submit("ada");
+
+    let end = v1::EndQuizAttemptsRequest { users: vec!["ada".into()], ..on(EXAM) };
+    hall.at(10, 30).class.send("tom", end).unwrap();
+    assert!(!hall.at(10, 31).submits_on_time("ada"));
+    assert_eq!(hall.mine("ada").attempts_used, 1);
+
+    let reopen = v1::ReopenQuizAttemptsRequest { selection: Some(only("ada")), ..on(EXAM) };
+    hall.at(10, 40).class.send("tom", reopen).unwrap();
+    hall.assert_end("ada", 11, 15);
+}
+
+#[test]
 fn outage_stops_every_running_clock() {
     let mut hall = Hall::new();
     hall.at(10, 5).start("ada");

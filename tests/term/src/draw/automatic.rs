@@ -33,6 +33,10 @@ impl Author {
                 reason: "alarm"
             }));
         }
+        if self.dice.chance(10) {
+            let users = [user.to_owned()];
+            return self.send_as_staff(command!(EndQuizAttempts { assignment, users, reason: "left" }));
+        }
         self.send(user, command!(FinishQuizAttempt { assignment }))
     }
 

@@ -26,7 +26,7 @@ choices! {
     Written {
         Advance UpdateCourse Enroll UpdateEnrollment ImportRoster BeginUpload PutChunk CreateAssignment
         UpdateAssignment DeleteAssignment Pledge Submit WithdrawPledge SubmitForStudent OpenRoomCode CloseRoomCode
-        CheckIn MarkAttendance AddQuizTime ReopenQuizAttempts DecideExtensionRequest ChooseAttempt SetGrade
+        CheckIn MarkAttendance AddQuizTime EndQuizAttempts ReopenQuizAttempts DecideExtensionRequest ChooseAttempt SetGrade
         PostGrades RecalculateGrades CreateAssignmentGroup UpdateAssignmentGroup DeleteAssignmentGroup
         UpdateGradingPolicy SetOverride SetFinalGrade CreateItems UpdateItem SetQuiz StartQuizAttempt SaveAnswer
         FinishQuizAttempt RegradeItem SetTeam DeleteTeam DrawTeams ImportTeams JoinTeam LeaveTeam ChangeGrades

@@ -53,6 +53,8 @@ impl Author {
         if self.dice.chance(25) {
             self.plan(user, command!(FinishQuizAttempt { assignment }));
             self.wait(term);
+        } else if self.dice.chance(20) {
+            self.send_as_staff(command!(EndQuizAttempts { assignment, users: [user.to_owned()], reason: "left" }));
         }
         Some(())
     }

@@ -48,6 +48,19 @@ pub enum ProctorCommand {
         #[command(flatten)]
         reason: ReasonArg,
     },
+    /// End a student's attempt or exam, as if they had finished it.
+    ///
+    /// Their saved answers or submissions count. To undo it, use `quiz reopen`.
+    End {
+        /// The quiz or timed assignment, such as `cs101/midterm`.
+        quiz: AssignmentRef,
+        /// A student's username; may be given several times.
+        #[arg(long = "student", value_name = "USER", value_delimiter = ',', required = true)]
+        students: Vec<String>,
+        /// The reason, for the audit log.
+        #[command(flatten)]
+        reason: ReasonArg,
+    },
     /// Let students continue an attempt that has ended, with its questions and answers.
     ///
     /// The time starts now. The new score replaces the earlier one, and no attempt is used up.

@@ -1,4 +1,4 @@
-//! The `quiz` subcommands for a running quiz or exam: `live`, `add-time` and `reopen`.
+//! The `quiz` subcommands for a running quiz or exam: `live`, `add-time`, `end` and `reopen`.
 
 use lectern_features::json;
 use lectern_features::messages::threads::ExamQuestions;
@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 
 use super::args::{ExamineeArgs, ProctorCommand};
 use super::{
-    Examinees, NO_EXAMINEES, add_time, added, answered, describe_reopening, last_submission, left_ms, reopen, state,
-    submits_files, summary, time_left,
+    End, Examinees, NO_EXAMINEES, add_time, added, answered, describe_reopening, last_submission, left_ms, reopen,
+    state, submits_files, summary, time_left, usernames,
 };
 
 pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
@@ -28,6 +28,11 @@ pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
             let done = add_time(&quiz, selection(whom), seconds, reason.reason).apply(session).await?;
             let students = text::count(done.examinees.len(), "student", "students");
             let message = format!("Added {} for {students}.", text::span(seconds.into()));
+            show(&done.examinees, done.now_ms, &message, session)
+        }
+        ProctorCommand::End { quiz, students, reason } => {
+            let done = End::new(&quiz, students, reason.reason).apply(session).await?;
+            let message = format!("Ended {quiz} for {}.", usernames(&done.examinees).join(", "));
             show(&done.examinees, done.now_ms, &message, session)
         }
         ProctorCommand::Reopen { quiz, whom, seconds, reason } => {

@@ -32,6 +32,17 @@ pub(super) fn add_time(hw: &AssignmentRef, selection: ExamineeSelection, name: &
     .note("Attempts in progress get this time, even beyond the closing date.")
 }
 
+pub(super) fn end(hw: &AssignmentRef, users: Vec<String>, name: String) -> FormScreen {
+    let hw = hw.clone();
+    FormScreen::new(format!("End {} for {name}", hw.assignment), "this", Form::new([reason()]), move |form| {
+        let change = super::End::new(&hw, users.clone(), form.text("reason"));
+        let message = format!("Ended for {name}.");
+        Ok(Job::change(change, move |_, cx| cx.toast(Tone::Good, message)))
+    })
+    .verb("end")
+    .note("The clock stops now. Saved answers and submissions count, but work that was not submitted doesn't.")
+}
+
 pub(super) fn reopen(hw: &AssignmentRef, selection: ExamineeSelection, name: &str, sees_results: bool) -> FormScreen {
     let minutes = Field::text("time", "Minutes").hint("from now; empty: the time that was left");
     let hw = hw.clone();

@@ -10,6 +10,9 @@ pub const ADD_TIME: Action = Action::new("add-time", &["+"], "add time", "Give t
 pub const ADD_TIME_FOR_ALL: Action =
     Action::new("add-time-for-all", &["T"], "time for all", "Give more time to the section shown, or to everyone.")
         .in_bar();
+/// Ends the selected student's attempt.
+pub const END_ATTEMPT: Action =
+    Action::new("end", &["E"], "end", "End the student's attempt, as if they had finished it.").in_bar();
 /// Reopens the selected student's attempt.
 pub const REOPEN: Action =
     Action::new("reopen", &["r"], "reopen", "Let the student continue an attempt that has ended.").in_bar();
@@ -25,7 +28,7 @@ pub const ANSWER_QUESTION: Action =
 const LIVE_QUIZ_GROUP: Group = Group {
     name: "live-quiz",
     title: "A running quiz",
-    actions: &[ANNOUNCE_DURING_QUIZ, ADD_TIME, ADD_TIME_FOR_ALL, REOPEN, REOPEN_ALL],
+    actions: &[ANNOUNCE_DURING_QUIZ, ADD_TIME, ADD_TIME_FOR_ALL, END_ATTEMPT, REOPEN, REOPEN_ALL],
 };
 const QUESTIONS_GROUP: Group =
     Group { name: "exam-questions", title: "Students' questions", actions: &[ANSWER_QUESTION] };

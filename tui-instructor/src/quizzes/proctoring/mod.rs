@@ -10,12 +10,15 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_proto::v1;
+use lectern_course_folder::settings::Requirement;
 use lectern_proto::v1::{EventKind, ExamineeState};
+use lectern_proto::{Release, v1};
 use lectern_session::args::{AssignmentRef, duration};
 use lectern_session::pages::PAGE_SIZE;
-use lectern_session::{Query, Result, Session};
+use lectern_session::{Change, Query, Result, Session};
 use lectern_text as text;
+
+use crate::rule_change;
 
 /// The students of a quiz by name, with the state of their attempts.
 #[derive(Clone, Debug, PartialEq)]
@@ -60,6 +63,31 @@ const NO_EXAMINEES: &str = "No students have this quiz.";
 fn add_time(quiz: &AssignmentRef, whom: v1::ExamineeSelection, seconds: u32, reason: String) -> v1::AddQuizTimeRequest {
     let AssignmentRef { course, assignment } = quiz.clone();
     v1::AddQuizTimeRequest { course, assignment, selection: Some(whom), seconds, reason }
+}
+
+/// Ends students' attempts, as if they had finished.
+#[derive(Clone, Debug, PartialEq)]
+pub struct End(v1::EndQuizAttemptsRequest);
+
+impl End {
+    fn new(quiz: &AssignmentRef, users: Vec<String>, reason: String) -> Self {
+        let AssignmentRef { course, assignment } = quiz.clone();
+        Self(v1::EndQuizAttemptsRequest { course, assignment, users, reason })
+    }
+}
+
+impl Change for End {
+    type Output = v1::EndQuizAttemptsResponse;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        rule_change::require(&Requirement::new(Release::V0_6, "ending a student's attempt"), session).await?;
+        session.call(self.0).await
+    }
+}
+
+fn usernames(examinees: &[v1::Examinee]) -> Vec<String> {
+    let students = examinees.iter().filter_map(|it| it.student.as_ref());
+    students.map(|student| text::clean(&student.username)).collect()
 }
 
 /// Builds the request that reopens attempts. With 0 seconds, each gets the time that it had left.

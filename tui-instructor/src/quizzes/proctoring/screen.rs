@@ -1,4 +1,4 @@
-//! The live view of a quiz or exam: who has started, and their time left. Staff add time and reopen attempts here.
+//! The live view of a quiz or exam: who has started, and their time left. Staff add time, and end or reopen attempts.
 
 use lectern_proto::v1::{self, ExamineeSelection, ExamineeState};
 use lectern_session::args::AssignmentRef;
@@ -14,7 +14,7 @@ use lectern_tui_kit::widgets::table::{Column, Restriction, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{ADD_TIME, ADD_TIME_FOR_ALL, ANNOUNCE_DURING_QUIZ, LIVE_QUIZ_SCOPE, REOPEN, REOPEN_ALL};
+use super::keys::{ADD_TIME, ADD_TIME_FOR_ALL, ANNOUNCE_DURING_QUIZ, END_ATTEMPT, LIVE_QUIZ_SCOPE, REOPEN, REOPEN_ALL};
 use super::{
     Examinees, NO_EXAMINEES, added, answered, form, has_ended, last_submission, left_ms, state, submits_files, summary,
     time_left,
@@ -97,6 +97,9 @@ impl Screen<Instructor> for LiveQuizScreen {
             ADD_TIME if !self.list.selected().is_some_and(is_running) => Some("Select an attempt in progress.".into()),
             REOPEN if !self.list.selected().is_some_and(has_ended) => Some("Select an attempt that has ended.".into()),
             ADD_TIME_FOR_ALL if !self.room().any(is_running) => Some("No attempt is in progress.".into()),
+            END_ATTEMPT if !self.list.selected().is_some_and(is_running) => {
+                Some("Select an attempt in progress.".into())
+            }
             REOPEN_ALL if !self.room().any(has_ended) => Some("No attempt has ended.".into()),
             _ => None,
         }
@@ -121,6 +124,10 @@ impl Screen<Instructor> for LiveQuizScreen {
             ADD_TIME | ADD_TIME_FOR_ALL => {
                 let (selection, name) = self.selection(*action == ADD_TIME_FOR_ALL);
                 cx.push(form::add_time(&self.hw, selection, &name));
+            }
+            END_ATTEMPT => {
+                let (selection, name) = self.selection(false);
+                cx.push(form::end(&self.hw, selection.users, name));
             }
             REOPEN | REOPEN_ALL => {
                 let is_for_room = *action == REOPEN_ALL;

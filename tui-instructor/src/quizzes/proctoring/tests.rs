@@ -4,7 +4,7 @@ use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::testkit::Harness;
 
 use super::screen::LiveQuizScreen;
-use super::{Examinees, parse_minutes};
+use super::{End, Examinees, parse_minutes};
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, classroom};
@@ -12,6 +12,7 @@ use crate::tests::{keys, signed_in};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Examinees| classroom::examinees(fake.scenario == Scenario::Busy));
+    call.accept::<End>();
     call.accept::<v1::AddQuizTimeRequest>();
     call.accept::<v1::ReopenQuizAttemptsRequest>();
     call.accept::<v1::CreateAnnouncementRequest>();
@@ -47,6 +48,21 @@ fn extra_quiz_time_goes_to_selected_section() {
     let request = program.last::<v1::AddQuizTimeRequest>();
     let section = v1::ExamineeSelection { section: "Lab 1".into(), ..Default::default() };
     assert_eq!((request.seconds, request.selection.as_ref()), (600, Some(&section)));
+}
+
+#[test]
+fn ends_only_an_attempt_in_progress() {
+    let (mut program, mut fake) = open();
+    keys(&mut program, &mut fake, "j E");
+    program.assert_shows("Select an attempt in progress.");
+
+    keys(&mut program, &mut fake, "k E");
+    program.type_text("left the room");
+    keys(&mut program, &mut fake, "ctrl-s");
+
+    let End(request) = program.last();
+    assert_eq!((request.users, &*request.reason), (vec!["ada".to_owned()], "left the room"));
+    program.assert_shows("Ended for Ada");
 }
 
 #[test]

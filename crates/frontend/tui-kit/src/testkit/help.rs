@@ -32,7 +32,9 @@ pub fn check_help(mut program: Command, help: &Help) {
         let about = command.get_about().map(ToString::to_string).unwrap_or_default();
         assert!(about.split(' ').count() >= 3, "`{name}` needs a description");
         for verb in command.get_subcommands().map(Command::get_name) {
-            assert!(!RETIRED_VERBS.contains(&verb), "`{name} {verb}`: see the verbs in docs/reference/programs.md");
+            // `end` is retired as a word for `delete`. A proctor does end an exam.
+            let is_retired = RETIRED_VERBS.contains(&verb) && (name, verb) != ("quiz", "end");
+            assert!(!is_retired, "`{name} {verb}`: see the verbs in docs/reference/programs.md");
         }
     }
     for name in help.commands().chain(help.everyday.iter().copied()).chain(help.aliases.iter().map(|(name, _)| *name)) {

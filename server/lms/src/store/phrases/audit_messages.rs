@@ -85,6 +85,7 @@ phrases! {
     present_by_code(): "entered the room code";
     room_code_until(at): "room code until {at}";
     time_added(seconds, students): "{seconds second} more for {students}";
+    attempts_ended(students): "ended for {students}";
     attempts_reopened(students): "reopened for {students}, with the time that was left";
     attempts_reopened_for(seconds, students): "reopened for {students}, for {seconds second}";
     submitted_by_staff(attempt, at): "attempt {attempt}, dated {at}";

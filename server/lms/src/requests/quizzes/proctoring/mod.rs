@@ -1,4 +1,4 @@
-//! Lets staff monitor a running quiz or exam, add time to attempts, and reopen attempts.
+//! Lets staff monitor a running quiz or exam, add time to attempts, and end or reopen them.
 //!
 //! Reopening never changes a submission or its receipt. It starts a *continuation*: a new attempt with the same
 //! questions and answers. A continuation doesn't count towards the attempt limit. When it ends, its score replaces the
@@ -76,6 +76,34 @@ pub(crate) fn add_quiz_time(tx: &mut Tx<'_, '_>, request: &v1::AddQuizTimeReques
     let change = audit_messages::time_added(&request.seconds, &names(&*tx.store, &examinees)?);
     write_audit(tx, &access, &quiz, &examinees, ("quiz.add-time", &change), &reason);
     Ok(v1::AddQuizTimeResponse { examinees, now_ms: tx.now_ms() })
+}
+
+/// Ends students' attempts in progress, with the same effect as if they had finished.
+pub(crate) fn end_quiz_attempts(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::EndQuizAttemptsRequest,
+) -> Result<v1::EndQuizAttemptsResponse> {
+    let access = tx.course(&request.course, Role::Staff)?;
+    let quiz = open_to_proctor(&*tx.store, &access, &request.assignment)?;
+    let reason = validate::optional_line("reason", &request.reason)?;
+    let selected = Selected::named(&*tx.store, &access, &request.users)?;
+
+    let mut examinees = Vec::new();
+    for student in &selected.students {
+        let latest = attempt::latest(&*tx.store, quiz.assignment_id(), student.user_id())?;
+        let Some(open) = latest.filter(attempt::is_in_progress) else {
+            let username = lookup::person(&*tx.store, student.user_id())?.username;
+            return refuse(because::no_attempt_to_end(&username, &quiz.slug));
+        };
+
+        let ends_at_ms = time::ends_at(&*tx.store, &access.course, &quiz, &open)?;
+        completion::complete(tx, &access.course, &quiz, open, ends_at_ms)?;
+        examinees.push(examinee(&tx.view(), &access, &quiz, student)?);
+    }
+
+    let change = audit_messages::attempts_ended(&names(&*tx.store, &examinees)?);
+    write_audit(tx, &access, &quiz, &examinees, ("quiz.end", &change), &reason);
+    Ok(v1::EndQuizAttemptsResponse { examinees, now_ms: tx.now_ms() })
 }
 
 /// Lets students continue their latest attempt, even after the closing date.
@@ -221,7 +249,7 @@ fn can_see_results(view: &View<'_>, access: &CourseAccess, quiz: &AssignmentReco
     results::are_scores_shown(view, &access.course, quiz, user_id)
 }
 
-/// The students whose quiz attempts are to get more time or be reopened.
+/// The students that a proctor's command is for.
 struct Selected {
     students: Vec<EnrollmentRecord>,
     /// Whether the request lists the students by name.
@@ -236,27 +264,33 @@ impl Selected {
         if [!users.is_empty(), !section.is_empty(), *everyone].into_iter().filter(|is_set| *is_set).count() != 1 {
             return refuse(because::select_examinees());
         }
-        if users.len() > limits::MAX_PAGE_ROWS {
+        if !users.is_empty() {
+            return Self::named(store, access, users);
+        }
+
+        let section_id = sections::resolve_optional(store, &access.course, section)?;
+        let mut students = enrollment::of_course(store, access.course.id())?;
+        students.retain(|it| {
+            enrollment::is_current_student(it)
+                && access.sees(it)
+                && section_id.as_ref().is_none_or(|id| sections::contains(it, id))
+        });
+        Ok(Self { students, is_named: false })
+    }
+
+    fn named(store: &dyn Store, access: &CourseAccess, users: &[String]) -> Result<Self> {
+        if !(1..=limits::MAX_PAGE_ROWS).contains(&users.len()) {
             return refuse(because::name_some_students(&limits::MAX_PAGE_ROWS));
         }
-        let course_id = access.course.id();
+
         let mut students: Vec<EnrollmentRecord> = Vec::new();
         for name in users {
             let user_id = enrollment::require_student(store, access, name)?.user_id().to_owned();
             if students.iter().all(|student| student.user_id != user_id) {
-                students.extend(enrollment::find(store, course_id, &user_id)?);
+                students.extend(enrollment::find(store, access.course.id(), &user_id)?);
             }
         }
-        if users.is_empty() {
-            let section_id = sections::resolve_optional(store, &access.course, section)?;
-            students = enrollment::of_course(store, course_id)?;
-            students.retain(|it| {
-                enrollment::is_current_student(it)
-                    && access.sees(it)
-                    && section_id.as_ref().is_none_or(|id| sections::contains(it, id))
-            });
-        }
-        Ok(Self { students, is_named: !users.is_empty() })
+        Ok(Self { students, is_named: true })
     }
 
     /// Handles a student to whom the command doesn't apply. If the request lists students by name, fails with the error

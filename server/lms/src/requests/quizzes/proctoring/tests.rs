@@ -1,4 +1,4 @@
-use crate::fixture::{HOUR_MS, RunResult, on};
+use crate::fixture::{HOUR_MS, RunResult, cs101, on};
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, settings, single};
 use crate::store::prelude::*;
 use crate::store::{StoreExt, tables};
@@ -28,6 +28,11 @@ fn add_time(exam: &mut Exam, who: &str, selection: ExamineeSelection, minutes: u
 fn reopen(exam: &mut Exam, selection: ExamineeSelection, minutes: u32) -> RunResult<Vec<v1::Examinee>> {
     let request = v1::ReopenQuizAttemptsRequest { selection: Some(selection), seconds: minutes * 60, ..on("q1") };
     exam.class.send("tom", request).map(|it| it.examinees)
+}
+
+fn end(exam: &mut Exam, who: &str, users: &[&str]) -> RunResult<Vec<v1::Examinee>> {
+    let users = users.iter().map(|user| (*user).to_owned()).collect();
+    exam.class.send(who, v1::EndQuizAttemptsRequest { users, ..on("q1") }).map(|it| it.examinees)
 }
 
 fn list(exam: &Exam, who: &str) -> RunResult<Vec<v1::Examinee>> {
@@ -83,6 +88,44 @@ fn section_ta_adds_time_only_for_own_students() {
     exam.start("bob").unwrap();
     assert_eq!(add_time(&mut exam, "tom", everyone(), 5).unwrap().len(), 1);
     assert_eq!(exam.stored(&exam.class.bob, 1).added_seconds, 0);
+}
+
+#[test]
+fn ended_attempt_is_scored_and_takes_no_more_answers() {
+    let mut exam = Exam::new();
+    exam.start("ada").unwrap();
+    exam.save("ada", (1, 1), option(2), 0).unwrap();
+
+    assert_eq!(end(&mut exam, "tom", &["ada"]).unwrap()[0].state(), ExamineeState::Submitted);
+
+    assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
+    assert_eq!(exam.save("ada", (1, 1), option(1), 1).unwrap_err(), "ATTEMPT_OVER");
+    let entry = exam.class.ask("ines", &v1::ListAuditRequest { ..cs101() }).unwrap().entries.remove(0);
+    assert_eq!([&*entry.action, &*entry.subject, &*entry.after], ["quiz.end", "cs101/q1 ada", "ended for ada"]);
+}
+
+#[test]
+fn ending_needs_running_attempts_of_all_named_students() {
+    let mut exam = Exam::new();
+    exam.start("ada").unwrap();
+
+    assert_eq!(end(&mut exam, "tom", &[]).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(end(&mut exam, "tom", &["ada", "bob"]).unwrap_err(), "WRONG_STATE");
+    assert_eq!(end(&mut exam, "bob", &["ada"]).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(exam.stored(&exam.class.ada, 1).completed_at_ms, None);
+}
+
+#[test]
+fn section_ta_ends_only_own_students() {
+    let mut exam = Exam::new();
+    exam.class.move_to("ada", "A");
+    exam.class.limit_to("tom", &["A"]);
+    exam.start("ada").unwrap();
+    exam.start("bob").unwrap();
+
+    assert!(end(&mut exam, "tom", &["bob"]).is_err());
+    assert_eq!(exam.stored(&exam.class.bob, 1).completed_at_ms, None);
+    assert_eq!(end(&mut exam, "tom", &["ada"]).unwrap().len(), 1);
 }
 
 #[test]
