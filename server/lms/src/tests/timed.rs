@@ -278,6 +278,83 @@ fn proctor_ends_an_exam_and_can_undo_it() {
     hall.assert_end("ada", 11, 15);
 }
 
+/// Reopens the exam for everyone. Returns who continues, who had finished, and who was in an earlier sitting.
+fn reopen_room(hall: &mut Hall, skip_finished: bool) -> RunResult<[String; 3]> {
+    let request = v1::ReopenQuizAttemptsRequest {
+        selection: Some(v1::ExamineeSelection { everyone: true, ..Default::default() }),
+        seconds: 600,
+        skip_finished,
+        skip_earlier_sittings: true,
+        ..on(EXAM)
+    };
+    let done = hall.class.send("tom", request)?;
+
+    Ok([done.examinees, done.finished, done.earlier_sittings].map(|examinees| {
+        let mut names: Vec<String> = examinees.into_iter().map(|it| it.student.unwrap().username).collect();
+        names.sort();
+        names.join(" ")
+    }))
+}
+
+fn move_sitting(hall: &mut Hall, user: &str, opens_ms: i64) {
+    let date = |at_ms| Some(OverriddenDate { at_ms: Some(at_ms) });
+    let closes = date(opens_ms + HOUR_MS);
+    let settings = OverrideSettings { unlock: date(opens_ms), due: closes, lock: closes, ..Default::default() };
+    hall.class.set_override(EXAM, user, settings);
+}
+
+#[test]
+fn reopening_the_room_leaves_out_those_who_finished() {
+    let mut hall = Hall::new();
+    hall.at(10, 0).start("ada");
+    hall.at(10, 10).class.send("ada", v1::FinishQuizAttemptRequest { attempt: 1, ..on(EXAM) }).unwrap();
+    hall.at(10, 20).start("bob");
+
+    assert_eq!(reopen_room(hall.at(11, 25), true).unwrap(), ["bob", "ada", ""]);
+    assert!(hall.submits_on_time("bob") && !hall.submits_on_time("ada"));
+    assert_eq!(reopen_room(&mut hall, false).unwrap(), ["ada", "", ""]);
+}
+
+#[test]
+fn reopening_the_room_leaves_out_earlier_sittings() {
+    let mut hall = Hall::new();
+    let opens_ms = hall.time(11, 0);
+    move_sitting(&mut hall, "bob", opens_ms);
+    hall.at(10, 0).start("ada");
+    hall.start("cy");
+
+    assert_eq!(reopen_room(hall.at(11, 1), true).unwrap_err(), "WRONG_STATE", "nobody has started the second one");
+    hall.start("bob");
+
+    assert_eq!(reopen_room(hall.at(12, 5), true).unwrap(), ["bob", "", "ada cy"]);
+    assert!(!hall.submits_on_time("ada"));
+}
+
+/// Cy's extra time reaches into the second sitting, but doesn't make the two into one.
+#[test]
+fn sittings_within_the_same_dates_are_told_apart() {
+    let mut hall = Hall::new();
+    hall.at(10, 0).start("ada");
+    hall.start("cy");
+    hall.at(11, 15).start("bob");
+
+    assert_eq!(reopen_room(hall.at(11, 35), false).unwrap(), ["bob", "", "ada cy"]);
+}
+
+#[test]
+fn reopening_one_student_begins_no_sitting() {
+    let mut hall = Hall::new();
+    let tomorrow_ms = hall.time(34, 0);
+    move_sitting(&mut hall, "cy", tomorrow_ms);
+    hall.at(10, 0).start("ada");
+    hall.start("bob");
+
+    let reopen = v1::ReopenQuizAttemptsRequest { selection: Some(only("ada")), seconds: 600, ..on(EXAM) };
+    hall.at(11, 2).class.send("tom", reopen).unwrap();
+
+    assert_eq!(reopen_room(hall.at(11, 3), true).unwrap(), ["bob", "", ""]);
+}
+
 #[test]
 fn outage_stops_every_running_clock() {
     let mut hall = Hall::new();

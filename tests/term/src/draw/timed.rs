@@ -67,6 +67,14 @@ impl Author {
 
         match self.dice.below(6) {
             0 | 1 => self.send_as_staff(command!(AddQuizTime { assignment, selection, seconds: 3600_u32, reason })),
+            3 if self.dice.chance(50) => self.send_as_staff(command!(ReopenQuizAttempts {
+                assignment,
+                selection: message!(ExamineeSelection { everyone: true }),
+                seconds: 1200_u32,
+                reason,
+                skip_finished: true,
+                skip_earlier_sittings: true
+            })),
             2 | 3 => {
                 self.send_as_staff(command!(ReopenQuizAttempts { assignment, selection, seconds: 1200_u32, reason }))
             }

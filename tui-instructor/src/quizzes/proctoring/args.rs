@@ -63,7 +63,8 @@ pub enum ProctorCommand {
     },
     /// Let students continue an attempt that has ended, with its questions and answers.
     ///
-    /// The time starts now. The new score replaces the earlier one, and no attempt is used up.
+    /// The time starts now. The new score replaces the earlier one, and no attempt is used up. With
+    /// --time, --all and --section leave out students who finished, and earlier sittings.
     Reopen {
         /// The quiz or timed assignment, such as `cs101/midterm`.
         quiz: AssignmentRef,
@@ -73,6 +74,12 @@ pub enum ProctorCommand {
         /// The time to continue, such as 20m; by default the time that was left.
         #[arg(long = "time", value_name = "TIME", value_parser = parse_minutes)]
         seconds: Option<u32>,
+        /// With --all or --section: also reopen it for students who finished.
+        #[arg(long)]
+        include_finished: bool,
+        /// With --all or --section: also reopen it for earlier sittings.
+        #[arg(long)]
+        include_earlier: bool,
         /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,

@@ -3,15 +3,15 @@
 use lectern_features::json;
 use lectern_features::messages::threads::ExamQuestions;
 use lectern_proto::v1;
-use lectern_session::{Change as _, Query as _, Result, Session};
+use lectern_session::{Change as _, Query as _, Result, Session, input};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use super::args::{ExamineeArgs, ProctorCommand};
 use super::{
-    End, Examinees, NO_EXAMINEES, add_time, added, answered, describe_reopening, last_submission, left_ms, reopen,
-    state, submits_files, summary, time_left, usernames,
+    End, Examinees, LeaveOut, NO_EXAMINEES, Reopen, add_time, added, answered, describe_reopening, last_submission,
+    left_ms, state, submits_files, summary, time_left, usernames,
 };
 
 pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
@@ -35,9 +35,20 @@ pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
             let message = format!("Ended {quiz} for {}.", usernames(&done.examinees).join(", "));
             show(&done.examinees, done.now_ms, &message, session)
         }
-        ProctorCommand::Reopen { quiz, whom, seconds, reason } => {
-            let done = reopen(&quiz, selection(whom), seconds.unwrap_or(0), reason.reason).apply(session).await?;
-            show(&done.examinees, done.now_ms, &describe_reopening(&done.examinees), session)
+        ProctorCommand::Reopen { quiz, whom, seconds, include_finished, include_earlier, reason } => {
+            let may_surprise = whom.students.is_empty() && seconds.is_none() && !include_finished;
+            let warning =
+                format!("Without --time, this reopens {quiz} for the students who finished and may have left.");
+            if may_surprise && input::is_interactive(session) && !input::confirm(&warning)? {
+                return session.show(json!({}), || "Nothing was changed.".into());
+            }
+
+            let leave_out = LeaveOut {
+                finished: seconds.is_some() && !include_finished,
+                earlier_sittings: seconds.is_some() && !include_earlier,
+            };
+            let change = Reopen::new(&quiz, selection(whom), seconds.unwrap_or(0), leave_out, reason.reason);
+            show_reopened(&change.apply(session).await?, session)
         }
     }
 }
@@ -47,31 +58,53 @@ fn selection(args: ExamineeArgs) -> v1::ExamineeSelection {
 }
 
 fn show(examinees: &[v1::Examinee], now_ms: i64, message: &str, session: &Session) -> Result<()> {
-    session.show(json::list("students", examinees.iter().map(|it| to_json(it, now_ms)).collect()), || {
-        let rows = examinees.iter().map(|it| {
-            let student = it.student.clone().unwrap_or_default();
-            let sections = it.sections.join(", ");
-            vec![
-                student.username,
-                student.name,
-                sections,
-                state(it).into(),
-                time_left(it, now_ms),
-                added(it),
-                if submits_files(it) { last_submission(it, text::time_of_day) } else { answered(it) },
-            ]
-        });
-        let columns = [
-            keep("username"),
-            cut("name"),
-            spare("section"),
-            keep("state"),
-            keep("left"),
-            keep("added"),
-            keep(if examinees.iter().any(submits_files) { "last submission" } else { "answered" }),
-        ];
-        format!("{}\n{message}", text::table(&columns, rows, NO_EXAMINEES))
+    session.show(students_json(examinees, now_ms), || format!("{}\n{message}", table(examinees, now_ms)))
+}
+
+fn show_reopened(done: &v1::ReopenQuizAttemptsResponse, session: &Session) -> Result<()> {
+    let people = |all: &[v1::Examinee]| all.iter().map(|it| json::person(it.student.as_ref())).collect::<Value>();
+    let mut value = students_json(&done.examinees, done.now_ms);
+    value["left_out"] =
+        json!({ "finished": people(&done.finished), "earlier_sittings": people(&done.earlier_sittings) });
+
+    session.show(value, || {
+        let mut lines = vec![table(&done.examinees, done.now_ms)];
+        lines.extend(describe_reopening(done, usize::MAX));
+        if !done.finished.is_empty() || !done.earlier_sittings.is_empty() {
+            lines.push("To reopen it for them too, use --student, --include-finished or --include-earlier.".into());
+        }
+        lines.join("\n")
     })
+}
+
+fn table(examinees: &[v1::Examinee], now_ms: i64) -> String {
+    let rows = examinees.iter().map(|it| {
+        let student = it.student.clone().unwrap_or_default();
+        let sections = it.sections.join(", ");
+        vec![
+            student.username,
+            student.name,
+            sections,
+            state(it).into(),
+            time_left(it, now_ms),
+            added(it),
+            if submits_files(it) { last_submission(it, text::time_of_day) } else { answered(it) },
+        ]
+    });
+    let columns = [
+        keep("username"),
+        cut("name"),
+        spare("section"),
+        keep("state"),
+        keep("left"),
+        keep("added"),
+        keep(if examinees.iter().any(submits_files) { "last submission" } else { "answered" }),
+    ];
+    text::table(&columns, rows, NO_EXAMINEES)
+}
+
+fn students_json(examinees: &[v1::Examinee], now_ms: i64) -> Value {
+    json::list("students", examinees.iter().map(|it| to_json(it, now_ms)).collect())
 }
 
 fn to_json(examinee: &v1::Examinee, now_ms: i64) -> Value {

@@ -44,14 +44,33 @@ pub(super) fn end(hw: &AssignmentRef, users: Vec<String>, name: String) -> FormS
 }
 
 pub(super) fn reopen(hw: &AssignmentRef, selection: ExamineeSelection, name: &str, sees_results: bool) -> FormScreen {
-    let minutes = Field::text("time", "Minutes").hint("from now; empty: the time that was left");
+    /// A message at the bottom of the screen has room for this many usernames.
+    const MAX_NAMES: usize = 5;
+
+    let is_for_room = selection.users.is_empty();
+    let hint = if is_for_room { "from now, such as 10" } else { "from now; empty: the time that was left" };
+    let mut fields = vec![Field::text("time", "Minutes").hint(hint)];
+    if is_for_room {
+        fields.push(Field::toggle("finished", "Include finished").hint("students who finished may have left the room"));
+        fields.push(Field::toggle("earlier", "Include earlier sittings"));
+    }
+    fields.push(reason());
+
     let hw = hw.clone();
-    FormScreen::new(format!("Reopen for {name}"), "this", Form::new([minutes, reason()]), move |form| {
-        let typed = form.text("time");
-        let seconds = if typed.is_empty() { Ok(0) } else { parse_minutes(&typed) };
+    FormScreen::new(format!("Reopen for {name}"), "this", Form::new(fields), move |form| {
+        let leave_out = super::LeaveOut {
+            finished: is_for_room && !form.toggle("finished"),
+            earlier_sittings: is_for_room && !form.toggle("earlier"),
+        };
+        let seconds = match &*form.text("time") {
+            "" if leave_out.finished => Err("Type the minutes, or include those who finished.".to_owned()),
+            "" => Ok(0),
+            typed => parse_minutes(typed),
+        };
         let seconds = seconds.map_err(|message| FieldError { field: "time", message })?;
-        let request = super::reopen(&hw, selection.clone(), seconds, form.text("reason"));
-        Ok(Job::change(request, |done, cx| cx.toast(Tone::Good, describe_reopening(&done.examinees))))
+
+        let change = super::Reopen::new(&hw, selection.clone(), seconds, leave_out, form.text("reason"));
+        Ok(Job::change(change, |done, cx| cx.toast(Tone::Good, describe_reopening(&done, MAX_NAMES).join(" "))))
     })
     .note("Answers and submissions stay. The new work replaces the earlier score.")
     .warning(sees_results.then(|| "Results are already visible, so the correct answers may be known.".into()))

@@ -10,6 +10,8 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+mod reopening;
+
 use lectern_course_folder::settings::Requirement;
 use lectern_proto::v1::{EventKind, ExamineeState};
 use lectern_proto::{Release, v1};
@@ -18,6 +20,7 @@ use lectern_session::pages::PAGE_SIZE;
 use lectern_session::{Change, Query, Result, Session};
 use lectern_text as text;
 
+use self::reopening::{LeaveOut, Reopen, describe_reopening};
 use crate::rule_change;
 
 /// The students of a quiz by name, with the state of their attempts.
@@ -88,17 +91,6 @@ impl Change for End {
 fn usernames(examinees: &[v1::Examinee]) -> Vec<String> {
     let students = examinees.iter().filter_map(|it| it.student.as_ref());
     students.map(|student| text::clean(&student.username)).collect()
-}
-
-/// Builds the request that reopens attempts. With 0 seconds, each gets the time that it had left.
-fn reopen(
-    quiz: &AssignmentRef,
-    whom: v1::ExamineeSelection,
-    seconds: u32,
-    reason: String,
-) -> v1::ReopenQuizAttemptsRequest {
-    let AssignmentRef { course, assignment } = quiz.clone();
-    v1::ReopenQuizAttemptsRequest { course, assignment, selection: Some(whom), seconds, reason }
 }
 
 /// Parses a length of time, and returns it in seconds. A bare number means minutes.
@@ -181,20 +173,14 @@ fn added(examinee: &v1::Examinee) -> String {
 
 /// Summarizes the students' progress in a quiz, such as `12 in progress, 3 finished, 2 not started`.
 fn summary<'a>(examinees: impl Iterator<Item = &'a v1::Examinee>) -> String {
-    let (mut running, mut ended, mut waiting) = (0, 0, 0);
+    let (mut running, mut finished, mut timed_out, mut waiting) = (0, 0, 0, 0);
     for examinee in examinees {
         running += u32::from(examinee.state() == ExamineeState::InProgress);
-        ended += u32::from(has_ended(examinee));
+        finished += u32::from(examinee.state() == ExamineeState::Submitted);
+        timed_out += u32::from(examinee.state() == ExamineeState::TimedOut);
         waiting += u32::from(examinee.state() == ExamineeState::NotStarted);
     }
-    format!("{running} in progress, {ended} finished, {waiting} not started")
-}
 
-/// Returns the message after reopening attempts. It warns if students may already have seen their results.
-fn describe_reopening(examinees: &[v1::Examinee]) -> String {
-    let reopened = format!("Reopened {}. The time is running.", text::count(examinees.len(), "attempt", "attempts"));
-    match examinees.iter().filter(|it| it.sees_results).count() {
-        0 => reopened,
-        count => format!("{reopened} {} could see their results.", text::count(count, "student", "students")),
-    }
+    let timed_out = if timed_out > 0 { format!(", {timed_out} timed out") } else { String::new() };
+    format!("{running} in progress, {finished} finished{timed_out}, {waiting} not started")
 }

@@ -4,7 +4,7 @@ use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::testkit::Harness;
 
 use super::screen::LiveQuizScreen;
-use super::{End, Examinees, parse_minutes};
+use super::{End, Examinees, Reopen, parse_minutes};
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, classroom};
@@ -14,7 +14,11 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Examinees| classroom::examinees(fake.scenario == Scenario::Busy));
     call.accept::<End>();
     call.accept::<v1::AddQuizTimeRequest>();
-    call.accept::<v1::ReopenQuizAttemptsRequest>();
+    call.change(|Reopen(request): &Reopen| {
+        let mut finished = classroom::examinees(true).examinees;
+        finished.retain(|it| request.skip_finished && it.state() == v1::ExamineeState::Submitted);
+        v1::ReopenQuizAttemptsResponse { finished, ..Default::default() }
+    });
     call.accept::<v1::CreateAnnouncementRequest>();
     call.query(|_: &super::correction::HasCorrections| true);
     call.query(|_: &ExamQuestions| Vec::new());
@@ -71,8 +75,26 @@ fn reopening_quiz_attempt_warns_if_results_are_visible() {
     keys(&mut program, &mut fake, "j r");
     program.assert_shows("Results are already visible");
     keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<v1::ReopenQuizAttemptsRequest>();
-    assert_eq!((request.seconds, request.selection.clone().unwrap().users), (0, vec!["bob".to_owned()]));
+    let Reopen(request) = program.last();
+    assert!(!request.skip_finished && !request.skip_earlier_sittings);
+    assert_eq!((request.seconds, request.selection.unwrap().users), (0, vec!["bob".to_owned()]));
+}
+
+#[test]
+fn reopening_for_all_leaves_out_those_who_finished() {
+    let (mut program, mut fake) = open();
+    keys(&mut program, &mut fake, "R ctrl-s");
+    program.assert_shows("Type the minutes");
+
+    program.type_text("10");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Reopen(request) = program.last();
+    assert!(request.skip_finished && request.skip_earlier_sittings);
+    program.assert_shows("finished: bob.");
+
+    keys(&mut program, &mut fake, "R 5 tab space ctrl-s");
+    let Reopen(request) = program.last();
+    assert!(!request.skip_finished && request.skip_earlier_sittings);
 }
 
 #[test]
@@ -123,6 +145,13 @@ fn proctor_sees_and_answers_questions() {
     program.keys("ctrl-s");
     let is_reply = |effect: &Effect| format!("{effect:?}").contains(r#"number: 7, body: "Yes.""#);
     assert!(program.effects().any(is_reply));
+}
+
+#[test]
+fn summary_tells_timed_out_from_finished() {
+    let states = [v1::ExamineeState::Submitted, v1::ExamineeState::TimedOut];
+    let room = states.map(|state| v1::Examinee { state: state.into(), ..Default::default() });
+    assert_eq!(super::summary(room.iter()), "0 in progress, 1 finished, 1 timed out, 0 not started");
 }
 
 #[test]

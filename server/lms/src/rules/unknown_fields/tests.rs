@@ -73,6 +73,8 @@ const EXEMPT: &[(&str, &str)] = &[
     ("ImportUsersRequest.partial", "an option of the action"),
     ("PutChunkRequest.more", "only adds chunks"),
     ("RegradeItemRequest.lower", "an option of the action"),
+    ("ReopenQuizAttemptsRequest.skip_earlier_sittings", "an option of the action"),
+    ("ReopenQuizAttemptsRequest.skip_finished", "an option of the action"),
     ("SetFinalGradeRequest.label", "a percentage is meant to replace it"),
     ("SetFinalGradeRequest.levels", "a percentage is meant to replace it"),
     ("SetGradeRequest.keep_curve", "an option of the action"),

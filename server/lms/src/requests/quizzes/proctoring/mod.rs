@@ -4,6 +4,8 @@
 //! questions and answers. A continuation doesn't count towards the attempt limit. When it ends, its score replaces the
 //! score of the reopened attempt. A timed assignment has no answers to copy, so its one clock just runs again.
 
+mod sitting;
+
 use lectern_proto::internal::v1::{
     AssignmentRecord, AttemptQuestionRecord, ContinuationRecord, EnrollmentRecord, QuizAttemptRecord, Words,
 };
@@ -119,7 +121,16 @@ pub(crate) fn reopen_quiz_attempts(
     }
     tx.put(tables::Assignments, (quiz.course_id(), quiz.id()), &quiz);
     let selected = Selected::read(&*tx.store, &access, request.selection.as_ref())?;
+    let skips_finished = request.skip_finished && !selected.is_named;
+    let sitting_began_ms = if request.skip_earlier_sittings && !selected.is_named {
+        sitting::latest_began_ms(&tx.view(), &access.course, &quiz, &selected.students)?
+    } else {
+        None
+    };
+
     let mut examinees = Vec::new();
+    let mut finished = Vec::new();
+    let mut earlier_sittings = Vec::new();
     for student in &selected.students {
         let Some(mut ended) = attempt::latest(&*tx.store, quiz.assignment_id(), student.user_id())? else {
             selected.skip(&*tx.store, student, |name| because::nothing_to_reopen(&name, &quiz.slug))?;
@@ -133,12 +144,29 @@ pub(crate) fn reopen_quiz_attempts(
             }
             ended = completion::complete(tx, &access.course, &quiz, ended, ends_at_ms)?;
         }
+
+        if sitting_began_ms.is_some_and(|began_ms| sitting::is_before(&ended, began_ms)) {
+            earlier_sittings.push(examinee(&tx.view(), &access, &quiz, student)?);
+            continue;
+        }
+        if skips_finished && !ended.timed_out {
+            finished.push(examinee(&tx.view(), &access, &quiz, student)?);
+            continue;
+        }
+
         let sees_results = can_see_results(&tx.view(), &access, &quiz, student.user_id())?;
         continue_attempt(tx, &access, &quiz, ended, request.seconds)?;
         examinees.push(v1::Examinee { sees_results, ..examinee(&tx.view(), &access, &quiz, student)? });
     }
+
     if examinees.is_empty() {
-        return refuse(because::no_attempts_to_reopen(&quiz.slug));
+        return refuse(if !finished.is_empty() {
+            because::only_finished_attempts(&quiz.slug, &names(&*tx.store, &finished)?)
+        } else if !earlier_sittings.is_empty() {
+            because::only_earlier_sittings(&quiz.slug, &names(&*tx.store, &earlier_sittings)?)
+        } else {
+            because::no_attempts_to_reopen(&quiz.slug)
+        });
     }
     if timed::is_timed(&quiz) {
         // These students have a new due date, so their work is no longer missing.
@@ -152,7 +180,7 @@ pub(crate) fn reopen_quiz_attempts(
         seconds => audit_messages::attempts_reopened_for(&seconds, &names),
     };
     write_audit(tx, &access, &quiz, &examinees, ("quiz.reopen", &change), &reason);
-    Ok(v1::ReopenQuizAttemptsResponse { examinees, now_ms: tx.now_ms() })
+    Ok(v1::ReopenQuizAttemptsResponse { examinees, now_ms: tx.now_ms(), finished, earlier_sittings })
 }
 
 /// Starts a new attempt that continues a finished attempt. If `seconds` is 0, the student gets the time that was left

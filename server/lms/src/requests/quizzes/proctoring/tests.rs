@@ -145,6 +145,33 @@ fn reopened_attempt_keeps_answers_after_closing() {
 }
 
 #[test]
+fn reopening_in_bulk_skips_submitted_attempts() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[]);
+    exam.advance_time(MINUTE_MS);
+    exam.start("bob").unwrap();
+    let request = v1::ReopenQuizAttemptsRequest {
+        selection: Some(everyone()),
+        seconds: 60,
+        skip_finished: true,
+        skip_earlier_sittings: true,
+        ..on("q1")
+    };
+    assert_eq!(exam.class.send("tom", request.clone()).unwrap_err(), "WRONG_STATE");
+
+    // Bob's attempt is reopened twice, and stays in Ada's sitting.
+    for _ in 0..2 {
+        exam.advance_time(LIMIT_MS + 1);
+        let done = exam.class.send("tom", request.clone()).unwrap();
+        assert_eq!([done.examinees.len(), done.finished.len(), done.earlier_sittings.len()], [1, 1, 0]);
+    }
+    assert!(!exam.stored(&exam.class.ada, 1).reopened);
+
+    let by_name = v1::ReopenQuizAttemptsRequest { selection: Some(named("ada")), ..request };
+    assert_eq!(exam.class.send("tom", by_name).unwrap().examinees.len(), 1);
+}
+
+#[test]
 fn reopening_restores_time_that_was_left() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();

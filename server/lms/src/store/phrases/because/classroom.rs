@@ -39,6 +39,12 @@ refusals! {
     nothing_to_reopen(student, slug) WrongState: "{student} has not started `{slug}`", "give an extension instead";
     attempt_still_open(student, slug) WrongState: "{student} is still taking `{slug}`", "add time instead";
     no_attempts_to_reopen(slug) WrongState: "none of these students has an attempt at `{slug}` that has ended";
+    only_finished_attempts(slug, students) WrongState:
+        "nobody in this sitting of `{slug}` has run out of time, and {students} finished",
+        "add time for those who are still working, or include those who finished";
+    only_earlier_sittings(slug, students) WrongState:
+        "no attempt has ended in this sitting of `{slug}`, and {students} took it earlier",
+        "add time for those who are still working, or include earlier sittings";
     no_time_was_left(student) InvalidArgument: "{student} had no time left", "say how much time to give";
     too_many_attempts_to_reopen(student, limit) TooMany: "{student} has {limit} attempts, which is the limit";
     staff_submission_needs_reason() InvalidArgument: "the reason is missing", "say why you submit for the student";
