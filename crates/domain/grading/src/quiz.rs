@@ -5,7 +5,7 @@
 //! | choice | one right option | – |
 //! | choices | every right option and no other | (right chosen − wrong chosen) / all right options, at least 0 |
 //! | numeric | within the tolerance of an accepted number, in any notation | – |
-//! | short text | an accepted answer, ignoring case, spacing and the style of quotes and dashes | – |
+//! | short text | an accepted answer, ignoring spacing, the style of quotes and dashes, and by default case | – |
 //! | ordering | every option in the right position | options in the right position / all options |
 //! | essay | graded by a person | – |
 //!
@@ -45,16 +45,16 @@ pub struct TypedAnswer<'a> {
 }
 
 impl TypedAnswer<'_> {
-    fn normalize(self, text: &str) -> String {
+    fn normalize(self, item: &ItemContent, text: &str) -> String {
         if self.with_lookalikes {
-            normalize_text(&text.chars().map(ascii_look_alike).collect::<String>())
+            normalize_text(&text.chars().map(ascii_look_alike).collect::<String>(), item.case_sensitive)
         } else {
-            normalize_text(text)
+            normalize_text(text, item.case_sensitive)
         }
     }
 
     /// Returns whether the answer matches `pattern`, in which `*` matches any text and `\*` is a literal asterisk.
-    fn matches_pattern(self, pattern: &str) -> bool {
+    fn matches_pattern(self, item: &ItemContent, pattern: &str) -> bool {
         let (mut encoded, mut characters) = (String::new(), pattern.chars().peekable());
         while let Some(character) = characters.next() {
             match character {
@@ -63,7 +63,11 @@ impl TypedAnswer<'_> {
                 _ => encoded.push(character),
             }
         }
-        crate::test_names::matches_wildcards(&self.normalize(&encoded), &self.normalize(self.text), WILDCARD)
+        crate::test_names::matches_wildcards(
+            &self.normalize(item, &encoded),
+            &self.normalize(item, self.text),
+            WILDCARD,
+        )
     }
 }
 
@@ -150,12 +154,12 @@ fn earned_fraction(
             )
         }
         ItemKind::ShortText => {
-            let given = typed.normalize(typed.text);
-            let matches_wildcard = item.wildcards && item.accepted.iter().any(|text| typed.matches_pattern(text));
+            let given = typed.normalize(item, typed.text);
+            let matches_wildcard = item.wildcards && item.accepted.iter().any(|text| typed.matches_pattern(item, text));
             let accepted = item.accepted.iter().chain(also_right.iter().map(|it| &it.text));
             all_or_nothing(
                 !given.is_empty()
-                    && (matches_wildcard || accepted.map(|text| typed.normalize(text)).any(|text| text == given)),
+                    && (matches_wildcard || accepted.map(|text| typed.normalize(item, text)).any(|text| text == given)),
             )
         }
         ItemKind::Ordering => {
@@ -166,10 +170,13 @@ fn earned_fraction(
     }
 }
 
-/// Normalises a short text for comparison: applies Unicode NFKC, converts to lower case, and trims and collapses
-/// whitespace.
-pub fn normalize_text(text: &str) -> String {
-    let text: String = text.nfkc().collect::<String>().to_lowercase();
+/// Normalises a short text for comparison: applies Unicode NFKC, and trims and collapses whitespace. Also converts it to
+/// lower case, unless `case_sensitive` is set.
+pub fn normalize_text(text: &str, case_sensitive: bool) -> String {
+    let mut text: String = text.nfkc().collect();
+    if !case_sensitive {
+        text = text.to_lowercase();
+    }
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_grading::quiz::normalize_text;
 use lectern_grading::{late_rule, results, rubric, scientific};
 use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT_QUOTA, v1};
 use unicode_normalization::UnicodeNormalization as _;
@@ -112,7 +113,7 @@ fn question(item: &mut Item) -> Option<i64> {
     content.options.iter_mut().for_each(|option| option.text = option.text.trim().into());
     content.accepted.iter_mut().for_each(line);
     let mut seen = BTreeSet::new();
-    content.accepted.retain(|text| seen.insert(text.to_lowercase().split_whitespace().collect::<Vec<_>>().join(" ")));
+    content.accepted.retain(|text| seen.insert(normalize_text(text, content.case_sensitive)));
     for text in content.numbers.iter_mut().flat_map(|number| [&mut number.value, &mut number.tolerance]) {
         *text = scientific::normalize(text).unwrap_or_else(|| text.trim().to_owned());
     }

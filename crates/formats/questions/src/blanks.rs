@@ -68,7 +68,11 @@ impl<'a> Gap<'a> {
             }
         }
         match self.kind.split('_').next().unwrap_or_default() {
-            "SHORTANSWER" | "SA" | "MW" | "SAC" | "MWC" => draft.set_short_text(given),
+            "SHORTANSWER" | "SA" | "MW" | "SAC" | "MWC" => {
+                // Moodle's manual lists these types under "Embedded Answers (Cloze) question type".
+                draft.item.case_sensitive = matches!(self.kind, "SHORTANSWER_C" | "SAC" | "MWC");
+                draft.set_short_text(given)
+            }
             "NUMERICAL" | "NM" => draft.set_numeric(given, |text| {
                 numbers::parse_moodle_answer(text)
                     .ok_or_else(|| format!("a question was left out: {} is not a number", quote(text)))

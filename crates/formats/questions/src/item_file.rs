@@ -19,8 +19,8 @@
 //!
 //! Numeric questions have `number = [{ value = "3.14", tolerance = "0.01" }]`. Short text questions have
 //! `accepted = ["Ada Lovelace"]`. With `wildcards = true`, `accepted = ["*Lovelace*"]` accepts any answer that contains
-//! the name. An essay has only a prompt, and is graded by hand. An option with `weight = "25"` earns 25 % of the
-//! points.
+//! the name. With `case_sensitive = true`, upper and lower case count. An essay has only a prompt, and is graded by
+//! hand. An option with `weight = "25"` earns 25% of the points.
 
 use lectern_grading::points;
 use lectern_proto::v1::{ItemContent, ItemOption, NumericAnswer};
@@ -65,6 +65,8 @@ struct Item {
     accepted: Vec<String>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     wildcards: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    case_sensitive: bool,
     #[serde(default, rename = "option", skip_serializing_if = "Vec::is_empty")]
     options: Vec<ChoiceOption>,
     #[serde(default, rename = "number", skip_serializing_if = "Vec::is_empty")]
@@ -136,6 +138,7 @@ fn to_content(item: Item) -> Result<ItemContent, String> {
         right_feedback: item.right_feedback,
         wrong_feedback: item.wrong_feedback,
         wildcards: item.wildcards,
+        case_sensitive: item.case_sensitive,
     })
 }
 
@@ -160,6 +163,7 @@ pub fn write(items: &[ItemContent]) -> String {
         wrong_feedback: it.wrong_feedback.clone(),
         accepted: it.accepted.clone(),
         wildcards: it.wildcards,
+        case_sensitive: it.case_sensitive,
         options: it.options.iter().map(option).collect(),
         numbers: it.numbers.iter().map(number).collect(),
     };
@@ -203,6 +207,7 @@ kind = "short_text"
 prompt = "Who?"
 accepted = ["*Lovelace*"]
 wildcards = true
+case_sensitive = true
 
 [[item]]
 kind = "essay"
@@ -216,7 +221,7 @@ feedback = "Its condition is no longer true."
         assert_eq!((items[0].kind(), items[0].points, items[0].options.len()), (ItemKind::Choice, 25_000, 2));
         assert_eq!((items[1].difficulty, items[1].points, &*items[1].numbers[0].tolerance), (3, 10_000, "0.01"));
         assert_eq!((&*items[1].right_feedback, &*items[1].wrong_feedback), ("Yes.", "Divide by the diameter."));
-        assert!(items[2].wildcards);
+        assert!(items[2].wildcards && items[2].case_sensitive);
         assert_eq!(items[3].kind(), ItemKind::Essay);
         assert_eq!(read(&write(&items)).unwrap(), items);
     }

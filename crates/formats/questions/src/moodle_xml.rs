@@ -87,7 +87,12 @@ fn parse_question(element: &Element, kind: &str, prompt: String, missing: Vec<Mi
             let (right, wrong) = if is_true { (yes, no) } else { (no, yes) };
             draft.set_true_false(is_true, &right.feedback, &wrong.feedback);
         }
-        "shortanswer" => draft.set_short_text(weighted)?,
+        "shortanswer" => {
+            // Moodle's `import_shortanswer` reads `usecase`, which is 0 by default.
+            draft.item.case_sensitive =
+                element.child("usecase").is_some_and(|it| matches!(it.text.trim(), "1" | "true"));
+            draft.set_short_text(weighted)?;
+        }
         "numerical" => {
             let tolerances: Vec<&str> =
                 answers.iter().map(|it| it.child("tolerance").map_or("", |it| it.text.trim())).collect();
@@ -251,6 +256,24 @@ mod tests {
         let options: Vec<(&str, bool)> =
             imported.questions[0].content.options.iter().map(|it| (&*it.text, it.right)).collect();
         assert_eq!((options, imported.left_out()), (vec![("1", false), ("2", true), ("3", false)], 0));
+    }
+
+    #[test]
+    fn keeps_case_sensitivity() {
+        let short = |usecase: &str| question_xml("shortanswer", &(answer("100", "TREE", "") + usecase));
+        let blanks = "{1:SA:=a} {1:SHORTANSWER:=a} {1:SAC:=a} {1:MWC:=a} {1:SHORTANSWER_C:=a}";
+        let cloze = format!("<question type=\"cloze\"><questiontext><text>{blanks}</text></questiontext></question>");
+        let file = format!(
+            "<quiz>{}{}{}{cloze}</quiz>",
+            short(""),
+            short("<usecase>0</usecase>"),
+            short("<usecase>1</usecase>")
+        );
+
+        let imported = read(file.as_bytes()).unwrap();
+
+        let flags: Vec<bool> = imported.questions.iter().map(|it| it.content.case_sensitive).collect();
+        assert_eq!(flags, [false, false, true, false, false, true, true, true]);
     }
 
     #[test]

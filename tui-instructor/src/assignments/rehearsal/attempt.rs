@@ -65,6 +65,7 @@ impl Attempt {
                 points,
                 item: item.number,
                 item_version: item.version,
+                case_sensitive: content.case_sensitive,
                 ..Default::default()
             };
             (question, Key { content, order, regrades })

@@ -107,6 +107,9 @@ fn requirement(course: &Course) -> Option<Requirement> {
     if course.items.iter().any(has_weights) {
         requirements.push(Requirement::new(Release::V0_3, "an option's `weight`"));
     }
+    if course.items.iter().any(|item| item.content().is_ok_and(|it| it.case_sensitive)) {
+        requirements.push(Requirement::new(Release::V0_6, "a case-sensitive question"));
+    }
 
     requirements.into_iter().max()
 }

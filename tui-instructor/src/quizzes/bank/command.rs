@@ -160,6 +160,7 @@ fn added_message(course: &CourseArg, added: v1::CreateItemsResponse) -> String {
 /// Adds questions to the question bank. A dry run only validates and prints them.
 async fn add(course: &CourseArg, items: Vec<v1::ItemContent>, dry_run: bool, session: &Session) -> Result<()> {
     if dry_run {
+        super::check_server(&items, session).await?;
         let checked = session.call(v1::CheckItemsRequest { course: course.to_string(), items }).await?.items;
         let value = json!({
             "dry_run": true, "items": checked.iter().map(quiz_json::content).collect::<serde_json::Value>(),
@@ -207,7 +208,7 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
     let mut numbers = Vec::new();
     while let Some(item) = drafting.next().await? {
         let prompt = first_line(&item.prompt);
-        let add = v1::CreateItemsRequest { drafted: true, ..super::add(&request.course, vec![item]) };
+        let add = v1::CreateItemsRequest { drafted: true, ..super::add(&request.course, vec![item]).0 };
         let number = session.call(add).await?.first_number;
         output::note(&format!("{number}  {prompt}"));
         numbers.push(number);

@@ -111,6 +111,7 @@ pub fn preview(content: &v1::ItemContent, width: u16, ctx: &RenderContext) -> Ve
         prompt: content.prompt.clone(),
         options,
         points: content.points,
+        case_sensitive: content.case_sensitive,
         ..Default::default()
     };
     QuestionView { cursor: usize::MAX, ..QuestionView::in_quiz(&question, 1) }.preview(width.max(1), ctx)
@@ -155,6 +156,7 @@ fn fields(before: &ItemContent) -> Form {
         Field::choice("difficulty", "Difficulty", ["1", "2", "3", "4", "5"].map(|it| (it, it)))
             .value(&before.difficulty.to_string()),
         toggle("wildcards", "* matches any text", before.wildcards).shown_if(|form| kind(form) == ItemKind::ShortText),
+        toggle("case", "Case-sensitive", before.case_sensitive).shown_if(|form| kind(form) == ItemKind::ShortText),
         text_field("feedback", "Feedback", &before.feedback),
         text_field("right", "  if right", &before.right_feedback).shown_if(is_scored),
         text_field("wrong", "  if wrong", &before.wrong_feedback).shown_if(is_scored),
@@ -253,6 +255,7 @@ fn read(form: &Form, before: &ItemContent) -> ItemContent {
         right_feedback: if_scored("right"),
         wrong_feedback: if_scored("wrong"),
         wildcards: kind == ItemKind::ShortText && form.toggle("wildcards"),
+        case_sensitive: kind == ItemKind::ShortText && form.toggle("case"),
     }
 }
 
@@ -290,7 +293,8 @@ mod tests {
         let mut order =
             ItemContent { kind: ItemKind::Ordering.into(), wrong_feedback: "No.\nAgain.".into(), ..items[0].clone() };
         order.options[0].right = false;
-        items.extend([several, order]);
+        let exact = ItemContent { case_sensitive: true, ..items[2].clone() };
+        items.extend([several, order, exact]);
         for item in items {
             assert_eq!(read(&fields(&item), &item), item);
         }

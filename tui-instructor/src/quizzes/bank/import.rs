@@ -9,6 +9,7 @@ use lectern_proto::v1::EventKind;
 use lectern_questions::{Format, Imported, Note, Question, read_question_bytes, read_questions};
 use lectern_session::{Error, Query, Result, Session, input};
 
+use super::Add;
 use crate::app::Cx;
 use crate::ui::import::{Import, Preview, report};
 use crate::ui::labels::first_line;
@@ -44,6 +45,11 @@ pub async fn read(
                     let has_weights = |item: &v1::ItemContent| item.options.iter().any(|option| option.weight != 0);
                     if has_weights(&question.content) && !has_weights(&content) {
                         let message = "the options' weights were left out, because the server is not upgraded yet";
+                        let location = question.location.clone();
+                        imported.notes.push(Note { location, message: message.into(), left_out: 0 });
+                    }
+                    if question.content.case_sensitive && !content.case_sensitive {
+                        let message = "letter case will be ignored, because the server is not upgraded yet";
                         let location = question.location.clone();
                         imported.notes.push(Note { location, message: message.into(), left_out: 0 });
                     }
@@ -91,7 +97,7 @@ pub struct PreviewImport {
 }
 
 impl Query for PreviewImport {
-    type Output = Preview<v1::CreateItemsRequest>;
+    type Output = Preview<Add>;
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
@@ -104,7 +110,7 @@ impl Query for PreviewImport {
     }
 }
 
-impl Import for v1::CreateItemsRequest {
+impl Import for Add {
     fn finished(added: v1::CreateItemsResponse, cx: &mut Cx<'_>) {
         report(&vec![(added.count, "added")], cx);
     }

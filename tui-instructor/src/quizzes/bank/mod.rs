@@ -12,8 +12,9 @@ pub mod tests;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lectern_proto::v1;
+use lectern_course_folder::settings::Requirement;
 use lectern_proto::v1::EventKind;
+use lectern_proto::{Release, v1};
 use lectern_questions::kind_name;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Query, Result, Session};
@@ -62,9 +63,30 @@ impl Query for Questions {
     }
 }
 
-/// Builds the request that adds questions.
-pub fn add(course: &str, items: Vec<v1::ItemContent>) -> v1::CreateItemsRequest {
-    v1::CreateItemsRequest { course: course.into(), items, drafted: false }
+/// Adds questions to the bank.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Add(v1::CreateItemsRequest);
+
+impl Change for Add {
+    type Output = v1::CreateItemsResponse;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        check_server(&self.0.items, session).await?;
+        session.call(self.0).await
+    }
+}
+
+/// Builds the change that adds questions.
+pub fn add(course: &str, items: Vec<v1::ItemContent>) -> Add {
+    Add(v1::CreateItemsRequest { course: course.into(), items, drafted: false })
+}
+
+/// Fails if an older server would silently drop a setting of these questions.
+async fn check_server(items: &[v1::ItemContent], session: &Session) -> Result<()> {
+    if items.iter().any(|item| item.case_sensitive) {
+        rule_change::require(&Requirement::new(Release::V0_6, "a case-sensitive question"), session).await?;
+    }
+    Ok(())
 }
 
 /// Builds the request that archives or restores a question. For a draft, that declines or approves it.
@@ -136,6 +158,7 @@ impl Change for Update {
     type Output = Updated;
 
     async fn apply(self, session: &Session) -> Result<Updated> {
+        check_server(self.request.content.as_slice(), session).await?;
         let response = session.call(self.request.clone()).await?;
         let is_regraded = !response.old_key_quizzes.is_empty() && self.offer_regrade(&response, session).await?;
         if is_regraded {

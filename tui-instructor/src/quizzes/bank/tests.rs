@@ -2,14 +2,14 @@ use lectern_proto::v1;
 use lectern_tui_kit::operation::Operation;
 
 use super::import::PreviewImport;
-use super::{Questions, Update, Updated};
+use super::{Add, Questions, Update, Updated};
 use crate::tests::fake::{Call, Fake, quizzes};
 use crate::tests::{keys, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Questions| fake.if_busy(quizzes::items));
     call.query(|import: &PreviewImport| quizzes::preview(&import.course, &import.topics));
-    call.change(|request: &v1::CreateItemsRequest| v1::CreateItemsResponse {
+    call.change(|Add(request): &Add| v1::CreateItemsResponse {
         first_number: 4,
         count: u32::try_from(request.items.len()).unwrap(),
     });
@@ -31,7 +31,7 @@ fn imported_questions_match_their_preview() {
     program.assert_shows("1 added, 1 left out");
     assert!(!program.operations().iter().any(Operation::is_change));
     keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<v1::CreateItemsRequest>();
+    let Add(request) = program.last();
     assert_eq!(request.items[0].topics, ["loops", "lists"]);
     program.assert_shows("Done: 1 added.");
 }

@@ -216,7 +216,8 @@ impl Screen<Student> for PracticeScreen {
                 if !is_answered(Some(&self.answer)) || !is_complete(question, &self.answer) {
                     let typed = is_typed(question);
                     self.input = typed.then(LineInput::default);
-                    cx.toast(Tone::Bad, format!("No answer yet: {}.", instruction_for(self.question_kind())));
+                    let question = v1::Question { kind: self.question_kind().into(), ..Default::default() };
+                    cx.toast(Tone::Bad, format!("No answer yet: {}.", instruction_for(&question)));
                     return true;
                 }
                 self.send_answer(self.answer.clone(), cx);
@@ -293,7 +294,7 @@ impl Screen<Student> for PracticeScreen {
             question,
             answer: Some(&self.answer),
             cursor: self.cursor,
-            instruction: format!("{}{repeat_note}", instruction_for(question.kind())),
+            instruction: format!("{}{repeat_note}", instruction_for(question)),
             input: self.input.as_ref(),
             result: self
                 .feedback

@@ -297,13 +297,14 @@ fn clean(item: &mut ItemContent) {
         // Canvas's editor starts with four options, and authors leave the spare ones empty.
         item.options.retain(|it| (it.right || !it.text.is_empty()) && seen.insert((it.text.clone(), it.right)));
     }
-    let lines = |texts: &[String], max_bytes: usize| {
+    let lines = |texts: &[String], max_bytes: usize, case_sensitive: bool| {
         let mut seen = HashSet::new();
         let lines = texts.iter().map(|text| values::line(text, max_bytes));
-        lines.filter(|line| !line.is_empty() && seen.insert(line.to_lowercase())).collect::<Vec<_>>()
+        let key = |line: &String| if case_sensitive { line.clone() } else { line.to_lowercase() };
+        lines.filter(|line| !line.is_empty() && seen.insert(key(line))).collect::<Vec<_>>()
     };
-    item.accepted = lines(&item.accepted, usize::MAX);
-    item.topics = lines(&item.topics, MAX_TITLE_BYTES);
+    item.accepted = lines(&item.accepted, usize::MAX, item.case_sensitive);
+    item.topics = lines(&item.topics, MAX_TITLE_BYTES, false);
     item.topics.truncate(20);
     item.points = item.points.min(values::MAX_POINTS);
 }

@@ -69,6 +69,7 @@ impl Rules<'_> {
             ("number", !it.numbers.is_empty(), kind == Numeric),
             ("accepted", !it.accepted.is_empty(), kind == ShortText),
             ("wildcards", it.wildcards, kind == ShortText),
+            ("case_sensitive", it.case_sensitive, kind == ShortText),
             ("partial_credit", it.partial_credit, matches!(kind, Choices | Ordering)),
             ("right_feedback", !it.right_feedback.is_empty(), kind != Essay),
             ("wrong_feedback", !it.wrong_feedback.is_empty(), kind != Essay),

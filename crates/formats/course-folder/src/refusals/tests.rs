@@ -39,6 +39,7 @@ fn refusals_name_their_file_and_line() {
         (QUIZ, "[[entry]]\nitem = 'why'", "3: the quiz has this question twice"),
         (QUIZ, "[[entry]]\ndraw = 1\npoints = 1", "3: the entry draws 1, but has only 0"),
         (QUESTIONS, "accepted = ['yes']", "5: this kind of question can't have `accepted`"),
+        (QUESTIONS, "case_sensitive = true", "5: this kind of question can't have `case_sensitive`"),
     ] {
         let found = refusals(path, settings);
         assert!(found.len() == 1 && found[0].starts_with(&format!("{path}:{expected}")), "{settings}: {found:?}");

@@ -335,7 +335,25 @@ impl Draft {
                     .extend(texts.map(|text| format!("{} gave some of the points; here it gives none", quote(text))));
             }
         }
+        self.read_case(item);
         self.accept(accepted, &substrings)
+    }
+
+    /// Makes the question case-sensitive if all of its right answers are. In the DTD of IMS QTI 1.2, `varequal` and
+    /// `varsubstring` have the attribute `case`, which is `No` by default.
+    fn read_case(&mut self, item: &Element) {
+        let (rules, max_points) = rules(item);
+        let mut answers = Vec::new();
+        for rule in rules.iter().filter(|rule| Some(rule.points) == max_points) {
+            answers.extend(comparisons(rule.condition, "varequal"));
+            answers.extend(comparisons(rule.condition, "varsubstring"));
+        }
+
+        let sensitive = answers.iter().filter(|it| it.attribute("case").eq_ignore_ascii_case("yes")).count();
+        self.item.case_sensitive = sensitive > 0 && sensitive == answers.len();
+        if sensitive > 0 && !self.item.case_sensitive {
+            self.remarks.push("letter case counted in only some of its answers; here it is ignored in all".into());
+        }
     }
 
     /// Sets the accepted answers. A response is right if it equals one of `exact` or contains one of `substrings`.

@@ -486,3 +486,21 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn short_text_is_case_sensitive_if_all_answers_are() {
+    let import = |first: &str, second: &str| {
+        let file = format!(
+            "<questestinterop><item ident=\"a\"><presentation><material><mattext>Which?</mattext></material>\
+             <response_str ident=\"r\"><render_fib/></response_str></presentation><resprocessing><respcondition>\
+             <conditionvar><varequal {first}>True</varequal><varsubstring {second}>Yes</varsubstring></conditionvar>\
+             <setvar>1</setvar></respcondition></resprocessing></item></questestinterop>"
+        );
+        let imported = crate::read_question_bytes(file.as_bytes(), None).unwrap();
+        (imported.questions[0].content.case_sensitive, imported.notes.len())
+    };
+
+    assert_eq!(import("case='Yes'", "case='Yes'"), (true, 0));
+    assert_eq!(import("", "case='No'"), (false, 0));
+    assert_eq!(import("case='Yes'", ""), (false, 1));
+}

@@ -157,6 +157,7 @@ pub fn question_json(asked: &v1::PracticeQuestion) -> Value {
         "number": asked.number, "kind": kind_name(question.kind()), "prompt": question.prompt,
         "options": question.options, "topics": asked.topics, "seen_before": asked.seen_before,
         "difficulty": (asked.difficulty > 0).then_some(asked.difficulty), "no_harder": asked.no_harder,
+        "case_sensitive": question.case_sensitive,
     })
 }
 
@@ -170,7 +171,8 @@ pub fn describe_difficulty(asked: &v1::PracticeQuestion) -> Option<String> {
 pub fn describe_question(course: &str, asked: &v1::PracticeQuestion) -> String {
     let question = asked.question.clone().unwrap_or_default();
     let topics = (!asked.topics.is_empty()).then(|| text::clean(&asked.topics.join(", ")));
-    let facts: Vec<String> = topics.into_iter().chain(describe_difficulty(asked)).collect();
+    let case = question.case_sensitive.then(|| "case-sensitive".to_owned());
+    let facts: Vec<String> = topics.into_iter().chain(describe_difficulty(asked)).chain(case).collect();
     let mut lines = vec![text::clean_body(&question.prompt)];
     lines.extend((!facts.is_empty()).then(|| format!("({})", facts.join("; "))));
     if !question.options.is_empty() {

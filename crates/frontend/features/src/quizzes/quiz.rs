@@ -203,8 +203,9 @@ pub fn describe_questions(questions: &[v1::Question]) -> String {
 
 fn describe_question(question: &v1::Question) -> Vec<String> {
     let answer = question.answer.clone().unwrap_or_default();
+    let case = if question.case_sensitive { ", case-sensitive" } else { "" };
     let mut lines = vec![format!(
-        "{}. {} ({}, {})",
+        "{}. {} ({}, {}{case})",
         question.number,
         text::clean_body(&question.prompt),
         text::with_points(question.points),

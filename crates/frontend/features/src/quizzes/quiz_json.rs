@@ -31,6 +31,7 @@ pub fn content(content: &v1::ItemContent) -> Value {
         "difficulty": content.difficulty, "points": points(content.points), "feedback": content.feedback,
         "partial_credit": content.partial_credit, "right_feedback": content.right_feedback,
         "wrong_feedback": content.wrong_feedback, "wildcards": content.wildcards,
+        "case_sensitive": content.case_sensitive,
     })
 }
 
@@ -92,7 +93,7 @@ pub fn question(question: &v1::Question) -> Value {
         "options": question.options, "points": points(question.points), "revision": question.revision,
         "saved_at": time(question.saved_at_ms), "item": (question.item > 0).then_some(question.item),
         "answer": question.answer.as_ref().map(|answer| json!({"chosen": answer.chosen, "text": answer.text})),
-        "result": question.result.as_ref().map(result),
+        "result": question.result.as_ref().map(result), "case_sensitive": question.case_sensitive,
     })
 }
 

@@ -44,7 +44,7 @@ impl<'a> QuestionView<'a> {
             question,
             answer: question.answer.as_ref(),
             cursor: 0,
-            instruction: format!("{points}, {}", instruction_for(question.kind())),
+            instruction: format!("{points}, {}", instruction_for(question)),
             input: None,
             result: question
                 .result
@@ -145,12 +145,13 @@ impl<'a> QuestionView<'a> {
     }
 }
 
-/// Returns the instruction that tells the student how to answer this kind of question.
-pub fn instruction_for(kind: ItemKind) -> &'static str {
-    match kind {
+/// Returns the instruction that tells the student how to answer a question.
+pub fn instruction_for(question: &v1::Question) -> &'static str {
+    match question.kind() {
         ItemKind::Choice => "choose one",
         ItemKind::Choices => "choose all that apply",
         ItemKind::Numeric => "type a number",
+        ItemKind::ShortText if question.case_sensitive => "type a short answer (case-sensitive)",
         ItemKind::ShortText => "type a short answer",
         ItemKind::Ordering => "press the numbers in order",
         ItemKind::Essay => "write your answer; the staff grade it",

@@ -94,6 +94,7 @@ fn check_kind(content: &ItemContent) -> Result<()> {
             because::no_right_essay()
         }
         _ if content.wildcards && kind != ItemKind::ShortText => because::only_text_has_wildcards(),
+        _ if content.case_sensitive && kind != ItemKind::ShortText => because::only_text_is_case_sensitive(),
         _ if content.partial_credit && !matches!(kind, ItemKind::Choices | ItemKind::Ordering) => {
             because::no_partial_credit()
         }
@@ -185,7 +186,7 @@ fn check_accepted(content: &mut ItemContent) -> Result<()> {
     }
     let mut seen: Vec<String> = Vec::new();
     content.accepted.retain(|text| {
-        let folded = score::normalize_text(text);
+        let folded = score::normalize_text(text, content.case_sensitive);
         let is_new = !seen.contains(&folded);
         if is_new {
             seen.push(folded);

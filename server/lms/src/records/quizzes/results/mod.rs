@@ -99,6 +99,7 @@ pub(crate) fn with_questions(
                 result,
                 item: if access.is_staff() { question.item } else { 0 },
                 item_version: if access.is_staff() { question.version } else { 0 },
+                case_sensitive: item.case_sensitive,
             });
         }
     }

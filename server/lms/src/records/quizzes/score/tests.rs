@@ -94,6 +94,21 @@ fn typographic_quotes_and_dashes_are_treated_as_ascii() {
 }
 
 #[test]
+fn case_counts_only_if_the_question_says_so() {
+    let accepted = vec!["TREE".into(), "Élan *".into()];
+    let exact = ItemContent { accepted, wildcards: true, case_sensitive: true, ..item(ItemKind::ShortText) };
+    let lenient = ItemContent { case_sensitive: false, ..exact.clone() };
+    let regrade = also_right(&[], "Oak");
+
+    for (typed, right) in
+        [(" TREE ", true), ("tree", false), ("Élan x", true), ("élan x", false), ("Oak", true), ("oak", false)]
+    {
+        assert_eq!(mark(&exact, &[], typed_answer(typed), POINT, &[&regrade]).right, right, "{typed}");
+        assert!(mark(&lenient, &[], typed_answer(typed), POINT, &[&regrade]).right, "{typed}");
+    }
+}
+
+#[test]
 fn wildcards_match_only_if_enabled() {
     let is_right = |accepted: &str, typed: &str, wildcards: bool| {
         let item = ItemContent { accepted: vec![accepted.into()], wildcards, ..item(ItemKind::ShortText) };

@@ -55,6 +55,11 @@ pub fn check_items(view: &View<'_>, request: &v1::CheckItemsRequest) -> Result<v
         // Drop the weights as an older node would, so that the questions can still be imported.
         items.iter_mut().flat_map(|item| &mut item.options).for_each(|option| option.weight = 0);
     }
+    if view.store.is_below(levels::V0_6)? {
+        for item in &mut items {
+            item.case_sensitive = false;
+        }
+    }
     Ok(v1::CheckItemsResponse { items })
 }
 

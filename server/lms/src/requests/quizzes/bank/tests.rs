@@ -103,6 +103,18 @@ fn creating_questions_reports_every_invalid_one() {
 }
 
 #[test]
+fn case_sensitive_question_keeps_both_spellings() {
+    let mut class = class();
+    let accepted = vec!["True".to_owned(), "true".to_owned()];
+    let exact = ItemContent { accepted: accepted.clone(), case_sensitive: true, ..item(ItemKind::ShortText) };
+
+    let number = add_items(&mut class, vec![exact]).unwrap().first_number;
+
+    assert_eq!(get(&class, number, 0).unwrap().content.unwrap().accepted, accepted);
+    assert!(add_items(&mut class, vec![ItemContent { case_sensitive: true, ..item(ItemKind::Numeric) }]).is_err());
+}
+
+#[test]
 fn preview_matches_stored_question() {
     let mut class = class();
     let unnormalized = ItemContent {

@@ -238,7 +238,7 @@ fn to_attempt_question(asked: &PracticeRecord) -> AttemptQuestionRecord {
 
 /// Returns the question as shown to the student, without the correct answer.
 fn to_proto(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::PracticeQuestion> {
-    let ItemContent { kind, prompt, options, topics, difficulty, .. } =
+    let ItemContent { kind, prompt, options, topics, difficulty, case_sensitive, .. } =
         bank::version(store, &asked.item_id, asked.version)?;
     let option = |position: &u32| options.get((*position as usize).checked_sub(1)?).map(|option| option.text.clone());
     Ok(v1::PracticeQuestion {
@@ -248,6 +248,7 @@ fn to_proto(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::Practi
             kind,
             prompt,
             options: asked.order.iter().filter_map(option).collect(),
+            case_sensitive,
             ..v1::Question::default()
         }),
         topics,

@@ -106,6 +106,19 @@ fn pending_question_can_be_answered_only_once() {
 }
 
 #[test]
+fn practice_can_be_case_sensitive() {
+    let mut class = Class::new();
+    add_items(&mut class, vec![ItemContent { case_sensitive: true, ..item(ItemKind::ShortText) }]).unwrap();
+    release(&mut class, "tom", &[1]).unwrap();
+
+    for (who, text, right) in [("ada", "Ada Lovelace", true), ("bob", "ada lovelace", false)] {
+        let asked = next(&mut class, who, "").unwrap();
+        assert!(asked.question.unwrap().case_sensitive);
+        assert_eq!(answer(&mut class, who, asked.number, Some(typed(text))).unwrap().result.unwrap().right, right);
+    }
+}
+
+#[test]
 fn quiz_questions_are_withheld_until_quiz_closes() {
     let mut exam = Exam::new();
     let held = release(&mut exam.class, "tom", &[1]).unwrap();

@@ -7,7 +7,7 @@ use lectern_proto::{
 use crate::fixture::{RunResult, cs101, on};
 use crate::records::assignment_counts;
 use crate::records::quizzes::regrade::translate_position;
-use crate::requests::quizzes::fixture::{Exam, chosen, item};
+use crate::requests::quizzes::fixture::{Exam, chosen, item, typed};
 use crate::store::tables::Table;
 
 use super::*;
@@ -67,6 +67,22 @@ fn regrade_applies_to_same_option_in_every_question_version() {
     exam.class.send("tom", v1::UpdateItemRequest { number: 1, version: 1, content: Some(content), ..cs101() }).unwrap();
     assert_eq!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[2]).unwrap().changed, 1);
     assert_eq!(scores(&exam), [4, 4], "the regrade follows the reordered option");
+}
+
+#[test]
+fn case_sensitivity_is_part_of_the_key() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[chosen(&[]), chosen(&[]), typed(""), typed("ada lovelace")]);
+    let content = Some(ItemContent { case_sensitive: true, ..item(ItemKind::ShortText) });
+
+    let update = v1::UpdateItemRequest { number: 4, version: 1, content, ..cs101() };
+    assert_eq!(exam.class.send("tom", update).unwrap().old_key_quizzes, ["q1"]);
+    exam.take("bob", &[chosen(&[]), chosen(&[]), typed(""), typed("Ada Lovelace")]);
+    assert!(exam.attempt("bob", "", 1).unwrap().questions[3].case_sensitive);
+    assert_eq!(scores(&exam), [2, 2]);
+
+    regrade(&mut exam, "ines", 4, RegradeRule::NewKey, &[]).unwrap();
+    assert_eq!(scores(&exam), [0, 2]);
 }
 
 #[test]
