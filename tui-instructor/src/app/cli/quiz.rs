@@ -86,6 +86,8 @@ pub enum QuizCommand {
     },
     /// Show statistics for each question: how often it was asked and answered correctly, its discrimination index, and
     /// which options students chose.
+    ///
+    /// Each random draw also has a row with the totals of its questions.
     Statistics {
         /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,

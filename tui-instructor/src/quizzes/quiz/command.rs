@@ -13,7 +13,7 @@ use lectern_text::{self as text, format};
 use serde_json::json;
 
 use super::args::RegradeArgs;
-use super::{Create, fetch_attempts, fetch_statistics, format_share, format_two_decimals};
+use super::{Create, draw_row, fetch_attempts, fetch_statistics, format_share, format_two_decimals, row_label};
 use crate::deadlines::extensions;
 use crate::grading::score_notes;
 use crate::results::groups;
@@ -131,6 +131,7 @@ pub async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
         "attempts": found.attempts, "waits_for_marking": found.waits_for_marking, "mean": format::points(found.mean),
         "points_possible": format::points(found.points_possible),
         "items": found.items.iter().map(quiz_json::statistics).collect::<serde_json::Value>(),
+        "draws": found.draws.iter().map(quiz_json::draw_statistics).collect::<serde_json::Value>(),
     });
     session.show(value, || {
         let waits = match found.waits_for_marking {
@@ -143,10 +144,10 @@ pub async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
             text::points(found.mean),
             text::points(found.points_possible)
         );
-        let rows = found.items.iter().map(|item| {
+        let rows = found.items.iter().cloned().chain(found.draws.iter().map(draw_row)).map(|item| {
             let chosen: Vec<String> = item.chosen.iter().map(u32::to_string).collect();
             vec![
-                item.item.to_string(),
+                row_label(&item),
                 first_line(&item.prompt),
                 item.asked.to_string(),
                 format_share(item.right, item.asked),

@@ -96,6 +96,27 @@ fn regrade(hw: &AssignmentRef, regrade: v1::ItemRegrade, reason: String) -> v1::
     v1::RegradeItemRequest { course, assignment, regrade: Some(regrade), reason, lower: false }
 }
 
+/// Returns a draw's totals as a row for the table of questions. Its `item` is 0, and its `version` is the quiz's entry.
+fn draw_row(draw: &v1::DrawStatistics) -> v1::ItemStatistics {
+    let pool = draw.pool.clone().unwrap_or_default();
+    let source = if !pool.topic.is_empty() {
+        lectern_text::clean(&pool.topic)
+    } else if pool.items.is_empty() {
+        "the question bank".into()
+    } else {
+        lectern_text::count(pool.items.len(), "question", "questions")
+    };
+    let difficulty = if pool.difficulty > 0 { format!(", difficulty {}", pool.difficulty) } else { String::new() };
+
+    let prompt = format!("{} from {source}{difficulty}", pool.draw);
+    v1::ItemStatistics { version: draw.entry, prompt, ..draw.totals.clone().unwrap_or_default() }
+}
+
+/// Returns the first column of a row of statistics: the question's number, or `draw`.
+fn row_label(row: &v1::ItemStatistics) -> String {
+    if row.item == 0 { "draw".into() } else { row.item.to_string() }
+}
+
 /// Formats `part` as a percentage of `whole`, rounded to a whole number. Returns a dash if `whole` is 0.
 fn format_share(part: u32, whole: u32) -> String {
     if whole == 0 {

@@ -18,7 +18,7 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
 use super::keys::{QUIZ_SCOPE, REGRADE_ITEM, SWITCH_RESULTS};
-use super::{Attempt, QuizResults, Results, form, format_share, format_two_decimals};
+use super::{Attempt, QuizResults, Results, draw_row, form, format_share, format_two_decimals, row_label};
 use crate::app::{Cx, Instructor, Job, Model, open};
 use crate::quizzes::proctoring::screen::LiveQuizScreen;
 use crate::rule_change::Reviewed;
@@ -187,7 +187,8 @@ impl Screen<Instructor> for QuizScreen {
         self.section.answered(&mut self.attempts, cx);
         self.settings.answered();
         if let Some(results) = self.results.arrived() {
-            self.items.set_rows(results.statistics.items.clone());
+            let draws = results.statistics.draws.iter().map(draw_row);
+            self.items.set_rows(draws.chain(results.statistics.items.iter().cloned()).collect());
             self.attempts.set_rows(results.attempts.clone());
         }
         match self.attempt.take() {
@@ -239,7 +240,7 @@ fn attempt_screen(attempt: &v1::QuizAttempt, now_ms: i64) -> DetailScreen {
 
 fn questions_table() -> Table<v1::ItemStatistics> {
     let columns = vec![
-        Column::new("no.", Width::Fixed(5), |row: &v1::ItemStatistics, _| Line::raw(row.item.to_string())).right(),
+        Column::new("no.", Width::Fixed(5), |row: &v1::ItemStatistics, _| Line::raw(row_label(row))).right(),
         Column::new("asks", Width::Fill(1), |row: &v1::ItemStatistics, _| Line::raw(first_line(&row.prompt)))
             .min_width(24),
         Column::new("asked", Width::Fixed(5), |row: &v1::ItemStatistics, _| Line::raw(row.asked.to_string()))

@@ -99,6 +99,7 @@ pub fn results() -> QuizResults {
             mean: 38_333,
             points_possible: 6 * POINT,
             waits_for_marking: 0,
+            draws: Vec::new(),
             items: vec![
                 statistics(1, "How often does `for i in range(3)` run?", 9, Some(4_210), &[2, 9]),
                 statistics(2, "How long is a circle of diameter 1?", 3, Some(-812), &[]),

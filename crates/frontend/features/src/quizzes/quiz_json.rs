@@ -49,14 +49,18 @@ pub fn quiz(quiz: &v1::Quiz) -> Value {
     })
 }
 
+fn pool(pool: &v1::ItemPool) -> Value {
+    json!({
+        "draw": pool.draw, "topic": pool.topic, "difficulty": (pool.difficulty > 0).then_some(pool.difficulty),
+        "items": pool.items,
+    })
+}
+
 fn settings(settings: &v1::QuizSettings) -> Value {
     let entries = settings.entries.iter().map(|entry| {
         json!({
             "item": (entry.item > 0).then_some(entry.item), "points": points(entry.points),
-            "pool": entry.pool.as_ref().map(|pool| json!({
-                "draw": pool.draw, "topic": pool.topic, "difficulty": (pool.difficulty > 0).then_some(pool.difficulty),
-                "items": pool.items,
-            })),
+            "pool": entry.pool.as_ref().map(pool),
         })
     });
     json!({
@@ -113,5 +117,15 @@ pub fn statistics(item: &v1::ItemStatistics) -> Value {
         "item": item.item, "version": item.version, "prompt": item.prompt, "asked": item.asked,
         "answered": item.answered, "right": item.right, "discrimination": score(item.discrimination),
         "chosen": item.chosen, "options": item.options, "waits_for_marking": item.waits_for_marking,
+    })
+}
+
+/// Converts the totals of a random draw to JSON.
+pub fn draw_statistics(draw: &v1::DrawStatistics) -> Value {
+    let totals = draw.totals.clone().unwrap_or_default();
+    json!({
+        "entry": draw.entry, "pool": draw.pool.as_ref().map(pool), "asked": totals.asked, "answered": totals.answered,
+        "right": totals.right, "discrimination": score(totals.discrimination),
+        "waits_for_marking": totals.waits_for_marking,
     })
 }

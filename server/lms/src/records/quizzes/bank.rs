@@ -1,7 +1,7 @@
 //! A course's question bank, and the versions of its questions.
 
 use lectern_proto::internal::v1::ItemRecord;
-use lectern_proto::v1::ItemContent;
+use lectern_proto::v1::{ItemContent, ItemPool};
 
 use crate::access::actor::CourseAccess;
 use crate::store::phrases::because;
@@ -13,6 +13,11 @@ use crate::store::{Store, StoreExt, StoreResult, tables};
 /// question.
 pub(crate) fn matches_filter(item: &ItemRecord, topic: &str, difficulty: u32) -> bool {
     (topic.is_empty() || item.topics.iter().any(|it| it == topic)) && (difficulty == 0 || difficulty == item.difficulty)
+}
+
+/// Returns true if a question passes all of a pool's filters, even if it is archived.
+pub(crate) fn is_in_pool(item: &ItemRecord, pool: &ItemPool) -> bool {
+    matches_filter(item, &pool.topic, pool.difficulty) && (pool.items.is_empty() || pool.items.contains(&item.number))
 }
 
 /// Returns the question with the given number in the course's question bank.

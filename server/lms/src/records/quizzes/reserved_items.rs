@@ -57,11 +57,7 @@ impl ReservedItems {
 
     /// Returns the slugs of all quizzes that may still ask the question.
     pub(crate) fn quizzes<'a>(&'a self, item: &ItemRecord) -> impl Iterator<Item = &'a str> {
-        let in_pool = move |pool: &ItemPool| {
-            bank::matches_filter(item, &pool.topic, pool.difficulty)
-                && (pool.items.is_empty() || pool.items.contains(&item.number))
-        };
-        let pooled = self.pools.iter().filter(move |(pool, _)| in_pool(pool)).map(|(_, slug)| slug);
+        let pooled = self.pools.iter().filter(move |(pool, _)| bank::is_in_pool(item, pool)).map(|(_, slug)| slug);
         self.singles.get(&item.number).into_iter().flatten().chain(pooled).map(String::as_str)
     }
 }

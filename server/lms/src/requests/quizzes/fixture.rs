@@ -62,6 +62,22 @@ pub(crate) fn single(item: u32) -> QuizEntry {
     QuizEntry { item, ..QuizEntry::default() }
 }
 
+/// Returns an entry that draws two-point questions from a topic, or from the whole bank if `topic` is empty.
+pub(crate) fn draw(count: u32, topic: &str) -> QuizEntry {
+    let pool = v1::ItemPool { draw: count, topic: topic.into(), ..v1::ItemPool::default() };
+    QuizEntry { pool: Some(pool), points: 2 * POINT, ..QuizEntry::default() }
+}
+
+/// Returns a numeric question on the topic `sums`, which accepts `answer`.
+pub(crate) fn variant(number: u32, answer: u32) -> ItemContent {
+    ItemContent {
+        prompt: format!("What is {number} + 0?"),
+        topics: vec!["sums".into()],
+        numbers: vec![NumericAnswer { value: answer.to_string(), tolerance: String::new() }],
+        ..item(ItemKind::Numeric)
+    }
+}
+
 pub(crate) fn settings(entries: Vec<QuizEntry>) -> QuizSettings {
     QuizSettings {
         entries,

@@ -13,11 +13,14 @@
 //! The calculation uses integers: y is in hundredths of a percent, the square root is rounded down, and r is in
 //! ten-thousandths.
 
+mod draws;
+
 use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizAttemptRecord};
 use lectern_proto::v1;
 
+use self::draws::Draws;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment;
@@ -30,7 +33,7 @@ use crate::store::{limits, paging, tables};
 /// The fixed-point value of 1: a perfect correlation, or a score of 100%.
 const ONE: i128 = 10_000;
 
-/// Returns the answer counts and discrimination of each question in a quiz.
+/// Returns the answer counts and discrimination of each question in a quiz, and of each random draw.
 pub fn get_item_statistics(
     view: &View<'_>,
     request: &v1::GetItemStatisticsRequest,
@@ -39,6 +42,7 @@ pub fn get_item_statistics(
     access.require_staff()?;
     let assignment = quiz::open(view.store, &access, &request.assignment)?;
     let mut tallies: BTreeMap<(u32, u32), Tally> = BTreeMap::new();
+    let mut draws = Draws::read(view.store, &assignment)?;
     let (mut count, mut sum): (u32, i64) = (0, 0);
     let mut ungraded_attempts = 0;
     paging::each(view.store, tables::QuizAttempts, assignment.id(), limits::STUDENTS_COUNTED, |attempt| {
@@ -56,6 +60,7 @@ pub fn get_item_statistics(
             for question in &attempt.questions {
                 tallies.entry((question.item, question.version)).or_default().record(&attempt, question);
             }
+            draws.record(&attempt);
         }
         Ok(())
     })?;
@@ -66,14 +71,10 @@ pub fn get_item_statistics(
         Ok(v1::ItemStatistics {
             item,
             version,
-            asked: tally.asked,
-            answered: tally.answered,
-            right: tally.right,
-            discrimination: tally.discrimination(),
-            waits_for_marking: tally.ungraded,
             chosen,
             options: content.options.into_iter().map(|option| option.text).collect(),
             prompt: content.prompt,
+            ..tally.totals()
         })
     });
     Ok(v1::GetItemStatisticsResponse {
@@ -82,10 +83,11 @@ pub fn get_item_statistics(
         mean: if count == 0 { 0 } else { score::round_half_up(1, sum, i64::from(count)) },
         points_possible: assignment::points_possible(&assignment),
         items: items.collect::<Result<_>>()?,
+        draws: draws.into_statistics(),
     })
 }
 
-/// The counts for one version of a question.
+/// The counts for one version of a question, or for a draw.
 #[derive(Default)]
 struct Tally {
     item_id: String,
@@ -120,8 +122,15 @@ impl Tally {
         }
     }
 
-    fn discrimination(&self) -> Option<i64> {
-        self.sums.correlation()
+    fn totals(&self) -> v1::ItemStatistics {
+        v1::ItemStatistics {
+            asked: self.asked,
+            answered: self.answered,
+            right: self.right,
+            discrimination: self.sums.correlation(),
+            waits_for_marking: self.ungraded,
+            ..v1::ItemStatistics::default()
+        }
     }
 }
 

@@ -2,7 +2,7 @@ use lectern_proto::POINT;
 
 use super::*;
 use crate::fixture::{cs101, on};
-use crate::requests::quizzes::fixture::{Exam, chosen, typed};
+use crate::requests::quizzes::fixture::{Exam, add_items, chosen, draw, settings, single, typed, variant};
 
 fn statistics(exam: &Exam) -> v1::GetItemStatisticsResponse {
     exam.class.ask("tom", &v1::GetItemStatisticsRequest { ..on("q1") }).unwrap()
@@ -42,6 +42,21 @@ fn discrimination_matches_point_biserial_formula() {
     let expected = (mean(&[8.0, 7.0, 9.0]) - mean(&[4.0, 6.0])) / deviation * (0.6_f64 * 0.4).sqrt();
     let exact = sums.correlation().unwrap() as f64 / 10_000.0;
     assert!((exact - expected).abs() < 0.000_2, "{exact} and {expected}");
+}
+
+/// The last draw could take any question, including a variant or the single question.
+#[test]
+fn each_draw_has_its_totals() {
+    let mut exam = Exam::new();
+    add_items(&mut exam.class, (6..=15).map(|number| variant(number, 7)).collect()).unwrap();
+    exam.set(settings(vec![single(6), draw(2, "sums"), draw(1, "")])).unwrap();
+    exam.take("ada", &[typed("7"), typed("7"), typed("7")]);
+    exam.take("bob", &[typed("7"), typed("7"), typed("0")]);
+
+    let totals = |draw: v1::DrawStatistics| draw.totals.map(|it| (draw.entry, it.asked, it.answered, it.right));
+    let draws: Vec<_> = statistics(&exam).draws.into_iter().filter_map(totals).collect();
+
+    assert_eq!(draws, [(2, 4, 4, 3), (3, 2, 0, 0)]);
 }
 
 #[test]
