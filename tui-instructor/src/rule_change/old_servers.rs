@@ -50,6 +50,9 @@ fn requirement(write: &Request) -> Option<Requirement> {
         Request::UpdateCourse(request) => {
             Requirement::of(&v1::Course { sis_course_id: request.sis_course_id.clone()?, ..Default::default() })
         }
+        Request::RegradeItem(request) if !request.topic.is_empty() => {
+            Some(Requirement::new(Release::V0_6, "regrading a topic"))
+        }
         Request::RecalculateGrades(_) => Some(Requirement::new(Release::V0_3, "recalculating")),
         Request::SetOverride(request) if request.settings.as_ref()?.admitted => {
             Some(Requirement::new(Release::V0_3, "waiving a prerequisite"))

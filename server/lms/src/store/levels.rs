@@ -174,6 +174,7 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::ImportRoster(request) if request.by_hand => V0_6,
         _ if has_tutor_notes_or_topic(body) => V0_5,
         _ if uses_time_limit(body) => V0_5,
+        Body::RegradeItem(request) if !request.topic.is_empty() => V0_6,
         Body::CreateItems(request) if request.items.iter().any(|it| it.case_sensitive) => V0_6,
         Body::UpdateItem(request) if request.content.as_ref().is_some_and(|it| it.case_sensitive) => V0_6,
         Body::ReopenQuizAttempts(request) if request.skip_finished || request.skip_earlier_sittings => V0_6,

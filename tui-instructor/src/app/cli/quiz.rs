@@ -92,14 +92,19 @@ pub enum QuizCommand {
         /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
     },
-    /// Regrade a question in all attempts, past and future.
+    /// Regrade a question or a topic in all attempts, past and future.
     ///
     /// The audit log lists every change.
     Regrade {
         /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
         /// The question's number in the question bank.
-        item: u32,
+        #[arg(required_unless_present = "topic")]
+        item: Option<u32>,
+        /// Regrade all its questions on this topic instead, such as the variants of one question.
+        #[arg(long, conflicts_with_all = ["item", "also_right", "also_accept"])]
+        #[arg(value_parser = clap::builder::NonEmptyStringValueParser::new())]
+        topic: Option<String>,
         /// How to regrade the question.
         #[command(flatten)]
         rule: RegradeArgs,
@@ -132,8 +137,9 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
             quiz::command::attempt(&quiz, attempt, &student, session).await
         }
         QuizCommand::Statistics { quiz } => quiz::command::statistics(&quiz, session).await,
-        QuizCommand::Regrade { quiz, item, rule, reason, consent } => {
-            quiz::command::regrade(&quiz, item, &rule, reason, consent, session).await
+        QuizCommand::Regrade { quiz, item, topic, rule, reason, consent } => {
+            quiz::command::regrade(&quiz, item.unwrap_or(0), topic.unwrap_or_default(), &rule, reason, consent, session)
+                .await
         }
     }
 }

@@ -29,6 +29,7 @@ mod line_ends;
 mod listing;
 mod live;
 mod load;
+mod old_keys;
 mod order;
 mod pull;
 mod report;

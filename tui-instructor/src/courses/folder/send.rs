@@ -17,6 +17,7 @@ use tokio::sync::{Mutex, SetOnce};
 use super::Listener;
 use super::files::Files;
 use super::live::Live;
+use super::old_keys::OldKeys;
 use super::order::{self, Waits};
 use super::steps::{Step, Write};
 use crate::autograding::{self, bundles};
@@ -41,6 +42,7 @@ pub async fn run(
         course: live.course.about.slug.clone(),
         module_ids: Mutex::new(module_ids),
         files: Mutex::new(files),
+        old_keys: Mutex::default(),
         ended: std::iter::repeat_with(SetOnce::new).take(steps.len()).collect(),
         first_failed: AtomicUsize::new(usize::MAX),
         listener,
@@ -52,7 +54,12 @@ pub async fn run(
     for (index, (step, waits)) in steps.iter().zip(&waits).enumerate() {
         running.push(sender.run(index, step, waits));
     }
-    join_all(running).await.into_iter().collect()
+    let results = join_all(running).await;
+
+    for note in sender.old_keys.lock().await.notes(&sender.course) {
+        (listener.note)(&note);
+    }
+    results.into_iter().collect()
 }
 
 fn with_part(mut error: Error, step: &Step) -> Error {
@@ -67,6 +74,7 @@ struct Sender<'a> {
     /// Maps each module's key in the course files to the module's id on the server.
     module_ids: Mutex<BTreeMap<String, String>>,
     files: Mutex<&'a mut Files>,
+    old_keys: Mutex<OldKeys>,
     /// Set for each step once it has succeeded, failed or been skipped.
     ended: Vec<SetOnce<()>>,
     /// The index of the first step that has failed. Later steps are skipped.
@@ -145,12 +153,9 @@ impl Sender<'_> {
             }
             Write::UpdateItem(request) => {
                 let number = request.number;
+                let topic = request.content.as_ref().and_then(|content| content.topics.first()).cloned();
                 for quiz in session.call(request).await?.old_key_quizzes {
-                    note(&format!(
-                        "Attempts in {quiz} were scored by the old answer key. To regrade them: quiz regrade {}/{quiz} \
-                         {number} --new-key --reason TEXT",
-                        self.course
-                    ));
+                    self.old_keys.lock().await.add(quiz, topic.clone(), number);
                 }
             }
             Write::SetChecker(request) if request.base_version > 0 => {

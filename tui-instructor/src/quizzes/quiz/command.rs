@@ -161,9 +161,11 @@ pub async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
     })
 }
 
+/// Regrades the question `item`, or else all questions on `topic`.
 pub async fn regrade(
     quiz: &AssignmentRef,
     item: u32,
+    topic: String,
     args: &RegradeArgs,
     reason: String,
     consent: ConsentArgs,
@@ -183,12 +185,17 @@ pub async fn regrade(
         text: args.also_accept.clone().unwrap_or_default(),
         ..v1::ItemRegrade::default()
     };
-    let request = super::regrade(quiz, regrade, reason);
+    let request = v1::RegradeItemRequest { topic, ..super::regrade(quiz, regrade, reason) };
     let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
-    session.show(json!({ "changed": response.changed, "more": response.more }), || {
+    let value = json!({ "changed": response.changed, "more": response.more, "questions": response.questions.max(1) });
+    session.show(value, || {
+        let questions = match response.questions {
+            0 => String::new(),
+            count => format!("Regraded {}. ", text::count(count, "question", "questions")),
+        };
         let changed = text::count(response.changed, "attempt has", "attempts have");
         let more = if response.more { "; the others follow, and the audit log will list them" } else { "" };
-        format!("{changed} a new score{more}.")
+        format!("{questions}{changed} a new score{more}.")
     })?;
 
     score_notes::warn_about_typed(quiz, session).await;

@@ -1,4 +1,4 @@
-//! The form for regrading a quiz question.
+//! The forms for regrading a quiz question or a topic.
 
 use lectern_features::quizzes::quiz::parse_answer;
 use lectern_proto::v1::{self, ItemKind, RegradeRule};
@@ -45,14 +45,33 @@ pub fn regrade(hw: &AssignmentRef, item: &v1::ItemStatistics) -> FormScreen {
                 parse_answer(kind, &form.text("right")).map_err(|message| FieldError { field: "right", message })?;
             (regrade.options, regrade.text) = (right.chosen, right.text);
         }
-        let change = Reviewed(super::regrade(&hw, regrade, form.text("reason")));
-        Ok(Job::change(WithNote { change, hw: hw.clone(), user: None }, |(done, note), cx| {
-            let more = if done.more { ", and more are being scored" } else { "" };
-            cx.toast(
-                Tone::Good,
-                score_notes::append(format!("{} changed{more}.", text::count(done.changed, "score")), note),
-            );
-        }))
+        Ok(regrade_job(&hw, super::regrade(&hw, regrade, form.text("reason"))))
     })
     .note(notes.join("\n"))
+}
+
+/// Builds the form for regrading all questions on a topic.
+pub fn regrade_topic(hw: &AssignmentRef, topic: String) -> FormScreen {
+    // Another answer can only be accepted for one question.
+    let rules = &RULES[1..];
+    let form = Form::new([choice("rule", "Scoring", rules, RegradeRule::NewKey), reason().required()]);
+    let title = format!("All questions on {}", text::clean(&topic));
+
+    let hw = hw.clone();
+    FormScreen::new(title, "this", form, move |form| {
+        let regrade = v1::ItemRegrade { rule: chosen(form, "rule", &RULES).into(), ..Default::default() };
+        let request = super::regrade(&hw, regrade, form.text("reason"));
+        Ok(regrade_job(&hw, v1::RegradeItemRequest { topic: topic.clone(), ..request }))
+    })
+    .note("This applies to all of the quiz's questions on this topic, in all attempts.")
+}
+
+fn regrade_job(hw: &AssignmentRef, request: v1::RegradeItemRequest) -> Job {
+    Job::change(WithNote { change: Reviewed(request), hw: hw.clone(), user: None }, |(done, note), cx| {
+        let more = if done.more { ", and more are being scored" } else { "" };
+        cx.toast(
+            Tone::Good,
+            score_notes::append(format!("{} changed{more}.", text::count(done.changed, "score")), note),
+        );
+    })
 }

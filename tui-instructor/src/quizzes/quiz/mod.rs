@@ -93,7 +93,7 @@ pub fn set(quiz: &AssignmentRef, settings: v1::QuizSettings, base_revision: u64,
 /// Builds the request that changes how a question is scored in all attempts.
 fn regrade(hw: &AssignmentRef, regrade: v1::ItemRegrade, reason: String) -> v1::RegradeItemRequest {
     let AssignmentRef { course, assignment } = hw.clone();
-    v1::RegradeItemRequest { course, assignment, regrade: Some(regrade), reason, lower: false }
+    v1::RegradeItemRequest { course, assignment, regrade: Some(regrade), reason, ..Default::default() }
 }
 
 /// Returns a draw's totals as a row for the table of questions. Its `item` is 0, and its `version` is the quiz's entry.

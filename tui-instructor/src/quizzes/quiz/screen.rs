@@ -74,8 +74,18 @@ impl QuizScreen {
     }
 
     fn regrade(&self, cx: &mut Cx<'_>) {
-        if let Some(item) = self.items.selected() {
-            cx.push(form::regrade(&self.hw, item));
+        let (Some(row), Some(results)) = (self.items.selected(), self.results.value()) else { return };
+        if row.item > 0 {
+            cx.push(form::regrade(&self.hw, row));
+            return;
+        }
+
+        let draw = results.statistics.draws.iter().find(|draw| draw.entry == row.version);
+        let topic = draw.and_then(|draw| draw.pool.clone()).unwrap_or_default().topic;
+        if topic.is_empty() {
+            cx.toast(Tone::Bad, "This draw has no topic. Select one of its questions.");
+        } else {
+            cx.push(form::regrade_topic(&self.hw, topic));
         }
     }
 

@@ -11,7 +11,15 @@ use crate::tests::fake::{Call, Fake, NOW, Scenario, quizzes};
 use crate::tests::{keys, signed_in, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
-    call.query(|_: &Results| fake.if_busy(quizzes::results));
+    call.query(|Results(hw): &Results| {
+        let mut results = fake.if_busy(quizzes::results);
+        if hw.assignment == "variants" {
+            let pool = v1::ItemPool { draw: 1, topic: "sums".into(), ..Default::default() };
+            let totals = v1::ItemStatistics { asked: 20, right: 17, ..Default::default() };
+            results.statistics.draws.push(v1::DrawStatistics { entry: 1, pool: Some(pool), totals: Some(totals) });
+        }
+        results
+    });
     call.query(|attempt: &Attempt| quizzes::attempt(&attempt.user, attempt.number));
     call.change(|_: &Create| v1::SetQuizResponse { revision: 1, points_possible: 4 * POINT });
     call.change(|Reviewed(request): &Reviewed<v1::SetQuizRequest>| v1::SetQuizResponse {
@@ -19,7 +27,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         points_possible: 6 * POINT,
     });
     call.change(|_: &WithNote<Reviewed<v1::RegradeItemRequest>>| {
-        (v1::RegradeItemResponse { changed: 2, more: false }, None)
+        (v1::RegradeItemResponse { changed: 2, ..Default::default() }, None)
     });
 }
 
@@ -105,6 +113,24 @@ fn question_can_be_regraded_to_accept_another_answer() {
     program.assert_shows("2 scores changed.");
     keys(&mut program, &mut fake, "tab r");
     program.assert_shows("Press tab and select a question");
+}
+
+#[test]
+fn draw_has_a_row_that_regrades_its_topic() {
+    let hw = AssignmentRef::new("cs101", "variants");
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = Harness::new(signed_in(), QuizScreen::new(hw), NOW);
+    program.serve(&mut fake);
+    program.assert_shows("1 from sums");
+    program.assert_shows("85%");
+
+    keys(&mut program, &mut fake, "r tab");
+    program.type_text("off by one");
+    keys(&mut program, &mut fake, "ctrl-s");
+
+    let Reviewed(request) = program.last::<WithNote<Reviewed<v1::RegradeItemRequest>>>().change;
+    let regrade = request.regrade.unwrap();
+    assert_eq!((&*request.topic, regrade.item, regrade.rule()), ("sums", 0, v1::RegradeRule::NewKey));
 }
 
 #[test]

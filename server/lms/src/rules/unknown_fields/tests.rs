@@ -73,6 +73,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("ImportUsersRequest.partial", "an option of the action"),
     ("PutChunkRequest.more", "only adds chunks"),
     ("RegradeItemRequest.lower", "an option of the action"),
+    ("RegradeItemRequest.topic", "names the questions"),
     ("ReopenQuizAttemptsRequest.skip_earlier_sittings", "an option of the action"),
     ("ReopenQuizAttemptsRequest.skip_finished", "an option of the action"),
     ("SetFinalGradeRequest.label", "a percentage is meant to replace it"),

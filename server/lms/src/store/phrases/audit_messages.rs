@@ -111,6 +111,10 @@ phrases! {
     as_the_question_says(): "as the question says";
     attempts_rescored(count): "{count attempt} scored again";
     attempt_score(student, attempt, old, new): "{student} attempt {attempt}: {old} to {new}";
+    latest_keys(): "the latest answer keys";
+    regrade_undone(): "the last regrade is undone";
+    topic_questions(place, topic, count): "{place} topic {topic} ({count question})";
+    topic_regraded(who, topic, reason): "{who} regraded the topic {topic}: {reason}";
     question_regraded(who, question, reason): "{who} regraded question {question}: {reason}";
     rubric_changed_by(who): "{who} changed the rubric";
     rubric_changed_because(who, reason): "{who} changed the rubric: {reason}";

@@ -4,6 +4,8 @@
 //! batches. The first batch runs immediately, and the other batches run as scheduled jobs. Each batch writes an audit
 //! log entry that lists the changed scores.
 
+mod topic;
+
 use std::collections::BTreeSet;
 
 use lectern_grading::points;
@@ -17,6 +19,7 @@ use crate::access::actor::Role;
 use crate::access::context::Tx;
 use crate::records::grade;
 use crate::records::quizzes::{attempt, bank, quiz, written};
+use crate::requests::quizzes::content;
 use crate::rules::quizzes::{attempt_record, completion};
 use crate::rules::settle::Cause;
 use crate::rules::{audit, counts, schedule};
@@ -31,8 +34,10 @@ const BATCH_SIZE: usize = 200;
 const MAX_AUDITED_CHANGES: usize = 200;
 /// The maximum number of additional options that one regrade may accept as correct.
 const MAX_ALSO_RIGHT: usize = 50;
+/// The maximum number of questions that one regrade of a topic covers.
+const MAX_TOPIC_QUESTIONS: usize = 1_000;
 
-/// Changes how a question is scored and rescores the first batch of attempts. Instructors only.
+/// Changes how a question or a topic is scored, and rescores the first batch of attempts. Instructors only.
 pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest) -> Result<v1::RegradeItemResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let reason = validate::line("reason", &request.reason)?;
@@ -41,31 +46,110 @@ pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest
     let Some(mut quiz) = quiz::read(&*tx.store, &assignment)? else {
         return refuse(because::quiz_asks_nothing(&slug));
     };
-    let regrade = validate_regrade(tx, &access.course, request.regrade.clone().unwrap_or_default())?;
-    let before = audit_text(&quiz::regrades_of(&quiz, regrade.item));
-    record_regrade(&mut quiz, regrade.clone(), tx.is_at_least(levels::V0_4));
-    let after = audit_text(&quiz::regrades_of(&quiz, regrade.item));
+
+    let regrade = request.regrade.clone().unwrap_or_default();
+    let item = regrade.item;
+    let place = format!("{}/{slug}", access.course.slug);
+    let mut topic = String::new();
+    let change = if request.topic.is_empty() {
+        regrade_question(tx, &access.course, &mut quiz, regrade, &place)?
+    } else {
+        topic = content::normalize_topic(&request.topic)?;
+        regrade_topic(tx, &access.course, &mut quiz, &regrade, &topic, &place)?
+    };
+
     tx.put(tables::Quizzes, (quiz.course_id(), quiz.assignment_id()), &quiz);
     let entry = audit::Entry {
         course_id: access.course.id(),
         action: "quiz.regrade",
-        subject: &audit_messages::question(&format!("{}/{slug}", access.course.slug), &regrade.item),
-        before: &before,
-        after: &after,
+        subject: &change.subject,
+        before: &change.before,
+        after: &change.after,
         reason: &reason,
     };
     audit::write(tx, entry);
+
     let batch = ScheduledRegrade {
         course_id: quiz.course_id.clone(),
         assignment_id: quiz.assignment_id.clone(),
         after_key: Vec::new(),
         actor_user_id: tx.actor.user_id().into(),
-        item: regrade.item,
+        item,
+        topic,
         lower: request.lower,
         reason,
     };
     let BatchResult { changed, more, .. } = score_batch(tx, &access.course, &assignment, &quiz, &batch)?;
-    Ok(v1::RegradeItemResponse { changed, more })
+    Ok(v1::RegradeItemResponse { changed, more, questions: change.topic_questions })
+}
+
+/// What a regrade has changed in a quiz, for the audit log and the response.
+struct Change {
+    subject: Words,
+    before: Words,
+    after: Words,
+    /// The number of the topic's questions that were regraded, or 0 for a single question.
+    topic_questions: u32,
+}
+
+/// Records the regrade of one question in `quiz`. `place` names the quiz in the audit log.
+fn regrade_question(
+    tx: &Tx<'_, '_>,
+    course: &CourseRecord,
+    quiz: &mut QuizRecord,
+    regrade: ItemRegrade,
+    place: &str,
+) -> Result<Change> {
+    let regrade = validate_regrade(tx, course, regrade)?;
+    let item = regrade.item;
+
+    let before = audit_text(&quiz::regrades_of(quiz, item));
+    record_regrade(quiz, regrade, tx.is_at_least(levels::V0_4));
+    let after = audit_text(&quiz::regrades_of(quiz, item));
+    Ok(Change { subject: audit_messages::question(&place, &item), before, after, topic_questions: 0 })
+}
+
+/// Records a regrade for each of a topic's questions in `quiz`.
+///
+/// All are recorded before any attempt is rescored. Otherwise an attempt with two of the questions could get a higher
+/// score in between, and its posted grade would be frozen there.
+fn regrade_topic(
+    tx: &Tx<'_, '_>,
+    course: &CourseRecord,
+    quiz: &mut QuizRecord,
+    regrade: &ItemRegrade,
+    topic: &str,
+    place: &str,
+) -> Result<Change> {
+    let rule = regrade.rule();
+    if regrade.item != 0 {
+        return refuse(because::question_or_topic());
+    }
+    if rule == RegradeRule::AlsoRight {
+        return refuse(because::also_right_for_topic());
+    }
+
+    let items = topic::questions(&*tx.store, course, quiz, topic, rule)?;
+    if items.len() > MAX_TOPIC_QUESTIONS {
+        return refuse(because::too_many_to_regrade(&topic, &MAX_TOPIC_QUESTIONS));
+    }
+
+    for item in &items {
+        let regrade = ItemRegrade { item: item.number, version: 0, ..regrade.clone() };
+        record_regrade(quiz, validate_regrade(tx, course, regrade)?, true);
+    }
+
+    let after = match rule {
+        RegradeRule::NewKey => audit_messages::latest_keys(),
+        RegradeRule::None => audit_messages::regrade_undone(),
+        _ => audit_text(&[regrade]),
+    };
+    Ok(Change {
+        subject: audit_messages::topic_questions(&place, &topic, &items.len()),
+        before: Words::default(),
+        after,
+        topic_questions: u32::try_from(items.len()).expect("the limit fits in u32"),
+    })
 }
 
 /// Rescores a scheduled batch of attempts. Returns the number of attempts scanned.
@@ -151,6 +235,11 @@ fn audit_score_changes(
         return Ok(());
     }
     let who = lookup::person(&*tx.store, batch.actor_user_id())?.username;
+    let reason = if batch.topic.is_empty() {
+        audit_messages::question_regraded(&who, &batch.item, &batch.reason)
+    } else {
+        audit_messages::topic_regraded(&who, &batch.topic, &batch.reason)
+    };
     let listed = &changes[..changes.len().min(MAX_AUDITED_CHANGES)];
     let entry = audit::Entry {
         course_id: course.id(),
@@ -158,7 +247,7 @@ fn audit_score_changes(
         subject: &format!("{}/{}", course.slug, assignment.slug),
         before: &audit_messages::attempts_rescored(&changes.len()),
         after: &phrases::joined("; ", listed.to_vec()),
-        reason: &audit_messages::question_regraded(&who, &batch.item, &batch.reason),
+        reason: &reason,
     };
     audit::write(tx, entry);
     Ok(())
@@ -195,7 +284,7 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
         ItemKind::Ordering => because::one_right_order(),
         ItemKind::Essay => because::essay_regrade(),
         _ if typed && text.is_empty() => because::no_text_also_right(),
-        ItemKind::Numeric if super::content::normalize_number(&text, tx.context.feature_level).is_none() => {
+        ItemKind::Numeric if content::normalize_number(&text, tx.context.feature_level).is_none() => {
             because::number_also_right()
         }
         _ if typed && !regrade.options.is_empty() => because::regraded_answer_is_typed(),

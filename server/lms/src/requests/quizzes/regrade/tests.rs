@@ -7,7 +7,7 @@ use lectern_proto::{
 use crate::fixture::{RunResult, cs101, on};
 use crate::records::assignment_counts;
 use crate::records::quizzes::regrade::translate_position;
-use crate::requests::quizzes::fixture::{Exam, chosen, item, typed};
+use crate::requests::quizzes::fixture::{Exam, add_items, chosen, draw, item, settings, typed, variant};
 use crate::store::tables::Table;
 
 use super::*;
@@ -83,6 +83,90 @@ fn case_sensitivity_is_part_of_the_key() {
 
     regrade(&mut exam, "ines", 4, RegradeRule::NewKey, &[]).unwrap();
     assert_eq!(scores(&exam), [0, 2]);
+}
+
+fn topic_request(topic: &str, rule: RegradeRule) -> v1::RegradeItemRequest {
+    let regrade = Some(ItemRegrade { rule: rule.into(), ..ItemRegrade::default() });
+    v1::RegradeItemRequest { regrade, topic: topic.into(), reason: "off by one".into(), ..on("q1") }
+}
+
+/// Returns a quiz that draws both variants, 6 and 7, whose keys are off by one. Ada answers both correctly. Bob gives
+/// the right answer to 6, and the wrong key's answer to 7.
+fn exam_with_variants() -> Exam {
+    let mut exam = Exam::new();
+    add_items(&mut exam.class, vec![variant(6, 7), variant(7, 8)]).unwrap();
+    exam.set(settings(vec![draw(2, "sums")])).unwrap();
+
+    for (who, answers) in [("ada", ["6", "7"]), ("bob", ["6", "8"])] {
+        exam.start(who).unwrap();
+        for question in exam.attempt("ines", who, 1).unwrap().questions {
+            let answer = typed(answers[question.item as usize - 6]);
+            exam.save(who, (1, question.number), answer, 0).unwrap();
+        }
+        exam.finish(who, 1).unwrap();
+    }
+    exam
+}
+
+/// Question by question, Bob's posted grade would rise to 4 and be frozen there.
+#[test]
+fn topic_gets_its_new_keys_in_one_step() {
+    let mut exam = exam_with_variants();
+    assert_eq!(scores(&exam), [0, 2]);
+    let request = topic_request(" Sums ", RegradeRule::NewKey);
+    assert_eq!(exam.class.send("ines", request.clone()).unwrap_err(), "WRONG_STATE", "nothing is corrected yet");
+
+    add_items(&mut exam.class, vec![variant(8, 8)]).unwrap();
+    for number in [6, 7] {
+        let content = Some(variant(number, number));
+        exam.class.send("tom", v1::UpdateItemRequest { number, version: 1, content, ..cs101() }).unwrap();
+    }
+
+    for changed in [1, 0] {
+        let done = exam.class.send("ines", request.clone()).unwrap();
+        assert_eq!((done.questions, done.changed, scores(&exam)), (2, changed, [4, 2]));
+    }
+}
+
+#[test]
+fn key_of_a_rewritten_question_is_refused_for_a_topic() {
+    let mut exam = exam_with_variants();
+    let update = v1::UpdateItemRequest { number: 6, version: 1, content: Some(variant(60, 60)), ..cs101() };
+    exam.class.send("tom", update).unwrap();
+
+    assert_eq!(exam.class.send("ines", topic_request("sums", RegradeRule::NewKey)).unwrap_err(), "WRONG_STATE");
+}
+
+#[test]
+fn full_points_for_a_topic_can_be_undone() {
+    let mut exam = exam_with_variants();
+    exam.class.send("tom", v1::ArchiveItemRequest { number: 6, archived: true, ..cs101() }).unwrap();
+
+    exam.class.send("ines", topic_request("sums", RegradeRule::FullPoints)).unwrap();
+    assert_eq!(scores(&exam), [4, 4]);
+
+    let undo = v1::RegradeItemRequest { lower: true, ..topic_request("sums", RegradeRule::None) };
+    exam.class.send("ines", undo).unwrap();
+    assert_eq!(scores(&exam), [0, 2]);
+}
+
+#[test]
+fn rejects_bad_regrade_of_a_topic() {
+    let mut exam = exam_with_variants();
+    let mut with_question = topic_request("sums", RegradeRule::FullPoints);
+    with_question.regrade.as_mut().unwrap().item = 6;
+
+    for (who, request, reason) in [
+        ("ines", topic_request("products", RegradeRule::FullPoints), "NOT_FOUND"),
+        // The bank has questions on loops, but the quiz doesn't.
+        ("ines", topic_request("loops", RegradeRule::FullPoints), "NOT_FOUND"),
+        ("ines", topic_request("sums", RegradeRule::AlsoRight), "INVALID_ARGUMENT"),
+        ("ines", topic_request("sums", RegradeRule::Unspecified), "INVALID_ARGUMENT"),
+        ("ines", with_question, "INVALID_ARGUMENT"),
+        ("tom", topic_request("sums", RegradeRule::FullPoints), "WRONG_ROLE"),
+    ] {
+        assert_eq!(exam.class.send(who, request).unwrap_err(), reason);
+    }
 }
 
 #[test]

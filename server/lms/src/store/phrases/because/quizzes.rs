@@ -46,6 +46,17 @@ refusals! {
     quiz_asks_nothing(slug) WrongState: "`{slug}` has no questions yet";
     no_question_to_regrade(course, number) NotFound: "the question bank of {course} has no question {number}",
         "check the number in the list";
+    question_or_topic() InvalidArgument: "the regrade names both a question and a topic", "name only one of them";
+    also_right_for_topic() InvalidArgument: "another answer can only be accepted for one question, not for a topic";
+    no_topic_to_regrade(topic) NotFound: "this quiz has no question on `{topic}`",
+        "check the topic in the list";
+    no_new_keys(topic) WrongState: "no question on `{topic}` was corrected after this quiz asked it",
+        "correct the questions first";
+    rewritten_since_asked(number) WrongState:
+        "the text of question {number} has changed too, so its new key may not fit what students were asked",
+        "restore the text, or regrade the questions one by one";
+    too_many_to_regrade(topic, most) TooMany: "`{topic}` has more than {most} questions to regrade",
+        "choose a narrower topic";
     no_regrade_rule() InvalidArgument: "the scoring rule is missing";
     answers_without_also_right() InvalidArgument: "options and answers can only be given with the rule \"also right\"";
     no_quiz_questions() InvalidArgument: "the quiz has no questions", "name questions or a pool";
