@@ -233,21 +233,21 @@ async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result
             return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
         }
     }
+    items.sort_unstable();
+    items.dedup();
+    let named = items.len();
+
     let response = super::release(&course, items, withdraw).apply(session).await?;
     let held: Vec<_> =
         response.held_back.iter().map(|it| json!({ "item": it.item, "quiz": it.assignment_slug })).collect();
-    session.show(json!({ "released": response.released, "held_back": held }), || {
-        let mut lines = vec![format!(
-            "Students can practise {} in {course}.",
-            text::count(response.released, "question", "questions")
-        )];
-        lines.extend(response.held_back.iter().map(|it| {
-            format!(
-                "Question {} is held back until {course}/{} closes, because the quiz can still ask it.",
-                it.item, it.assignment_slug
-            )
-        }));
-        lines.join("\n")
+    let value = json!({ "released": response.released, "available": super::available(&response), "held_back": held });
+    session.show(value, || {
+        let summary = super::describe_release(&course, &response);
+        let added = named.saturating_sub(response.held_back.len());
+        if withdraw || added == 0 || added == super::available(&response) as usize {
+            return summary;
+        }
+        format!("Released {}. {summary}", text::count(added, "question", "questions"))
     })
 }
 

@@ -10,6 +10,7 @@ pub mod screen;
 pub mod tests;
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use lectern_course_folder::settings::Requirement;
@@ -97,6 +98,29 @@ fn archive(course: &str, number: u32, archived: bool) -> v1::ArchiveItemRequest 
 /// Builds the request that releases questions for practice, or withdraws them.
 fn release(course: &str, items: Vec<u32>, withdraw: bool) -> v1::ReleaseItemsRequest {
     v1::ReleaseItemsRequest { course: course.into(), items, withdraw }
+}
+
+/// Returns how many questions students can practise after a release. An older server only says how many are released.
+fn available(done: &v1::ReleaseItemsResponse) -> u32 {
+    let held_back = u32::try_from(done.held_back.len()).unwrap_or(u32::MAX);
+    done.available.unwrap_or(done.released.saturating_sub(held_back))
+}
+
+/// Says how many questions students can practise, and on a second line how many are held back.
+fn describe_release(course: &str, done: &v1::ReleaseItemsResponse) -> String {
+    let count = lectern_text::count(available(done), "question", "questions");
+    let summary = format!("Students can practise {count} in {course}.");
+
+    let quizzes: BTreeSet<String> =
+        done.held_back.iter().map(|it| format!("{course}/{}", it.assignment_slug)).collect();
+    let (close, asker) = if quizzes.len() == 1 { ("closes", "the quiz") } else { ("close", "those quizzes") };
+    let quizzes = Vec::from_iter(quizzes).join(", ");
+    let (subject, object) = match &done.held_back[..] {
+        [] => return summary,
+        [only] => (format!("Question {} is", only.item), "it"),
+        several => (format!("{} questions are", several.len()), "them"),
+    };
+    format!("{summary}\n{subject} held back until {quizzes} {close}, because {asker} can still ask {object}.")
 }
 
 /// Saves a new version of a question. If that corrects the answer key, offers to regrade the quizzes that used it.

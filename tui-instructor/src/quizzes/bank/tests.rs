@@ -2,7 +2,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::operation::Operation;
 
 use super::import::PreviewImport;
-use super::{Add, Questions, Update, Updated};
+use super::{Add, Questions, Update, Updated, describe_release};
 use crate::tests::fake::{Call, Fake, quizzes};
 use crate::tests::{keys, start_and_press};
 
@@ -17,7 +17,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.accept::<v1::ArchiveItemRequest>();
     call.change(|request: &v1::ReleaseItemsRequest| v1::ReleaseItemsResponse {
         released: u32::try_from(request.items.len()).unwrap(),
-        held_back: Vec::new(),
+        ..Default::default()
     });
 }
 
@@ -54,4 +54,19 @@ fn corrected_answer_key_says_whether_quizzes_were_regraded() {
         program.answer_change::<Update>(Ok(Updated { version: 2, old_key_quizzes: vec!["quiz1".into()], is_regraded }));
         program.assert_shows(message);
     }
+}
+
+#[test]
+fn release_is_summarised_in_two_lines() {
+    let held_back = (1..=15).map(|item| v1::HeldBackItem { item, assignment_slug: "quiz2".into() }).collect();
+    let mut done = v1::ReleaseItemsResponse { released: 32, held_back, available: Some(15) };
+    assert_eq!(
+        describe_release("ma101", &done),
+        "Students can practise 15 questions in ma101.\n\
+         15 questions are held back until ma101/quiz2 closes, because the quiz can still ask them."
+    );
+
+    // An older server doesn't count the questions that were held back before.
+    done.available = None;
+    assert!(describe_release("ma101", &done).starts_with("Students can practise 17 questions"));
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{CourseRecord, ItemRecord};
-use lectern_proto::v1::ItemPool;
+use lectern_proto::v1::{ItemKind, ItemPool};
 
 use crate::access::context::View;
 use crate::records::quizzes::{attempt, bank, quiz};
@@ -46,6 +46,12 @@ impl ReservedItems {
             Ok(())
         })?;
         Ok(reserved)
+    }
+
+    /// Returns true if students can practise the question now. An essay can't be released, but a released question can
+    /// be changed into one.
+    pub(crate) fn allows_practice(&self, item: &ItemRecord) -> bool {
+        item.practice && !item.archived && item.kind() != ItemKind::Essay && self.reserved_by(item).is_none()
     }
 
     /// Returns the slug of a quiz that may still ask the question. Prefers the newest quiz that uses the question

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{AttemptQuestionRecord, ItemRecord, LearnerRecord, PracticeRecord};
-use lectern_proto::v1::{self, ItemContent, ItemKind};
+use lectern_proto::v1::{self, ItemContent};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::Tx;
@@ -36,14 +36,9 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
     let key = (access.course.id(), &*user_id);
     let before = tx.store.get(tables::Practice, key)?;
     let held = ReservedItems::read(&tx.view(), &access.course)?;
-    // Exclude essays here too, because a question may have been changed into an essay after it was released for
-    // practice.
-    let may_be_asked = |item: &ItemRecord| {
-        item.practice && !item.archived && item.kind() != ItemKind::Essay && held.reserved_by(item).is_none()
-    };
     if let Some(pending) = before.as_ref().filter(|before| !before.done) {
         let item = bank::read(&*tx.store, access.course.id(), pending.item)?;
-        if item.is_some_and(|item| may_be_asked(&item) && bank::matches_filter(&item, &topic, 0)) {
+        if item.is_some_and(|item| held.allows_practice(&item) && bank::matches_filter(&item, &topic, 0)) {
             return Ok(v1::PractiseResponse { question: Some(to_proto(&*tx.store, pending)?) });
         }
     }
@@ -54,7 +49,7 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
     let ceilings = if missed_difficulty == 0 { u32::MAX..=u32::MAX } else { missed_difficulty..=MAX_DIFFICULTY };
     for ceiling in ceilings {
         items = candidates(&*tx.store, access.course.id(), &mut draw, |item| {
-            item.difficulty <= ceiling && may_be_asked(item) && bank::matches_filter(item, &topic, 0)
+            item.difficulty <= ceiling && held.allows_practice(item) && bank::matches_filter(item, &topic, 0)
         })?;
         if !items.is_empty() {
             break;

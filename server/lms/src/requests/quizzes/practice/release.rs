@@ -9,7 +9,7 @@ use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, StoreExt as _, limits, tables};
+use crate::store::{Order, StoreExt as _, levels, limits, tables};
 
 /// Releases questions for practice, or withdraws them.
 pub(crate) fn release_items(
@@ -49,9 +49,19 @@ pub(crate) fn release_items(
         }
     }
     let (course_id, limit) = (access.course.id(), limits::PRACTICE_ITEMS);
-    let released = tx.store.prefix(tables::PracticeItems, course_id, None, Order::Ascending, limit + 1)?.len();
-    if released > limit {
+    let released = tx.store.prefix(tables::PracticeItems, course_id, None, Order::Ascending, limit + 1)?;
+    if released.len() > limit {
         return refuse(because::too_much_practice(&limit));
     }
-    Ok(v1::ReleaseItemsResponse { released: u32::try_from(released).unwrap_or(u32::MAX), held_back })
+
+    let mut available = None;
+    if tx.is_at_least(levels::V0_6) {
+        let mut count = 0;
+        for (key, _) in &released {
+            let item = bank::read(&*tx.store, course_id, tables::PracticeItems.parts(key).1)?;
+            count += u32::from(item.is_some_and(|item| held.allows_practice(&item)));
+        }
+        available = Some(count);
+    }
+    Ok(v1::ReleaseItemsResponse { released: u32::try_from(released.len()).unwrap_or(u32::MAX), held_back, available })
 }

@@ -129,6 +129,17 @@ fn quiz_questions_are_withheld_until_quiz_closes() {
 }
 
 #[test]
+fn available_questions_exclude_those_held_back_earlier() {
+    let mut exam = Exam::new();
+    add_items(&mut exam.class, items(2, "trees")).unwrap();
+    assert_eq!(release(&mut exam.class, "tom", &[1, 2]).unwrap().available, Some(0));
+
+    let done = release(&mut exam.class, "tom", &[3, 6, 7]).unwrap();
+
+    assert_eq!((done.released, done.held_back.len(), done.available), (5, 1, Some(2)));
+}
+
+#[test]
 fn reports_the_newest_quiz_that_withholds_a_question() {
     let mut exam = Exam::new();
     exam.class.assignment("q2", 0, |it| it.submission_types = vec![v1::SubmissionType::Quiz.into()]);
