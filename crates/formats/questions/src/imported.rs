@@ -12,7 +12,7 @@ use crate::html::Missing;
 pub struct Imported {
     /// The imported questions, in file order.
     pub questions: Vec<Question>,
-    /// Notes about questions that were skipped or changed, in file order.
+    /// Notes about questions that were skipped or changed.
     pub notes: Vec<Note>,
 }
 

@@ -22,6 +22,7 @@ mod numbers;
 mod parts;
 mod qti;
 mod quiz_file;
+mod repeats;
 mod rubric_file;
 mod span;
 mod toml_number;
@@ -88,18 +89,19 @@ pub fn read_questions(mut source: impl Read + Seek, format: Option<Format>) -> R
     source.by_ref().take(4).read_to_end(&mut bytes).map_err(failed)?;
     source.seek(SeekFrom::Start(0)).map_err(failed)?;
     if bytes.starts_with(b"PK") && format != Some(Format::Gift) {
-        return qti::read_archive(source);
+        return qti::read_archive(source).map(repeats::drop_repeats);
     }
     bytes.clear();
     source.take(MAX_TEXT_BYTES + 1).read_to_end(&mut bytes).map_err(failed)?;
     if bytes.len() as u64 > MAX_TEXT_BYTES {
         return Err(Problem::new(1, format!("the file is larger than {} MiB", MAX_TEXT_BYTES >> 20)));
     }
-    match format.map_or_else(|| detect_format(&bytes), Ok)? {
+    let imported = match format.map_or_else(|| detect_format(&bytes), Ok)? {
         Format::Gift => gift::read(&bytes),
         Format::MoodleXml => moodle_xml::read(&bytes),
         Format::Qti => qti::read_file(&bytes),
-    }
+    };
+    imported.map(repeats::drop_repeats)
 }
 
 /// Imports questions like `read_questions`, but from a byte slice.
