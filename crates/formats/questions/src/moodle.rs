@@ -15,6 +15,10 @@ use crate::{Problem, parts};
 pub(crate) const FULL_WEIGHT: i64 = 100 * POINT;
 /// How far the sum of the weights may exceed 100 % because of rounding, as with six weights of 16.6667 %.
 const ROUNDING: i64 = 50;
+/// The most topics that the question bank accepts for one question.
+const MAX_TOPICS: usize = 20;
+/// The longest topic that the question bank accepts.
+const MAX_TOPIC_BYTES: usize = 200;
 
 /// An answer, with the percentage of the question's points that it earns.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -181,7 +185,7 @@ impl Draft {
 #[derive(Default)]
 pub(crate) struct Importer {
     imported: Imported,
-    topic: String,
+    category: Category,
     passage: Option<Passage>,
     /// The names of the pictures embedded in the file.
     pictures: HashSet<String>,
@@ -204,7 +208,7 @@ impl Importer {
     /// Starts a new category for the following questions, and ends the current reading passage.
     pub(crate) fn start_category(&mut self, path: &str) {
         self.end_passage();
-        self.topic = topic(path);
+        self.category = Category::parse(path);
     }
 
     /// Starts a reading passage, which is prepended to each of the following questions.
@@ -243,8 +247,11 @@ impl Importer {
         for remark in draft.remarks {
             self.note(line, remark, 0);
         }
-        let topics = [self.topic.clone()].into_iter().chain(tags.iter().map(|tag| tag.trim().to_lowercase()));
+        let topics = [self.category.name.clone()].into_iter().chain(tags.iter().map(|tag| tag.trim().to_lowercase()));
         draft.item.topics = topics.filter(|topic| !topic.is_empty()).collect();
+        if draft.item.topics.len() < MAX_TOPICS {
+            draft.item.topics.extend(self.category.with_parent.clone());
+        }
         if let Some(passage) = &mut self.passage {
             passage.prepend_to(&mut draft.item);
         }
@@ -263,28 +270,48 @@ impl Importer {
     }
 }
 
-/// Derives a topic from the last segment of a category path, such as `$course$/top/Input//Output`. A double slash is an
-/// escaped slash within a name.
-fn topic(path: &str) -> String {
-    let path = path.replace("//", "\u{0}");
-    let mut names = path.split('/').map(|name| name.trim().replace('\u{0}', "/"));
-    let first = names.next().filter(|name| !(name.starts_with('$') && name.ends_with('$')));
-    let last = first.into_iter().chain(names).rfind(|name| !name.is_empty() && name != "top");
-    last.unwrap_or_default().to_lowercase()
+/// The topics of a category's questions.
+#[derive(Default)]
+struct Category {
+    /// The category's own name, or an empty string.
+    name: String,
+    /// The last two names of its path, such as `physics/exercise 1`. They tell apart categories with the same name.
+    with_parent: Option<String>,
+}
+
+impl Category {
+    /// Reads a path such as `$course$/top/Input//Output`. A double slash is an escaped slash within a name.
+    fn parse(path: &str) -> Self {
+        let path = path.replace("//", "\u{0}");
+        let mut names = path.split('/').map(|name| name.trim().replace('\u{0}', "/"));
+        let first = names.next().filter(|name| !(name.starts_with('$') && name.ends_with('$')));
+        let names = first.into_iter().chain(names).filter(|name| !name.is_empty() && name != "top");
+
+        let mut from_last = names.rev().map(|name| name.to_lowercase());
+        let name = from_last.next().unwrap_or_default();
+        let with_parent = from_last.next().map(|parent| format!("{parent}/{name}"));
+        Self { name, with_parent: with_parent.filter(|topic| topic.len() <= MAX_TOPIC_BYTES) }
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::*;
+
     #[test]
-    fn topic_is_last_path_segment() {
-        for (path, topic) in [
-            ("$course$/top/Input//Output", "input/output"),
-            ("course/Loops", "loops"),
-            ("tools", "tools"),
-            ("$course$/top", ""),
-            ("$module$/top/Default for CS101/ ", "default for cs101"),
+    fn topics_are_the_last_name_and_the_last_two() {
+        let long_parent = "x".repeat(MAX_TOPIC_BYTES) + "/Loops";
+        for (path, name, with_parent) in [
+            ("$course$/top/Input//Output", "input/output", None),
+            ("$course$/top/Physics/Waves/Exercise 1", "exercise 1", Some("waves/exercise 1")),
+            ("course/Loops", "loops", Some("course/loops")),
+            ("tools", "tools", None),
+            ("$course$/top", "", None),
+            ("$module$/top/Default for CS101/ ", "default for cs101", None),
+            (long_parent.as_str(), "loops", None),
         ] {
-            assert_eq!(super::topic(path), topic, "{path}");
+            let category = Category::parse(path);
+            assert_eq!((&*category.name, category.with_parent.as_deref()), (name, with_parent), "{path}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Imports GIFT, Moodle's plain text format for questions.
 //!
 //! ```text
-//! $CATEGORY: course/Loops          the last part becomes the topic
+//! $CATEGORY: course/Loops          gives the topics `loops` and `course/loops`
 //! // a remark
 //! ::Title:: What is 2 + 3? {~6 #Too much. =5 ~%-50%1 ####Add them.}
 //! The sun rises in the {=east ~west}.

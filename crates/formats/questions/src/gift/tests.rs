@@ -71,7 +71,7 @@ fn imports_every_question_kind() {
     assert_eq!(items[0].prompt, r"What is 2 \+ 3: in all?");
     assert_eq!(options(items[0]), ["~6", "=5", "~1"]);
     assert_eq!((&*items[0].options[0].feedback, &*items[0].feedback), ("Too much.", "Add them."));
-    assert_eq!(items[0].topics, ["numbers"]);
+    assert_eq!(items[0].topics, ["numbers", "basics/numbers"]);
     assert_eq!(
         (&*items[1].prompt, options(items[1])),
         ("Which are *even*?", vec!["=2".into(), "~3".into(), "=4".into()])

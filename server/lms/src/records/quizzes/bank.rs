@@ -7,7 +7,7 @@ use crate::access::actor::CourseAccess;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// Returns whether a question has the given topic and difficulty. An empty topic or a difficulty of 0 matches any
 /// question.
@@ -18,6 +18,16 @@ pub(crate) fn matches_filter(item: &ItemRecord, topic: &str, difficulty: u32) ->
 /// Returns true if a question passes all of a pool's filters, even if it is archived.
 pub(crate) fn is_in_pool(item: &ItemRecord, pool: &ItemPool) -> bool {
     matches_filter(item, &pool.topic, pool.difficulty) && (pool.items.is_empty() || pool.items.contains(&item.number))
+}
+
+/// Returns the topics of a question that count for mastery. An import gives both `loops` and `python/loops`. They are one
+/// subject, so an answer isn't shared between them.
+pub(crate) fn mastery_topics(store: &dyn Store, topics: &[String]) -> StoreResult<Vec<String>> {
+    let mut counted = topics.to_vec();
+    if store.is_at_least(levels::V0_6)? {
+        counted.retain(|topic| !topics.iter().any(|name| topic.ends_with(&format!("/{name}"))));
+    }
+    Ok(counted)
 }
 
 /// Returns the question with the given number in the course's question bank.

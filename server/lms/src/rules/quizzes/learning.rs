@@ -10,7 +10,7 @@ use lectern_proto::v1::{ItemContent, ItemKind};
 use crate::access::context::Tx;
 use crate::records::coursework::push_result;
 use crate::records::mastery::{self, Answer, Fixed, Learner, Mastery, Practised, Style, UpdateScope};
-use crate::records::quizzes::beliefs;
+use crate::records::quizzes::{bank, beliefs};
 use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
@@ -61,6 +61,9 @@ pub(crate) fn learn(
     let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
     let keeps_results = tx.is_at_least(levels::TUTOR_CHAT);
     for answer in answers {
+        let topics = bank::mastery_topics(&*tx.store, &answer.topics)?;
+        let answer = &FirstAnswer { item_id: answer.item_id.clone(), topics, ..*answer };
+
         for topic in &answer.topics {
             if !topic_states.contains_key(topic) {
                 topic_states.insert(topic.clone(), read_topic_state(&*tx.store, course_id, user_id, topic)?);

@@ -116,7 +116,8 @@ pub(crate) fn answer_practice(
     }
     let missed_difficulty = if !mark.right && tx.is_at_least(levels::ADAPTIVE_TUTOR) { content.difficulty } else { 0 };
     tx.put(tables::Practice, key, &PracticeRecord { done: true, missed_difficulty, ..asked });
-    let topics = views::topic_mastery(&tx.view(), &course_id, &user_id, &content.topics)?;
+    let topics = bank::mastery_topics(&*tx.store, &content.topics)?;
+    let topics = views::topic_mastery(&tx.view(), &course_id, &user_id, &topics)?;
     Ok(v1::AnswerPracticeResponse { result: Some(results::result(&content, &question, true)), counted, topics })
 }
 
@@ -188,9 +189,13 @@ fn best_item(
     tx: &Tx<'_, '_>,
     course_id: &CourseId,
     user_id: &UserId,
-    items: Vec<ItemRecord>,
+    mut items: Vec<ItemRecord>,
     after_miss: bool,
 ) -> Result<Option<ItemRecord>> {
+    for item in &mut items {
+        item.topics = bank::mastery_topics(&*tx.store, &item.topics)?;
+    }
+
     let coursework = Coursework::read(&tx.view(), course_id, user_id)?;
     let learner: LearnerRecord = tx.store.get(tables::Learners, (course_id, user_id))?.unwrap_or_default();
     let learner = beliefs::learner(&learner);
@@ -246,7 +251,7 @@ fn to_proto(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::Practi
             case_sensitive,
             ..v1::Question::default()
         }),
-        topics,
+        topics: bank::mastery_topics(store, &topics)?,
         seen_before: asked.seen_before,
         difficulty: if store.is_at_least(levels::ADAPTIVE_TUTOR)? { difficulty } else { 0 },
         no_harder: (1..=asked.missed_difficulty).contains(&difficulty),

@@ -106,6 +106,24 @@ fn pending_question_can_be_answered_only_once() {
 }
 
 #[test]
+fn topic_with_its_parent_counts_once_for_mastery() {
+    let mastery = |topics: &[&str]| {
+        let mut class = Class::new();
+        let topics = topics.iter().map(|topic| (*topic).to_owned()).collect();
+        add_items(&mut class, vec![ItemContent { topics, ..item(ItemKind::Choice) }; 5]).unwrap();
+        release(&mut class, "tom", &[1, 2, 3, 4, 5]).unwrap();
+        for _ in 0..5 {
+            practise(&mut class, "ada", true);
+        }
+
+        let listed = class.ask("ada", &v1::ListMasteryRequest { ..cs101() }).unwrap().topics;
+        listed.into_iter().map(|it| (it.topic, it.percent)).collect::<Vec<_>>()
+    };
+
+    assert_eq!(mastery(&["loops", "python/loops"]), mastery(&["loops"]));
+}
+
+#[test]
 fn practice_can_be_case_sensitive() {
     let mut class = Class::new();
     add_items(&mut class, vec![ItemContent { case_sensitive: true, ..item(ItemKind::ShortText) }]).unwrap();
