@@ -39,6 +39,11 @@ pub(crate) fn last_course_id(store: &dyn Store) -> StoreResult<CourseIdBuf> {
     Ok(store.get(tables::CheckRunners, UserId::NONE)?.unwrap_or_default().last_course_id().to_owned())
 }
 
+/// Returns a course's sort key in the round-robin order, which starts just after the course that was served `last`.
+pub(crate) fn turn(course_id: &[u8], last: &CourseId) -> (bool, Vec<u8>) {
+    (course_id <= last.as_bytes(), course_id.to_vec())
+}
+
 /// The next check in the queue.
 pub(crate) enum Next {
     /// The check is ready to run.
@@ -115,8 +120,6 @@ pub(crate) fn count_ahead(store: &dyn Store, check: &CheckRecord) -> StoreResult
     };
     let in_other_classes = if check.rerun { count(&[], Some(class), MAX_COUNTED)? } else { 0 };
     let in_course = count(&[class, course].concat(), Some(&own), MAX_COUNTED)?;
-    // The sort key for the round-robin order. The order starts just after the course that was served last.
-    let turn = |course: &[u8]| (course <= last.as_bytes(), course.to_vec());
     let (mut ahead, mut from) = (in_other_classes + in_course, class.to_vec());
     let end = prefix_end(class);
     while ahead < MAX_COUNTED {
@@ -127,7 +130,7 @@ pub(crate) fn count_ahead(store: &dyn Store, check: &CheckRecord) -> StoreResult
         let after = prefix_end(prefix).unwrap_or_default();
         let other = &prefix[CLASS_BYTES..];
         if other != course {
-            ahead += count(prefix, Some(&after), in_course + usize::from(turn(other) < turn(course)))?;
+            ahead += count(prefix, Some(&after), in_course + usize::from(turn(other, &last) < turn(course, &last)))?;
         }
         from = after;
     }

@@ -71,7 +71,7 @@ pub fn lease_needs_write(view: &View<'_>, request: &v1::LeaseChecksRequest, idem
     let free = MAX_LEASES_PER_REQUEST.min(request.most as usize);
     Ok(has_capacity
         && (queue::next(view.store, request.prepares, should_skip, &mut scan_budget)?.is_some()
-            || (request.prepares && trials::next(view.store, &alive, view.now_ms)?.is_some())
+            || (request.prepares && !trials::waiting(view.store, &alive, view.now_ms)?.is_empty())
             || public_runs::next_for(view, &request.process, request.prepares, free)?.is_some()))
 }
 
@@ -97,12 +97,27 @@ pub(crate) fn lease_checks(tx: &mut Tx<'_, '_>, request: &v1::LeaseChecksRequest
         .min(request.most as usize)
         .min(MAX_LEASES_PER_ACCOUNT.saturating_sub(runner.check_ids.len()));
     let (mut granted, mut bytes, mut scan_budget) = (Vec::new(), 0, MAX_ROWS_SCANNED);
+
+    let mut waiting_trials = Vec::new();
     if request.prepares && max_leases > 0 {
-        granted.extend(trials::lease(tx, &process, &alive)?);
+        waiting_trials = trials::waiting(&*tx.store, &alive, tx.now_ms())?;
     }
+    // Before release 0.6, the oldest trial went ahead of every course's checks.
+    if tx.is_below(levels::V0_6)
+        && let Some(oldest) = std::mem::take(&mut waiting_trials).into_iter().next()
+    {
+        granted.extend(trials::lease(tx, oldest, &process)?);
+    }
+
     let should_skip = |check: &CheckRecord| should_leave_to_others(check, &process, &alive);
     while granted.len() < max_leases && bytes < PAGE_BYTES {
-        match queue::next(&*tx.store, request.prepares, should_skip, &mut scan_budget)? {
+        let next = queue::next(&*tx.store, request.prepares, should_skip, &mut scan_budget)?;
+        if let Some(trial) = trials::take_turn(tx, &mut waiting_trials, next.as_ref())? {
+            granted.extend(trials::lease(tx, trial, &process)?);
+            continue;
+        }
+
+        match next {
             Some(Next::Ready(check)) => {
                 let lease = lease(tx, &check, &process)?;
                 bytes += lease.text.len() + lease.metadata.as_ref().map_or(0, prost::Message::encoded_len);

@@ -1,7 +1,8 @@
 //! Trial runs. A runner tries each new checker version once, without a submission, and reports what it finds.
 //!
-//! Trials run before checks of submissions, because a trial prepares the tests and pins their container image. A trial
-//! may take an hour, so the runner gets a long lease on it. The lease ends early if the runner process is gone.
+//! A trial takes its course's turn in the queue. Within the course, it runs before the checks of submissions, because it
+//! prepares the tests and pins their container image. A trial may take an hour, so the runner gets a long lease on it.
+//! The lease ends early if the runner process is gone.
 
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::{CheckLeaseRecord, CheckerRecord, FileRecord, FileUse};
@@ -9,6 +10,7 @@ use lectern_proto::v1::{CheckLease, CheckState, Checker, EventKind, ReportCheckR
 
 use crate::access::context::{Audience, Tx, View};
 use crate::records::checks::checker;
+use crate::records::checks::queue::{self, Next};
 use crate::rules::checks::{approval, leases};
 use crate::store::prelude::*;
 use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
@@ -56,22 +58,43 @@ pub(crate) fn dequeue(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> Stor
     leases::change_runner(tx, UserId::NONE, |all| all.trial_assignment_ids.retain(|id| id != assignment_id))
 }
 
-/// Returns the next checker that needs a trial run. Skips trials that are still leased to a live runner process, i.e.
-/// one listed in `alive`.
-pub(crate) fn next(store: &dyn Store, alive: &[String], now_ms: i64) -> StoreResult<Option<CheckerRecord>> {
+/// Returns the checkers that need a trial run, oldest first. Skips trials that are still leased to a live runner
+/// process, i.e. one listed in `alive`.
+pub(crate) fn waiting(store: &dyn Store, alive: &[String], now_ms: i64) -> StoreResult<Vec<CheckerRecord>> {
+    let is_held = |lease: &CheckLeaseRecord| alive.contains(&lease.process) && lease.ends_at_ms > now_ms;
+    let mut waiting = Vec::new();
     for assignment_id in queued(store)? {
-        let Some(record) = store.get(tables::Checkers, AssignmentId::new(&assignment_id))? else { continue };
-        if !record.trial_lease.as_ref().is_some_and(|lease| alive.contains(&lease.process) && lease.ends_at_ms > now_ms)
-        {
-            return Ok(Some(record));
-        }
+        let record = store.get(tables::Checkers, AssignmentId::new(&assignment_id))?;
+        waiting.extend(record.filter(|record| !record.trial_lease.as_ref().is_some_and(is_held)));
     }
-    Ok(None)
+    Ok(waiting)
 }
 
-/// Leases the next queued trial to `process`, which is one of the calling runner's processes.
-pub(crate) fn lease(tx: &mut Tx<'_, '_>, process: &str, alive: &[String]) -> StoreResult<Option<CheckLease>> {
-    let Some(mut record) = next(&*tx.store, alive, tx.now_ms())? else { return Ok(None) };
+/// Removes a trial from `waiting` and returns it, if its turn comes before that of the queue's `next` check. The trial's
+/// course has then had its turn.
+pub(crate) fn take_turn(
+    tx: &mut Tx<'_, '_>,
+    waiting: &mut Vec<CheckerRecord>,
+    next: Option<&Next>,
+) -> StoreResult<Option<CheckerRecord>> {
+    let last = queue::last_course_id(&*tx.store)?;
+    let turn = |course_id: &CourseId| queue::turn(course_id.as_bytes(), &last);
+    let Some(first) = (0..waiting.len()).min_by_key(|at| turn(waiting[*at].course_id())) else { return Ok(None) };
+
+    if let Some(Next::Ready(check) | Next::HeldBack(check)) = next
+        && !check.rerun
+        && turn(check.course_id()) < turn(waiting[first].course_id())
+    {
+        return Ok(None);
+    }
+
+    let record = waiting.remove(first);
+    leases::change_runner(tx, UserId::NONE, |all| all.last_course_id.clone_from(&record.course_id))?;
+    Ok(Some(record))
+}
+
+/// Leases a checker's trial to `process`, which is one of the calling runner's processes.
+pub(crate) fn lease(tx: &mut Tx<'_, '_>, mut record: CheckerRecord, process: &str) -> StoreResult<Option<CheckLease>> {
     if record.trial_tries >= MAX_TRIES {
         let problems = vec!["No runner finished the trial run. Ask an administrator to read their logs.".into()];
         finish(tx, record, &Trial { problems, ..Trial::default() })?;

@@ -3,6 +3,7 @@
 use lectern_proto::v1::{self, CheckLease, CheckState, CheckerSettings, Trial};
 
 use crate::fixture::{cs101, on};
+use crate::fixture_files::declare;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::coursework::files;
 use crate::store::tables::Table;
@@ -75,6 +76,31 @@ fn checks_wait_if_trial_run_asks_for_approval() {
     checked.submit("ada", "7");
     assert!(lease(&mut checked).is_none());
     assert_eq!(waiting(&checked), 1);
+}
+
+/// A submission waits for one trial of another course at most, however many that course has queued.
+#[test]
+fn trials_take_their_courses_turn() {
+    let mut checked = CheckFixture::new(graded());
+    let first_trial = lease(&mut checked).unwrap();
+    report(&mut checked, first_trial, Trial::default());
+
+    let class = &mut checked.class;
+    let cs101_id = std::mem::replace(&mut class.course_id, class.other_course_id.clone());
+    for slug in ["a", "b", "c"] {
+        class.assignment(slug, 10, |_| {});
+        let begin = v1::BeginUploadRequest { course: "hist1".into(), files: vec![declare("t.zip", b"t")], ..cs101() };
+        let upload = class.send("root", begin).unwrap().upload.unwrap();
+        class.send_chunks("root", &upload, &[("t.zip", b"t")]);
+        let settings = Some(CheckerSettings { upload_id: upload.upload_id, ..graded() });
+        class.send("root", v1::SetCheckerRequest { course: "hist1".into(), settings, ..on(slug) }).unwrap();
+    }
+    class.course_id = cs101_id;
+    checked.submit("ada", "7");
+    checked.submit("bob", "8");
+
+    let are_trials: Vec<bool> = std::iter::from_fn(|| lease(&mut checked)).map(|it| it.trial).collect();
+    assert_eq!(are_trials, [true, false, true, false, true]);
 }
 
 #[test]
