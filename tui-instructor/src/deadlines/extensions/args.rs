@@ -37,7 +37,7 @@ pub struct ExtensionArgs {
     /// When the assignment is due.
     #[arg(long)]
     pub due: Option<String>,
-    /// When the assignment closes.
+    /// When the assignment closes. Timed work is due when it closes, so this sets both dates.
     #[arg(long = "closes", alias = "lock", value_name = "CLOSES")]
     pub lock: Option<String>,
     /// Extra attempts.

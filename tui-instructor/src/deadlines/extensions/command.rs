@@ -47,7 +47,10 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
             let target = target(whom);
             let current = target.find(&Extensions::of(&assignment).run(session).await?).cloned().unwrap_or_default();
             let before = current.settings.unwrap_or_default();
-            let after = apply_args(&settings, before, &dates::zone(&course.time_zone)?)?;
+            let mut after = apply_args(&settings, before, &dates::zone(&course.time_zone)?)?;
+            if settings.due.is_some() != settings.lock.is_some() && is_timed(&assignment, session).await? {
+                after = super::join_dates(after, &before);
+            }
             if !set(target.clone().set(&assignment, after, current.revision, reason.reason), consent, session).await? {
                 return Ok(());
             }
@@ -74,6 +77,11 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
                 .map(drop)
         }
     }
+}
+
+async fn is_timed(hw: &AssignmentRef, session: &Session) -> Result<bool> {
+    let settings = lectern_features::coursework::assignment::get(hw, session).await?.settings;
+    Ok(settings.is_some_and(|settings| lectern_grading::timed::is_timed(&settings)))
 }
 
 fn target(args: ExtensionTargetArgs) -> Target {

@@ -58,6 +58,7 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     let closes = own.lock.map_or(defaults.lock_at_ms, |date| date.at_ms);
     let (rebuild_hw, before) = (hw.clone(), extension.clone());
     let (hw, extension) = (hw.clone(), extension.clone());
+    let is_timed = lectern_grading::timed::is_timed(&defaults);
     let rebuild_students = Rc::clone(&students);
 
     let mut form = Form::with_more(fields, &main_fields(&own, &defaults));
@@ -67,7 +68,10 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
 
     FormScreen::new(title, "this extension", form, move |form| {
         let target = target(&extension, form, &students);
-        let settings = settings(form)?;
+        let mut settings = settings(form)?;
+        if is_timed {
+            settings = super::join_dates(settings, &own);
+        }
         if let Ok(seconds) = parse_length(&form.text("by")) {
             if settings != own {
                 return Err(FieldError {

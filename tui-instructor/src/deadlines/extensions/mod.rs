@@ -132,6 +132,16 @@ impl Target {
     }
 }
 
+/// Timed work is due when it closes. If only one of the two dates differs from `before`, moves the other one with it.
+fn join_dates(mut settings: v1::OverrideSettings, before: &v1::OverrideSettings) -> v1::OverrideSettings {
+    match (settings.due != before.due, settings.lock != before.lock) {
+        (true, false) => settings.lock = settings.due,
+        (false, true) => settings.due = settings.lock,
+        _ => {}
+    }
+    settings
+}
+
 /// Builds the request that decides a student's request. It grants `seconds`, where 0 means as much as was asked for,
 /// and declines if they are `None`.
 fn decide(hw: AssignmentRef, user: String, seconds: Option<u32>, answer: String) -> v1::DecideTimeRequestRequest {
