@@ -53,6 +53,24 @@ fn git_follows_the_clock() {
 }
 
 #[test]
+fn student_who_left_continues_only_if_the_proctor_says_so() {
+    let class = Class::shared();
+    class.exam("timed-leaver", "1h");
+    let student = class.another_student("leaver");
+    let staff = |line: &str| class.instructor.run_line(line);
+    start(&student, "timed-leaver");
+
+    assert_eq!(staff("quiz end cs101/timed-leaver --student leaver").json()["students"][0]["state"], "submitted");
+
+    let moved = staff("extend set cs101/timed-leaver --student leaver --closes +3d").ok();
+    assert!(moved.stderr.contains("quiz reopen cs101/timed-leaver --student leaver"), "{}", moved.stderr);
+
+    staff("quiz reopen cs101/timed-leaver --all --time 10m").refused(1, "WRONG_STATE");
+    let reopened = staff("quiz reopen cs101/timed-leaver --all --time 10m --include-finished").json();
+    assert_eq!(reopened["students"][0]["seconds_left"], 600);
+}
+
+#[test]
 #[ignore = "slow"]
 fn folders_and_copies_keep_the_exam_without_its_code() {
     let class = Class::with_nodes(1);

@@ -16,7 +16,7 @@ use lectern_text::table::{cut, keep};
 use serde_json::json;
 
 use super::args::{ExtensionArgs, ExtensionCommand, ExtensionTargetArgs, TimeRequestArgs};
-use super::{Extensions, Target, target_name, warnings};
+use super::{Extensions, Target, started, target_name, warnings};
 use crate::rule_change;
 use crate::rule_change::ConsentArgs;
 use crate::ui::dates;
@@ -56,6 +56,9 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
             }
             if let Some(note) = replaced_time_note(&settings, before.extra_seconds) {
                 session.note(&note);
+            }
+            if settings.unlock.is_some() || settings.lock.is_some() || after.lock != before.lock {
+                note_started(&assignment, &target, session).await;
             }
             if after.extra_seconds > before.extra_seconds {
                 warnings::note_ended_attempts(&assignment, &target, session).await;
@@ -97,7 +100,18 @@ async fn postpone(request: v1::PostponeDatesRequest, consent: ConsentArgs, sessi
         let line =
             |it: &v1::Override| format!("{course}/{} for {}: {}.", it.assignment_slug, target_name(it), describe(it));
         all.iter().map(line).collect::<Vec<_>>().join("\n")
-    })
+    })?;
+
+    for extension in &all {
+        note_started(&AssignmentRef::new(&course, &extension.assignment_slug), &Target::of(extension), session).await;
+    }
+    Ok(())
+}
+
+async fn note_started(hw: &AssignmentRef, target: &Target, session: &Session) {
+    if let Some(note) = started::note(hw, target, session).await {
+        session.note(&note);
+    }
 }
 
 async fn decide(args: TimeRequestArgs, seconds: Option<u32>, consent: ConsentArgs, session: &Session) -> Result<()> {

@@ -8,12 +8,14 @@ use jiff::{Span, Timestamp};
 use lectern_grading::late_text::parse_length;
 use lectern_proto::v1;
 use lectern_questions::{format_span, parse_span};
+use lectern_session::Change;
 use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
+use super::started::{self, NewDates};
 use super::{Extensions, Target};
 use crate::app::{Cx, Job, Model};
 use crate::rule_change::Reviewed;
@@ -59,6 +61,7 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     let (rebuild_hw, before) = (hw.clone(), extension.clone());
     let (hw, extension) = (hw.clone(), extension.clone());
     let is_timed = lectern_grading::timed::is_timed(&defaults);
+    let has_clock = started::has_clock(&defaults);
     let rebuild_students = Rc::clone(&students);
 
     let mut form = Form::with_more(fields, &main_fields(&own, &defaults));
@@ -79,13 +82,20 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
                     message: "Save this and the other changes one at a time.".into(),
                 });
             }
-            let request = target.postpone(&hw.course, vec![hw.assignment.clone()], seconds, form.text("reason"));
+            let request =
+                target.clone().postpone(&hw.course, vec![hw.assignment.clone()], seconds, form.text("reason"));
+            if has_clock {
+                return Ok(save_new_dates(Reviewed(request), &hw, target));
+            }
             return Ok(Job::save(Reviewed(request)).saying("Extension saved."));
         }
         if settings == own && own == v1::OverrideSettings::default() {
             return Err(FieldError { field: "by", message: "Type how much more time, such as 2 days.".into() });
         }
-        let request = target.set(&hw, settings, extension.revision, form.text("reason"));
+        let request = target.clone().set(&hw, settings, extension.revision, form.text("reason"));
+        if has_clock && (settings.unlock, settings.lock) != (own.unlock, own.lock) {
+            return Ok(save_new_dates(Reviewed(request), &hw, target));
+        }
         Ok(Job::change(Reviewed(request), |set, cx| {
             cx.toast(Tone::Good, describe_saved(&set.r#override.unwrap_or_default()));
         }))
@@ -100,6 +110,14 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     .zone(zone)
     .note("For an exact date, more attempts or to excuse the work, open More settings.")
     .confirm_if(move |form| earlier_date(form, "due", due).or_else(|| earlier_date(form, "lock", closes)))
+}
+
+/// Saves new dates for a quiz or exam, and warns if a student has already started it.
+fn save_new_dates(change: impl Change, hw: &AssignmentRef, target: Target) -> Job {
+    Job::change(NewDates { change, hw: hw.clone(), target }, |note, cx| match note {
+        Some(note) => cx.toast(Tone::Plain, format!("Saved. {note}")),
+        None => cx.toast(Tone::Good, "Extension saved."),
+    })
 }
 
 /// Returns the fields that aren't folded away: the usual ones, and whatever the extension already changes.

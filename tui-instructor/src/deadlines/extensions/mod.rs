@@ -7,6 +7,7 @@ pub mod form;
 pub mod keys;
 pub mod requests;
 pub mod screen;
+mod started;
 #[cfg(test)]
 pub mod tests;
 mod warnings;

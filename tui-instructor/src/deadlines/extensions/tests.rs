@@ -1,5 +1,6 @@
 use lectern_proto::v1;
 
+use super::started::NewDates;
 use super::{ExtensionRequests, Target};
 use crate::rule_change::Reviewed;
 use crate::tests::fake::{Call, Fake, data, dates};
@@ -11,6 +12,8 @@ pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
         r#override: Some(v1::Override { settings: request.settings, ..Default::default() }),
     });
     call.accept::<Reviewed<v1::PostponeDatesRequest>>();
+    call.accept::<NewDates<Reviewed<v1::PostponeDatesRequest>>>();
+    call.accept::<NewDates<Reviewed<v1::SetOverrideRequest>>>();
     call.accept::<Reviewed<v1::DecideTimeRequestRequest>>();
 }
 

@@ -1,0 +1,185 @@
+//! Tells the staff when new dates don't help a student who has already started a quiz or exam, and what does.
+
+use lectern_features::coursework::assignment;
+use lectern_grading::timed::is_timed;
+use lectern_proto::v1;
+use lectern_proto::v1::ExamineeState;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Result, Session};
+use lectern_text as text;
+
+use super::Target;
+
+/// A note names at most this many students.
+const MAX_NAMES: usize = 5;
+
+/// Changes the dates of a quiz or exam for a student or section, and then returns a [`note`].
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct NewDates<C> {
+    pub(super) change: C,
+    pub(super) hw: AssignmentRef,
+    pub(super) target: Target,
+}
+
+impl<C: Change> Change for NewDates<C> {
+    type Output = Option<String>;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        self.change.apply(session).await?;
+        Ok(note(&self.hw, &self.target, session).await)
+    }
+}
+
+/// Returns true if students start the assignment, because it is a quiz or is timed.
+pub(super) fn has_clock(settings: &v1::AssignmentSettings) -> bool {
+    is_timed(settings) || settings.submission_types().any(|kind| kind == v1::SubmissionType::Quiz)
+}
+
+/// Returns a note on the target's students who can't use their new dates. The dates are saved already, so a failed read
+/// is reported in the note.
+pub(super) async fn note(hw: &AssignmentRef, target: &Target, session: &Session) -> Option<String> {
+    let unchecked = |error| Some(format!("Couldn't check whether anybody has already started: {error}"));
+    read_note(hw, target, session).await.unwrap_or_else(unchecked)
+}
+
+async fn read_note(hw: &AssignmentRef, target: &Target, session: &Session) -> Result<Option<String>> {
+    let settings = assignment::get(hw, session).await?.settings.unwrap_or_default();
+    if !has_clock(&settings) || !session.supports(lectern_proto::Release::V0_3).await? {
+        return Ok(None);
+    }
+
+    let AssignmentRef { course, assignment } = hw.clone();
+    let request =
+        v1::ListOverridesRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
+    let extension = target.find(&session.list(request).await?).and_then(|it| it.settings).unwrap_or_default();
+
+    let request =
+        v1::ListExamineesRequest { course, assignment, section: target.section.clone(), ..Default::default() };
+    let mut examinees = session.list(request).await?;
+    if !target.user.is_empty() {
+        examinees.retain(|it| it.student.as_ref().is_some_and(|student| target.is_student(student)));
+    }
+    Ok(describe(hw, &settings, &extension, &examinees))
+}
+
+fn describe(
+    hw: &AssignmentRef,
+    settings: &v1::AssignmentSettings,
+    extension: &v1::OverrideSettings,
+    examinees: &[v1::Examinee],
+) -> Option<String> {
+    let attempts = match settings.allowed_attempts {
+        _ if is_timed(settings) => 1,
+        0 => return None,
+        allowed => allowed.saturating_add(extension.extra_attempts),
+    };
+    let closes_ms = extension.lock.map_or(settings.lock_at_ms, |date| date.at_ms).unwrap_or(i64::MAX);
+    let opens_ms = extension.unlock.and_then(|date| date.at_ms);
+
+    let started = examinees.iter().filter(|it| it.attempt >= attempts);
+    let (running, mut stuck): (Vec<&v1::Examinee>, Vec<_>) =
+        started.partition(|it| it.state() == ExamineeState::InProgress);
+    // A student who started before the new opening date is meant to continue then.
+    let (too_early, working): (Vec<_>, Vec<_>) = running.into_iter().partition(|it| it.started_at_ms < opens_ms);
+    stuck.extend(&too_early);
+
+    let mut sentences = Vec::new();
+    if !stuck.is_empty() {
+        let who = if stuck.len() > MAX_NAMES { format!("{} students", stuck.len()) } else { usernames(&stuck, ", ") };
+        let verb = if stuck.len() == 1 { "has" } else { "have" };
+        sentences.push(format!("{who} {verb} already started, and new dates don't restart the clock."));
+        if !too_early.is_empty() {
+            sentences.push(format!("To stop it now, run `quiz end {hw} --student {}`.", usernames(&too_early, ",")));
+        }
+
+        let time = if stuck.iter().any(|it| it.state() == ExamineeState::TimedOut) { " --time MINUTES" } else { "" };
+        let students = usernames(&stuck, ",");
+        sentences.push(format!("When they should continue, run `quiz reopen {hw} --student {students}{time}`."));
+        if !is_timed(settings) {
+            sentences.push("For a fresh start, give an extra attempt.".into());
+        }
+    }
+    if working.iter().any(|it| it.ends_at_ms.is_some_and(|ends_ms| ends_ms < closes_ms)) {
+        sentences.push(
+            "The time limit still applies to those who have already started. Use `quiz add-time` to give them more, or \
+             `quiz end` and later `quiz reopen` to let them continue another day."
+                .into(),
+        );
+    }
+
+    if sentences.is_empty() { None } else { Some(sentences.join(" ")) }
+}
+
+/// Joins the students' usernames, or returns a placeholder if they are too many.
+fn usernames(examinees: &[&v1::Examinee], separator: &str) -> String {
+    if examinees.len() > MAX_NAMES {
+        return "USER".into();
+    }
+    let students = examinees.iter().filter_map(|it| it.student.as_ref());
+    students.map(|student| text::clean(&student.username)).collect::<Vec<_>>().join(separator)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn examinee(username: &str, state: ExamineeState) -> v1::Examinee {
+        v1::Examinee {
+            student: Some(v1::PersonRef { username: username.into(), ..Default::default() }),
+            state: state.into(),
+            attempt: u32::from(state != ExamineeState::NotStarted),
+            started_at_ms: Some(5),
+            ends_at_ms: Some(10),
+            ..Default::default()
+        }
+    }
+
+    fn note_for(settings: &v1::AssignmentSettings, extra_attempts: u32, examinees: &[v1::Examinee]) -> Option<String> {
+        let [unlock, lock] = [15, 20].map(|at_ms| Some(v1::OverriddenDate { at_ms: Some(at_ms) }));
+        let extension = v1::OverrideSettings { unlock, lock, extra_attempts, ..Default::default() };
+        describe(&AssignmentRef::new("cs101", "exam"), settings, &extension, examinees)
+    }
+
+    #[test]
+    fn names_those_who_have_started_an_exam() {
+        let exam = v1::AssignmentSettings { time_limit_seconds: 60, ..Default::default() };
+        let section = [
+            examinee("ada", ExamineeState::Submitted),
+            examinee("bob", ExamineeState::InProgress),
+            examinee("cy", ExamineeState::NotStarted),
+        ];
+
+        assert_eq!(
+            note_for(&exam, 0, &section).unwrap(),
+            "ada, bob have already started, and new dates don't restart the clock. To stop it now, run \
+             `quiz end cs101/exam --student bob`. When they should continue, run \
+             `quiz reopen cs101/exam --student ada,bob`."
+        );
+        assert_eq!(note_for(&exam, 0, &section[2..]), None);
+    }
+
+    #[test]
+    fn later_closing_date_of_a_running_exam_points_to_adding_time() {
+        let exam = v1::AssignmentSettings { time_limit_seconds: 60, lock_at_ms: Some(20), ..Default::default() };
+        let room = [examinee("ada", ExamineeState::InProgress)];
+
+        let note =
+            describe(&AssignmentRef::new("cs101", "exam"), &exam, &v1::OverrideSettings::default(), &room).unwrap();
+
+        assert!(note.starts_with("The time limit still applies") && note.contains("quiz add-time"), "{note}");
+    }
+
+    #[test]
+    fn new_dates_work_for_a_quiz_with_attempts_left() {
+        let quiz = |allowed_attempts| v1::AssignmentSettings { allowed_attempts, ..Default::default() };
+        let ada = [examinee("ada", ExamineeState::TimedOut)];
+
+        assert!(
+            note_for(&quiz(1), 0, &ada)
+                .unwrap()
+                .ends_with("--time MINUTES`. For a fresh start, give an extra attempt.")
+        );
+        assert_eq!(note_for(&quiz(1), 1, &ada), None);
+        assert_eq!(note_for(&quiz(0), 0, &ada), None);
+    }
+}
