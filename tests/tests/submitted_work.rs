@@ -70,6 +70,44 @@ fn starter_folders_and_archives_are_downloaded() {
 }
 
 #[test]
+fn corrected_starter_files_keep_the_work() {
+    let class = Class::shared();
+    let publish = |version: &str| {
+        let answer = class.file("reefs/answer.py", format!("answer {version}"));
+        let helper = class.file("reefs/helper.py", format!("helper {version}"));
+        let maps = class.file("reefs/maps.zip", zip_archive(&[(&format!("maps/{version}.txt"), "~")]));
+        ["--attach".into(), answer, "--attach".into(), helper, "--attach".into(), maps]
+    };
+    create_assignment(&class, "reefs", "directory", &publish("1").each_ref().map(String::as_str));
+    class.student.run_line("start cs101/reefs").ok();
+    let work = class.student.inside("reefs");
+    work.write("answer.py", "mine");
+
+    let attached = publish("2");
+    let attached = attached.each_ref().map(String::as_str);
+    class.instructor.run(&[&["assignment", "edit", "cs101/reefs"][..], &attached[..]].concat()).ok();
+    let refused = work.run_line("assignment download cs101/reefs");
+    assert!(refused.stderr.contains("start cs101/reefs") && !refused.stderr.contains("--force"), "{}", refused.stderr);
+
+    let changes = work.run_line("start cs101/reefs").json()["changes"].take();
+    let expected = json!({
+        "added": ["maps/2.txt"], "updated": ["helper.py", "maps.zip"], "kept": ["answer.py"],
+        "removed": ["maps/1.txt"], "withdrawn": [],
+    });
+    assert_eq!(changes, expected);
+    let contents = ["answer.py", "helper.py", ".lectern-new/answer.py"].map(|name| work.read(name));
+    assert_eq!(contents, ["mine", "helper 2", "answer 2"]);
+    assert_eq!(names(&work.run_line("submit").json()["submission"]["files"]), ["answer.py", "helper.py", "maps/2.txt"]);
+
+    // An archive that can't be read says nothing about which files it has lost.
+    class.file("reefs/maps.zip", "damaged");
+    class.instructor.run(&[&["assignment", "edit", "cs101/reefs"][..], &attached[..]].concat()).ok();
+    let said = work.text_output(&["start", "cs101/reefs", "--dir", &work.folder().display().to_string()]);
+    assert!(said.contains("maps.zip cannot be unpacked"), "{said}");
+    assert_eq!(work.read("maps/2.txt"), "~");
+}
+
+#[test]
 fn macos_zip_is_submitted_as_directory() {
     let class = Class::shared();
     create_assignment(&class, "site", "directory", &[]);

@@ -11,6 +11,8 @@ pub enum AssignmentCommand {
     #[command(flatten)]
     Read(assignment::ReadCommand),
     /// Save an assignment's attached files.
+    ///
+    /// To get corrected starter files into a folder with your work, use `start`.
     #[command(name = "download", alias = "fetch")]
     Fetch {
         /// The assignment, such as `cs101/hw3`.

@@ -1,5 +1,6 @@
 //! The `assignment list`, `show` and `fetch` subcommands.
 
+use lectern_features::coursework::transfer::Download;
 use lectern_features::coursework::{assignment, timed, transfer};
 use lectern_session::{Result, Session};
 
@@ -11,6 +12,13 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
         AssignmentCommand::Fetch { assignment, into } => {
             let found = assignment::get(&assignment, session).await?;
             timed::require_started(&assignment, &found)?;
+            if !into.force.force {
+                let advice = format!(
+                    "to get corrected files and keep your work: lectern-student start {assignment} --dir {}",
+                    into.dir.display()
+                );
+                transfer::require_no_conflict(&Download::in_dir(&into.dir, &found.attachments), &advice).await?;
+            }
             transfer::save_files(&found.attachments, &into, session).await
         }
     }

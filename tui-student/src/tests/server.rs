@@ -6,6 +6,7 @@ use lectern_features::account::TokenList;
 use lectern_features::courses::calendar::Dates;
 use lectern_features::courses::material::{MaterialDetails, MaterialPages, Materials};
 use lectern_features::courses::search::Search;
+use lectern_features::coursework::starter_update::Report;
 use lectern_features::messages::notification::{MarkAllRead, Notifications};
 use lectern_features::messages::threads::{AnnouncementList, ThreadList, ThreadMessages};
 use lectern_proto::v1;
@@ -36,7 +37,7 @@ use crate::submit::outbox::{Discard, OutboxItems, Queued, QueuedState};
 use crate::submit::sending::{AcceptedAttempt, SubmitResult};
 use crate::teams::TeamsOfSet;
 use crate::ui::source::Document;
-use crate::workbench::{FolderChange, FolderPaths, LocalTests, RemoteTests, StartFolder, WorkingFolder};
+use crate::workbench::{FolderChange, FolderPaths, LocalTests, RemoteTests, StartFolder, UpdateStarter, WorkingFolder};
 use crate::{practice, quizzes, workbench};
 
 /// How the fake server responds.
@@ -143,6 +144,7 @@ fn student_answers(mode: ServerMode, call: &mut Call<'_>) {
     call.query(|_: &TestResults| None);
     call.query(|_: &TestedFiles| sample(mode, workbench::tests::tested_files));
     call.accept::<v1::CreateThreadRequest>();
+    call.query(|_: &UpdateStarter| Report::default());
     call.change(|_: &StartFolder| workbench::tests::folder());
     call.query(|_: &LocalTests| sample(mode, workbench::tests::local_check));
     call.query(|_: &RemoteTests| sample(mode, workbench::tests::remote_run));

@@ -10,7 +10,7 @@ use lectern_session::args::{AssignmentRef, ForceArg};
 pub struct StartArgs {
     /// The assignment, such as `cs101/hw3`.
     pub assignment: AssignmentRef,
-    /// The folder; by default one with the assignment's name.
+    /// The folder; by default the assignment's folder that you are in, or else one with its name.
     #[arg(long)]
     pub dir: Option<PathBuf>,
     /// The option to replace existing files.

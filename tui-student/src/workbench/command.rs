@@ -1,12 +1,17 @@
-//! The `start` subcommand, which creates a working folder with the assignment's starter files.
+//! The `start` subcommand, which creates a working folder or gets corrected starter files into it.
 
-use lectern_client::Saved;
+use std::path::{Path, PathBuf};
+
+use lectern_client::{Destination, Saved};
 use lectern_features::coursework::starter::StarterDownloads;
+use lectern_features::coursework::starter_update::{self, Missing, Outcome, Report};
+use lectern_features::coursework::transfer::Download;
 use lectern_features::coursework::{assignment, starter, timed, transfer};
 use lectern_proto::v1::{self, SubmissionType};
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session, guest};
 use lectern_text as text;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::args::StartArgs;
 use crate::exams::command::start_clock;
@@ -36,33 +41,59 @@ pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
         return session.show(value, || format!("{time}\nTo get your files: git clone me@HOST:{name}"));
     }
 
-    let folder = args.dir.unwrap_or_else(|| transfer::local_name(&found.slug));
+    let folder = args.dir.or_else(|| enclosing_folder(name)).unwrap_or_else(|| transfer::local_name(&found.slug));
     let resumes = time.is_some() && !args.force.force && found.mine.is_some_and(|mine| mine.attempts_used > 0);
-    let begun = if resumes {
-        super::folder::fill(&folder, name, &found, session).await?
-    } else {
-        starter::begin(&folder, name, &found, args.force, session).await?
-    };
+    let mut replaced = Vec::new();
+    if args.force.force {
+        let StarterDownloads { downloads, saved, .. } =
+            starter::begin(&folder, name, &found, args.force, session).await?;
+        replaced
+            .extend(downloads.into_iter().zip(saved).filter(|(_, it)| *it == Saved::Written).map(|(it, _)| it.path));
+    }
+    let missing = if resumes { Missing::FromSubmission } else { Missing::FromStarter };
+    let report = starter_update::update(&folder, name, &found, missing, session).await?;
 
-    let StarterDownloads { downloads, saved, unpacked } = &begun;
+    let files = files_json(&folder, &found, &report, &replaced).await;
     let value = json!({
         "folder": folder.display().to_string(), "assignment": name.to_string(), "clock": clock,
-        "files": downloads.iter().zip(saved).map(|(wanted, saved)| wanted.json(*saved)).collect::<Vec<_>>(),
-        "unpacked": unpacked.iter().map(|file| &file.name).collect::<Vec<_>>(),
+        "files": files, "unpacked": report.unpacked, "changes": report.json(),
     });
     session.show(value, || {
-        let saved = saved.iter().filter(|saved| **saved == Saved::Written).count();
-        let new = saved + unpacked.iter().filter(|file| !file.kept_existing).count();
-        let files = if resumes {
-            "Any missing files came from your last submission.".into()
-        } else {
-            starter_files_text(&found, new)
-        };
+        let changes = report.lines(&folder);
+        let saved = replaced.len() + report.names(Outcome::Added).len();
+
+        let mut summary = vec![format!("{} is your folder for {name}.", folder.display())];
+        if resumes && !report.is_clone {
+            summary.push("Any missing files came from your last submission.".into());
+        } else if changes.is_empty() || (report.is_new_folder && saved > 0) {
+            summary.push(starter_files_text(&found, saved));
+        }
         let next = submit_hint(&found.settings.clone().unwrap_or_default());
-        let next = if found.content_hidden { "Run `start` again once it opens." } else { next };
-        let time = time.as_ref().map(|time| format!("\n{time}")).unwrap_or_default();
-        format!("{} is your folder for {name}. {files} {next}{time}", folder.display())
+        summary.push(if found.content_hidden { "Run `start` again once it opens." } else { next }.into());
+
+        [summary.join(" ")].into_iter().chain(changes).chain(time).collect::<Vec<_>>().join("\n")
     })
+}
+
+/// Returns the assignment's working folder, if the current directory is in it.
+fn enclosing_folder(name: &AssignmentRef) -> Option<PathBuf> {
+    let here = std::env::current_dir().ok()?;
+    here.ancestors().find(|path| matches!(starter::at(path, name), Ok(Some(_)))).map(Path::to_owned)
+}
+
+/// Lists the attachments as JSON, except those of which the folder has another version.
+async fn files_json(folder: &Path, found: &v1::Assignment, report: &Report, replaced: &[PathBuf]) -> Vec<Value> {
+    let mut files = Vec::new();
+    for download in Download::in_dir(folder, &found.attachments) {
+        let Ok(destination) = Destination::at(&download.path) else { continue };
+        let outcome = report.outcomes.get(&transfer::local_name_with_slashes(&download.file.name));
+        if matches!(outcome, Some(Outcome::Added | Outcome::Updated)) || replaced.contains(&download.path) {
+            files.push(download.json(Saved::Written));
+        } else if destination.is_identical_to(&download.file).await.unwrap_or(false) {
+            files.push(download.json(Saved::AlreadyThere));
+        }
+    }
+    files
 }
 
 /// Says how many starter files were saved, or why there are none.

@@ -9,10 +9,9 @@ use lectern_client::{LocalFile, declare, walk_directory};
 use lectern_features::checks::public_tests;
 use lectern_features::checks::public_tests::Run;
 use lectern_features::checks::remote_tests::RemoteRun;
-use lectern_features::coursework::transfer::Download;
-use lectern_features::coursework::{assignment, folder, starter, submission, transfer};
+use lectern_features::coursework::starter_update::{self, Missing, Report};
+use lectern_features::coursework::{assignment, folder, starter, transfer};
 use lectern_proto::v1;
-use lectern_session::args::ForceArg;
 use lectern_session::{Error, Result, Session};
 
 use crate::app::model::AssignmentRef;
@@ -43,29 +42,18 @@ pub async fn start(assignment_ref: &AssignmentRef, session: &Session) -> Result<
     let details = assignment::get(assignment_ref, session).await?;
     let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
     let path = here.join(transfer::local_name(&details.slug));
-    fill(&path, assignment_ref, &details, session).await?;
+    starter_update::update(&path, assignment_ref, &details, Missing::FromSubmission, session).await?;
     Ok(path)
 }
 
-/// Downloads the files of the student's latest attempt into a working folder, plus any starter files that the attempt
-/// lacks. No existing file is replaced.
-pub async fn fill(
-    path: &Path,
-    assignment_ref: &AssignmentRef,
-    details: &v1::Assignment,
-    session: &Session,
-) -> Result<starter::StarterDownloads> {
-    let submitted = submission::latest(assignment_ref, session).await?.map(|latest| latest.files).unwrap_or_default();
-    let is_new = |file: &v1::FileRef| !path.join(transfer::local_name(&file.name)).exists();
-    let submitted: Vec<v1::FileRef> = submitted.into_iter().filter(is_new).collect();
-    let mut wanted = details.attachments.clone();
-    wanted.retain(|file| is_new(file) && submitted.iter().all(|own| own.name != file.name));
-    let begun = starter::begin_with(path, assignment_ref, details, &wanted, ForceArg::default(), session).await?;
-    // Let the submitted files overwrite those just unpacked from a starter archive. Files that existed earlier were
-    // filtered out above.
-    let force = ForceArg { force: !begun.unpacked.is_empty() };
-    transfer::save_all(&Download::in_dir(path, &submitted), force, session).await?;
-    Ok(begun)
+/// Gets the staff's changes to the starter files into a working folder.
+pub async fn update(path: &Path, assignment_ref: &AssignmentRef, session: &Session) -> Result<Report> {
+    let details = assignment::get(assignment_ref, session).await?;
+    // A folder that the student has moved or deleted must not come back.
+    if starter::at(path, assignment_ref)?.is_none() {
+        return Ok(Report::default());
+    }
+    starter_update::update(path, assignment_ref, &details, Missing::Leave, session).await
 }
 
 /// Waits until the folder's files differ from `known`, then returns them. Doesn't wait if `known` is `None`.

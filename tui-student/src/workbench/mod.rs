@@ -13,6 +13,7 @@ pub use folder::WorkFile;
 use std::path::PathBuf;
 
 use lectern_features::coursework::starter;
+use lectern_features::coursework::starter_update::{self, Report};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::{Change, Query, Result, Session};
@@ -41,6 +42,37 @@ impl Change for StartFolder {
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
         folder::start(&self.0, session).await
+    }
+}
+
+/// Gets corrected starter files into a working folder. It is a query, because it can be repeated or cancelled at any time.
+#[derive(Clone, Debug, PartialEq)]
+pub struct UpdateStarter(pub AssignmentRef, pub PathBuf);
+
+impl Query for UpdateStarter {
+    type Output = Report;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        folder::update(&self.1, &self.0, session).await
+    }
+}
+
+/// The edited starter files whose new versions are still in a working folder.
+#[derive(Clone, Debug, PartialEq)]
+pub struct UnmergedStarter(pub AssignmentRef, pub PathBuf);
+
+impl Query for UnmergedStarter {
+    type Output = Report;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, _session: &Session) -> Result<Self::Output> {
+        let Self(name, folder) = self.clone();
+        crate::ui::in_background(move || starter_update::unmerged(&folder, &name)).await
     }
 }
 

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 
 use lectern_features::coursework::source::Source;
+use lectern_features::coursework::starter_update::{Outcome, Report};
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::RenderContext;
@@ -19,7 +20,7 @@ use crate::tests::pictures::{model, snapshot};
 use crate::tests::server::ServerMode;
 use crate::tests::{NOW_MS, docs, pending, sample_assignment};
 use crate::ui::source::Document;
-use crate::workbench::{FolderChange, LocalTests, RemoteTests, WorkFile};
+use crate::workbench::{FolderChange, LocalTests, RemoteTests, UpdateStarter, WorkFile};
 
 const SORT_PY: &str = "def sort(numbers):\n    # Swap neighbours until nothing changes.\n    n = len(numbers)\n    \
     for _ in range(n):\n        for i in range(n - 1):\n            if numbers[i] >= numbers[i + 1]:\n                \
@@ -285,4 +286,23 @@ fn unreadable_file_is_not_read_again_and_again() {
     save_file(&mut harness, 1);
     harness.answer_query::<Document>(Err(Failure::local("it is gone")));
     assert_eq!(pending::<Document>(&harness), []);
+}
+
+#[test]
+fn open_workbench_reports_corrected_starter_files() {
+    let mut harness = start(dark());
+    let correct = |harness: &mut Harness<Student>, outcomes: &[(&str, Outcome)]| {
+        let event = v1::WatchEvent { kind: v1::EventKind::Assignment.into(), ..Default::default() };
+        harness.change(lectern_client::WatchItem::Event(event));
+        let outcomes = outcomes.iter().map(|(name, outcome)| ((*name).to_owned(), *outcome)).collect();
+        harness.answer_query::<UpdateStarter>(Ok(Report { outcomes, ..Report::default() }));
+    };
+
+    correct(&mut harness, &[("helper.py", Outcome::Updated), ("sort.py", Outcome::Kept)]);
+    harness.assert_shows("Kept your sort.py. The staff's version is in .lectern-new.");
+    harness.assert_shows("Updated helper.py");
+
+    correct(&mut harness, &[]);
+    harness.assert_hides("Kept your");
+    harness.assert_shows("Updated helper.py");
 }

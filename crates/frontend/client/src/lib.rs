@@ -82,8 +82,8 @@ pub use lectern_rpc::{Call, Kind};
 pub use lectern_tls::{Fingerprint, OwnCertificate, Trust, is_operator_name};
 pub use link::Link;
 pub use local::{
-    Ignored, LocalFile, STARTER_FILE, Skipped, Walk, declare, make_executable, open_regular, read_at_most,
-    read_regular, walk_directory, walk_whole_directory,
+    Ignored, LocalFile, NEW_VERSIONS_DIR, STARTER_FILE, Skipped, Walk, declare, make_executable, open_regular,
+    read_at_most, read_regular, walk_directory, walk_whole_directory,
 };
 pub use operator::OperatorKey;
 pub use options::ClientOptions;

@@ -24,6 +24,8 @@ const PROGRESS_CAPACITY: usize = 16;
 
 /// The file that marks a directory as belonging to an assignment. It is never submitted.
 pub const STARTER_FILE: &str = ".lectern.toml";
+/// The folder beside [`STARTER_FILE`] that holds the new versions of starter files which the student has edited.
+pub const NEW_VERSIONS_DIR: &str = ".lectern-new";
 
 /// The approximate limit on how many files are counted in an ignored directory.
 const MAX_COUNTED_FILES: u64 = 100_000;
@@ -98,7 +100,7 @@ pub struct Walk {
     pub ignored: Vec<Ignored>,
 }
 
-/// Lists a directory's files recursively, sorted by name. Leaves out `.git`, `.lectern.toml` and anything matched by
+/// Lists a directory's files recursively, sorted by name. Leaves out `.git`, Lectern's own files and anything matched by
 /// the directory's `.gitignore` and `.ignore` files.
 ///
 /// Ignore rules from outside the directory don't apply, so that the list is the same on every machine. Symlinks to
@@ -152,9 +154,9 @@ fn walk(root: &Path, use_ignore_rules: bool) -> Result<Walk, ClientError> {
     Ok(walk)
 }
 
-/// Returns true for `.git` and the assignment marker file, which aren't part of the student's work.
+/// Returns true for `.git` and Lectern's own files, which aren't part of the student's work.
 fn is_always_excluded(name: &OsStr) -> bool {
-    name == ".git" || name == STARTER_FILE
+    name == ".git" || name == STARTER_FILE || name == NEW_VERSIONS_DIR
 }
 
 /// Describes an ignored path, counting its files if it is a directory. Returns `None` for a directory with no files.

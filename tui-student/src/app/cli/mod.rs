@@ -100,6 +100,8 @@ pub enum Command {
     Draft(DraftCommand),
     /// Create a folder for an assignment, with its files.
     ///
+    /// Run it again to get corrected starter files. It updates the files that you haven't edited, and keeps the others.
+    ///
     /// If the assignment has a time limit, this asks first, and starts your time. On another computer, run it again
     /// to continue with your last submission.
     Start(StartArgs),

@@ -6,6 +6,7 @@ mod difference;
 mod exam;
 mod new_file;
 mod results;
+mod starter;
 mod view;
 
 use std::cell::{Cell, RefCell};
@@ -50,6 +51,7 @@ use crate::workbench::keys::{EDIT_FILE, NEW_FILE, RUN_ON_SERVER, SUBMIT_FOLDER, 
 use crate::workbench::{FolderChange, FolderPaths, LocalTests, RemoteTests, StartFolder, WorkFile, WorkingFolder};
 use exam::ExamWork;
 use results::Row;
+use starter::StarterUpdates;
 
 /// A panel of the workbench.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,6 +85,7 @@ pub struct Workbench {
     local: Live<LocalTests>,
     server: ServerRuns,
     exam: ExamWork,
+    starter: StarterUpdates,
     /// Whether the student wants to see the test results of the working folder rather than of the submitted attempt.
     prefers_folder: bool,
     folder: Option<PathBuf>,
@@ -123,6 +126,7 @@ impl Workbench {
             submitted: CheckPoller::default(),
             local: Live::default(),
             server: ServerRuns::default(),
+            starter: StarterUpdates::default(),
             prefers_folder: true,
             folder: None,
             starts_folder: false,
@@ -223,6 +227,7 @@ impl Workbench {
 
     fn use_folder(&mut self, folder: PathBuf, cx: &mut Cx<'_, Student>) {
         self.watch = cx.fetch(FolderChange { folder: folder.clone(), known: None });
+        self.starter.follow(&self.assignment_ref, &folder);
         self.folder = Some(folder);
     }
 
@@ -276,6 +281,7 @@ impl Workbench {
                 self.prefers_folder |= !self.files.rows().is_empty();
                 self.files.set_rows(files.clone());
                 self.exam.folder_changed(&folder);
+                self.starter.folder_changed();
                 self.watch = cx.fetch(FolderChange { folder, known: Some(files) });
                 self.run_tests();
             }
@@ -549,8 +555,13 @@ impl Screen<Student> for Workbench {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        let mut queries: Vec<&mut dyn LiveData<Student>> =
-            vec![&mut self.submitted.check, &mut self.local, &mut self.code.source];
+        let mut queries: Vec<&mut dyn LiveData<Student>> = vec![
+            &mut self.submitted.check,
+            &mut self.local,
+            &mut self.code.source,
+            &mut self.starter.latest,
+            &mut self.starter.unmerged,
+        ];
         queries.extend(self.exam.queries());
         queries
     }
@@ -582,6 +593,7 @@ impl Screen<Student> for Workbench {
         self.tests_ran(cx);
         self.submitted.answered(cx);
         self.exam.answered(cx);
+        self.starter.answered();
         self.update_tests();
         self.explain_after_run(cx);
         self.update_code();

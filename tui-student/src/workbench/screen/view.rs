@@ -26,6 +26,7 @@ pub(super) struct Detail {
 impl Workbench {
     pub(super) fn draw(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let mut lines = self.exam.header_lines(model, area.width, canvas.ctx);
+        lines.extend(self.starter.lines(area, canvas.ctx));
         lines.extend(self.header_lines(model, area, canvas.ctx));
         let area = header::draw(lines, area, canvas);
         let mut area = self.exam.clock.view_announcements(area, canvas);

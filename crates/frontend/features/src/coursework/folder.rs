@@ -181,7 +181,7 @@ fn should_skip_junk(junk: &[Junk], args: &FolderArgs, session: &Session) -> Resu
 }
 
 /// Joins names with commas, shortening a long list: `a, b and 3 more`.
-fn join_names(names: impl ExactSizeIterator<Item = String>) -> String {
+pub(super) fn join_names(names: impl ExactSizeIterator<Item = String>) -> String {
     let more = names.len().saturating_sub(MAX_LISTED_NAMES);
     let shown = names.take(MAX_LISTED_NAMES).collect::<Vec<_>>().join(", ");
     if more == 0 { shown } else { format!("{shown} and {more} more") }

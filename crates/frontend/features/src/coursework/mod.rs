@@ -8,6 +8,7 @@ pub mod offline;
 pub mod receipt;
 pub mod source;
 pub mod starter;
+pub mod starter_update;
 pub mod submission;
 pub mod timed;
 pub mod transfer;

@@ -13,7 +13,7 @@ use lectern_session::{Session, guest};
 use prost::Message as _;
 
 /// Returns the path of the offline copy called `name`. Returns `None` on an SSH gate, where files aren't kept.
-fn path(session: &Session, name: &str) -> Option<PathBuf> {
+pub(super) fn path(session: &Session, name: &str) -> Option<PathBuf> {
     let hash = blake3::hash(format!("{}\n{name}", session.owner_of("")).as_bytes());
     (!guest::is_on()).then(|| session.profiles().dirs().offline().join(hash.to_hex().as_str()))
 }

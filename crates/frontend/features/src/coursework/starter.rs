@@ -33,8 +33,15 @@ struct StarterFile {
     /// Digests of some of the files that came with the assignment, keyed by name. Covers archives, and files in
     /// subfolders. The digests are used to leave unchanged files out of a submission.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    given: BTreeMap<String, String>,
+    given: Digests,
 }
+
+/// Begins the line of `.lectern.toml` that has the digests of all starter files, as JSON. It is a comment, because
+/// released programs refuse unknown fields.
+const DIGESTS_COMMENT: &str = "# starter digests: ";
+
+/// Hexadecimal digests by file name.
+pub(super) type Digests = BTreeMap<String, String>;
 
 /// A working folder created by `start`.
 pub struct WorkFolder {
@@ -66,7 +73,8 @@ impl StarterDownloads {
 }
 
 /// Creates a working folder and downloads the assignment's attachments into it. Attachments that are archives are
-/// unpacked.
+/// unpacked. Generated git commits hold the result, so it must never change. For a folder that may hold work, see
+/// [`starter_update`](super::starter_update).
 pub async fn begin(
     folder: &Path,
     assignment: &AssignmentRef,
@@ -74,20 +82,8 @@ pub async fn begin(
     force: ForceArg,
     session: &Session,
 ) -> Result<StarterDownloads> {
-    begin_with(folder, assignment, details, &details.attachments, force, session).await
-}
-
-/// Like [`begin`], but downloads only the `wanted` attachments. The others are still recorded as starter files.
-pub async fn begin_with(
-    folder: &Path,
-    assignment: &AssignmentRef,
-    details: &v1::Assignment,
-    wanted: &[v1::FileRef],
-    force: ForceArg,
-    session: &Session,
-) -> Result<StarterDownloads> {
     write_starter_file(folder, assignment, details, &[])?;
-    let downloads = Download::in_dir(folder, wanted);
+    let downloads = Download::in_dir(folder, &details.attachments);
     let saved = transfer::save_all(&downloads, force, session).await?;
     let mut unpacked = Vec::new();
     // An archive inside a subfolder is treated as data and stays packed.
@@ -98,12 +94,15 @@ pub async fn begin_with(
         }
     }
     write_starter_file(folder, assignment, details, &unpacked)?;
-    if let Some(path) =
-        lectern_platform::fs::canonicalize(folder).ok().and_then(|path| path.into_os_string().into_string().ok())
-    {
+    Ok(StarterDownloads { downloads, saved, unpacked })
+}
+
+/// Saves the folder's path, so that [`locate`] finds it from anywhere.
+pub(super) async fn remember_folder(folder: &Path, assignment: &AssignmentRef, session: &Session) {
+    let path = lectern_platform::fs::canonicalize(folder).ok();
+    if let Some(path) = path.and_then(|path| path.into_os_string().into_string().ok()) {
         offline::save(session, &format!("folder {assignment}"), path.into_bytes()).await;
     }
-    Ok(StarterDownloads { downloads, saved, unpacked })
 }
 
 /// Writes `.lectern.toml`, recording the folder's assignment and the `unpacked` files. Fails if the folder already
@@ -115,21 +114,44 @@ fn write_starter_file(
     unpacked: &[Unpacked],
 ) -> Result<()> {
     fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
+    recorded_digests(folder, assignment)?;
+
     let path = folder.join(STARTER_FILE);
-    match fs::read_to_string(&path) {
-        Ok(text) if parse_starter_file(&path, &text)?.0 != *assignment => {
-            return Err(Error::local_file(format!(
-                "{} is for another assignment; name another folder",
-                folder.display()
-            )));
-        }
-        Ok(_) => {}
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
-        Err(error) => return Err(Error::io(path, error)),
-    }
-    let text = toml::to_string(&StarterFile::new(assignment, details, unpacked))
-        .map_err(|error| Error::internal(error.to_string()))?;
+    let text = StarterFile::new(assignment, details, unpacked).to_toml()?;
     fs::write(&path, text).map_err(|error| Error::io(&path, error))
+}
+
+/// Returns the digests in a folder's `.lectern.toml`, or `None` if it has no such file. Fails if the folder belongs to
+/// another assignment.
+pub(super) fn recorded_digests(folder: &Path, assignment: &AssignmentRef) -> Result<Option<Digests>> {
+    let path = folder.join(STARTER_FILE);
+    let text = match fs::read_to_string(&path) {
+        Ok(text) => text,
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
+        Err(error) => return Err(Error::io(path, error)),
+    };
+
+    let (owner, starter) = parse_starter_file(&path, &text)?;
+    if owner != *assignment {
+        return Err(Error::local_file(format!("{} is for another assignment; name another folder", folder.display())));
+    }
+    let digests = text.lines().find_map(|line| serde_json::from_str(line.strip_prefix(DIGESTS_COMMENT)?).ok());
+    Ok(Some(digests.unwrap_or(starter.given)))
+}
+
+/// Returns the text of a `.lectern.toml` that records `digests`.
+pub(super) fn marker_text(
+    assignment: &AssignmentRef,
+    details: &v1::Assignment,
+    unpacked: &[Unpacked],
+    digests: &Digests,
+) -> Result<String> {
+    let fields = StarterFile::new(assignment, details, unpacked).to_toml()?;
+    let digests = serde_json::to_string(digests).map_err(|error| Error::internal(error.to_string()))?;
+
+    // JSON allows this one control character, but a TOML comment doesn't.
+    let digests = digests.replace('\x7f', "\\u007f");
+    Ok(format!("{fields}\n{DIGESTS_COMMENT}{digests}\n"))
 }
 
 /// Finds the nearest working folder, searching `from` and then its ancestors.
@@ -155,7 +177,7 @@ pub fn at(path: &Path, assignment: &AssignmentRef) -> Result<Option<WorkFolder>>
 }
 
 /// Looks for an assignment's working folder. Tries the current directory and its ancestors, then a subfolder named
-/// after the assignment, then the path where `begin` last created the folder.
+/// after the assignment, then the path where the folder was last created or updated.
 pub async fn locate(assignment: &AssignmentRef, session: &Session) -> Option<PathBuf> {
     let here = std::env::current_dir().ok()?;
     let last = offline::read(session, &format!("folder {assignment}")).await;
@@ -189,6 +211,10 @@ impl StarterFile {
             not_taken: non_work_files.filter(|name| !accepts_file(name, &settings)).collect(),
             given: attached.chain(digests).filter(needs_digest).collect(),
         }
+    }
+
+    fn to_toml(&self) -> Result<String> {
+        toml::to_string(self).map_err(|error| Error::internal(error.to_string()))
     }
 }
 
@@ -311,7 +337,7 @@ pub fn is_editor_file(name: &str) -> bool {
 }
 
 /// Returns a file's digest in hexadecimal, or `None` if the file can't be read.
-fn hex_digest(path: &Path) -> Option<String> {
+pub(super) fn hex_digest(path: &Path) -> Option<String> {
     let mut hasher = blake3::Hasher::new();
     hasher.update_reader(fs::File::open(path).ok()?).ok()?;
     Some(text::hex(hasher.finalize().as_bytes()))
@@ -339,6 +365,23 @@ mod tests {
         assert_eq!(starter(SubmissionType::Directory, &[]), (false, vec![]));
         let not_taken = ["sheet.pdf", ".gitignore", ".ignore"].map(str::to_owned).to_vec();
         assert_eq!(starter(SubmissionType::Files, &["py"]), (true, not_taken));
+    }
+
+    /// Release 0.1.0 refuses a `.lectern.toml` with any other field.
+    #[test]
+    fn digests_need_no_new_field() {
+        let digests: Digests = ["/", "main.py", "odd\n\x7f.py"].map(|name| (name.to_owned(), "00".to_owned())).into();
+        let name = AssignmentRef::new("cs101", "hw1");
+        let text = marker_text(&name, &v1::Assignment::default(), &[], &digests).unwrap();
+
+        let table: toml::Table = toml::from_str(&text).unwrap();
+        let mut fields: Vec<&String> = table.keys().collect();
+        fields.sort();
+        assert_eq!(fields, ["assignment", "files_alone", "not_taken"]);
+
+        let dir = tempfile::tempdir().unwrap();
+        fs::write(dir.path().join(STARTER_FILE), text.replace('\n', "\r\n")).unwrap();
+        assert_eq!(recorded_digests(dir.path(), &name).unwrap(), Some(digests));
     }
 
     /// If the staff correct a starter file, a student who still has the old version must be able to push.

@@ -103,26 +103,31 @@ impl Download {
     }
 }
 
-/// Downloads and verifies files. If any destination already holds a different file and `force` isn't set, nothing is
-/// saved.
-pub async fn save_all(downloads: &[Download], force: ForceArg, session: &Session) -> Result<Vec<Saved>> {
-    let mut destinations = Vec::new();
+/// Fails if any destination already holds a different file. The error ends with `advice`.
+pub async fn require_no_conflict(downloads: &[Download], advice: &str) -> Result<()> {
     let mut conflicts = Vec::new();
     for Download { file, path } in downloads {
         let destination = Destination::at(path)?;
-        if !force.force && destination.exists() && !destination.is_identical_to(file).await? {
+        if destination.exists() && !destination.is_identical_to(file).await? {
             conflicts.push(path.display().to_string());
         }
-        destinations.push(destination);
     }
-    if !conflicts.is_empty() {
-        let (exist, differ) =
-            if conflicts.len() == 1 { ("exists", "is different") } else { ("exist", "are different") };
-        return Err(Error::local_file(format!(
-            "{} {exist} and {differ}; nothing was saved; --force replaces them",
-            conflicts.join(", ")
-        )));
+    if conflicts.is_empty() {
+        return Ok(());
     }
+
+    let (exist, differ) = if conflicts.len() == 1 { ("exists", "is different") } else { ("exist", "are different") };
+    Err(Error::local_file(format!("{} {exist} and {differ}; nothing was saved; {advice}", conflicts.join(", "))))
+}
+
+/// Downloads and verifies files. If any destination already holds a different file and `force` isn't set, nothing is
+/// saved.
+pub async fn save_all(downloads: &[Download], force: ForceArg, session: &Session) -> Result<Vec<Saved>> {
+    let destinations = downloads.iter().map(|download| Destination::at(&download.path)).collect::<Result<Vec<_>>>()?;
+    if !force.force {
+        require_no_conflict(downloads, "--force replaces them").await?;
+    }
+
     let bar = Bar::of("Saving", session);
     let mut saved = Vec::new();
     let mut small_files = SmallFiles::new(session.client(), downloads.iter().map(|download| &download.file));
