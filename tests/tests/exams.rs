@@ -36,7 +36,9 @@ fn git_follows_the_clock() {
     student.run_line("assignment download cs101/timed-git").refused(2, "USAGE");
     repository.fails(&["clone", "lectern::cs101/timed-git", "."], "start it first");
 
-    assert_eq!(length_ms(&start(&student, "timed-git")), 3_600_000);
+    let started = student.run_line(&format!("start cs101/timed-git --code {CODE} --yes --no-folder")).json();
+    assert_eq!(length_ms(&started["clock"]), 3_600_000);
+    assert!(!student.folder().join("timed-git").exists(), "`git clone` needs this name");
     assert!(finds_task(&student));
     let repository = repository.cloned(&["lectern::cs101/timed-git"]);
     repository.commit("main.py", "print(1)");

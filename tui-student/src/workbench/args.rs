@@ -16,6 +16,9 @@ pub struct StartArgs {
     /// The option to replace existing files.
     #[command(flatten)]
     pub force: ForceArg,
+    /// Only start your time, for example to work in a git clone.
+    #[arg(long, conflicts_with_all = ["dir", "force"])]
+    pub no_folder: bool,
     /// The access code of a timed assignment; `-` for standard input.
     #[arg(long)]
     pub code: Option<String>,

@@ -35,10 +35,18 @@ pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
     let clock = timed::clock(&found).map(timed::to_json);
     let time = timed::describe_time(&found, details.now_ms)
         .map(|time| format!("{time}\nTo read the task: assignment show {name}"));
-    if guest::is_on() {
-        let time = time.ok_or_else(|| Error::invalid_input(NO_FOLDER_OVER_SSH))?;
+    if guest::is_on() || args.no_folder {
+        let (refusal, address) = if guest::is_on() {
+            (NO_FOLDER_OVER_SSH.to_owned(), format!("me@HOST:{name}"))
+        } else {
+            (
+                format!("{name} has no time limit, so there is nothing to start without a folder"),
+                format!("lectern::{name}"),
+            )
+        };
+        let time = time.ok_or_else(|| Error::invalid_input(refusal))?;
         let value = json!({ "assignment": name.to_string(), "clock": clock });
-        return session.show(value, || format!("{time}\nTo get your files: git clone me@HOST:{name}"));
+        return session.show(value, || format!("{time}\nTo get your files: git clone {address}"));
     }
 
     let folder = args.dir.or_else(|| enclosing_folder(name)).unwrap_or_else(|| transfer::local_name(&found.slug));
