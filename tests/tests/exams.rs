@@ -43,7 +43,14 @@ fn git_follows_the_clock() {
     let repository = repository.cloned(&["lectern::cs101/timed-git"]);
     repository.commit("main.py", "print(1)");
     let pushed = repository.ok(&["push"]);
-    assert!(pushed.contains("receipt") && pushed.contains(" left, until "), "{pushed}");
+    assert!(pushed.contains("receipt") && pushed.matches(" left, until ").count() == 1, "{pushed}");
+
+    // Every command ends with the footer, even one that fails. Scripts get none.
+    for args in [&["course", "list"][..], &["assignment", "show", "cs101/no-such-thing"]] {
+        let stderr = student.run_without_json(args).stderr;
+        assert!(stderr.contains("\ncs101/timed-git: You have "), "{stderr}");
+    }
+    assert_eq!(student.run_line("course list").ok().stderr, "");
 
     student.run_line("quiz finish cs101/timed-git --yes").ok();
     repository.commit("main.py", "print(2)");

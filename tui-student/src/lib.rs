@@ -9,6 +9,7 @@
 mod app;
 mod assignments;
 mod attendance;
+mod banner;
 mod chat;
 mod checks;
 mod courses;
@@ -34,6 +35,7 @@ mod workbench;
 
 use std::process::ExitCode;
 
+use lectern_features::coursework::sitting::footer::run_with_footer;
 use lectern_session::args::GlobalArgs;
 use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::shared::account;
@@ -63,7 +65,12 @@ fn run() -> ExitCode {
         Some(command) => {
             let saves_profile = matches!(&command, cli::Command::Shared(shared) if shared.saves_profile());
             let global = GlobalArgs { saves_profile, ..cli.global };
-            lectern_session::run(command, |_| global.clone(), dispatch::run)
+            if matches!(command, cli::Command::Guide(_)) {
+                // Every new shell may run `completions`, which must stay silent.
+                let guide = |command, session| async move { dispatch::run(command, &session).await };
+                return lectern_session::run(command, |_| global.clone(), guide);
+            }
+            run_with_footer(&global, async |session| dispatch::run(command, session).await)
         }
         None => full_screen(&cli),
     }

@@ -22,10 +22,10 @@ use crate::{
 
 /// Runs one subcommand. If the subcommand reached the cluster, this then sends any work that is queued in the outbox.
 /// The work is sent even if the subcommand failed.
-pub async fn run(command: Command, session: Session) -> Result<()> {
-    let result = Box::pin(dispatch(command, &session)).await;
+pub async fn run(command: Command, session: &Session) -> Result<()> {
+    let result = Box::pin(dispatch(command, session)).await;
     if !matches!(result, Err(Error::NotSignedIn { .. })) {
-        outbox::command::send_if_connected(&session).await;
+        outbox::command::send_if_connected(session).await;
     }
     result
 }

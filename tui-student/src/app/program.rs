@@ -6,7 +6,7 @@ use lectern_proto::v1;
 use lectern_session::guest;
 use lectern_tui_kit::action::{Action, PALETTE, Scope};
 use lectern_tui_kit::place::{Place, Task};
-use lectern_tui_kit::program::{Dockable, Program, Reply};
+use lectern_tui_kit::program::{Banner, Dockable, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
 use lectern_tui_kit::shared::discussion::Role;
@@ -18,12 +18,14 @@ use crate::app::effects::{Effect, Env, Message};
 use crate::app::model::{AssignmentRef, Model, stale_home};
 use crate::app::{effects, places};
 use crate::assignments::screen::AssignmentScreen;
+use crate::banner::screen::ExamBanner;
 use crate::chat::Chat;
 use crate::chat::keys::CHAT_SCOPE;
 use crate::drafts;
 use crate::exam_questions::answers;
 use crate::grades::screen::GradeScreen;
 use crate::home::screen::Home;
+use crate::quizzes::keys::READ_ANNOUNCEMENTS;
 use crate::submit::sending::{AcceptedAttempt, SubmitResult};
 use crate::ui::keys::{CHAT, TESTS};
 use crate::ui::labels;
@@ -53,6 +55,10 @@ impl Program for Student {
         })
     }
 
+    fn banner() -> Option<Banner<Self>> {
+        Some(Banner { action: &READ_ANNOUNCEMENTS, create: || Box::new(ExamBanner::default()) })
+    }
+
     async fn perform(env: Env, effect: Effect, reply: Reply<Self>) {
         effects::perform(&env, effect, &reply).await;
     }
@@ -78,10 +84,14 @@ impl Program for Student {
                         }
                     }
                     Ok(SubmitResult::LateWorkRequest) => {
-                        cx.toast(
-                            Tone::Plain,
-                            format!("{assignment_ref} is NOT submitted: {}", labels::KEPT_AS_REQUEST),
-                        );
+                        // After an exam, the student must not fear for what they submitted in time.
+                        let mine = cx.model.assignment(&assignment_ref).and_then(|it| it.mine).unwrap_or_default();
+                        let work = if mine.clock.is_some() && mine.attempts_used > 0 {
+                            format!("Your last changes to {assignment_ref} are")
+                        } else {
+                            format!("{assignment_ref} is")
+                        };
+                        cx.toast(Tone::Plain, format!("{work} NOT submitted: {}", labels::KEPT_AS_REQUEST));
                     }
                     Err(failure) => {
                         cx.toast(

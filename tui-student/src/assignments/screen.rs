@@ -39,7 +39,6 @@ use crate::exams::keys::FINISH_EXAM;
 use crate::exams::start::StartPrompt;
 use crate::extensions::screen::MoreTimeScreen;
 use crate::grades::screen::GradeScreen;
-use crate::quizzes::keys::READ_ANNOUNCEMENTS;
 use crate::quizzes::screen::QuizScreen;
 use crate::submissions::screen::Attempt;
 use crate::submissions::{Attempts, MyAttempts};
@@ -288,12 +287,12 @@ impl AssignmentScreen {
         let points = Span::styled(lectern_text::with_points(settings.points_possible), theme.dim);
         let mut lines: Vec<Line<'static>> =
             lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
-        let mut time = self.clock.facts(ctx);
-        if time.is_empty() {
-            time = labels::dates(assignment, ctx);
-        } else if self.clock.is_running() && !lectern_session::guest::is_on() {
-            time.push(Span::raw("press b to work in a folder"));
-        }
+        let time = match self.clock.end(ctx) {
+            Some(end) => vec![end],
+            None if !self.clock.is_running() => labels::dates(assignment, ctx),
+            None if lectern_session::guest::is_on() => Vec::new(),
+            None => vec![Span::raw("press b to open the workbench")],
+        };
         lines.extend(lay_out(time));
         if let Some(cost) = labels::late_penalty(assignment) {
             lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).take(max_lines));
@@ -422,7 +421,7 @@ impl Screen<Student> for AssignmentScreen {
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
-            FINISH_EXAM | READ_ANNOUNCEMENTS => self.clock.disabled(action),
+            FINISH_EXAM => self.clock.finish_disabled_reason(),
             _ if self.starts_clock(action) => None,
             ASK_STAFF => exam_questions::screen::disabled_reason(&self.assignment_ref, self.clock.is_running(), model),
             WITHDRAW if !matches!(self.items.selected(), Some(Item::Pledge(_))) => {
@@ -491,7 +490,6 @@ impl Screen<Student> for AssignmentScreen {
             BACK if self.start.code.is_some() => self.start.code = None,
             _ if self.starts_clock(action) => self.advance_start(cx),
             FINISH_EXAM => self.clock.finish(false, cx),
-            READ_ANNOUNCEMENTS => self.clock.open_announcements(cx),
             WRITE => cx.push(Draft::new(self.assignment_ref.clone())),
             PICK_FILES => cx.push(FilesScreen::new(self.assignment_ref.clone(), AfterPick::Submit)),
             ASK_STAFF => exam_questions::screen::open(&self.assignment_ref, cx),
@@ -577,10 +575,7 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        let mut queries: Vec<&mut dyn LiveData<Student>> =
-            vec![&mut self.assignment, &mut self.attempts, &mut self.check.check];
-        queries.extend(self.clock.query());
-        queries
+        vec![&mut self.assignment, &mut self.attempts, &mut self.check.check]
     }
 
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
@@ -606,7 +601,6 @@ impl Screen<Student> for AssignmentScreen {
         self.pictures.answered(&mut self.description, cx);
         self.rebuild();
         self.pictures.load(&self.assignment_ref.course, &self.description, cx);
-        self.clock.tick(cx);
     }
 
     fn saved(&mut self) {
@@ -614,7 +608,6 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        self.clock.received(request);
         match message {
             Message::Shared(shared::Message::Material(message)) => self.saver.received(request, message, cx),
             _ => self.check.received(request),
@@ -641,11 +634,7 @@ impl Screen<Student> for AssignmentScreen {
         let assignment = self.assignment()?;
         let mine = assignment.mine.unwrap_or_default();
         let dates = [labels::effective_due_date(assignment), mine.unlock_at_ms].into_iter().flatten();
-        dates.map(|at| text::relative_time_changes_at(at, now_ms)).chain(self.clock.wakes_at(now_ms)).min()
-    }
-
-    fn woke(&mut self, cx: &mut Cx<'_, Student>) {
-        self.clock.tick(cx);
+        dates.map(|at| text::relative_time_changes_at(at, now_ms)).min()
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
@@ -661,7 +650,6 @@ impl Screen<Student> for AssignmentScreen {
             return canvas.line(below, Line::styled(hint, canvas.ctx.theme.dim));
         };
         let below = header::draw(self.header_lines(model, area, canvas.ctx), area, canvas);
-        let below = self.clock.view_announcements(below, canvas);
         self.view_body(below, canvas);
     }
 }

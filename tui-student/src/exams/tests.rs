@@ -1,18 +1,23 @@
 //! A student sits a timed assignment on the assignment screen and in the workbench.
 
 use lectern_client::WatchItem;
+use lectern_features::coursework::sitting::announcements::{Announcements, LatestAnnouncements};
+use lectern_features::coursework::sitting::{self, SittingStatus, Status};
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
-use crate::app::effects::Effect;
+use crate::app::effects::{Effect, Message};
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::courses::AssignmentDetails;
+use crate::home::HomeData;
 use crate::submissions::{Attempts, MyAttempts};
-use crate::tests::server::{ServerMode, WithEffects};
+use crate::submit::sending::{PickedFile, PickedFiles, Progress};
+use crate::tests::server::{ServerMode, WithEffects, respond, unreachable};
 use crate::tests::{NOW_MS, open, sample_assignment};
-use crate::workbench::tests::files;
+use crate::workbench::rescue::UnsentWork;
+use crate::workbench::tests::{files, folder};
 use crate::workbench::{FolderChange, FolderDigests};
 
 const MINUTE_MS: i64 = 60_000;
@@ -25,6 +30,7 @@ struct Sitting {
     is_running: bool,
     /// The digest of `sort.py` in the folder. The submitted one is 1.
     digest: u8,
+    announcements: Vec<v1::Announcement>,
 }
 
 impl Sitting {
@@ -37,7 +43,7 @@ impl Sitting {
             ..Default::default()
         };
         let app = open(AssignmentScreen::new(sample_assignment()));
-        let mut sitting = Self { app, now_ms: NOW_MS, clock, is_running: false, digest: 1 };
+        let mut sitting = Self { app, now_ms: NOW_MS, clock, is_running: false, digest: 1, announcements: Vec::new() };
         sitting.serve();
         sitting
     }
@@ -66,7 +72,24 @@ impl Sitting {
         let local = v1::FileDeclaration { name: "sort.py".into(), digest: vec![self.digest], ..Default::default() };
 
         let now_ms = self.now_ms;
-        self.app.serve_with(&mut WithEffects(ServerMode::Ready, |_: &Effect| None), |call| {
+        let status = Status {
+            sitting: sitting::Sitting::of_assignment(&sample_assignment(), &assignment),
+            assignment: assignment.clone(),
+            timed_out: self.clock.timed_out,
+            now_ms,
+        };
+        let announcements = Announcements { all: self.announcements.clone(), is_from_old_server: false };
+        let unsent = if self.digest == 1 { Vec::new() } else { vec![folder().join("sort.py")] };
+        let scan = |effect: &Effect| {
+            let files = vec![PickedFile { name: "sort.py".into(), size: 212 }];
+            let picked = PickedFiles { files, ..PickedFiles::default() };
+            matches!(effect, Effect::ScanFiles(_)).then(|| vec![Message::LookedAt(Ok(picked))])
+        };
+
+        self.app.serve_with(&mut WithEffects(ServerMode::Ready, scan), |call| {
+            call.query(|_: &SittingStatus| status.clone());
+            call.query(|_: &LatestAnnouncements| announcements.clone());
+            call.query(|_: &UnsentWork| unsent.clone());
             call.query(|_: &AssignmentDetails| (assignment.clone(), now_ms));
             call.query(|_: &MyAttempts| Attempts { attempts: attempts.clone(), ..Attempts::default() });
             call.query(|_: &FolderDigests| vec![local.clone()]);
@@ -95,6 +118,33 @@ impl Sitting {
         self.is_running = false;
         self.clock.timed_out = timed_out;
         self.notify();
+    }
+
+    fn press(&mut self, keys: &str) {
+        for key in keys.split_whitespace() {
+            self.app.keys(key);
+            self.serve();
+        }
+    }
+
+    fn correct(&mut self, exam: &str, body: &str) {
+        self.announcements.push(v1::Announcement {
+            title: "Task 2".into(),
+            body: body.into(),
+            assignment_slug: exam.into(),
+            ..Default::default()
+        });
+        let event = v1::WatchEvent { kind: v1::EventKind::Announcement.into(), ..Default::default() };
+        self.app.change(WatchItem::Event(event));
+        self.serve();
+    }
+
+    /// Submits the folder, and answers with `messages`.
+    fn submit(&mut self, messages: impl FnOnce(&Effect) -> Vec<Message>) {
+        self.press("ctrl-s ctrl-s y");
+        let messages = messages(self.app.effects().find(|it| matches!(it, Effect::Submit(_))).unwrap());
+        let request = self.app.take(|it| matches!(it, Effect::Submit(_))).unwrap();
+        self.app.finish(&request, messages);
     }
 
     fn folders_sent(&self) -> usize {
@@ -204,14 +254,113 @@ fn added_time_moves_the_timer_and_sends_nothing() {
 }
 
 #[test]
-fn nothing_is_rescued_if_unchanged_or_finished() {
-    let mut unchanged = Sitting::in_workbench();
-    unchanged.end(true);
-    unchanged.edit();
-    assert_eq!(unchanged.folders_sent(), 0);
+fn later_edits_are_not_rescued() {
+    let mut sitting = Sitting::in_workbench();
+    sitting.end(true);
+    sitting.edit();
+    sitting.notify();
+    assert_eq!(sitting.folders_sent(), 0);
+}
 
-    let mut finished = Sitting::in_workbench();
-    finished.edit();
-    finished.end(false);
-    assert_eq!(finished.folders_sent(), 0);
+/// The workbench, the review, the task, the help, the finder and the announcements.
+const SCREENS: [&str; 6] = ["", "ctrl-s", "esc", "?", ":", "f4"];
+
+#[test]
+fn every_screen_shows_the_time_and_corrections() {
+    for keys in SCREENS {
+        let mut sitting = Sitting::in_workbench();
+        sitting.press(keys);
+        sitting.correct("hw2", "n is at most 100.");
+        sitting.correct("final", "Not for this exam.");
+        sitting.wait(MINUTE_MS);
+
+        sitting.app.assert_shows("29 min left");
+        sitting.app.assert_shows("n is at most 100.");
+        sitting.app.assert_hides("Not for this exam.");
+    }
+}
+
+/// A clock that the proctor stops hasn't timed out.
+#[test]
+fn end_rescues_changes_on_every_screen() {
+    for keys in SCREENS {
+        for timed_out in [true, false] {
+            let mut sitting = Sitting::in_workbench();
+            sitting.edit();
+            sitting.press(keys);
+            sitting.end(timed_out);
+            sitting.notify();
+
+            assert_eq!(sitting.folders_sent(), 1, "after {keys:?}");
+            sitting.app.assert_hides("min left");
+        }
+    }
+}
+
+#[test]
+fn rescue_waits_for_a_submission_on_its_way() {
+    let mut sitting = Sitting::in_workbench();
+    sitting.press("ctrl-s ctrl-s y esc");
+    sitting.edit();
+    sitting.end(true);
+    let first = sitting.app.take(|it| matches!(it, Effect::Submit(_))).unwrap();
+    assert_eq!(sitting.folders_sent(), 0);
+
+    let outcome = Ok(crate::submit::sending::SubmitResult::LateWorkRequest);
+    sitting.app.finish(&first, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
+    sitting.serve();
+    assert_eq!(sitting.folders_sent(), 1);
+}
+
+#[test]
+fn long_correction_opens_from_any_screen() {
+    let mut sitting = Sitting::in_workbench();
+    sitting.press("ctrl-s");
+    sitting.correct("hw2", &format!("{}The end.", "Read this.\n".repeat(40)));
+    sitting.app.assert_shows("Press f4");
+
+    sitting.press("f4 f4");
+    sitting.app.assert_hides("Press f4");
+    sitting.press("G");
+    sitting.app.assert_shows("The end.");
+    sitting.press("esc");
+    sitting.app.assert_shows("Your submission to");
+}
+
+#[test]
+fn exam_started_in_another_window_gets_its_timer() {
+    let mut sitting = Sitting::new();
+    sitting.clock.started_at_ms = Some(NOW_MS);
+    sitting.is_running = true;
+    sitting.app.change(WatchItem::Event(v1::WatchEvent { kind: v1::EventKind::Quiz.into(), ..Default::default() }));
+
+    let item = v1::DueItem {
+        course_slug: "cs101".into(),
+        assignment_slug: "hw2".into(),
+        under_way: true,
+        ..Default::default()
+    };
+    sitting.app.answer_query::<HomeData>(Ok(v1::GetHomeResponse { due: vec![item], ..Default::default() }));
+    sitting.serve();
+    sitting.app.assert_shows("30 min left");
+}
+
+#[test]
+fn submitting_returns_to_the_workbench() {
+    let mut sitting = Sitting::in_workbench();
+    sitting.submit(|effect| respond(ServerMode::Ready, effect).unwrap());
+    sitting.app.assert_shows("Submitted cs101/hw2, attempt");
+    sitting.app.assert_shows("sort.py");
+    assert!(sitting.app.screen().lines().next().unwrap().contains("tests  "), "{}", sitting.app.screen());
+}
+
+#[test]
+fn queueing_returns_to_the_workbench_and_says_to_stay() {
+    let mut sitting = Sitting::in_workbench();
+    let queued = Message::Queued(Ok([sample_assignment()].into()));
+    sitting.submit(|_| vec![queued, Message::Progress(Progress::Waiting { failure: unreachable(), queued: true })]);
+
+    sitting.app.assert_shows("queued here, NOT submitted");
+    sitting.app.assert_shows("keep this app open");
+    sitting.app.assert_hides("You can quit");
 }

@@ -7,7 +7,7 @@ use lectern_features::json;
 use lectern_features::quizzes::{quiz, quiz_json};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Query as _, Result, Session, input, output};
+use lectern_session::{Change as _, Error, Query as _, Result, Session, input, output};
 use lectern_text as text;
 use serde_json::json;
 
@@ -129,7 +129,7 @@ async fn finish_timed(
         return session.show(json!({ "finished": false }), || "Your time continues.".into());
     }
 
-    let done = session.call(timed::finish_request(name)).await?.attempt.unwrap_or_default();
+    let done = timed::Finish::new(name, found).apply(session).await?;
     session.show(quiz_json::attempt(&done), || format!("You have finished {name}."))
 }
 

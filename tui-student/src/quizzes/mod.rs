@@ -9,7 +9,6 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_features::messages::threads::AnnouncementList;
 use lectern_features::quizzes::quiz;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
@@ -45,22 +44,5 @@ impl Query for QuizAttempt {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         quiz::attempt(&self.0, self.1, "", session).await
-    }
-}
-
-/// The newest announcements of the course with this slug, newest first.
-#[derive(Clone, Debug, PartialEq)]
-pub struct LatestAnnouncements(pub String);
-
-impl Query for LatestAnnouncements {
-    type Output = Vec<v1::Announcement>;
-    const EVENTS: &[EventKind] = &[EventKind::Announcement];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.0)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        AnnouncementList { course: self.0.clone(), limit: 20 }.run(session).await
     }
 }

@@ -32,6 +32,9 @@ use crate::ui::labels;
 const RESUBMIT_NOTICE: &str = "This one will count. Earlier attempts are kept.";
 /// Shown when the student submits after the closing date.
 const CLOSED_NOTICE: &str = "The assignment is closed. Your instructor decides whether to accept your work.";
+/// Shown when work is queued while the student's time runs.
+const QUEUED_IN_EXAM: &str =
+    "Queued, NOT submitted. Keep working, and keep this app open: it sends your work when the server is back.";
 
 /// The stage of the submission.
 enum Stage {
@@ -191,7 +194,12 @@ impl SubmitScreen {
         self.stage = Stage::Sending { request, progress: None, upload: None };
     }
 
-    fn handle_progress(&mut self, from: RequestId, update: Progress, now_ms: i64) {
+    fn is_in_exam(&self, model: &Model) -> bool {
+        model.sittings.running.contains_key(&self.assignment_ref)
+    }
+
+    fn handle_progress(&mut self, from: RequestId, update: Progress, cx: &mut Cx<'_, Student>) {
+        let is_in_exam = self.is_in_exam(cx.model);
         let Stage::Sending { request, progress, upload } = &mut self.stage else { return };
         if *request != from {
             return;
@@ -201,7 +209,11 @@ impl SubmitScreen {
             return;
         }
         if let Progress::Uploading { done, total } = update {
-            upload.get_or_insert_with(|| transfer::Progress::new(total)).sample(done, now_ms);
+            upload.get_or_insert_with(|| transfer::Progress::new(total)).sample(done, cx.now_ms);
+        }
+        if is_in_exam && matches!(update, Progress::Waiting { queued: true, .. }) {
+            cx.toast(Tone::Bad, QUEUED_IN_EXAM);
+            cx.pop();
         }
         *progress = Some(update);
     }
@@ -209,6 +221,16 @@ impl SubmitScreen {
     fn handle_outcome(&mut self, outcome: Result<SubmitResult, Failure>, cx: &mut Cx<'_, Student>) {
         cx.model.sending.remove(&self.assignment_ref);
         match outcome {
+            // In an exam, the student goes straight back to work. The receipt is saved, and is also on the attempt's screen.
+            Ok(SubmitResult::Submission(stored))
+                if self.is_in_exam(cx.model) && stored.counted.attempt == stored.submission.attempt =>
+            {
+                let has_receipt = stored.receipt.is_ok() || lectern_session::guest::is_on();
+                let receipt = if has_receipt { "" } else { " To get its receipt, open the attempt and press R." };
+                let attempt = stored.submission.attempt;
+                cx.toast(Tone::Good, format!("Submitted {}, attempt {attempt}.{receipt}", self.assignment_ref));
+                self.leave(cx);
+            }
             Ok(submitted) => {
                 if matches!(submitted, SubmitResult::Submission(_)) {
                     cx.toast(Tone::Good, format!("Submitted {}.", self.assignment_ref));
@@ -222,7 +244,7 @@ impl SubmitScreen {
         }
     }
 
-    /// Returns to the assignment screen, which shows the new submission.
+    /// Returns to the assignment screen or the workbench, which shows the new submission.
     fn leave(&self, cx: &mut Cx<'_, Student>) {
         cx.model.screen_result = Some((self.assignment_ref.clone(), ScreenResult::Submitted));
         cx.pop();
@@ -330,6 +352,7 @@ impl SubmitScreen {
 
     fn view_sending(
         &self,
+        model: &Model,
         progress: Option<&Progress>,
         upload: Option<&transfer::Progress>,
         area: Rect,
@@ -351,13 +374,14 @@ impl SubmitScreen {
             below = Rect { y: below.y + below.height.min(2), height: below.height.saturating_sub(2), ..below };
         }
         let last = Rect { y: below.y + below.height.min(1), height: below.height.saturating_sub(1), ..below };
+        let is_any_exam_running = model.sittings.running.values().any(|sitting| sitting.is_pressing);
         let (message, style) = match &self.progress_save_error {
             Some(why) => {
                 let why = placeholders::failure_message(why);
                 let message = format!("Don't quit until this is submitted. Its progress can't be saved: {why}");
                 (message, theme.warn)
             }
-            None if matches!(progress, Some(Progress::Waiting { queued: true, .. })) => {
+            None if !is_any_exam_running && matches!(progress, Some(Progress::Waiting { queued: true, .. })) => {
                 ("You can quit. It is then sent when you start again, which may be late.".into(), theme.dim)
             }
             None => ("You can leave this screen. It continues in the background.".into(), theme.dim),
@@ -408,6 +432,7 @@ fn consequence(assignment: &v1::Assignment, now_ms: i64) -> String {
         let counted = || (allowed > 0).then(|| format!("This is attempt {} of {allowed}.", used + 1));
         let last = labels::last_attempt_warning(used, allowed).or_else(counted);
         return match mine.attempts_used {
+            0 if mine.clock.is_some() => last.unwrap_or_else(|| "You can submit again until your time ends.".into()),
             0 => last.unwrap_or_else(|| "You can submit again until it closes.".into()),
             _ => last.map_or_else(|| RESUBMIT_NOTICE.into(), |last| format!("{last} {RESUBMIT_NOTICE}")),
         };
@@ -587,7 +612,7 @@ impl Screen<Student> for SubmitScreen {
                     self.confirm_deferred_submit(cx);
                 }
             }
-            Message::Progress(progress) => self.handle_progress(request, progress, cx.now_ms),
+            Message::Progress(progress) => self.handle_progress(request, progress, cx),
             Message::HandedIn { outcome, .. } => self.handle_outcome(outcome, cx),
             Message::KeptDraft(Ok(Some(local))) if self.draft_request == Some(request) => {
                 // If the local draft has unsynced text, use it. Otherwise wait for the server's draft, which may have
@@ -633,7 +658,7 @@ impl Screen<Student> for SubmitScreen {
         match &self.stage {
             Stage::Review => self.view_review(model, inner, canvas),
             Stage::Sending { progress, upload, .. } => {
-                self.view_sending(progress.as_ref(), upload.as_ref(), inner, canvas);
+                self.view_sending(model, progress.as_ref(), upload.as_ref(), inner, canvas);
             }
             Stage::Done(submitted) => Self::view_done(submitted, inner, canvas),
         }

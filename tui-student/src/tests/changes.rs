@@ -4,6 +4,8 @@ use std::fmt::Debug;
 
 use lectern_client::WatchItem;
 use lectern_features::courses::search::Search;
+use lectern_features::coursework::sitting::announcements::{Announcements, LatestAnnouncements};
+use lectern_features::coursework::sitting::{SittingStatus, Status};
 use lectern_features::messages::notification::mark_read;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
@@ -24,8 +26,9 @@ use crate::drafts::screen::Draft;
 use crate::home::HomeData;
 use crate::home::screen::Home;
 use crate::quizzes;
+use crate::quizzes::QuizAttempt;
+use crate::quizzes::screen::QuizScreen;
 use crate::quizzes::screen::take::QuizAttemptScreen;
-use crate::quizzes::{LatestAnnouncements, QuizAttempt};
 use crate::tests::pending;
 use crate::tests::server::WithEffects;
 
@@ -202,7 +205,7 @@ fn announce(harness: &mut Harness<Student>, body: &str) {
     let new =
         v1::Announcement { title: "Correction".into(), body: body.into(), created_at_ms: NOW_MS, ..Default::default() };
     let old = v1::Announcement { title: "Welcome".into(), created_at_ms: NOW_MS - DAY_MS, ..Default::default() };
-    harness.answer_query::<LatestAnnouncements>(Ok(vec![new, old]));
+    harness.answer_query::<LatestAnnouncements>(Ok(Announcements { all: vec![new, old], is_from_old_server: false }));
 }
 
 #[test]
@@ -236,8 +239,27 @@ fn long_announcement_leaves_room_for_question() {
 }
 
 #[test]
+fn timed_quiz_keeps_its_timer_after_leaving_it() {
+    let mut harness = open(QuizScreen::new(quizzes::tests::place()));
+    settle(&mut harness);
+    harness.keys("b");
+    settle(&mut harness);
+    harness.assert_hides("until 12:20:00");
+
+    harness.keys("esc");
+    settle(&mut harness);
+    harness.assert_shows("until 12:20:00");
+
+    send(&mut harness, EventKind::Quiz, 0);
+    harness.answer_query::<SittingStatus>(Ok(Status { timed_out: true, now_ms: NOW_MS, ..Status::default() }));
+    harness.assert_shows("Time is up in cs101/quiz1. Your saved answers count.");
+    harness.assert_hides("until 12:20:00");
+}
+
+#[test]
 fn exam_repeats_failed_read_of_announcements() {
     let mut harness = open(QuizAttemptScreen::new(quizzes::tests::place(), 2));
+    harness.answer_query::<QuizAttempt>(Ok((quizzes::tests::attempt(2), NOW_MS)));
     harness.answer_query::<LatestAnnouncements>(Err(unreachable()));
     reply(&mut harness, |effect| matches!(effect, Effect::Pause { .. }), Message::Paused);
     assert_eq!(pending::<LatestAnnouncements>(&harness).len(), 1);

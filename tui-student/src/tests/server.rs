@@ -6,6 +6,8 @@ use lectern_features::account::TokenList;
 use lectern_features::courses::calendar::Dates;
 use lectern_features::courses::material::{MaterialDetails, MaterialPages, Materials};
 use lectern_features::courses::search::Search;
+use lectern_features::coursework::sitting::announcements::{Announcements, LatestAnnouncements};
+use lectern_features::coursework::sitting::{Sitting, SittingStatus, Status};
 use lectern_features::coursework::starter_update::Report;
 use lectern_features::messages::notification::{MarkAllRead, Notifications};
 use lectern_features::messages::threads::{AnnouncementList, ThreadList, ThreadMessages};
@@ -30,7 +32,7 @@ use crate::drafts::{DraftRevisions, DraftVersion};
 use crate::grades::{CourseGrade, Explanation, Grades, MyGrades, Regrades};
 use crate::home::HomeData;
 use crate::practice::{ChosenStyle, NextQuestion, Passage, Topics};
-use crate::quizzes::{LatestAnnouncements, QuizAttempt, QuizOverview};
+use crate::quizzes::{QuizAttempt, QuizOverview};
 use crate::ssh_keys::SshKeys;
 use crate::submissions::{MyAttempts, SaveReceipt};
 use crate::submit::outbox::{Discard, OutboxItems, Queued, QueuedState};
@@ -154,7 +156,13 @@ fn student_answers(mode: ServerMode, call: &mut Call<'_>) {
     call.query(|_: &Regrades| sample(mode, regrades));
     call.query(|_: &QuizOverview| sample(mode, quizzes::tests::quiz));
     call.query(|it: &QuizAttempt| sample(mode, || (quizzes::tests::attempt(it.1), NOW_MS)));
-    call.query(|_: &LatestAnnouncements| Vec::new());
+    call.query(|_: &LatestAnnouncements| Announcements::default());
+    call.query(|SittingStatus(name): &SittingStatus| {
+        let assignment = assignments().into_iter().find(|it| it.slug == name.assignment).unwrap_or_default();
+        let sitting = Sitting::of_attempt(name, &quizzes::tests::attempt(2), true);
+        let sitting = sitting.filter(|_| mode == ServerMode::Ready && *name == quizzes::tests::place());
+        Status { assignment, sitting, timed_out: false, now_ms: NOW_MS }
+    });
     call.query(|_: &Topics| sample(mode, practice::tests::topics));
     call.query(|_: &ChosenStyle| v1::ExplanationStyle::Unspecified);
     call.change(|it: &v1::SetExplanationStyleRequest| v1::SetExplanationStyleResponse { style: it.style });

@@ -33,8 +33,11 @@ pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
 
     let found = details.assignment.unwrap_or_default();
     let clock = timed::clock(&found).map(timed::to_json);
-    let time = timed::describe_time(&found, details.now_ms)
-        .map(|time| format!("{time}\nTo read the task: assignment show {name}"));
+    // The footer gives the time left.
+    let time = clock.is_some().then(|| {
+        let state = timed::describe_end(&found).unwrap_or_else(|| "Your time is running.".into());
+        format!("{state} To read the task: assignment show {name}")
+    });
     if guest::is_on() || args.no_folder {
         let (refusal, address) = if guest::is_on() {
             (NO_FOLDER_OVER_SSH.to_owned(), format!("me@HOST:{name}"))

@@ -4,6 +4,7 @@ pub mod args;
 pub mod command;
 mod folder;
 pub mod keys;
+pub mod rescue;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;

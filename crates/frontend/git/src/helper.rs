@@ -5,6 +5,7 @@
 
 use std::io::{self, Read as _};
 
+use lectern_features::coursework::starter;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session, output};
 
@@ -23,6 +24,9 @@ pub async fn run(remote: String, assignment: &AssignmentRef, session: &Session) 
             ("capabilities", _) => output::bytes(b"connect\n\n"),
             (_, Some(Some(service))) => {
                 let caller = Caller { remote, local: Local::find() };
+                if let Some(folder) = caller.local.as_ref().and_then(Local::folder) {
+                    starter::remember_clone(folder, assignment, session).await;
+                }
                 return service::serve(service, assignment, &caller, session, || output::bytes(b"\n")).await;
             }
             (_, Some(None)) => output::bytes(b"fallback\n"),

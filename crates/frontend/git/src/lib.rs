@@ -38,6 +38,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use lectern_client::Reason;
+use lectern_features::coursework::sitting::footer::run_with_footer;
 use lectern_session::args::GlobalArgs;
 use lectern_session::{Error, Result, Session};
 
@@ -90,16 +91,21 @@ fn start() -> ExitCode {
             Err(code) => return code,
         }
     };
-    lectern_session::run(mode, |_| GlobalArgs::default(), run)
+    if matches!(mode, Mode::PreReceiveHook) {
+        // The program that started the hook prints the footer.
+        let hook = |mode, session| async move { run(mode, &session).await };
+        return lectern_session::run(mode, |_| GlobalArgs::default(), hook);
+    }
+    run_with_footer(&GlobalArgs::default(), async |session| run(mode, session).await)
 }
 
-async fn run(mode: Mode, session: Session) -> Result<()> {
+async fn run(mode: Mode, session: &Session) -> Result<()> {
     let result = match mode {
-        Mode::RemoteHelper(remote, Address(assignment)) => helper::run(remote, &assignment, &session).await,
+        Mode::RemoteHelper(remote, Address(assignment)) => helper::run(remote, &assignment, session).await,
         Mode::Serve(Request { service, assignment }) => {
-            service::serve(service, &assignment, &Caller::over_ssh(), &session, || {}).await
+            service::serve(service, &assignment, &Caller::over_ssh(), session, || {}).await
         }
-        Mode::PreReceiveHook => pre_receive::run(&session).await,
+        Mode::PreReceiveHook => pre_receive::run(session).await,
     };
     result.map_err(|error| match error {
         // This program has no sign-in subcommand, so point the user to `lectern-student`.

@@ -2,7 +2,7 @@
 //! not when we serve git over SSH.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use lectern_session::{Error, Result};
 
@@ -25,6 +25,11 @@ impl Local {
         // Old versions of git don't know `--show-object-format`, and echo the option itself. Assume SHA-1 then.
         let object_format = if object_format == "sha256" { "sha256" } else { "sha1" };
         Some(Self { common_dir: lectern_platform::fs::canonicalize(common_dir.as_ref()).ok()?, object_format })
+    }
+
+    /// Returns the folder of its main work tree.
+    pub fn folder(&self) -> Option<&Path> {
+        self.common_dir.parent()
     }
 
     /// Lets `repository` read `commit` from the user's repository, through git's alternates mechanism. Returns false if

@@ -1,11 +1,11 @@
 //! Submits a pushed commit and reports the outcome to the user.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use lectern_client::{LocalFile, NewPush, NewSubmission, Reason, STARTER_FILE, Stage, submit_work_once};
 use lectern_features::coursework::assignment::{accepted, accepts, accepts_file};
-use lectern_features::coursework::{receipt, starter, submission, timed};
+use lectern_features::coursework::{receipt, starter, submission};
 use lectern_features::deadlines::lateness;
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{self, SubmissionType};
@@ -42,7 +42,6 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
     let Push { commit, assignment, late, .. } = push;
     let AssignmentRef { course, assignment: slug } = assignment.clone();
     let response = session.call(v1::GetAssignmentRequest { course: course.clone(), assignment: slug.clone() }).await?;
-    let read_at = Instant::now();
     let found = response.assignment.clone().unwrap_or_default();
     if let Some(warning) = late_warning(assignment, &response).filter(|_| !late) {
         return Err(Error::rejected(Reason::WrongState, format!("{warning} To submit it late: git push -o late")));
@@ -72,10 +71,6 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
     match (outcome.submission, outcome.extension_request) {
         (Some(submission), _) => {
             report(&submission, outcome.counted, "✓ submitted", session).await;
-            let now_ms = response.now_ms + i64::try_from(read_at.elapsed().as_millis()).unwrap_or(0);
-            if let Some(time_left) = timed::describe_time(&found, now_ms) {
-                output::note(&time_left);
-            }
             report_tests(&submission, session).await;
             Ok(())
         }

@@ -52,6 +52,11 @@ pub trait Program: Debug + Sized + 'static {
         None
     }
 
+    /// Returns the program's banner, if it has one.
+    fn banner() -> Option<Banner<Self>> {
+        None
+    }
+
     /// Performs an effect in its own task. An effect that only reads is cancelled when the screen that requested it
     /// closes.
     fn perform(env: Self::Env, effect: Self::Effect, reply: Reply<Self>) -> impl Future<Output = ()> + Send + 'static;
@@ -115,6 +120,16 @@ pub struct Dockable<P: Program> {
     /// no other use for them.
     pub toggle: &'static Action,
     /// Creates the screen, when it is first shown.
+    pub create: fn() -> Box<dyn Screen<P>>,
+}
+
+/// A screen that is always open, and draws its [lines](Screen::banner_lines) above all others. It gets every change
+/// and wake-up, and starts afresh after [`Cx::reset`].
+#[derive(Debug)]
+pub struct Banner<P: Program> {
+    /// The banner's only action, which its scope must bind. Its keys work on every screen that has no other use for them.
+    pub action: &'static Action,
+    /// Creates the screen.
     pub create: fn() -> Box<dyn Screen<P>>,
 }
 

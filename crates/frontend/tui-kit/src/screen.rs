@@ -5,13 +5,14 @@ use std::path::PathBuf;
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_client::WatchItem;
 use ratatui::layout::Rect;
+use ratatui::text::Line;
 
 use crate::action::{Action, OPEN, Scope};
 use crate::app::Operations;
 use crate::operation::{LiveData, Operation};
 use crate::program::{KitAnswer, Program};
 use crate::remote::RequestId;
-use crate::render_context::Canvas;
+use crate::render_context::{Canvas, RenderContext};
 use crate::subject::Subject;
 use crate::widgets::{Outcome, Part};
 
@@ -38,6 +39,14 @@ pub trait Screen<P: Program> {
 
     /// Tells the docked screen what is beside it. Called after every input while the dock is shown.
     fn set_beside(&mut self, _subject: Option<Subject>, _cx: &mut Cx<'_, P>) {}
+
+    /// Tells the banner which screen is on top. Called after every input.
+    fn set_above(&mut self, _top: &'static Scope, _cx: &mut Cx<'_, P>) {}
+
+    /// Returns the lines that the banner draws at the top of `area`.
+    fn banner_lines(&self, _model: &P::Model, _area: Rect, _ctx: &RenderContext) -> Vec<Line<'static>> {
+        Vec::new()
+    }
 
     /// Returns a message explaining why `action` is unavailable right now, or `None` if it is available.
     fn disabled(&self, _action: &Action, _model: &P::Model) -> Option<String> {
@@ -178,7 +187,7 @@ pub trait Screen<P: Program> {
         None
     }
 
-    /// Called on the top screen after a timed wake-up. `view` can't start requests, so a screen can use this to load
+    /// Called on the top screen and the banner after a timed wake-up. `view` can't start requests, so a screen can use this to load
     /// data that it found missing while drawing.
     fn woke(&mut self, _cx: &mut Cx<'_, P>) {}
 

@@ -1,6 +1,7 @@
 //! State shared between screens: the signed-in user and cached server data. The cache lets a screen show data as soon
 //! as it opens.
 
+pub mod sittings;
 pub mod stale_home;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,6 +12,7 @@ use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::shared::account;
 
 use crate::app::effects::Effect;
+use crate::app::model::sittings::Sittings;
 use crate::app::model::stale_home::StaleHome;
 use crate::app::places::FinderCache;
 use crate::grades::Grades;
@@ -42,6 +44,8 @@ pub struct Model {
     pub assignments: BTreeMap<String, Vec<v1::Assignment>>,
     /// The newest known version of each assignment that the user has opened.
     pub opened: BTreeMap<AssignmentRef, v1::Assignment>,
+    /// The running attempts at quizzes and timed assignments.
+    pub sittings: Sittings,
     /// The materials and previews that the finder has loaded.
     pub finder: FinderCache,
     /// The quiz or exam in which the student last opened their questions to the staff.

@@ -1,6 +1,5 @@
 //! The quiz overview screen, shown before and after an attempt. It lists the quiz's rules and the student's attempts.
 
-pub mod announcements;
 pub mod sheet;
 pub mod take;
 pub mod view;

@@ -23,7 +23,6 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, program};
 use ratatui::layout::Rect;
 
-use super::announcements::Announcements;
 use super::sheet::{
     SaveOutcome, SaveState, Sheet, is_answered, is_complete, is_open, is_typed, pick_option, with_newer_answers,
 };
@@ -34,7 +33,7 @@ use crate::app::program::Student;
 use crate::exam_questions::{self, keys::ASK_STAFF};
 use crate::quizzes::QuizAttempt;
 use crate::quizzes::answers::AnswerRequest;
-use crate::quizzes::keys::{READ_ANNOUNCEMENTS, TAKE_QUIZ_SCOPE};
+use crate::quizzes::keys::TAKE_QUIZ_SCOPE;
 use crate::ui::echoes::Echoes;
 
 /// The maximum delay before typed text is saved, even if the student keeps typing.
@@ -63,7 +62,6 @@ pub struct QuizAttemptScreen {
     autosave_timer: Option<RequestId>,
     finish_prompt: Option<RequestId>,
     finish_request: Mutation<()>,
-    announcements: Announcements,
     echoes: Echoes,
 }
 
@@ -71,7 +69,6 @@ impl QuizAttemptScreen {
     /// Creates the screen for attempt `number` of a quiz.
     pub fn new(assignment_ref: AssignmentRef, number: u32) -> Self {
         Self {
-            announcements: Announcements::new(&assignment_ref.course),
             echoes: Echoes::default(),
             loaded: Live::new(QuizAttempt(assignment_ref.clone(), number)),
             assignment_ref,
@@ -321,13 +318,13 @@ impl Screen<Student> for QuizAttemptScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        vec![&mut self.loaded, &mut self.announcements.latest]
+        vec![&mut self.loaded]
     }
 
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
-        self.announcements.answered(cx);
         let Some((loaded, now_ms)) = self.loaded.arrived().cloned() else { return };
         cx.set_cluster_time(now_ms);
+        cx.model.sittings.show_attempt(&self.assignment_ref, &loaded);
         let known = self.attempt.take();
         let attempt = with_newer_answers(loaded, known.as_ref().map_or(&[], |known| &known.questions));
         self.question_index = self.question_index.min(attempt.questions.len().saturating_sub(1));
@@ -369,7 +366,6 @@ impl Screen<Student> for QuizAttemptScreen {
                 self.set_answer(Answer::default(), cx);
             }
             FINISH => self.ask_to_finish(cx),
-            READ_ANNOUNCEMENTS => self.announcements.open(self.attempt.as_ref(), cx),
             UNDO | REDO => return self.input.as_mut().is_some_and(|field| field.act(action)),
             _ => match OPTIONS.iter().position(|option| option == action) {
                 // For a typed answer, the digit key starts the text instead of picking an option.
@@ -454,7 +450,7 @@ impl Screen<Student> for QuizAttemptScreen {
                     }
                 }
             },
-            _ => self.announcements.received(request),
+            _ => {}
         }
     }
 
@@ -511,7 +507,6 @@ impl Screen<Student> for QuizAttemptScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         if let Some(area) = placeholders::draw_load_state(self.loaded.remote(), "the attempt", area, canvas) {
-            let area = self.announcements.view(self.attempt.as_ref(), area, canvas);
             view::draw(self, area, canvas);
         }
     }

@@ -1,26 +1,22 @@
-//! The workbench in a timed assignment: it says whether the folder is submitted, and rescues it when the time runs out.
-//!
-//! The rescued folder becomes a late-work request. It never replaces a submission by itself, because a half-finished
-//! edit may not even compile.
+//! The workbench in a timed assignment: it says whether the folder is submitted.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use lectern_features::coursework::{starter, timed};
-use lectern_proto::v1::{self, SubmissionType};
+use lectern_features::coursework::timed;
+use lectern_proto::v1;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::{Cx, Tone};
+use lectern_tui_kit::screen::Cx;
 use ratatui::text::{Line, Span};
 
-use crate::app::effects::Effect;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::Student;
 use crate::courses::AssignmentDetails;
 use crate::exams::clock::ExamClock;
 use crate::submissions::MyAttempts;
-use crate::submit::sending::SubmitRequest;
 use crate::ui::labels;
 use crate::workbench::FolderDigests;
+use crate::workbench::rescue::{is_contained, is_same_work};
 
 /// How the working folder compares with what the server has.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -41,8 +37,6 @@ pub(super) struct ExamWork {
     assignment: Live<AssignmentDetails>,
     attempts: Live<MyAttempts>,
     digests: Live<FolderDigests>,
-    /// True from seeing the clock run until its end is handled. Opening the workbench afterwards sends nothing.
-    may_rescue: bool,
 }
 
 impl ExamWork {
@@ -52,7 +46,6 @@ impl ExamWork {
             assignment: Live::default(),
             attempts: Live::new(MyAttempts(name.clone())),
             digests: Live::default(),
-            may_rescue: false,
             name,
         }
     }
@@ -84,10 +77,7 @@ impl ExamWork {
         if self.timed_assignment().is_none() {
             return vec![&mut self.assignment];
         }
-        let mut queries: Vec<&mut dyn LiveData<Student>> =
-            vec![&mut self.assignment, &mut self.attempts, &mut self.digests];
-        queries.extend(self.clock.query());
-        queries
+        vec![&mut self.assignment, &mut self.attempts, &mut self.digests]
     }
 
     pub fn answered(&mut self, cx: &mut Cx<'_, Student>) {
@@ -95,25 +85,6 @@ impl ExamWork {
             cx.set_cluster_time(*now_ms);
             cx.model.update_assignment(&self.name, assignment);
             self.clock.set(assignment);
-            self.may_rescue |= self.clock.is_running();
-
-            if self.may_rescue && !self.clock.is_running() {
-                // Read the folder again before deciding, because an editor may have hidden the last save.
-                self.digests.reload();
-                return;
-            }
-        }
-        self.clock.tick(cx);
-
-        if self.may_rescue && !self.clock.is_running() {
-            self.handle_end(cx);
-        }
-    }
-
-    pub fn woke(&mut self, cx: &mut Cx<'_, Student>) {
-        self.clock.tick(cx);
-        if self.clock.awaits_end(cx.now_ms) {
-            self.assignment.reload();
         }
     }
 
@@ -121,11 +92,11 @@ impl ExamWork {
         self.folder_state() == Some(FolderState::Changed)
     }
 
-    /// Returns the header's lines: the time left, and whether the folder is submitted.
+    /// Returns the header's lines: how the time ended, and whether the folder is submitted.
     pub fn header_lines(&self, model: &Model, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
-        let mut facts = self.clock.facts(ctx);
-        if facts.is_empty() {
+        let mut facts: Vec<_> = self.clock.end(ctx).into_iter().collect();
+        if facts.is_empty() && !self.clock.is_running() {
             return Vec::new();
         }
 
@@ -172,48 +143,4 @@ impl ExamWork {
             FolderState::Changed
         })
     }
-
-    /// Sends a changed folder, after the server has confirmed that the time ran out.
-    fn handle_end(&mut self, cx: &mut Cx<'_, Student>) {
-        if self.attempts.remote().is_loading() || self.digests.remote().is_loading() {
-            return;
-        }
-        self.may_rescue = false;
-
-        let timed_out = self.timed_assignment().and_then(timed::clock).is_some_and(|clock| clock.timed_out);
-        let is_on_its_way = cx.model.sending.contains(&self.name) || cx.model.queued.contains(&self.name);
-        if !timed_out || is_on_its_way || !self.has_unsubmitted_changes() {
-            return;
-        }
-        let Some(paths) = self.paths_to_send() else { return };
-
-        let username = cx.model.account.username.clone();
-        cx.model.sending.insert(self.name.clone());
-        cx.toast(Tone::Plain, "Time is up. Sending your last changes as a late-work request.");
-        cx.run(Effect::Submit(SubmitRequest {
-            assignment_ref: self.name.clone(),
-            username,
-            comment: "Sent by the workbench when the time ran out.".into(),
-            paths,
-            ..SubmitRequest::default()
-        }));
-    }
-
-    fn paths_to_send(&self) -> Option<Vec<PathBuf>> {
-        let FolderDigests(_, folder) = self.digests.query()?;
-        if labels::accepts(self.timed_assignment()?.settings.as_ref()?, &[SubmissionType::Directory]) {
-            return Some(vec![folder.clone()]);
-        }
-        Some(self.accepted_files()?.iter().map(|file| folder.join(&file.name)).collect())
-    }
-}
-
-fn is_contained(local: &[&v1::FileDeclaration], stored: &[v1::FileRef]) -> bool {
-    local.iter().all(|file| stored.iter().any(|it| it.name == file.name && it.digest == file.digest))
-}
-
-/// Returns true if no file was added, changed or deleted. An editor's swap file may have been submitted by hand.
-fn is_same_work(local: &[&v1::FileDeclaration], stored: &[v1::FileRef]) -> bool {
-    let stored_count = stored.iter().filter(|file| !starter::is_editor_file(&file.name)).count();
-    local.len() == stored_count && is_contained(local, stored)
 }

@@ -42,7 +42,6 @@ use crate::checks::poller::CheckPoller;
 use crate::courses::ASSIGNMENT_EVENTS;
 use crate::exam_questions::{self, keys::ASK_STAFF};
 use crate::exams::keys::FINISH_EXAM;
-use crate::quizzes::keys::READ_ANNOUNCEMENTS;
 use crate::submit::screen::SubmitScreen;
 use crate::ui::keys::{NEXT_PANEL, START};
 use crate::ui::labels;
@@ -429,7 +428,7 @@ impl Screen<Student> for Workbench {
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         let reason = match *action {
             START => return self.start_disabled_reason(model),
-            FINISH_EXAM | READ_ANNOUNCEMENTS => return self.exam.clock.disabled(action),
+            FINISH_EXAM => return self.exam.clock.finish_disabled_reason(),
             WHY if !self.tests.selected().is_some_and(Row::has_failed) => "Select a failed test.",
             WHY if self.is_outdated() && !self.is_running() => "Your files have changed. Press r to test them first.",
             EDIT_FILE if self.missing.is_some() => return None,
@@ -490,7 +489,6 @@ impl Screen<Student> for Workbench {
             }
             START => self.start_folder(cx),
             FINISH_EXAM => self.exam.clock.finish(self.exam.has_unsubmitted_changes(), cx),
-            READ_ANNOUNCEMENTS => self.exam.clock.open_announcements(cx),
             EDIT_FILE => self.edit(cx),
             RUN_ON_SERVER if self.server.sent.is_none() => self.ask_to_run_on_server(cx),
             RUN_ON_SERVER => self.run_on_server(cx),
@@ -601,7 +599,6 @@ impl Screen<Student> for Workbench {
 
     fn received(&mut self, request: RequestId, _message: Message, _cx: &mut Cx<'_, Student>) {
         self.submitted.received(request);
-        self.exam.clock.received(request);
     }
 
     fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
@@ -623,14 +620,6 @@ impl Screen<Student> for Workbench {
         if concerns(change, None, ASSIGNMENT_EVENTS) {
             self.submitted.load(&self.assignment_ref);
         }
-    }
-
-    fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
-        self.exam.clock.wakes_at(now_ms)
-    }
-
-    fn woke(&mut self, cx: &mut Cx<'_, Student>) {
-        self.exam.woke(cx);
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

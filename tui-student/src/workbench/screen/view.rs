@@ -1,6 +1,6 @@
 //! Draws the workbench.
 
-use lectern_features::checks::{check, remote_tests};
+use lectern_features::checks::{check, public_tests, remote_tests};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::theme::Theme;
@@ -28,8 +28,7 @@ impl Workbench {
         let mut lines = self.exam.header_lines(model, area.width, canvas.ctx);
         lines.extend(self.starter.lines(area, canvas.ctx));
         lines.extend(self.header_lines(model, area, canvas.ctx));
-        let area = header::draw(lines, area, canvas);
-        let mut area = self.exam.clock.view_announcements(area, canvas);
+        let mut area = header::draw(lines, area, canvas);
         if let Some(input) = &self.new_name {
             input.view("New file: ", Rect { height: area.height.min(1), ..area }, canvas, true);
             area = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
@@ -133,6 +132,9 @@ impl Workbench {
             }
             (Some(_), Some(_)) if self.exam.clock.is_running() && has_no_tests => {
                 (format!("This exam has no tests. Edit the files in {}.", self.folder_name()), theme.dim)
+            }
+            (Some(failure), _) if failure.message.contains(public_tests::NO_PUBLIC_TESTS) => {
+                ("There are no public tests. Your submissions are tested.".into(), theme.dim)
             }
             (Some(failure), _) => {
                 let why = text::clean(&placeholders::failure_message(failure));

@@ -98,10 +98,13 @@ pub async fn find(assignment: &AssignmentRef, session: &Session) -> Result<(v1::
         if let Ok(Ok(found)) = tokio::time::timeout(FETCH_TIMEOUT, details).await {
             timed::require_started(assignment, &found)?;
         }
-        return Err(Error::usage(format!("{assignment} has no public tests now. Submit your work to have it tested")));
+        return Err(Error::usage(format!("{assignment} {NO_PUBLIC_TESTS}. Submit your work to have it tested")));
     };
     Ok((checker, public))
 }
+
+/// Part of the error for an assignment whose tests are all hidden.
+pub const NO_PUBLIC_TESTS: &str = "has no public tests now";
 
 /// Returns true if tests may be able to run locally. Their sandbox needs Linux, and isn't available on an SSH gate.
 pub fn can_run_here() -> bool {

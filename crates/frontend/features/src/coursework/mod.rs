@@ -6,6 +6,7 @@ pub mod folder;
 pub mod local_drafts;
 pub mod offline;
 pub mod receipt;
+pub mod sitting;
 pub mod source;
 pub mod starter;
 pub mod starter_update;

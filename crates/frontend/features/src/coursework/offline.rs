@@ -36,6 +36,12 @@ pub async fn read(session: &Session, name: &str) -> Option<Vec<u8>> {
     tokio::task::spawn_blocking(move || fs::read(path).ok()).await.ok()?
 }
 
+/// Returns false if another of the user's programs has claimed `name` before.
+pub fn claim(session: &Session, name: &str) -> bool {
+    let created = path(session, name).map(fs::File::create_new);
+    !matches!(created, Some(Err(error)) if error.kind() == std::io::ErrorKind::AlreadyExists)
+}
+
 /// Saves a copy of an assignment. Does nothing for staff.
 pub async fn save_assignment(session: &Session, assignment: &v1::Assignment) {
     if assignment.mine.is_some() {

@@ -179,12 +179,28 @@ pub fn at(path: &Path, assignment: &AssignmentRef) -> Result<Option<WorkFolder>>
 /// Looks for an assignment's working folder. Tries the current directory and its ancestors, then a subfolder named
 /// after the assignment, then the path where the folder was last created or updated.
 pub async fn locate(assignment: &AssignmentRef, session: &Session) -> Option<PathBuf> {
-    let here = std::env::current_dir().ok()?;
-    let last = offline::read(session, &format!("folder {assignment}")).await;
-    let last = last.and_then(|path| String::from_utf8(path).ok()).map(PathBuf::from);
-    let below = here.join(transfer::local_name(&assignment.assignment));
-    let mut candidates = here.ancestors().map(Path::to_owned).chain([below]).chain(last);
-    candidates.find(|path| matches!(at(path, assignment), Ok(Some(_))))
+    locate_all(assignment, session).await.into_iter().next()
+}
+
+/// Returns every working folder that [`locate`] would try, and then the clone that git used last.
+pub async fn locate_all(assignment: &AssignmentRef, session: &Session) -> Vec<PathBuf> {
+    let Ok(here) = std::env::current_dir() else { return Vec::new() };
+    let mut candidates: Vec<PathBuf> = here.ancestors().map(Path::to_owned).collect();
+    candidates.push(here.join(transfer::local_name(&assignment.assignment)));
+    for kind in ["folder", "clone"] {
+        let saved = offline::read(session, &format!("{kind} {assignment}")).await;
+        candidates.extend(saved.and_then(|path| String::from_utf8(path).ok()).map(PathBuf::from));
+    }
+
+    candidates.retain(|path| matches!(at(path, assignment), Ok(Some(_))));
+    candidates
+}
+
+/// Saves the absolute path of a git clone, so that [`locate_all`] finds it from anywhere.
+pub async fn remember_clone(path: &Path, assignment: &AssignmentRef, session: &Session) {
+    if let Some(path) = path.to_str() {
+        offline::save(session, &format!("clone {assignment}"), path.as_bytes().to_vec()).await;
+    }
 }
 
 fn parse_starter_file(path: &Path, text: &str) -> Result<(AssignmentRef, StarterFile)> {

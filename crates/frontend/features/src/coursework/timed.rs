@@ -2,10 +2,11 @@
 
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result};
+use lectern_session::{Change, Error, Result, Session};
 use lectern_text as text;
 use serde_json::{Value, json};
 
+use crate::coursework::offline;
 use crate::json;
 
 /// Returns the caller's clock, or `None` unless they are a student and the assignment is timed.
@@ -43,10 +44,52 @@ pub fn start_request(name: &AssignmentRef, access_code: &str) -> v1::StartQuizAt
     v1::StartQuizAttemptRequest { course, assignment, access_code: access_code.trim().into(), timed_assignment: true }
 }
 
-/// Builds the request that stops the caller's clock. A student has one clock, which is attempt 1.
-pub fn finish_request(name: &AssignmentRef) -> v1::FinishQuizAttemptRequest {
-    let AssignmentRef { course, assignment } = name.clone();
-    v1::FinishQuizAttemptRequest { course, assignment, attempt: 1 }
+/// Stops the caller's clock.
+///
+/// The server doesn't say whether the student or the proctor stopped a clock, so this machine remembers it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Finish {
+    name: AssignmentRef,
+    /// The clock's end, which differs after the staff have reopened the assignment.
+    ends_at_ms: Option<i64>,
+}
+
+impl Finish {
+    /// Creates the change for the assignment's running clock.
+    pub fn new(name: &AssignmentRef, assignment: &v1::Assignment) -> Self {
+        Self { name: name.clone(), ends_at_ms: clock(assignment).map(|clock| clock.ends_at_ms) }
+    }
+}
+
+impl Change for Finish {
+    type Output = v1::QuizAttempt;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        // An open app may hear of the end before this call returns.
+        let copy_name = finished_copy_name(&self.name);
+        offline::save(session, &copy_name, finished_mark(self.ends_at_ms)).await;
+
+        // A student has one clock, which is attempt 1.
+        let AssignmentRef { course, assignment } = self.name;
+        let finished = session.call(v1::FinishQuizAttemptRequest { course, assignment, attempt: 1 }).await;
+        if finished.as_ref().is_err_and(|error| !matches!(error, Error::OutcomeUnknown { .. })) {
+            offline::save(session, &copy_name, Vec::new()).await;
+        }
+        Ok(finished?.attempt.unwrap_or_default())
+    }
+}
+
+/// Returns true if the student used this machine to stop the clock that would have ended at `ends_at_ms`.
+pub async fn was_finished_here(name: &AssignmentRef, ends_at_ms: Option<i64>, session: &Session) -> bool {
+    offline::read(session, &finished_copy_name(name)).await == Some(finished_mark(ends_at_ms))
+}
+
+fn finished_copy_name(name: &AssignmentRef) -> String {
+    format!("finished {name}")
+}
+
+fn finished_mark(ends_at_ms: Option<i64>) -> Vec<u8> {
+    ends_at_ms.unwrap_or_default().to_be_bytes().to_vec()
 }
 
 /// Says what a student must know before they start at `now_ms`.
@@ -75,14 +118,15 @@ pub fn finish_warning(assignment: &v1::Assignment, now_ms: i64) -> String {
     format!("{work} You can't submit after finishing.")
 }
 
-/// Says how much time the caller has left. Returns `None` if they haven't started.
-pub fn describe_time(assignment: &v1::Assignment, now_ms: i64) -> Option<String> {
+/// Says when the caller's time ended. Returns `None` unless it has.
+pub fn describe_end(assignment: &v1::Assignment) -> Option<String> {
     let clock = clock(assignment).filter(|clock| clock.started_at_ms.is_some())?;
-    let end = text::time(clock.ends_at_ms);
-    if running_clock(assignment).is_none() || clock.ends_at_ms < now_ms {
-        return Some(format!("Your time ended at {end}."));
-    }
-    Some(format!("You have {} left, until {end}.", text::span(seconds_until(clock.ends_at_ms, now_ms))))
+    running_clock(assignment).is_none().then(|| format!("Your time ended at {}.", text::time(clock.ends_at_ms)))
+}
+
+/// Says how much time the caller has left.
+pub fn describe_time_left(ends_at_ms: i64, now_ms: i64) -> String {
+    format!("You have {} left, until {}.", text::span(seconds_until(ends_at_ms, now_ms)), text::time(ends_at_ms))
 }
 
 /// Describes the caller's time limit, such as `exam of 1 hour`.

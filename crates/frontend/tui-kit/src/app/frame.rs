@@ -1,4 +1,4 @@
-//! Draws a frame: the title line, the top screen, the cluster panel, the message line and the key bar.
+//! Draws a frame: the title line, the banner, the top screen, the cluster panel, the message line and the key bar.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -29,6 +29,7 @@ impl<P: Program> App<P> {
             return None;
         }
         let [title, body, message, bar] = split_frame(area);
+        let body = self.view_banner(body, &mut canvas);
         let with_panel = panel::split(body, ctx.plain);
         if let Some(demo) = &self.demo {
             demo.is_wide.set(with_panel.0.width < body.width);

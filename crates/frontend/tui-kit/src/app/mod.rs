@@ -3,6 +3,7 @@
 //! This module doesn't read the clock, access the terminal or spawn tasks. The runtime (or a test) passes inputs to the
 //! app and performs the work that the app returns.
 
+mod banner;
 mod changes;
 mod confirm;
 mod demo;
@@ -108,6 +109,7 @@ type ClickTarget = (Rect, &'static Action);
 pub struct App<P: Program> {
     model: P::Model,
     layers: Vec<Layer<P>>,
+    banner: Option<Layer<P>>,
     dock: Option<Layer<P>>,
     dock_state: DockState,
     /// Where the dock was last drawn.
@@ -153,6 +155,7 @@ impl<P: Program> App<P> {
         let mut app = Self {
             model,
             layers: Vec::new(),
+            banner: None,
             dock: None,
             dock_state: DockState::Hidden,
             dock_area: std::cell::Cell::default(),
@@ -263,7 +266,10 @@ impl<P: Program> App<P> {
             Input::Done(request) => self.done(request),
             // Ignore pointer movement and button releases.
             Input::Mouse(_) => {}
-            Input::Wake => _ = self.with_top(|screen, cx| screen.woke(cx)),
+            Input::Wake => {
+                self.with_banner(|screen, cx| screen.woke(cx));
+                self.with_top(|screen, cx| screen.woke(cx));
+            }
             Input::Terminating => self.each_screen(|screen, cx| screen.on_terminate(cx)),
             Input::NotCopied => {
                 self.show_toast(Tone::Bad, "Too long for the terminal's clipboard. Nothing was copied.".into());
@@ -287,7 +293,8 @@ impl<P: Program> App<P> {
     pub fn wakes_at(&self) -> Option<i64> {
         let toast = self.toast.as_ref().and_then(|toast| toast.until_ms);
         let link = self.link.wakes_at(self.local_ms);
-        let screen = self.layers.last().and_then(|layer| layer.screen.wakes_at(&self.model, self.now_ms()));
+        let shown = self.layers.last().into_iter().chain(&self.banner);
+        let screen = shown.filter_map(|layer| layer.screen.wakes_at(&self.model, self.now_ms())).min();
         let soonest =
             [toast, link, self.gathering.due_ms, screen.map(|at| at - self.offset_ms)].into_iter().flatten().min()?;
         // Enforce a minimum delay. Otherwise, a screen that returns a time in the past would cause a busy loop.
@@ -312,8 +319,8 @@ impl<P: Program> App<P> {
 
     fn with_screen(&mut self, id: ScreenId, call: impl FnOnce(&mut dyn Screen<P>, &mut Cx<'_, P>)) {
         let now_ms = self.now_ms();
-        let Self { layers, dock, model, out, .. } = self;
-        if let Some(layer) = layers.iter_mut().chain(dock).find(|layer| layer.id == id) {
+        let Self { layers, dock, banner, model, out, .. } = self;
+        if let Some(layer) = layers.iter_mut().chain(dock).chain(banner).find(|layer| layer.id == id) {
             let mut cx = Cx { model, now_ms, screen: Some(id), out };
             call(&mut *layer.screen, &mut cx);
         }
@@ -321,8 +328,8 @@ impl<P: Program> App<P> {
 
     fn each_screen(&mut self, mut call: impl FnMut(&mut dyn Screen<P>, &mut Cx<'_, P>)) {
         let now_ms = self.now_ms();
-        let Self { layers, dock, model, out, .. } = self;
-        for layer in layers.iter_mut().chain(dock) {
+        let Self { layers, dock, banner, model, out, .. } = self;
+        for layer in layers.iter_mut().chain(dock).chain(banner) {
             let mut cx = Cx { model, now_ms, screen: Some(layer.id), out };
             call(&mut *layer.screen, &mut cx);
         }
@@ -358,7 +365,8 @@ impl<P: Program> App<P> {
         if let Some(action) = self.demo_action(chord) {
             return self.act(action);
         }
-        match self.keymap.action(scope, chord).or_else(|| self.dock_action(chord)) {
+        match self.keymap.action(scope, chord).or_else(|| self.dock_action(chord)).or_else(|| self.banner_action(chord))
+        {
             Some(&QUIT) if self.text_focus() && !chord.is_character() => self.copy_or_quit(key),
             Some(action) if !self.text_focus() || (action.in_text && !chord.edits_text()) => self.act(action),
             _ => self.with_focused(|screen, cx| screen.key(key, cx)),
@@ -408,6 +416,9 @@ impl<P: Program> App<P> {
         if *action == SUSPEND && !lectern_platform::System::CURRENT.is_unix() {
             return Some("Windows can't suspend a program.".into());
         }
+        if let Some(banner) = self.banner_for(action) {
+            return banner.disabled(action, &self.model);
+        }
         let by_screen = || self.focused()?.screen.disabled(action, &self.model);
         guest::disabled_reason::<P>(action).map(str::to_owned).or_else(by_screen)
     }
@@ -440,6 +451,7 @@ impl<P: Program> App<P> {
                     self.back();
                 }
             }
+            _ if self.banner_for(action).is_some() => self.with_banner(|screen, cx| _ = screen.act(action, cx)),
             _ if P::dock(&self.model).is_some_and(|dock| dock.toggle == action) => self.toggle_dock(),
             _ => self.with_focused(|screen, cx| _ = screen.act(action, cx)),
         }
@@ -554,7 +566,7 @@ impl<P: Program> App<P> {
     }
 
     fn is_open(&self, id: ScreenId) -> bool {
-        self.layers.iter().chain(&self.dock).any(|layer| layer.id == id)
+        self.layers.iter().chain(&self.dock).chain(&self.banner).any(|layer| layer.id == id)
     }
 
     fn done(&mut self, request: RequestId) {
@@ -569,9 +581,11 @@ impl<P: Program> App<P> {
         self.deliver_deferred();
         self.apply_moves();
         self.sync_dock();
+        self.sync_banner();
         self.poll_queries();
         while !self.out.moves.is_empty() {
             self.apply_moves();
+            self.sync_banner();
             self.poll_queries();
         }
         if let Some(at) = self.out.cluster_time.take() {
@@ -628,7 +642,7 @@ impl<P: Program> App<P> {
             }
             (Navigation::Replace(screen), None) => self.open(self.layers.len(), screen),
             (Navigation::Reset(screen), _) => {
-                for layer in self.layers.drain(..).chain(self.dock.take()) {
+                for layer in self.layers.drain(..).chain(self.dock.take()).chain(self.banner.take()) {
                     self.out.operations.close(layer.id);
                     self.closed.push(layer.id);
                 }

@@ -1,0 +1,220 @@
+//! Finds the student's running attempts, and draws their timers and announcements.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lectern_client::WatchItem;
+use lectern_features::coursework::sitting::Sitting;
+use lectern_proto::v1::EventKind;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::operation::LiveData;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Cx, Screen};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use super::announcements::{self, AnnouncementsScreen};
+use super::follower::{self, Follower};
+use crate::app::effects::{Effect, Message};
+use crate::app::model::{AssignmentRef, Model, stale_home};
+use crate::app::program::Student;
+use crate::home::keys::HOME_SCOPE;
+use crate::quizzes::keys::{QUIZ_ANNOUNCEMENTS_SCOPE, READ_ANNOUNCEMENTS, TAKE_QUIZ_SCOPE};
+use crate::quizzes::screen::view::{time_left, timer_changes_at};
+
+/// How long to wait before a failed read is repeated.
+const RETRY_MS: u64 = 5_000;
+
+/// Shows nothing unless an attempt is running.
+#[derive(Default)]
+pub struct ExamBanner {
+    followers: BTreeMap<AssignmentRef, Follower>,
+    /// The scope of the screen on top.
+    top: Option<&'static Scope>,
+    retry_timer: Option<RequestId>,
+}
+
+impl ExamBanner {
+    fn is_above(&self, scope: &Scope) -> bool {
+        self.top.is_some_and(|top| top.name == scope.name)
+    }
+
+    /// Returns the sittings to show. A quiz that isn't pressing is shown only while the student is in it.
+    fn shown<'a>(&self, model: &'a Model) -> Vec<&'a Sitting> {
+        let is_in_quiz = self.is_above(&TAKE_QUIZ_SCOPE) || self.is_above(&QUIZ_ANNOUNCEMENTS_SCOPE);
+        let opened = model.sittings.opened_attempt.as_ref().filter(|_| is_in_quiz);
+        let running = model.sittings.running.iter().filter(|_| model.account.signed_in);
+        running.filter(|(name, it)| it.is_pressing || opened == Some(*name)).map(|(_, sitting)| sitting).collect()
+    }
+
+    /// Starts to follow each assignment that any screen has seen running.
+    fn find_attempts(&mut self, on_screen: Option<&AssignmentRef>, model: &mut Model) {
+        let due = model.home.iter().flat_map(|home| &home.due).filter(|it| it.under_way);
+        let mut names: BTreeSet<_> = due.map(|it| AssignmentRef::new(&it.course_slug, &it.assignment_slug)).collect();
+        names.extend(model.sittings.running.keys().cloned());
+
+        for (name, assignment) in &model.opened {
+            let Some(sitting) = Sitting::of_assignment(name, assignment) else { continue };
+            if model.sittings.running.contains_key(name) {
+                continue;
+            }
+            match self.followers.get_mut(name) {
+                // This may be an offline copy. It still gives a timer until the server answers.
+                None => drop(model.sittings.running.insert(name.clone(), sitting)),
+                Some(follower) if follower.status.is_reloading() || follower.status.remote().failure().is_some() => {}
+                Some(follower) => follower.reload(),
+            }
+            names.insert(name.clone());
+        }
+
+        for name in names {
+            let is_on_screen = on_screen == Some(&name);
+            self.followers.entry(name.clone()).or_insert_with(|| Follower::new(name, is_on_screen));
+        }
+    }
+
+    fn announcement_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let mut lines = announcements::lines(self.shown(model), model, area.width.saturating_sub(2), ctx);
+        let max_rows = usize::from(area.height / 4).max(1);
+        if lines.len() > max_rows {
+            let takes_key = |action: &Action| *action != READ_ANNOUNCEMENTS && action.keys.contains(&"f4");
+            let is_key_taken = self.top.is_some_and(|top| top.actions().any(takes_key));
+            let press = if is_key_taken { "Go back and press" } else { "Press" };
+            lines.truncate(max_rows - 1);
+            lines.push(Line::styled(format!("{press} f4 to read all announcements."), ctx.theme.warn));
+        }
+
+        for line in lines.iter_mut().filter(|_| !ctx.plain) {
+            line.spans.insert(0, Span::styled("┃ ", ctx.theme.warn));
+        }
+        lines
+    }
+}
+
+/// Returns the time left first, so that a narrow screen cuts only the rest.
+fn timer_facts(sitting: &Sitting, ctx: &RenderContext) -> Vec<Span<'static>> {
+    let theme = ctx.theme;
+    let name = Span::raw(lectern_tui_kit::text::clean(&sitting.name().to_string()));
+    match sitting.ends_at_ms {
+        None => vec![Span::styled("no time limit", theme.info), name],
+        Some(_) if sitting.awaits_end(ctx.now_ms) => {
+            vec![Span::styled("time is up, unless the server was down", theme.bad), name]
+        }
+        Some(end_ms) => {
+            let style = if follower::warning(sitting, ctx.now_ms).is_some() { theme.bad } else { theme.info };
+            let until = Span::styled(format!("until {}", ctx.time_of_day(end_ms)), theme.dim);
+            vec![Span::styled(time_left(end_ms, ctx.now_ms), theme.title.patch(style)), until, name]
+        }
+    }
+}
+
+impl Screen<Student> for ExamBanner {
+    /// Any scope that binds the banner's action will do.
+    fn scope(&self) -> &'static Scope {
+        &TAKE_QUIZ_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        String::new()
+    }
+
+    fn disabled(&self, _action: &Action, model: &Model) -> Option<String> {
+        self.shown(model).is_empty().then(|| "This works only while your time runs.".into())
+    }
+
+    fn act(&mut self, _action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        if !self.is_above(&QUIZ_ANNOUNCEMENTS_SCOPE) {
+            let sittings = self.shown(cx.model).into_iter().cloned().collect();
+            cx.push(AnnouncementsScreen::new(sittings));
+        }
+        true
+    }
+
+    fn set_above(&mut self, top: &'static Scope, cx: &mut Cx<'_, Student>) {
+        self.top = Some(top);
+        if !cx.model.account.signed_in {
+            return;
+        }
+
+        let on_screen = cx.model.sittings.opened_attempt.clone().filter(|_| self.is_above(&TAKE_QUIZ_SCOPE));
+        self.find_attempts(on_screen.as_ref(), cx.model);
+        for (name, follower) in &mut self.followers {
+            let was_on_screen = std::mem::replace(&mut follower.is_on_screen, on_screen.as_ref() == Some(name));
+            if was_on_screen {
+                // This does nothing while the attempt stays on screen. Afterwards, it makes up for the ignored events.
+                follower.reload();
+            }
+            follower.tick(cx);
+        }
+
+        if self.retry_timer.is_none() && self.followers.values().any(Follower::needs_retry) {
+            self.retry_timer = Some(cx.request(Effect::Pause { ms: RETRY_MS }));
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        self.followers.values_mut().flat_map(Follower::queries).collect()
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
+        for follower in self.followers.values_mut() {
+            follower.answered(cx);
+        }
+    }
+
+    fn received(&mut self, request: RequestId, _message: Message, cx: &mut Cx<'_, Student>) {
+        if self.retry_timer.take_if(|timer| *timer == request).is_some() && cx.model.account.signed_in {
+            self.followers.values_mut().for_each(Follower::retry);
+        }
+    }
+
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
+        let WatchItem::Event(event) = change else {
+            return self.followers.values_mut().for_each(Follower::reload);
+        };
+        if !matches!(event.kind(), EventKind::Assignment | EventKind::Quiz) {
+            return;
+        }
+
+        let mut is_followed = false;
+        for follower in self.followers.values_mut().filter(|it| it.is_about(&event.id)) {
+            follower.reload();
+            is_followed = true;
+        }
+
+        // The student may have started an exam in another window. The home lists it, and reloads itself while shown.
+        let is_known = is_followed || self.is_above(&HOME_SCOPE) || self.is_above(&TAKE_QUIZ_SCOPE);
+        if event.kind() == EventKind::Quiz && !is_known {
+            cx.model.stale_home.is_stale = true;
+            stale_home::refresh(cx);
+        }
+    }
+
+    fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
+        self.shown(model).into_iter().filter_map(|it| it.ends_at_ms).map(|end| timer_changes_at(end, now_ms)).min()
+    }
+
+    /// Asks once the time seems to be up, because the event about the end or about added time may be lost.
+    fn woke(&mut self, cx: &mut Cx<'_, Student>) {
+        for (name, follower) in &mut self.followers {
+            let awaits_end = cx.model.sittings.running.get(name).is_some_and(|it| it.awaits_end(cx.now_ms));
+            if awaits_end && cx.model.account.signed_in && !follower.status.is_reloading() {
+                follower.reload();
+            }
+        }
+    }
+
+    fn banner_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let has_own_timer = |it: &&Sitting| self.followers.get(&it.name()).is_some_and(|it| it.is_on_screen);
+        let timers = self.shown(model).into_iter().filter(|it| !has_own_timer(it));
+        let mut lines: Vec<_> =
+            timers.filter_map(|it| ctx.facts(timer_facts(it, ctx), area.width).into_iter().next()).collect();
+
+        if !self.is_above(&QUIZ_ANNOUNCEMENTS_SCOPE) {
+            lines.extend(self.announcement_lines(model, area, ctx));
+        }
+        lines
+    }
+
+    fn view(&self, _model: &Model, _area: Rect, _canvas: &mut Canvas<'_>) {}
+}
