@@ -1,7 +1,8 @@
-//! Shortens Java's stack traces to the frames in the student's code and in the test.
+//! Shortens the stack traces in a failed test's output to the frames in the student's code and in the test. Every kind
+//! of report goes through this. It knows the traces of Java, JavaScript, Python and Go.
 
 /// The packages of Java, of test libraries and of build tools.
-const LIBRARIES: [&str; 15] = [
+const JAVA_LIBRARIES: [&str; 15] = [
     "com.google.common.",
     "java.",
     "javax.",
@@ -18,8 +19,26 @@ const LIBRARIES: [&str; 15] = [
     "sun.",
     "worker.org.gradle.",
 ];
+/// Parts of the places that Node.js gives for itself and for packages.
+const NODE_LIBRARIES: [&str; 5] = ["(node:", "node:internal/", "node_modules/", "(<anonymous>)", "Promise.all (index "];
+const PYTHON_LIBRARIES: [&str; 2] = ["/lib/python", "<frozen "];
+const GO_LIBRARIES: [&str; 2] = ["/src/runtime/", "/src/testing/"];
+/// Where a script finds the submission. Students know their files without it.
+const SUBMISSION: &str = "/autograder/submission/";
 /// The number of frames that are kept for each exception.
 const MAX_FRAMES: usize = 6;
+
+/// A line of a stack trace.
+enum Frame<'a> {
+    /// A call in the student's code or in the test.
+    Own(&'a str),
+    /// A call in a library.
+    Library,
+    /// A call in a Python library. The following lines quote its code.
+    LibraryWithCode,
+    /// The place of a call in Go's library. The previous line names the function.
+    LibraryAfterName,
+}
 
 /// Removes the frames of libraries, and repeated ones. Text without a stack trace stays as it is.
 pub(crate) fn shorten(output: &str) -> String {
@@ -27,39 +46,71 @@ pub(crate) fn shorten(output: &str) -> String {
         return output.to_owned();
     }
 
-    let mut lines: Vec<String> = Vec::new();
-    let mut frames = Vec::new();
-    for line in output.lines() {
-        if let Some(frame) = frame(line) {
-            let is_library = LIBRARIES.iter().any(|package| frame.starts_with(package));
-            if !is_library && frames.len() < MAX_FRAMES && !frames.contains(&frame) {
-                frames.push(frame);
-                lines.push(format!("    at {frame}"));
+    let mut kept: Vec<String> = Vec::new();
+    let mut calls = Vec::new();
+    let mut lines = output.lines().peekable();
+    while let Some(line) = lines.next() {
+        match frame(line) {
+            Some(Frame::Own(call)) if calls.len() < MAX_FRAMES && !calls.contains(&call) => {
+                calls.push(call);
+                kept.push(format!("    at {}", call.replace(SUBMISSION, "")));
             }
-        } else if !(line.trim_start().starts_with("... ") && line.ends_with(" more")) {
-            frames.clear();
-            lines.push(line.to_owned());
+            Some(Frame::Own(_) | Frame::Library) => {}
+            Some(Frame::LibraryWithCode) => while lines.next_if(|next| is_code_of(line, next)).is_some() {},
+            Some(Frame::LibraryAfterName) => drop(kept.pop()),
+            None if line.trim_start().starts_with("... ") && line.ends_with(" more") => {}
+            None => {
+                calls.clear();
+                kept.push(line.to_owned());
+            }
         }
     }
-
-    // An XML report has the message twice: alone, and at the start of the trace.
-    if matches!(&lines[..], [message, next, ..] if next.ends_with(&format!(": {message}"))) {
-        lines.remove(0);
-    }
-    lines.join("\n")
+    kept.join("\n")
 }
 
-/// Returns the method and place in a line such as `at java.base/java.util.List.of(List.java:7)`.
-fn frame(line: &str) -> Option<&str> {
-    let frame = line.trim().strip_prefix("at ")?;
-    let (method, place) = frame.strip_suffix(')')?.split_once('(')?;
+/// Returns true if `line` is indented below `frame`.
+fn is_code_of(frame: &str, line: &str) -> bool {
+    let indent = |line: &str| line.len() - line.trim_start().len();
+    indent(line) > indent(frame)
+}
+
+fn frame(line: &str) -> Option<Frame<'_>> {
+    let line = line.trim();
+    let mentions = |parts: &[&str]| parts.iter().any(|part| line.contains(part));
+    if let Some(call) = line.strip_prefix("at ") {
+        if mentions(&NODE_LIBRARIES) {
+            return Some(Frame::Library);
+        }
+        return java_frame(call).or_else(|| has_line_and_column(call).then_some(Frame::Own(call)));
+    }
+
+    // Python writes `File "a.py", line 3, in f`, and pytest `a.py:3: in f`.
+    if mentions(&PYTHON_LIBRARIES) && (line.starts_with("File \"") || line.contains(": in ")) {
+        return Some(Frame::LibraryWithCode);
+    }
+    let is_go_library = mentions(&GO_LIBRARIES) && line.starts_with('/') && line.contains(".go:");
+    is_go_library.then_some(Frame::LibraryAfterName)
+}
+
+/// Reads a call such as `java.base/java.util.List.of(List.java:7)`.
+fn java_frame(call: &str) -> Option<Frame<'_>> {
+    let (method, place) = call.strip_suffix(')')?.split_once('(')?;
     if method.contains(' ') || !(place.contains(".java") || matches!(place, "Native Method" | "Unknown Source")) {
         return None;
     }
 
     // A slash ends the name of a module or class loader, unless it is in the name of a lambda's class.
     let class = method.split('$').next().unwrap_or(method);
-    Some(&frame[class.rfind('/').map_or(0, |at| at + 1)..])
+    let call = &call[class.rfind('/').map_or(0, |at| at + 1)..];
+    let is_library = JAVA_LIBRARIES.iter().any(|package| call.starts_with(package));
+    Some(if is_library { Frame::Library } else { Frame::Own(call) })
+}
+
+/// Returns true for a call such as `square (/work/a.js:2:85)`.
+fn has_line_and_column(call: &str) -> bool {
+    let parts: Vec<&str> = call.trim_end_matches(')').rsplitn(3, ':').collect();
+    let is_number = |text: &str| text.parse::<u32>().is_ok();
+    matches!(parts[..], [column, line, file] if is_number(column) && is_number(line) && file.contains('.'))
 }
 
 #[cfg(test)]
@@ -68,10 +119,31 @@ mod tests {
 
     #[test]
     fn keeps_message_and_own_frames() {
-        let trace = "zero\njava.lang.Error: zero\n\tat java.base/java.util.List.of(List.java:7)\n\tat app//A.f(A.java:3)\n\
-                     \tat app//A.f(A.java:3)\n\tat ATest.g(ATest.java:9)\n\tat org.junit.R.run(R.java:1)\n\t... 7 more";
+        let java = "java.lang.Error: zero\n\tat java.base/java.util.List.of(List.java:7)\n\tat app//A.f(A.java:3)\n\
+                    \tat app//A.f(A.java:3)\n\tat ATest.g(ATest.java:9)\n\tat org.junit.R.run(R.java:1)\n\t... 7 more";
+        let jest = "Expected: 9\n    at f (/autograder/submission/a.js:2:8)\n    at new Promise (<anonymous>)\n\
+                    \x20   at run (/a/node_modules/jest-circus/run.js:3:1)\n    at next (node:internal/queues:95:5)";
+        let python = "  File \"/usr/lib/python3.11/unittest/case.py\", line 57, in run\n    yield\n\
+                      \x20 File \"a.py\", line 2, in f\n    1 / 0\nZeroDivisionError";
+        let go =
+            "panic: zero\ntesting.tRunner(0xc0)\n\t/usr/local/go/src/testing/testing.go:16 +0x2\nhw.F()\n\t/a.go:3";
 
-        assert_eq!(shorten(trace), "java.lang.Error: zero\n    at A.f(A.java:3)\n    at ATest.g(ATest.java:9)");
-        assert_eq!(shorten("at noon (sharp)\n"), "at noon (sharp)\n");
+        for (trace, expected) in [
+            (java, "java.lang.Error: zero\n    at A.f(A.java:3)\n    at ATest.g(ATest.java:9)"),
+            (jest, "Expected: 9\n    at f (a.js:2:8)"),
+            (python, "  File \"a.py\", line 2, in f\n    1 / 0\nZeroDivisionError"),
+            (go, "panic: zero\nhw.F()\n\t/a.go:3"),
+        ] {
+            assert_eq!(shorten(trace), expected);
+        }
+    }
+
+    #[test]
+    fn other_text_is_unchanged() {
+        for text in
+            ["at noon (sharp)\n", "at 10:30:15\n", "at node: 3\n", "see /usr/lib/python3\n", "1 2\n... 7 more\n"]
+        {
+            assert_eq!(shorten(text), text);
+        }
     }
 }

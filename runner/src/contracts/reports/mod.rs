@@ -6,13 +6,14 @@
 //! - TAP: <https://testanything.org/tap-version-14-specification.html>
 //! - check50's JSON: <https://cs50.readthedocs.io/projects/check50/en/latest/json_specification.html>
 
-use quick_xml::events::{BytesStart, Event};
-use quick_xml::{Reader, XmlVersion};
+mod junit;
+
 use serde_json::Value;
 
 use super::size::check_tests;
 use crate::safe_folder::Folder;
 use crate::{Report, Status, Test};
+pub use junit::{junit, junit_with};
 
 const POINT: i64 = lectern_grading::points::POINT;
 /// The maximum size of all reports together, in bytes.
@@ -74,64 +75,6 @@ pub fn check50(result: &Value) -> Option<Result<Report, String>> {
 
 fn status(is_passed: bool) -> Status {
     if is_passed { Status::Passed } else { Status::Failed }
-}
-
-/// Parses a `JUnit` XML report.
-pub fn junit(xml: &str) -> Result<Vec<Test>, String> {
-    junit_with(xml, Status::Failed, false)
-}
-
-/// Parses a `JUnit` XML report, and gives skipped tests the status `skipped`. A test without a name fails, unless the
-/// checker is a legacy one.
-pub fn junit_with(xml: &str, skipped: Status, is_legacy: bool) -> Result<Vec<Test>, String> {
-    let attribute = |tag: &BytesStart, name: &str| {
-        let value = tag.try_get_attribute(name).ok().flatten();
-        let value = value.and_then(|value| value.normalized_value(XmlVersion::Implicit1_0).map(String::from).ok());
-        value.unwrap_or_default()
-    };
-    let (mut reader, mut tests, mut in_failure) = (Reader::from_str(xml), Vec::<Test>::new(), false);
-    loop {
-        check_tests(tests.len())?;
-        let event = reader.read_event().map_err(|error| format!("it is not XML: {error}"))?;
-        let is_empty = matches!(event, Event::Empty(_));
-        let text = match event {
-            Event::Eof => return Ok(tests),
-            Event::Start(tag) | Event::Empty(tag) => {
-                match tag.local_name().as_ref() {
-                    // pytest leaves an interrupted test without a name or a failure.
-                    "testcase" if !is_legacy && attribute(&tag, "name").is_empty() => {
-                        tests.push(Test::new("Interrupted test", POINT, Status::Failed, ""));
-                    }
-                    "testcase" => tests.push(Test::new(attribute(&tag, "name"), POINT, Status::Passed, "")),
-                    "skipped" if skipped == Status::Passed && attribute(&tag, "message") != "collection skipped" => {}
-                    "failure" | "error" | "skipped" => {
-                        if let Some(test) = tests.last_mut() {
-                            (test.score, test.status) = (0, Status::Failed);
-                            test.output.push_str(&attribute(&tag, "message"));
-                            test.output.push('\n');
-                            in_failure = !is_empty;
-                        }
-                    }
-                    _ => {}
-                }
-                continue;
-            }
-            Event::End(_) => {
-                in_failure = false;
-                continue;
-            }
-            Event::Text(text) => text.xml_content(XmlVersion::Implicit1_0).into_owned(),
-            Event::CData(text) => text.xml_content(XmlVersion::Implicit1_0).into_owned(),
-            Event::GeneralRef(name) => {
-                let reference = format!("&{};", &*name);
-                quick_xml::escape::unescape(&reference).map(String::from).unwrap_or_default()
-            }
-            _ => continue,
-        };
-        if let Some(test) = tests.last_mut().filter(|_| in_failure) {
-            test.output.push_str(&text);
-        }
-    }
 }
 
 /// Parses a Test Anything Protocol (TAP) report. Tests that are planned but missing from the report count as failed.
