@@ -6,10 +6,11 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use lectern_bundle::discovery::{UnitTests, advice_for_c};
+use lectern_bundle::expected_tests::{EXPECTED_FILE, ExpectedTests, is_runner_guard};
 use lectern_bundle::protection::{Protection, WITHHELD_FILES};
 use lectern_bundle::test_files::TestFiles;
 use lectern_bundle::test_rules::Rules;
-use lectern_bundle::{MAX_FILES, VISIBILITY_FILE};
+use lectern_bundle::{MAX_FILES, MAX_LIST_BYTES, VISIBILITY_FILE};
 use lectern_files::tar;
 use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_session::{Error, Result};
@@ -17,6 +18,7 @@ use rustix::fs::FileType;
 use zip::ZipArchive;
 
 use crate::contracts::{Contract, pytest, read_text};
+use crate::expected::TestList;
 use crate::hints::{HINTS_FILE, Hints};
 use crate::limits::MAX_DEPTH;
 use crate::safe_folder::Folder;
@@ -52,6 +54,8 @@ pub struct Bundle {
     pub(crate) files: TestFiles,
     /// The unit tests in those files.
     pub(crate) unit_tests: UnitTests,
+    /// Which tests in a script's report count.
+    pub(crate) test_list: TestList,
     /// The tests that the instructor hides from students.
     pub(crate) hidden_tests: HiddenTests,
     /// True if a file has one of [`java::LOCATOR_SIGNS`].
@@ -114,6 +118,7 @@ impl Bundle {
         }
         let contract = Contract::find(&folder, is_legacy)?;
         let open = Folder::open(&folder).map_err(|error| Error::io(path, error))?;
+        let test_list = if contract == Some(Contract::Gradescope) { take_list(&open, &folder)? } else { TestList::Any };
         repair_scripts(&open, &folder, state)?;
         let mut digest = blake3::Hasher::new();
         let mut paths = Vec::new();
@@ -155,6 +160,7 @@ impl Bundle {
         let hints = open.read(HINTS_FILE, MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join(HINTS_FILE), error))?;
         Ok(Self {
             unit_tests: unit_tests.unwrap_or_default(),
+            test_list,
             hidden_tests: HiddenTests::parse(&read_text(&open, VISIBILITY_FILE)?.unwrap_or_default())?,
             hints: Hints::parse(&String::from_utf8_lossy(&hints.unwrap_or_default())).map_err(Error::local_file)?,
             protection: Protection::of(contract.judge(), &paths),
@@ -186,6 +192,16 @@ impl Bundle {
         self.contract == Contract::Junit && !environment.has_caches()
     }
 
+    /// Returns the tests that count, if a solution's run has defined them.
+    pub fn expected_tests(&self) -> Option<&ExpectedTests> {
+        if let TestList::Only(expected) = &self.test_list { Some(expected) } else { None }
+    }
+
+    /// Sets the tests that count. With `None`, every test in a script's report does.
+    pub fn set_expected_tests(&mut self, expected: Option<ExpectedTests>) {
+        self.test_list = expected.map_or(TestList::Any, TestList::Only);
+    }
+
     /// Returns the patterns in `visibility.toml`.
     pub fn visibility_patterns(&self) -> impl Iterator<Item = &str> {
         self.hidden_tests.patterns()
@@ -201,6 +217,15 @@ impl Bundle {
         debug_assert!(self.folder.starts_with(self.scratch.path()));
         &self.folder
     }
+}
+
+/// Reads the list of expected tests, and deletes its file. So no sandbox sees the names of hidden tests, and a new list
+/// needs neither a new environment nor an approval. `path` is the path of `folder`.
+fn take_list(folder: &Folder, path: &Path) -> Result<TestList> {
+    let io_error = |error| Error::io(EXPECTED_FILE, error);
+    let Some(bytes) = folder.read(EXPECTED_FILE, MAX_LIST_BYTES).map_err(io_error)? else { return Ok(TestList::Any) };
+    remove(&path.join(EXPECTED_FILE)).map_err(io_error)?;
+    ExpectedTests::parse(&String::from_utf8_lossy(&bytes)).map(TestList::Only)
 }
 
 /// Returns the rules that a bundle names, if it is a zip file.
@@ -287,7 +312,12 @@ pub fn unpack(zip: &Path, into: &Path, state: &StateDir) -> Result<()> {
     for index in 0..archive.len() {
         let entry = archive.by_index(index).map_err(|error| unpack_error(error.to_string()))?;
         let name = decode_entry_name(entry.name_raw());
-        if entry.is_dir() || name.ends_with('/') || entry.is_symlink() || is_os_metadata(&name) {
+        if entry.is_dir()
+            || name.ends_with('/')
+            || entry.is_symlink()
+            || is_os_metadata(&name)
+            || is_runner_guard(&name)
+        {
             continue;
         }
         if name.split('/').any(|part| matches!(part, "" | "." | "..")) || name.contains('\0') {

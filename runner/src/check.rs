@@ -67,12 +67,14 @@ pub struct Work<'a> {
     pub history: Option<History<'a>>,
     /// The time limit for all programs of the check combined.
     pub timeout: Duration,
+    /// The instructor's solution. It is run if the submission starts none of the expected tests, to see who is at fault.
+    pub solution: Option<&'a Path>,
 }
 
 impl<'a> Work<'a> {
     /// Creates a submission from a folder, with placeholder metadata.
     pub fn of(folder: &'a Path) -> Self {
-        Self { folder, metadata: None, total: 0, history: None, timeout: MAX_WALL_TIME }
+        Self { folder, metadata: None, total: 0, history: None, timeout: MAX_WALL_TIME, solution: None }
     }
 }
 
@@ -121,6 +123,7 @@ impl Runner {
 
         let outcome = bundle.contract.check(&stage)?;
         let outcome = if is_junit { outcome } else { tools.verify(&stage, outcome, work)? };
+        let outcome = self.confirm_with_solution(outcome, bundle, environment, work, limits, stage.time_left())?;
         Ok(match outcome {
             Outcome::Checked(mut report) => {
                 if history == Some(Unpacked::Missing) {
@@ -150,6 +153,8 @@ pub struct Workspace<'a> {
     runner: &'a Runner,
     /// The bundle whose tests are being run.
     pub bundle: &'a Bundle,
+    /// The folder with the student's files, which no sandbox can change.
+    pub(crate) submitted: PathBuf,
     /// The checker's total, or 0 if it is unknown.
     pub total: i64,
     /// True if the checker asked for the submission's git history.
@@ -216,6 +221,7 @@ impl<'a> Workspace<'a> {
         let mut stage = Self {
             runner,
             bundle,
+            submitted: work.folder.into(),
             total: work.total,
             reads_history: work.history.is_some(),
             limits,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::{Args, Parser, Subcommand};
 use lectern_client::ClusterAddress;
-use lectern_features::checks::runner::NewTestsArgs;
+use lectern_features::checks::runner::{NewTestsArgs, RECORD_TESTS_VARIABLE};
 use lectern_manual::ManualCommand;
 use lectern_runner::{Limits, System};
 use lectern_session::args::{GLOBAL_OPTIONS, duration};
@@ -132,7 +132,7 @@ pub struct TryArgs {
     #[arg(long)]
     pub allow_setup: bool,
     /// A folder with your solution or starter code, which the preparation runs the tests on. The submission never gets
-    /// network access.
+    /// network access. If a script writes TAP or XML, only the tests of the solution's run count.
     #[arg(long, value_name = "DIR")]
     pub prepare_with: Vec<PathBuf>,
     /// Run the tests twice, and fail if the results differ.
@@ -166,6 +166,10 @@ pub struct VerifyArgs {
     /// Write the solution's maximum score to this file.
     #[arg(long, value_name = "FILE")]
     pub max_score_file: Option<PathBuf>,
+    /// If a script writes TAP or XML, save the solution's tests in this file. As lectern-tests.json beside
+    /// `run_autograder`, it makes only those tests count.
+    #[arg(long, value_name = "FILE", env = RECORD_TESTS_VARIABLE, hide_env = true)]
+    pub record_tests: Option<PathBuf>,
     /// Fail unless the solution's result has a test with this name, number or tag; may be given several times.
     #[arg(long, value_name = "TEST")]
     pub expect_test: Vec<String>,

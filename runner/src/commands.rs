@@ -97,10 +97,20 @@ fn prepare(
 fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode> {
     let samples: Vec<PathBuf> = std::iter::once(&args.solution).chain(&args.starter).cloned().collect();
     samples.iter().try_for_each(|folder| require_folder(folder))?;
-    let (runner, bundle, environment) =
+    let (runner, mut bundle, environment) =
         prepare(cli, &args.bundle, args.image.as_deref(), &samples, args.allow_setup, state)?;
-    let check = |folder: &PathBuf| runner.check(&bundle, &environment, &Work::of(folder), &args.limits.limits());
-    let first = check(&args.solution)?;
+    let limits = args.limits.limits();
+
+    // An instructor app before 0.6 asks only for the maximum. It uploads no list, so the maximum must hold without one.
+    let is_as_uploaded = args.max_score_file.is_some() || bundle.expected_tests().is_some();
+    let first = if args.record_tests.is_none() && is_as_uploaded {
+        runner.check(&bundle, &environment, &Work::of(&args.solution), &limits)?
+    } else {
+        runner.define_tests(&mut bundle, &environment, &args.solution, &limits)?
+    };
+
+    let solution = Some(args.solution.as_path());
+    let check = |folder: &PathBuf| runner.check(&bundle, &environment, &Work { solution, ..Work::of(folder) }, &limits);
     if let (Some(path), Outcome::Checked(report)) = (&args.max_score_file, &first) {
         // Some checkers report only a score.
         let max_score = if report.max_score > 0 { report.max_score } else { report.score.max(0) };
@@ -110,15 +120,41 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
     steps.extend(args.expect_test.iter().map(|name| verify::check_test_exists(&first, name)));
     steps.extend(bundle.visibility_patterns().map(|pattern| verify::check_test_exists(&first, pattern)));
     steps.extend(args.starter.as_ref().map(check).transpose()?.as_ref().map(verify::check_starter));
-    Ok(if verify::show(&steps, cli.json) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    if !verify::show(&steps, cli.json) {
+        return Ok(ExitCode::FAILURE);
+    }
+
+    if let (Some(path), Some(expected)) = (&args.record_tests, bundle.expected_tests()) {
+        fs::write(path, expected.to_text()).map_err(|error| Error::io(path, error))?;
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Lets the first of `--prepare-with` that passes a script's tests define them, as `test set --solution` does.
+fn define_by_samples(runner: &Runner, bundle: &mut Bundle, environment: &Environment, args: &TryArgs) -> Result<()> {
+    if bundle.contract != Contract::Gradescope {
+        return Ok(());
+    }
+
+    let stored = bundle.expected_tests().cloned();
+    for sample in &args.prepare_with {
+        let outcome = runner.define_tests(bundle, environment, sample, &args.limits.limits())?;
+        if matches!(&outcome, Outcome::Checked(report) if verify::has_full_score(report)) {
+            break;
+        }
+        bundle.set_expected_tests(stored.clone());
+    }
+    Ok(())
 }
 
 fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
     args.prepare_with.iter().chain([&args.submission]).try_for_each(|folder| require_folder(folder))?;
     let read = |path: &PathBuf| fs::read(path).map_err(|error| Error::io(path, error));
     let metadata = args.metadata.as_ref().map(read).transpose()?;
-    let (runner, bundle, environment) =
+    let (runner, mut bundle, environment) =
         prepare(cli, &args.bundle, args.image.as_deref(), &args.prepare_with, args.allow_setup, state)?;
+    define_by_samples(&runner, &mut bundle, &environment, args)?;
+
     let work = Work { metadata: metadata.as_deref(), ..Work::of(&args.submission) };
     let check = || runner.check(&bundle, &environment, &work, &args.limits.limits());
     let outcome = check()?;

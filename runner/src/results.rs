@@ -44,6 +44,20 @@ pub struct Report {
     pub leaderboard: Vec<Value>,
     /// The limit that stopped the run, if any.
     pub limit_reached: Option<LimitReached>,
+    /// Where the scores come from.
+    pub origin: Origin,
+}
+
+/// Where a report's scores come from.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Origin {
+    /// The tests state their own points.
+    #[default]
+    Explicit,
+    /// A test tool listed tests, and each is worth a point.
+    TestTool,
+    /// None of the expected tests ran.
+    NoTests,
 }
 
 /// The result of one test.
@@ -51,6 +65,8 @@ pub struct Report {
 pub struct Test {
     /// The test's name.
     pub name: String,
+    /// The class or suite that tells tests with the same name apart. Only XML reports give one.
+    pub suite: String,
     /// The points awarded, in ten-thousandths of a point.
     pub score: i64,
     /// The points possible, in ten-thousandths of a point.

@@ -26,7 +26,7 @@ impl Step {
 
 /// Returns true if a report has full points, even if extra-credit tests failed. If the tests are worth no points,
 /// returns true only if they all passed.
-fn has_full_score(report: &Report) -> bool {
+pub fn has_full_score(report: &Report) -> bool {
     let all_pass = report.tests.iter().all(|test| test.status == Status::Passed);
     let is_scored = !report.tests.is_empty() || report.score > 0;
     if report.max_score > 0 { report.score >= report.max_score } else { all_pass && is_scored }

@@ -4,6 +4,7 @@
 
 mod common;
 mod contracts;
+mod expected;
 mod first_tests;
 mod frameworks;
 mod images;

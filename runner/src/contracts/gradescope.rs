@@ -8,9 +8,10 @@ use serde_json::{Value, json};
 
 use super::{gradescope_results, reports};
 use crate::check::{Step, Work, Workspace, describe_failure};
+use crate::expected::{self, TestList};
 use crate::process::shell;
 use crate::safe_folder::Folder;
-use crate::{LimitReached, Outcome, Report, StateDir};
+use crate::{LimitReached, Origin, Outcome, Report, StateDir};
 
 /// The program that runs the tests.
 pub const PROGRAM: &str = "run_autograder";
@@ -75,7 +76,7 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
     let mut limit_reached = ended.limit_reached;
     let parsed = match files.read("results/results.json", MAX_RESULT_BYTES) {
         Ok(Some(bytes)) => gradescope_results::parse(&bytes).map_err(|error| error.to_string()),
-        Ok(None) => reports::find(&files, workspace.bundle.is_legacy),
+        Ok(None) => reports::find(&files, workspace.bundle),
         Err(error) => {
             // Checkers copy the student's output into the result, so treat an oversized result as the submission's
             // fault.
@@ -86,8 +87,23 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
         }
     };
 
+    let log = ended.output.text();
+    if let TestList::Only(list) = &workspace.bundle.test_list {
+        // The solution gets a report, so the submission is why there is none.
+        let mut report = parsed.unwrap_or_else(|reason| {
+            limit_reached = limit_reached.or_else(|| LimitReached::from_output(&log));
+            Report { origin: Origin::NoTests, log: format!("{reason}\n"), ..Report::default() }
+        });
+        report.log.insert_str(0, &log);
+        report.limit_reached = limit_reached;
+        if report.origin != Origin::Explicit {
+            report = expected::score(report, list, workspace.bundle, &workspace.submitted);
+        }
+        return Ok(Outcome::Checked(report));
+    }
+
     Ok(match parsed {
-        Ok(report) => Outcome::Checked(Report { log: ended.output.text(), limit_reached, ..report }),
+        Ok(report) => Outcome::Checked(Report { log, limit_reached, ..report }),
         Err(reason) => {
             let failure = describe_failure(&ended).map(|failure| format!(" {failure}")).unwrap_or_default();
             Outcome::without_result(

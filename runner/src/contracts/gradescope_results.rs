@@ -128,6 +128,7 @@ fn read_test(fields: &Fields, number: usize, default_visibility: Visibility) -> 
     let extra_fields = EXTRA_FIELDS.iter().filter_map(|name| Some(((*name).to_owned(), fields.get(*name)?.clone())));
     Ok(Test {
         name,
+        suite: String::new(),
         score,
         max_score,
         status,

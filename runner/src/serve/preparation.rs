@@ -120,6 +120,11 @@ fn sample_folders(samples: &ScratchDir) -> Vec<PathBuf> {
 }
 
 impl PreparedBundle {
+    /// Returns the folder with the instructor's solution, if there is one.
+    pub fn solution(&self) -> Option<PathBuf> {
+        Some(self.samples.path().join(SAMPLES[0])).filter(|folder| folder.is_dir())
+    }
+
     /// Tries the tests without any student's work, and returns the problems and notes for the instructor.
     pub fn trial(&self, runner: &Runner, criteria: &[String], limits: &Limits) -> Result<v1::Trial, Error> {
         let [solution, starter] = SAMPLES.map(|name| Some(self.samples.path().join(name)).filter(|it| it.is_dir()));

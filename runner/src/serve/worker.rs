@@ -171,7 +171,15 @@ impl Worker {
         let timeout = lease_time.clamp(MIN_CHECK_TIME, MAX_WALL_TIME);
         let verdict = tokio::task::spawn_blocking(move || {
             let history = history.as_ref().map(|(commit, packs)| History { commit, packs: packs.path() });
-            let work = Work { metadata: metadata.as_deref(), total, history, timeout, ..Work::of(work.path()) };
+            let solution = prepared.solution();
+            let work = Work {
+                folder: work.path(),
+                metadata: metadata.as_deref(),
+                total,
+                history,
+                timeout,
+                solution: solution.as_deref(),
+            };
             let check = || runner.check(&prepared.bundle, &prepared.environment, &work, &limits);
             let began_ms = now_ms();
             let first = check()?;

@@ -7,7 +7,7 @@ use lectern_session::Result;
 
 use super::{DOWNLOAD_FAILED, Tools, is_full, is_missing_something};
 use crate::contracts::Contract;
-use crate::{Bundle, Environment, Limits, Outcome, Report, Runner, Work, truncate_middle};
+use crate::{Bundle, Environment, Limits, Origin, Outcome, Report, Runner, Work, truncate_middle};
 
 /// The maximum length of the test output that is quoted in a problem's description.
 const MAX_OUTPUT_BYTES: usize = 1_000;
@@ -39,7 +39,8 @@ impl Findings {
             }
 
             // Other tests, and the cases of a parameterised one, may appear only for working code.
-            if is_solution || (bundle.contract.has_fixed_tests() && !pattern.contains('[')) {
+            let is_fixed = bundle.contract.has_fixed_tests() && !pattern.contains('[');
+            if is_solution || is_fixed || (bundle.expected_tests().is_some() && report.origin != Origin::Explicit) {
                 self.problems.push(format!("`{pattern}` matches no test, so {effect}. The tests are: {names}"));
             } else {
                 self.notes.push(format!("`{pattern}` matches no test for unsolved work. Check it with --solution."));
@@ -95,6 +96,11 @@ impl Runner {
                 let is_complete = report.max_score == 0 || report.score >= report.max_score;
                 if let Some(reached) = report.limit_reached.filter(|_| sample.is_some()) {
                     findings.problems.push(format!("Your own code reaches a limit. {reached} Raise the limit."));
+                } else if solution.is_some() && report.origin == Origin::NoTests {
+                    let output = truncate_middle(report.log.trim(), MAX_OUTPUT_BYTES);
+                    findings
+                        .problems
+                        .push(format!("None of the tests ran with the solution on this runner.\n{output}"));
                 } else if solution.is_some() && !is_complete {
                     let max_score = points::format(report.max_score);
                     findings.problems.push(format!(

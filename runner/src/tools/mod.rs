@@ -96,6 +96,8 @@ impl fmt::Display for Problem {
 pub(crate) struct Verified {
     programs: AtomicBool,
     trial: AtomicBool,
+    /// True once the solution has started the expected tests here.
+    pub(crate) solution: AtomicBool,
 }
 
 /// Detects missing tools and failed downloads during one check.

@@ -32,6 +32,7 @@ pub struct TestsArgs {
     #[arg(long, value_name = "BUNDLE", requires = "bundle")]
     pub public: Option<PathBuf>,
     /// A folder with your solution. The tests are set only if it gets full points, with the same results in two runs.
+    /// If a script writes TAP or XML, only the tests of this run count.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub solution: Option<PathBuf>,
     /// A folder with the starter code. With --solution, the tests are set only if it misses some points.

@@ -6,13 +6,14 @@ use std::fs::File;
 use std::io::{self, Cursor, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
+use lectern_bundle::expected_tests::{EXPECTED_FILE, ExpectedTests, is_runner_guard};
 use lectern_bundle::{Bundle, MAX_FILES};
 use lectern_client::private_file;
 use lectern_course_folder::StoredFile;
 use lectern_features::checks::visibility;
 use lectern_features::coursework::transfer;
-use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata};
-use lectern_proto::v1;
+use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata, is_zip};
+use lectern_proto::{PUBLIC_TESTS, v1};
 use lectern_session::{Error, Result, Session};
 use lectern_text::format;
 use zip::write::SimpleFileOptions;
@@ -26,6 +27,26 @@ pub fn open(path: &Path) -> Result<Bundle> {
     Ok(bundle)
 }
 
+/// Gives corrected tests the list of expected tests from the `stored` ones, whose total was measured with it.
+pub async fn keep_expected_tests(bundle: &mut Bundle, stored: &[v1::FileRef], session: &Session) -> Result<()> {
+    let zip = stored.iter().find(|file| file.name != PUBLIC_TESTS && is_zip(&file.name));
+    let Some(zip) = zip.filter(|_| bundle.lacks_expected_tests()) else { return Ok(()) };
+
+    let mut list = None;
+    let unpacked = unpack(&transfer::download_bytes(zip, session).await?, |file, content| {
+        if file.name.rsplit('/').next() == Some(EXPECTED_FILE) {
+            list = Some(String::from_utf8_lossy(content).into_owned());
+        }
+        Ok(())
+    });
+
+    // Tests that can't be unpacked must stay replaceable.
+    if let (Ok(()), Some(list)) = (unpacked, list) {
+        *bundle = bundle.with_expected_tests(&ExpectedTests::parse(&list)?)?;
+    }
+    Ok(())
+}
+
 /// Calls `visit` with each file in a zip file. Skips directories and symlinks.
 pub fn unpack(zip: &[u8], mut visit: impl FnMut(StoredFile, &[u8]) -> io::Result<()>) -> io::Result<()> {
     let mut archive = ZipArchive::new(Cursor::new(zip)).map_err(io::Error::other)?;
@@ -33,7 +54,12 @@ pub fn unpack(zip: &[u8], mut visit: impl FnMut(StoredFile, &[u8]) -> io::Result
     for index in 0..archive.len() {
         let entry = archive.by_index(index).map_err(io::Error::other)?;
         let name = decode_entry_name(entry.name_raw());
-        if entry.is_dir() || name.ends_with('/') || entry.is_symlink() || is_os_metadata(&name) {
+        if entry.is_dir()
+            || name.ends_with('/')
+            || entry.is_symlink()
+            || is_os_metadata(&name)
+            || is_runner_guard(&name)
+        {
             continue;
         }
         let (executable, size) = (entry.unix_mode().is_some_and(|mode| mode & 0o100 != 0), entry.size());

@@ -3,6 +3,8 @@
 use std::path::Path;
 
 use jiff::tz::TimeZone;
+use lectern_bundle::Bundle;
+use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::preparation::Samples;
 use lectern_course_folder::folder::COURSE_FILE;
 use lectern_features::checks::{check, runner};
@@ -117,6 +119,9 @@ async fn set(
     let before = found.checker.clone().unwrap_or_default();
     if let Some(bundle) = &mut bundle {
         bundle.keep_rules(&before.files, public.as_mut())?;
+        if tests.solution.is_none() {
+            Box::pin(bundles::keep_expected_tests(bundle, &before.files, session)).await?;
+        }
     }
     let wanted = flags.apply(&before, &TimeZone::UTC)?;
     let total = flags.edited().has("total").then_some(wanted.total);
@@ -125,7 +130,7 @@ async fn set(
     settings.setup_approved = tests.allow_setup || (settings.setup_approved && bundle.is_none());
     check_image_support(&settings, &found)?;
     let samples = Samples::pack(tests.solution.as_deref(), tests.starter.as_deref())?.filter(|_| found.has_trials);
-    let solution_max_score = verify(tests, &settings).await?;
+    let solution_max_score = verify(tests, bundle.iter_mut().chain(&mut public).collect(), &settings).await?;
     let mut request =
         v1::SetCheckerRequest { total, solution_max_score, ..request(target, Some(settings), before.version, reason) };
     if let Some(bundle) = &bundle
@@ -195,16 +200,18 @@ async fn warn_about_attached_folder(place: &AssignmentRef, bundle: &Path, sessio
 }
 
 /// Runs the tests and the public tests locally, against both the solution and the starter code. Does nothing if no
-/// solution was given.
+/// solution was given. If the solution's run defines the tests that count, they are added to the `opened` bundle.
 ///
 /// Returns the maximum score that the tests report for the solution, or `None` if the tests have no points.
-async fn verify(tests: &TestsArgs, settings: &v1::CheckerSettings) -> Result<Option<i64>> {
+async fn verify(tests: &TestsArgs, opened: Vec<&mut Bundle>, settings: &v1::CheckerSettings) -> Result<Option<i64>> {
     let Some(solution) = &tests.solution else { return Ok(None) };
     let scratch = Scratch::new()?;
     let max_score_file = scratch.path().join("max-score");
-    for (index, bundle) in tests.bundle.iter().chain(&tests.public).enumerate() {
+    for (index, (bundle, opened)) in tests.bundle.iter().chain(&tests.public).zip(opened).enumerate() {
         output::note(&format!("Trying {} on this machine:", bundle.display()));
         let mut command = runner::command("verify", settings.limits);
+        let list_file = scratch.path().join(format!("tests-{index}"));
+        command.env(runner::RECORD_TESTS_VARIABLE, &list_file);
         command.args((!settings.image.is_empty()).then(|| format!("--image={}", settings.image)));
         command.args(tests.allow_setup.then_some("--allow-setup"));
         if index == 0 {
@@ -220,6 +227,10 @@ async fn verify(tests: &TestsArgs, settings: &v1::CheckerSettings) -> Result<Opt
         let status = runner::status(command).await?;
         if !status.success() {
             return Err(not_verified(status.code()));
+        }
+
+        if list_file.exists() {
+            *opened = opened.with_expected_tests(&ExpectedTests::parse(&input::read_text(&list_file)?)?)?;
         }
     }
     let max_score = format::parse_points(input::read_text(&max_score_file)?.trim()).map_err(Error::local_file)?;

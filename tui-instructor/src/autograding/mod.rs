@@ -169,7 +169,9 @@ impl Change for SetTests {
             let found = get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
             check_image_support(request.settings.get_or_insert_default(), &found)?;
             let Some(bundle) = &mut bundle else { return Ok((request, None)) };
-            bundle.keep_rules(&found.checker.unwrap_or_default().files, None)?;
+            let stored = found.checker.unwrap_or_default().files;
+            bundle.keep_rules(&stored, None)?;
+            Box::pin(bundles::keep_expected_tests(bundle, &stored, session)).await?;
             let about_total = upload(&mut request, bundle, None, None, session).await?;
             Ok((request, about_total))
         };

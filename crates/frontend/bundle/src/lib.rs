@@ -3,6 +3,7 @@
 
 pub mod classroom;
 pub mod discovery;
+pub mod expected_tests;
 pub mod preparation;
 pub mod protection;
 pub mod test_files;
@@ -28,6 +29,7 @@ use zip::{ZipArchive, ZipWriter};
 
 use crate::classroom::declared_total;
 use crate::discovery::{Framework, UnitTests, advice_for_c, test_name};
+use crate::expected_tests::{EXPECTED_FILE, ExpectedTests, RUNNER_GUARD, is_runner_guard};
 use crate::protection::{Judge, Protection};
 use crate::test_files::{Layout, TestFiles, file_name};
 use crate::test_rules::Rules;
@@ -52,6 +54,8 @@ const SETUP: &str = "setup.sh";
 pub const VISIBILITY_FILE: &str = "visibility.toml";
 /// Only files up to this size are searched for commands.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
+/// The maximum size of the list of expected tests.
+pub const MAX_LIST_BYTES: u64 = 16 << 20;
 /// The maximum number of files in a bundle.
 pub const MAX_FILES: usize = 50_000;
 /// Signs that tests read the submission's git history, from a shell or through a list of arguments.
@@ -73,8 +77,15 @@ pub struct Bundle {
     /// The temporary directory that holds the zip file, if the bundle was packed from a folder. The directory is
     /// deleted when this field is dropped.
     _packed: Option<Scratch>,
-    /// A copy of GitHub Classroom's tests that names the current [`Rules`], with the directory that holds it.
+    /// A copy for runners, with the directory that holds it. It names the current [`Rules`] of GitHub Classroom's tests,
+    /// or stops older runners from ignoring the `expected` tests.
     marked: Option<(PathBuf, Scratch)>,
+    /// The tests that count in a script's report.
+    expected: Option<ExpectedTests>,
+    /// True if `run_autograder` runs the tests.
+    is_script: bool,
+    /// True if the bundle is a script that seems to write a test tool's report.
+    writes_report: bool,
     /// Whether a `setup.sh` or Maven installs the tests' dependencies. An administrator has to approve that.
     pub has_setup: bool,
     /// The tests, if the bundle is a folder of unit tests.
@@ -118,6 +129,17 @@ impl Bundle {
         Self::read(zip, path, Some(scratch))
     }
 
+    /// Returns true if the bundle is a script that lists no expected tests.
+    pub fn lacks_expected_tests(&self) -> bool {
+        self.is_script && self.expected.is_none()
+    }
+
+    /// Returns the bundle with this list of expected tests, in place of any earlier one.
+    pub fn with_expected_tests(&self, expected: &ExpectedTests) -> Result<Self> {
+        let (zip, scratch) = copy_with(&self.zip, EXPECTED_FILE, &expected.to_text())?;
+        Self::read(zip, &self.zip, Some(scratch))
+    }
+
     /// Returns the zip file for uploading.
     pub fn file(&self) -> Result<LocalFile> {
         LocalFile::new(self.upload_path())
@@ -131,7 +153,7 @@ impl Bundle {
     /// Leaves a checker under its original [`Rules`] if its `stored` files have these very tests. A script that sets
     /// them again and again then changes nothing. The `public` tests follow.
     pub fn keep_rules(&mut self, stored: &[v1::FileRef], public: Option<&mut Self>) -> Result<()> {
-        if self.marked.is_none() {
+        if self.marked.is_none() || self.expected.is_some() {
             return Ok(());
         }
         let digest = blake3::hash(&fs::read(&self.zip).map_err(|error| Error::io(&self.zip, error))?);
@@ -148,7 +170,13 @@ impl Bundle {
 
     /// Returns the zip file for uploading as the public tests.
     pub fn public_file(&self) -> LocalFile {
-        LocalFile::named(self.upload_path(), PUBLIC_TESTS)
+        LocalFile::named(self.public_path(), PUBLIC_TESTS)
+    }
+
+    /// Returns the path of the zip file for uploading as the public tests. They give no grade, so a student's older
+    /// runner may ignore their list of expected tests.
+    pub fn public_path(&self) -> &Path {
+        if self.expected.is_some() { &self.zip } else { self.upload_path() }
     }
 
     /// Makes the declared points the total of the checker that `request` sets. An existing checker keeps a total that
@@ -222,9 +250,27 @@ impl Bundle {
         exposure
             .into_iter()
             .chain(warnings.into_iter().map(str::to_owned))
+            .chain(self.counting_note())
             .chain(self.file_notes.iter().cloned())
             .chain(settings.criteria.iter().flat_map(|criterion| self.unmatched(criterion)))
             .collect()
+    }
+
+    /// Says which tests in a script's report count.
+    fn counting_note(&self) -> Option<String> {
+        match &self.expected {
+            Some(expected) => Some(format!(
+                "Points come only from the {} of the solution's run. After you add or rename a test, use `test set \
+                 --solution` again.",
+                text::count(expected.0.len(), "test", "tests")
+            )),
+            None if self.writes_report => Some(
+                "Every test in the script's report earns a point, including tests that students add. To count only \
+                 yours, use `test set --solution` with lectern-runner 0.6 or later."
+                    .into(),
+            ),
+            None => None,
+        }
     }
 
     /// Warns about each of a criterion's patterns that matches no unit test. A trial run checks other kinds of tests.
@@ -253,6 +299,12 @@ impl Bundle {
         let (mut files, mut texts) = (TestFiles::default(), BTreeMap::new());
         for (index, name) in list_files(&mut archive).map_err(|error| unusable(error.to_string()))? {
             let entry = archive.by_index(index).map_err(|error| unusable(error.to_string()))?;
+            if name == EXPECTED_FILE {
+                let list = io::read_to_string(entry.take(MAX_LIST_BYTES));
+                texts.insert(name, list.map_err(|error| unusable(format!("{EXPECTED_FILE}: {error}")))?);
+                continue;
+            }
+
             let mut content = Vec::new();
             reads_metadata |= entry.size() > MAX_SCRIPT_BYTES || LIBRARY_ENDINGS.iter().any(|end| name.ends_with(end));
             if entry.size() <= MAX_SCRIPT_BYTES {
@@ -282,8 +334,12 @@ impl Bundle {
         let unit_tests = unit_tests.unwrap_or_default();
         let uses_maven = framework == Some(Framework::Junit);
 
+        let script = texts.get(ENTRY_POINTS[0]);
+        let list = script.and(texts.get(EXPECTED_FILE));
+        let expected = list.map(|text| ExpectedTests::parse(text)).transpose()?;
+
         let (judge, layout, declared_total) = match entry_point {
-            Some(..FIRST_COMMAND_LIST) => (Judge::Sandbox, None, None),
+            Some(..FIRST_COMMAND_LIST) => (Judge::Sandbox, None, expected.as_ref().map(ExpectedTests::total)),
             Some(_) => {
                 let (layout, total) = read_classroom(&texts);
                 (Judge::Runner, Some(layout), total)
@@ -306,12 +362,19 @@ impl Bundle {
         }
         let setup_digest = crate::preparation::digest(&zip)?;
         let reads_metadata = reads_metadata && has(ENTRY_POINTS[0]);
+        let marked = match judge {
+            Judge::Runner => Some(marked_copy(&zip)?),
+            Judge::Sandbox => expected.is_some().then(|| copy_with(&zip, RUNNER_GUARD, "")).transpose()?,
+        };
         Ok(Self {
             setup_digest,
-            declared_total,
+            declared_total: declared_total.filter(|total| *total > 0 || expected.is_none()),
+            is_script: script.is_some(),
+            writes_report: script.is_some_and(|script| names_report(script)),
+            expected,
             visibility: texts.remove(VISIBILITY_FILE).unwrap_or_default(),
             file_notes: layout.map(|layout| files.describe(layout)).unwrap_or_default(),
-            marked: (judge == Judge::Runner).then(|| marked_copy(&zip)).transpose()?,
+            marked,
             zip,
             _packed: packed,
             reads_metadata,
@@ -335,6 +398,36 @@ fn marked_copy(zip: &Path) -> Result<(PathBuf, Scratch)> {
     Ok((path, scratch))
 }
 
+/// Copies a zip file under its own name, and sets the file `name` at the top of the bundle. An earlier guard against
+/// older runners is left out.
+fn copy_with(zip: &Path, name: &str, content: &str) -> Result<(PathBuf, Scratch)> {
+    let scratch = Scratch::new()?;
+    let path = scratch.path().join(zip.file_name().unwrap_or_default());
+    let copy = || -> zip::result::ZipResult<()> {
+        let mut archive = ZipArchive::new(File::open(zip)?)?;
+        let mut writer = ZipWriter::new(File::create_new(&path)?);
+        let mut top = String::new();
+        for (index, inside) in list_files(&mut archive)? {
+            let entry = archive.by_index_raw(index)?;
+            decode_entry_name(entry.name_raw()).strip_suffix(inside.as_str()).unwrap_or_default().clone_into(&mut top);
+            if inside != name {
+                writer.raw_copy_file(entry)?;
+            }
+        }
+
+        writer.start_file(format!("{top}{name}"), SimpleFileOptions::default().unix_permissions(0o644))?;
+        writer.write_all(content.as_bytes())?;
+        writer.finish().map(drop)
+    };
+    copy().map_err(|error| Error::io(zip, io::Error::other(error)))?;
+    Ok((path, scratch))
+}
+
+/// Returns true if a script seems to write TAP or XML instead of its own scores.
+fn names_report(script: &str) -> bool {
+    !script.contains("results.json") && [".tap", "xml"].iter().any(|sign| script.contains(sign))
+}
+
 /// Returns the length of the top-level folder's prefix, if the tests were zipped together with their enclosing folder.
 fn top_folder_length(names: &[&str]) -> usize {
     let folder = names.first().and_then(|name| name.split_once('/')).map(|(folder, _)| format!("{folder}/"));
@@ -348,7 +441,7 @@ fn list_files(archive: &mut ZipArchive<File>) -> zip::result::ZipResult<Vec<(usi
     for index in 0..archive.len() {
         let entry = archive.by_index_raw(index)?;
         let name = decode_entry_name(entry.name_raw());
-        if !entry.is_dir() && !is_os_metadata(&name) {
+        if !entry.is_dir() && !is_os_metadata(&name) && !is_runner_guard(&name) {
             files.push((index, name));
         }
     }
@@ -432,6 +525,29 @@ mod tests {
             bundle.keep_rules(&[v1::FileRef { digest, ..Default::default() }], None).unwrap();
             assert_eq!(Rules::of_zip(File::open(bundle.upload_path()).unwrap()), expected);
         }
+    }
+
+    fn entry_names(zip: &Path) -> Vec<String> {
+        let archive = ZipArchive::new(File::open(zip).unwrap()).unwrap();
+        archive.file_names_raw().map(decode_entry_name).collect()
+    }
+
+    #[test]
+    fn expected_tests_stop_only_older_graders() {
+        let list = |text| ExpectedTests::parse(text).unwrap();
+        let tests = folder(&[("hw/run_autograder", "prove >a.tap"), ("hw/setup.sh", "pip install x")]);
+        let plain = Bundle::open(tests.path()).unwrap();
+        let earlier = plain.with_expected_tests(&list(r#"{"tests": [{"name": "a"}]}"#)).unwrap();
+
+        let saved = Bundle::open(earlier.upload_path()).unwrap();
+        let bundle = saved.with_expected_tests(&list(r#"{"tests": [{"name": "a"}, {"name": "b"}]}"#)).unwrap();
+        let files = ["run_autograder", "setup.sh", EXPECTED_FILE, RUNNER_GUARD].map(|name| format!("hw/{name}"));
+        assert_eq!(entry_names(bundle.upload_path()), files);
+        assert_eq!(entry_names(bundle.public_path()), files[..3]);
+
+        assert_eq!((bundle.declared_total, &bundle.setup_digest), (Some(2 * POINT), &plain.setup_digest));
+        assert!(plain.counting_note().unwrap().contains("tests that students add"));
+        assert!(bundle.counting_note().unwrap().contains("only from the 2 tests"));
     }
 
     #[test]

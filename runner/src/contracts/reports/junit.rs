@@ -4,7 +4,7 @@
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::{Reader, XmlVersion};
 
-use super::POINT;
+use super::{Counting, POINT, clip};
 use crate::contracts::size::check_tests;
 use crate::{Status, Test};
 
@@ -19,11 +19,27 @@ pub fn junit(xml: &str) -> Result<Vec<Test>, String> {
 /// Parses a JUnit XML report, and gives skipped tests the status `skipped`. A test without a name fails, unless the
 /// checker is a legacy one.
 pub fn junit_with(xml: &str, skipped: Status, is_legacy: bool) -> Result<Vec<Test>, String> {
+    let (tests, error) = parse(xml, skipped, is_legacy, Counting::TopLevel)?;
+    error.map_or(Ok(tests), Err)
+}
+
+/// Returns the tests before the first syntax error, and that error.
+pub(super) fn parse(
+    xml: &str,
+    skipped: Status,
+    is_legacy: bool,
+    counting: Counting,
+) -> Result<(Vec<Test>, Option<String>), String> {
     let mut reader = Reader::from_str(xml);
-    let mut parser = Parser { skipped, is_legacy, ..Parser::default() };
+    let mut parser = Parser { skipped, is_legacy, counting, ..Parser::default() };
     loop {
         check_tests(parser.tests.len())?;
-        match reader.read_event().map_err(|error| format!("it is not XML: {error}"))? {
+        let event = match reader.read_event() {
+            Ok(event) => event,
+            Err(error) => return Ok((parser.finish(), Some(format!("it is not XML: {error}")))),
+        };
+
+        match event {
             Event::Start(tag) => parser.start(&tag),
             Event::End(tag) => parser.end(tag.local_name().as_ref()),
             Event::Empty(tag) => {
@@ -36,10 +52,7 @@ pub fn junit_with(xml: &str, skipped: Status, is_legacy: bool) -> Result<Vec<Tes
                 let reference = format!("&{};", &*name);
                 parser.add_text(&quick_xml::escape::unescape(&reference).unwrap_or_default());
             }
-            Event::Eof => {
-                parser.end("testcase");
-                return Ok(parser.tests);
-            }
+            Event::Eof => return Ok((parser.finish(), None)),
             _ => {}
         }
     }
@@ -49,14 +62,26 @@ pub fn junit_with(xml: &str, skipped: Status, is_legacy: bool) -> Result<Vec<Tes
 struct Parser {
     skipped: Status,
     is_legacy: bool,
+    counting: Counting,
     tests: Vec<Test>,
+    /// The names of the open suites, outermost first.
+    suites: Vec<String>,
     /// The element whose text is being read.
     element: Element,
-    is_in_test: bool,
+    place: Place,
     /// What the current test printed.
     printed: String,
     /// True if a failure of the current test has more than a message.
     has_details: bool,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Place {
+    #[default]
+    BetweenTests,
+    InTest,
+    /// In a test that is disabled, or that the report breaks off in.
+    WithoutResult,
 }
 
 #[derive(Default)]
@@ -73,6 +98,7 @@ enum Element {
 impl Parser {
     fn start(&mut self, tag: &BytesStart) {
         match tag.local_name().as_ref() {
+            "testsuite" => self.suites.push(clip(&attribute(tag, "name")).to_owned()),
             "testcase" => self.start_test(tag),
             "skipped" if self.skipped == Status::Passed && attribute(tag, "message") != "collection skipped" => {}
             "failure" | "error" | "skipped" => {
@@ -82,7 +108,7 @@ impl Parser {
                     self.element = Element::Failure { message: attribute(tag, "message"), details: String::new() };
                 }
             }
-            "system-out" | "system-err" if self.is_in_test => self.element = Element::Output,
+            "system-out" | "system-err" if self.place == Place::InTest => self.element = Element::Output,
             _ => {}
         }
     }
@@ -96,8 +122,14 @@ impl Parser {
             Test::new(name, POINT, Status::Passed, "")
         };
 
-        self.tests.push(test);
-        self.is_in_test = true;
+        // Node.js gives every test the class `test`.
+        let class = attribute(tag, "classname");
+        let has_class = !matches!(class.as_str(), "" | "test");
+        let suite = if has_class { class } else { self.suites.last().cloned().unwrap_or_default() };
+        let is_disabled = attribute(tag, "status") == "disabled" || attribute(tag, "result") == "suppressed";
+
+        self.tests.push(Test { suite, ..test });
+        self.place = if is_disabled { Place::WithoutResult } else { Place::InTest };
         self.has_details = false;
     }
 
@@ -109,7 +141,20 @@ impl Parser {
         }
     }
 
+    /// Ends the report. A test that is still open never finished.
+    fn finish(mut self) -> Vec<Test> {
+        if self.place == Place::InTest {
+            self.place = Place::WithoutResult;
+        }
+        self.end("testcase");
+        self.tests
+    }
+
     fn end(&mut self, name: &str) {
+        if name == "testsuite" {
+            self.suites.pop();
+        }
+
         let Some(test) = self.tests.last_mut() else { return };
         if let Element::Failure { message, details } = std::mem::take(&mut self.element) {
             self.has_details |= !details.trim().is_empty();
@@ -124,7 +169,9 @@ impl Parser {
         if test.status == Status::Failed && !self.has_details {
             test.output.push_str(&printed);
         }
-        self.is_in_test = false;
+        if std::mem::take(&mut self.place) == Place::WithoutResult && self.counting == Counting::Subtests {
+            self.tests.pop();
+        }
     }
 }
 
@@ -164,6 +211,20 @@ mod tests {
             <system-out>of all tests</system-out></testsuite>"#;
 
         assert_eq!(outputs(xml), ["expected 9", "", "expected 4", "no\n"]);
+    }
+
+    #[test]
+    fn disabled_and_unfinished_tests_are_left_out() {
+        let xml = r#"<testsuite name="s"><testcase name="a" classname="A"/><testcase name="b" classname="test"/>
+            <testcase name="c" status="disabled"/><testcase name="d" result="suppressed"/><testcase name="e">"#;
+        let (tests, _) = parse(xml, Status::Failed, false, Counting::Subtests).unwrap();
+
+        let ids: Vec<_> = tests.iter().map(|test| (&*test.suite, &*test.name)).collect();
+        assert_eq!(ids, [("A", "a"), ("s", "b")]);
+        assert_eq!(junit(xml).unwrap().len(), 5);
+
+        let (before_error, error) = parse(&format!("{xml}<fail"), Status::Failed, false, Counting::Subtests).unwrap();
+        assert!(before_error == tests && error.is_some());
     }
 
     #[test]

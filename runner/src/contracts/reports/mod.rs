@@ -7,48 +7,88 @@
 //! - check50's JSON: <https://cs50.readthedocs.io/projects/check50/en/latest/json_specification.html>
 
 mod junit;
+mod tap;
 
 use serde_json::Value;
 
 use super::size::check_tests;
+use crate::expected::TestList;
 use crate::safe_folder::Folder;
-use crate::{Report, Status, Test};
+use crate::{Bundle, Origin, Report, Status, Test};
 pub use junit::{junit, junit_with};
+pub use tap::tap;
 
 const POINT: i64 = lectern_grading::points::POINT;
 /// The maximum size of all reports together, in bytes.
 const MAX_REPORT_BYTES: u64 = 16 << 20;
 
+/// The maximum length of a suite's name or message, which is copied to each of its tests.
+const MAX_SHARED_BYTES: usize = 200;
+
+/// Which results of a report are tests.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Counting {
+    /// As up to release 0.5, because stored totals depend on it: TAP's subtests don't count, and disabled tests do.
+    #[default]
+    TopLevel,
+    /// Each subtest counts instead of its parent, and disabled tests are left out.
+    Subtests,
+}
+
 /// Parses the `.xml` and `.tap` reports in the `results` folder. Maven and Gradle write one for each class.
 ///
 /// Only the format of the first report with tests counts, since a tool may write the same tests in both. A legacy
-/// checker uses only that report.
-pub fn find(files: &Folder, is_legacy: bool) -> Result<Report, String> {
+/// checker uses only that report. If the bundle lists its tests, an empty or broken report is no error.
+pub fn find(files: &Folder, bundle: &Bundle) -> Result<Report, String> {
+    let counting = if bundle.test_list == TestList::Any { Counting::TopLevel } else { Counting::Subtests };
+    let is_listed = matches!(bundle.test_list, TestList::Only(_));
+
     let results = files.open_folder("results".as_ref()).map_err(|error| format!("no folder for results: {error}"))?;
     let (mut tests, mut format, mut remaining_bytes) = (Vec::new(), String::new(), MAX_REPORT_BYTES);
+    let mut log = Vec::new();
     for entry in results.entries().map_err(|error| error.to_string())? {
         let name = entry.name.to_string_lossy().into_owned();
         let Some((_, extension @ ("xml" | "tap"))) = name.rsplit_once('.') else { continue };
-        if !tests.is_empty() && (is_legacy || extension != format) {
+        if !tests.is_empty() && (bundle.is_legacy || extension != format) {
             continue;
         }
+
         extension.clone_into(&mut format);
         let bytes =
             results.read(&entry.name, remaining_bytes).map_err(|error| format!("{name} can't be used: {error}"))?;
         let bytes = bytes.unwrap_or_default();
         remaining_bytes = remaining_bytes.saturating_sub(bytes.len() as u64);
+
         let text = String::from_utf8_lossy(&bytes);
-        let parsed = if extension == "xml" { junit_with(&text, Status::Failed, is_legacy) } else { tap(&text) };
-        tests.extend(parsed.map_err(|error| format!("{name}: {error}"))?);
+        let in_file = |error: String| format!("{name}: {error}");
+        if extension == "xml" {
+            let (found, error) = junit::parse(&text, Status::Failed, bundle.is_legacy, counting).map_err(in_file)?;
+            match error.map(in_file) {
+                Some(error) if !is_listed => return Err(error),
+                // A crash can cut a report short.
+                error => log.extend(error),
+            }
+            tests.extend(found);
+        } else {
+            let (found, stray) = tap::tap_with(&text, counting).map_err(in_file)?;
+            log.push(stray);
+            tests.extend(found);
+        }
         check_tests(tests.len())?;
     }
+
     if format.is_empty() {
         Err("run_autograder wrote neither results.json nor a report that ends with .xml or .tap".into())
-    } else if tests.is_empty() {
+    } else if tests.is_empty() && !is_listed {
         Err(format!("the .{format} report has no tests"))
     } else {
-        Ok(Report::from_tests(tests))
+        let log = if is_listed { log.join("\n") } else { String::new() };
+        Ok(Report { origin: Origin::TestTool, log, ..Report::from_tests(tests) })
     }
+}
+
+fn clip(text: &str) -> &str {
+    &text[..text.floor_char_boundary(MAX_SHARED_BYTES)]
 }
 
 /// Parses the output of `check50 -o json`. Returns `None` if the JSON is in another format.
@@ -75,42 +115,6 @@ pub fn check50(result: &Value) -> Option<Result<Report, String>> {
 
 fn status(is_passed: bool) -> Status {
     if is_passed { Status::Passed } else { Status::Failed }
-}
-
-/// Parses a Test Anything Protocol (TAP) report. Tests that are planned but missing from the report count as failed.
-pub fn tap(report: &str) -> Result<Vec<Test>, String> {
-    let (mut tests, mut planned) = (Vec::<Test>::new(), None);
-    for line in report.lines() {
-        let result = match line.strip_prefix("not ok") {
-            Some(rest) => Some((false, rest)),
-            None => line.strip_prefix("ok").map(|rest| (true, rest)),
-        };
-        if let Some((is_ok, rest)) = result.filter(|(_, rest)| rest.is_empty() || rest.starts_with(' ')) {
-            let (name, directive) = rest.split_once(" # ").unwrap_or((rest, ""));
-            let name = name.trim().trim_start_matches(|c: char| c.is_ascii_digit()).trim().trim_start_matches("- ");
-            let name = if name.is_empty() { format!("Test {}", tests.len() + 1) } else { name.to_owned() };
-            let directive = directive.to_ascii_uppercase();
-            // A test marked TODO is worth no points.
-            let points = if directive.starts_with("TODO") { 0 } else { POINT };
-            tests.push(Test::new(name, points, status(is_ok && !directive.starts_with("SKIP")), ""));
-            check_tests(tests.len())?;
-        } else if let Some(count) = line.strip_prefix("1..") {
-            planned = count.split_whitespace().next().and_then(|count| count.parse::<usize>().ok());
-        } else if let (Some(text), Some(test)) = (line.strip_prefix("# "), tests.last_mut()) {
-            test.output.push_str(text);
-            test.output.push('\n');
-        }
-    }
-    check_tests(planned.unwrap_or_default())?;
-    for missing in tests.len()..planned.unwrap_or(tests.len()) {
-        tests.push(Test::new(
-            format!("Test {}", missing + 1),
-            POINT,
-            Status::Failed,
-            "The run ended before this test.",
-        ));
-    }
-    Ok(tests)
 }
 
 #[cfg(test)]

@@ -211,8 +211,9 @@ impl Sender<'_> {
                 bundle.keep_rules(&stored, None)?;
                 keeps_rules = bundle.upload_path() == path;
             }
-            if !keeps_rules && bundle.upload_path() != path {
-                fs::copy(bundle.upload_path(), &path).map_err(|error| Error::io(&path, error))?;
+            let marked = if name == PUBLIC_TESTS { bundle.public_path() } else { bundle.upload_path() };
+            if !keeps_rules && marked != path {
+                fs::copy(marked, &path).map_err(|error| Error::io(&path, error))?;
             }
             if name != PUBLIC_TESTS {
                 let about_total = bundle.propose_total(request, self.session).await?;

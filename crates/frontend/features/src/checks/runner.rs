@@ -10,6 +10,8 @@ use lectern_session::{Error, Result};
 const PROGRAM: &str = "lectern-runner";
 /// Part of the error for a missing runner.
 pub const NOT_INSTALLED: &str = "it is not installed";
+/// Stands for `verify --record-tests`. An older runner ignores the variable, but would refuse the option.
+pub const RECORD_TESTS_VARIABLE: &str = "LECTERN_RECORD_TESTS";
 
 /// The arguments of `checker new` and `lectern-runner new`.
 #[derive(clap::Args, Debug)]
