@@ -93,7 +93,8 @@ pub enum GradeCommand {
         /// Post the grades of all of the course's assignments.
         #[arg(long, conflicts_with = "users")]
         all: bool,
-        /// Don't ask for confirmation if students are still working on a timed assignment.
+        /// Don't ask for confirmation if students are still working on a timed assignment, or if the autograder gave a score
+        /// above the maximum.
         #[arg(long)]
         yes: bool,
     },

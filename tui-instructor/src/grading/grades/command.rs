@@ -148,7 +148,9 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
 
 /// Runs `grade post` for one assignment.
 pub async fn post(assignment: &AssignmentRef, users: Vec<String>, yes: bool, session: &Session) -> Result<()> {
-    if !yes && !may_post(&assignment.course, vec![assignment.assignment.clone()], session).await? {
+    let slugs = vec![assignment.assignment.clone()];
+    let is_plausible = super::above_total::may_post(&assignment.course, &slugs, &users, yes, session).await?;
+    if !is_plausible || (!yes && !may_post(&assignment.course, slugs, session).await?) {
         return session.show(json!({ "changed": 0 }), || "Nothing was changed.".into());
     }
 

@@ -1,5 +1,6 @@
 //! Setting, posting and explaining single grades.
 
+pub mod above_total;
 pub mod args;
 pub mod command;
 pub mod mark;

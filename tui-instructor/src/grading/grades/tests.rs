@@ -62,6 +62,17 @@ fn posting_during_an_exam_warns_and_asks() {
 }
 
 #[test]
+fn posting_a_score_above_the_total_warns() {
+    let mut program = Harness::<Instructor>::new(signed_in(), QueueScreen::new(data::assignments().remove(0)), NOW);
+    program.answer_query::<Submissions>(Ok(vec![super::above_total::tests::row("ada", |_| {})]));
+    program.keys("P");
+
+    program.assert_shows("The autograder gave 1 score above the maximum");
+    program.assert_shows("post anyway");
+    assert!(program.sent::<v1::PostGradesRequest>().is_empty());
+}
+
+#[test]
 fn posting_after_an_exam_has_no_warning() {
     let mut examinees = classroom::examinees(true).examinees;
     examinees[0].set_state(v1::ExamineeState::TimedOut);

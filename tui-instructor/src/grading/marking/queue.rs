@@ -224,6 +224,10 @@ impl QueueScreen {
 
     /// Asks for confirmation, then posts or hides the grades of `users`. An empty list means all students.
     fn confirm_post(&mut self, confirm: Confirm, users: Vec<String>, hide: bool, cx: &mut Cx<'_>) {
+        let above_total =
+            if hide { None } else { grades::above_total::warning(&self.hw.assignment, self.rows(), &users) };
+        let confirm = grades::screen::with_warning(confirm, above_total);
+
         let post = Job::change(grades::post(&self.hw, users, hide), move |response, cx| {
             let done = if hide { "hidden" } else { "posted" };
             cx.toast(Tone::Good, format!("{} {done}.", text::count(response.changed, "grade")));

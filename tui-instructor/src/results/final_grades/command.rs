@@ -11,8 +11,9 @@ use lectern_text::table::{cut, keep, spare};
 use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
-use super::report::exams_to_post;
+use super::report::{exams_to_post, tested_to_post};
 use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total, list_assignments};
+use crate::grading::grades::above_total;
 use crate::grading::grades::command::may_post;
 use crate::results::policy;
 
@@ -71,11 +72,10 @@ pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
 
 /// Posts the hidden grades of all of a course's assignments.
 pub async fn post_all(course: &str, yes: bool, session: &Session) -> Result<()> {
-    if !yes {
-        let exams = exams_to_post(&list_assignments(course, session).await?);
-        if !may_post(course, exams, session).await? {
-            return session.show(json!({"changed": 0, "skipped": []}), || "Nothing was changed.".into());
-        }
+    let assignments = list_assignments(course, session).await?;
+    let is_plausible = above_total::may_post(course, &tested_to_post(&assignments), &[], yes, session).await?;
+    if !is_plausible || (!yes && !may_post(course, exams_to_post(&assignments), session).await?) {
+        return session.show(json!({"changed": 0, "skipped": []}), || "Nothing was changed.".into());
     }
 
     let posted = PostAll { course: course.into() }.apply(session).await?;

@@ -20,7 +20,7 @@ use crate::results::policy::Policy;
 use crate::rule_change::require_new_server;
 use crate::ui::records::{self, GradebookPage};
 pub use report::{Report, Sources, Student};
-use report::{hidden_grades, is_being_graded_anonymously};
+use report::{hidden_grades, is_being_graded_anonymously, tested_to_post};
 pub use warnings::uncounted_slugs;
 
 /// The maximum number of grades that the server posts in one request.
@@ -57,8 +57,11 @@ impl Query for FinalGrades {
             notes.push(score_notes::read(&AssignmentRef::new(course, &column.slug), "", session).await?);
         }
 
+        let above_total = grades::above_total::read(course, &tested_to_post(&assignments), &[], session).await?;
+
         let policy = policy.as_ref();
-        Ok(Sources { book: &book, assignments: &assignments, policy, home, time_requests, notes: &notes }.report())
+        let sources = Sources { book: &book, assignments: &assignments, policy, home, time_requests, notes: &notes };
+        Ok(Report { above_total, ..sources.report() })
     }
 }
 

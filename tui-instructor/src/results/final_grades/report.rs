@@ -22,6 +22,8 @@ pub struct Report {
     pub hidden: u32,
     /// The slugs of the timed assignments that posting all grades would include.
     pub exams_to_post: Vec<String>,
+    /// The warning about hidden grades that the autograder scored above the maximum.
+    pub above_total: Option<String>,
 }
 
 /// One student's final grade.
@@ -82,6 +84,7 @@ impl Sources<'_> {
             warnings: warnings::all(self),
             hidden: self.assignments.iter().map(hidden_grades).sum(),
             exams_to_post: exams_to_post(self.assignments),
+            above_total: None,
         }
     }
 
@@ -167,6 +170,12 @@ impl Report {
 pub(super) fn hidden_grades(assignment: &v1::Assignment) -> u32 {
     let is_published = assignment.settings.as_ref().is_some_and(|settings| settings.published);
     assignment.counts.filter(|_| is_published).map_or(0, |counts| counts.graded.saturating_sub(counts.posted))
+}
+
+/// Returns the slugs of the assignments with tests that posting all grades would include.
+pub(super) fn tested_to_post(assignments: &[v1::Assignment]) -> Vec<String> {
+    let to_post = assignments.iter().filter(|it| hidden_grades(it) > 0 && !is_being_graded_anonymously(it));
+    to_post.filter(|it| it.has_checker).map(|it| it.slug.clone()).collect()
 }
 
 /// Returns true if anonymous grading is unfinished, and the names are still hidden.

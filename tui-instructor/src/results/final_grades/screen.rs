@@ -20,7 +20,7 @@ use crate::app::Job;
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
 use crate::grading::grades::running_exams::StillWorking;
-use crate::grading::grades::screen::confirm_posting;
+use crate::grading::grades::screen::{confirm_posting, with_warning};
 use crate::results::final_grades::{Report, Student};
 use crate::ui::detail::DetailScreen;
 use crate::ui::form::{FieldError, FormScreen};
@@ -158,7 +158,8 @@ impl Screen<Instructor> for FinalGradesScreen {
 
                 let assignments = self.list.value().map(|report| report.exams_to_post.clone()).unwrap_or_default();
                 let exams = StillWorking { course: self.course.clone(), assignments };
-                self.posting = confirm_posting(post, question, exams, cx);
+                let above_total = self.list.value().and_then(|report| report.above_total.clone());
+                self.posting = confirm_posting(post, with_warning(question, above_total), exams, cx);
             }
             OPEN | SET_FINAL_GRADE => {
                 if let Some(student) = self.list.selected() {

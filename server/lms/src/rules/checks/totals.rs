@@ -90,6 +90,10 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     let total_before = total::of_version(&version, largest_before);
     let total = total::of_version(&version, largest);
     let is_graded = checker::settings(&version).scores() == CheckScores::Grade;
+    if tx.is_at_least(levels::V0_6) && is_graded && 0 < total && total < check.score {
+        notify_exceeded(tx, check, Notify::Once)?;
+    }
+
     match source {
         TotalSource::Assignment if is_graded && largest > total => {
             // A grade can be at most twice the assignment's points. Tests that are worth more than that must be using a

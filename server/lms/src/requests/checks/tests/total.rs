@@ -86,6 +86,20 @@ fn tests_missing_from_report_earn_no_points() {
     assert!(!checked.needs_grading());
 }
 
+/// The score may be extra credit, so it still becomes the grade.
+#[test]
+fn score_above_any_total_is_reported() {
+    for (total, solution) in [(Some(4), None), (None, Some(4))] {
+        let mut checked = CheckFixture::without_checker();
+        checked.set_total(graded(), total, solution).unwrap();
+        checked.grade_for(vec![scored("all", 4, 4)]);
+        assert!(!checked.is_notified("ines", NotificationKind::CheckerTotal));
+
+        assert_eq!(checked.grade_for(vec![scored("all", 4, 4), scored("mine", 2, 2)]), Some(15));
+        assert!(checked.is_notified("ines", NotificationKind::CheckerTotal));
+    }
+}
+
 #[test]
 fn score_without_maximum_is_graded() {
     assert_eq!(CheckFixture::new(graded()).grade_for(vec![scored("all", 7, 0)]), Some(7));
