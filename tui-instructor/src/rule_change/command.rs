@@ -30,7 +30,8 @@ impl<Q: Call + RuleWrite + std::fmt::Debug + PartialEq> Change for Reviewed<Q> {
     }
 }
 
-fn cancelled() -> Error {
+/// Returns the error for a change that the user declined.
+pub fn cancelled() -> Error {
     Error::refused(Code::Cancelled, Reason::Cancelled, "you cancelled the change")
 }
 

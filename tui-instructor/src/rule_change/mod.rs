@@ -23,7 +23,7 @@ use lectern_session::{Result, Session};
 use lectern_text as text;
 
 pub use args::{ConsentArgs, ImportArgs};
-pub use command::{Reviewed, apply, apply_all, confirm_import, user};
+pub use command::{Reviewed, apply, apply_all, cancelled, confirm_import, user};
 pub use impact::{Impact, preview};
 pub use old_servers::{check_server, old_server, require, require_new_server};
 pub use question::{Answer, Prompt, Question, User};

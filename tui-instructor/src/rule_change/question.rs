@@ -38,6 +38,11 @@ pub enum Answer {
 }
 
 impl Question {
+    /// Returns the title of the screen that asks. A question without grades or a second choice is a plain warning.
+    pub fn title(&self) -> &'static str {
+        if self.impact.is_none() && self.no.is_none() { "Warning" } else { "Effect on grades" }
+    }
+
     /// Asks whether to save a change. Used if the user has no separate decision to make about lowering posted grades.
     pub fn save(impact: Impact) -> Self {
         Self { text: "Save this change?".into(), yes: "save", no: None, impact: Some(impact) }

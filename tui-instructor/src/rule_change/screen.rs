@@ -51,7 +51,7 @@ impl Screen<Instructor> for ConsentScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        "effect on grades".into()
+        self.prompt.question.title().to_lowercase()
     }
 
     fn opened(&mut self, _cx: &mut Cx<'_>) {}
@@ -86,7 +86,7 @@ impl Screen<Instructor> for ConsentScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, "Effect on grades", true);
+        let inner = canvas.pane(area, self.prompt.question.title(), true);
         let (question, theme) = (&self.prompt.question, canvas.ctx.theme);
         let mut lines: Vec<Line<'static>> = Vec::new();
         if let Some(impact) = &question.impact {

@@ -2,13 +2,15 @@
 
 use std::path::PathBuf;
 
-use lectern_features::coursework::{folder, transfer};
+use lectern_client::LocalFile;
+use lectern_features::coursework::{assignment, folder, transfer};
 use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Result, Session};
 use lectern_tui_kit::remote::Failure;
 
+use crate::courses::materials::marked_solutions;
 use crate::deadlines::extensions;
 use crate::rule_change::{self, ConsentArgs};
 
@@ -22,16 +24,42 @@ pub struct Attachments {
 }
 
 impl Attachments {
-    /// Returns the upload's id, or `None` if there is nothing to upload.
-    async fn upload(&self, course: &str, session: &Session) -> Result<Option<String>> {
+    /// Returns the upload's id, or `None` if there is nothing to upload. `existing` is the assignment's slug, unless it
+    /// is new.
+    async fn upload(&self, course: &str, existing: Option<&str>, session: &Session) -> Result<Option<String>> {
         if *self == Self::default() {
             return Ok(None);
         }
-        let (files, left_out) = folder::collect_attachments(self.starter.as_deref(), &self.files)?;
+        let (mut files, left_out) = folder::collect_attachments(self.starter.as_deref(), &self.files)?;
         for note in left_out {
             session.note(&note);
         }
+
+        let mut marked: Vec<LocalFile> =
+            files.iter().filter(|it| marked_solutions::is_marked(&it.path)).cloned().collect();
+        let mut attached = Vec::new();
+        if let Some(slug) = existing.filter(|_| !marked.is_empty()) {
+            attached = assignment::get(&AssignmentRef::new(course, slug), session).await?.attachments;
+        }
+        let withheld = self.withhold(&mut marked, &attached);
+        files.retain(|file| !withheld.contains(&file.name) || self.files.contains(&file.path));
+        if files.is_empty() {
+            return Err(Error::local_file(format!(
+                "every file has solution markers: {}. Give students the version that nbgrader or Otter makes for them",
+                withheld.join(", ")
+            )));
+        }
+
+        let published: Vec<String> = marked.into_iter().map(|file| file.name).collect();
+        marked_solutions::warn(&published, &withheld, session).await?;
         transfer::upload_named(course, &files, session).await.map(Some)
+    }
+
+    /// Removes from `marked` the new files that came with a folder, and returns their names.
+    fn withhold(&self, marked: &mut Vec<LocalFile>, attached: &[v1::FileRef]) -> Vec<String> {
+        let is_wanted =
+            |file: &LocalFile| self.files.contains(&file.path) || attached.iter().any(|it| it.name == file.name);
+        marked.extract_if(.., |file| !is_wanted(file)).map(|file| file.name).collect()
     }
 }
 
@@ -50,7 +78,7 @@ impl Change for Create {
     type Output = v1::Assignment;
 
     async fn apply(self, session: &Session) -> Result<v1::Assignment> {
-        let upload_id = self.attachments.upload(&self.hw.course, session).await?.unwrap_or_default();
+        let upload_id = self.attachments.upload(&self.hw.course, None, session).await?.unwrap_or_default();
         create_with_settings(&self.hw, self.settings, upload_id, session).await
     }
 }
@@ -108,7 +136,8 @@ impl Update {
         session: &Session,
     ) -> Result<Option<v1::Assignment>> {
         if !consent.dry_run {
-            self.request.attachments_upload_id = self.attachments.upload(&self.request.course, session).await?;
+            let slug = Some(self.request.assignment.as_str());
+            self.request.attachments_upload_id = self.attachments.upload(&self.request.course, slug, session).await?;
         }
         let responses = rule_change::apply_all(vec![self.request], consent, scale, session).await?;
         Ok(responses.map(|mut all| all.pop().and_then(|it| it.assignment).unwrap_or_default()))
@@ -171,5 +200,24 @@ impl Change for Excuse {
     async fn apply(self, session: &Session) -> Result<()> {
         let users: Vec<&str> = self.users.iter().map(String::as_str).collect();
         Box::pin(extensions::excuse(&self.hw, &users, &self.reason, session)).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn withholds_only_new_marked_files_of_a_folder() {
+        let attachments = Attachments { starter: Some("starter".into()), files: vec!["named.py".into()] };
+        let mut marked = vec![
+            LocalFile::named("starter/new.py", "new.py"),
+            LocalFile::named("starter/old.py", "old.py"),
+            LocalFile::named("named.py", "named.py"),
+        ];
+        let attached = [v1::FileRef { name: "old.py".into(), ..Default::default() }];
+
+        assert_eq!(attachments.withhold(&mut marked, &attached), ["new.py"]);
+        assert_eq!(marked.len(), 2);
     }
 }

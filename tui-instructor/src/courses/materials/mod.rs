@@ -4,6 +4,7 @@ pub mod args;
 pub mod command;
 mod form;
 pub mod keys;
+pub mod marked_solutions;
 pub mod module_args;
 pub mod openings;
 pub mod screen;
@@ -93,6 +94,7 @@ impl Change for Add {
         if request.title.is_empty() {
             request.title = title_of(&file);
         }
+        warn_about_markers(&file, session).await?;
         request.upload_id = transfer::upload(&request.course, &[file], session).await?;
         Ok(session.call(request).await?.material.unwrap_or_default())
     }
@@ -113,11 +115,19 @@ impl Change for Update {
     async fn apply(self, session: &Session) -> Result<Self::Output> {
         let Self { file, mut request } = self;
         if let Some(path) = file {
+            warn_about_markers(&path, session).await?;
             let file = replacement(&AssignmentRef::new(&request.course, &request.material), &path, session).await?;
             request.upload_id = Some(transfer::upload_named(&request.course, &[file], session).await?);
         }
         Ok(session.call(request).await?.material.unwrap_or_default())
     }
+}
+
+async fn warn_about_markers(file: &Path, session: &Session) -> Result<()> {
+    if !marked_solutions::is_marked(file) {
+        return Ok(());
+    }
+    marked_solutions::warn(&[file.display().to_string()], &[], session).await
 }
 
 fn delete(course: &str, material: &str) -> v1::DeleteMaterialRequest {

@@ -14,6 +14,7 @@ mod exposure;
 mod follow;
 mod legacy;
 mod links;
+mod markers;
 mod naming;
 mod pages;
 mod read;
@@ -34,6 +35,7 @@ use crate::course::Course;
 use crate::kinds::StoredFile;
 use crate::parts::PartId;
 
+pub use markers::has_solution_markers;
 pub(crate) use read::load_zone;
 pub use read::read;
 pub use save::save;
@@ -180,6 +182,8 @@ struct Layout {
     module_tables: BTreeMap<String, bool>,
     /// The key that a material or module has in the folder, if it has another on the server.
     local_keys: BTreeMap<PartId, String>,
+    /// The digests of the files that have solution markers.
+    marked: BTreeSet<String>,
     /// The time at which the drafts were hidden.
     now_ms: i64,
 }

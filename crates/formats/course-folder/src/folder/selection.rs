@@ -98,6 +98,11 @@ impl Selection {
             && !self.excluded.iter().any(|glob| prefixes(path).any(|prefix| glob.is_match(prefix)))
     }
 
+    /// Returns true if an entry is exactly this path.
+    pub(super) fn names(&self, path: &str) -> bool {
+        self.included.iter().any(|glob| glob.glob().glob() == path)
+    }
+
     /// Returns the directory that is the file's module.
     pub(super) fn module<'a>(&self, path: &'a str) -> Option<&'a str> {
         self.entry(path).map(|(_, matched)| matched).filter(|matched| *matched != path && *matched != "materials")

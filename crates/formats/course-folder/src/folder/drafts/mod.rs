@@ -1,7 +1,8 @@
 //! Keeps a repository's drafts and solutions from being published by accident.
 //!
-//! A new file that Jekyll, Hugo or Quarto would hide gets a release date, usually `never`. Lectern's own `release`
-//! setting overrides that. An archive states all its release dates, so these rules are a step apart from reading.
+//! A new file that Jekyll, Hugo or Quarto would hide, or that has solution markers, gets a release date, usually
+//! `never`. Lectern's own `release` setting overrides that. An archive states all its release dates, so these rules are
+//! a step apart from reading.
 
 mod metadata;
 mod page;
@@ -18,7 +19,7 @@ use super::selection::suggests_answers;
 use super::{Folder, Source, Today, load_zone};
 use crate::base::{Base, recorded};
 use crate::course::Course;
-use crate::kinds::Material;
+use crate::kinds::{Material, StoredFile};
 use crate::parts::{Kind, PartId};
 use crate::{NEVER, Problem};
 use site::Site;
@@ -61,7 +62,8 @@ fn by_slug(course: &Course) -> BTreeMap<&str, &Material> {
 }
 
 impl Folder {
-    /// Hides the materials that a site generator would hide. Fails if a setting about visibility can't be read.
+    /// Hides the materials that a site generator would hide, and those with solution markers. Fails if a setting about
+    /// visibility can't be read.
     pub fn hide_drafts(&mut self, source: &mut dyn Source, today: &Today) -> Result<(), Vec<Problem>> {
         let zone = load_zone(&self.course.about.time_zone).unwrap_or_else(|_| today.zone.clone());
         let today = Today { now_ms: today.now_ms, zone };
@@ -74,6 +76,13 @@ impl Folder {
             match site.hold(&placed.path, &today) {
                 Ok(hold) => placed.hold = hold,
                 Err(problem) => problems.push(problem),
+            }
+
+            // A file that `content` names only gets a warning. A table isn't enough, because `course pull` writes them too.
+            let is_named = self.layout.selection.names(&placed.path);
+            let is_free = placed.hold.as_ref().is_none_or(|it| it.until_ms != NEVER && it.reason != "`release`");
+            if self.layout.marked.contains(&material.file.digest) && is_free && !is_named {
+                placed.hold = Some(Hold::forever("solution markers".into()));
             }
             material.release_at = placed.hold.as_ref().map(|it| it.until_ms).filter(|at_ms| *at_ms > today.now_ms);
             placed.implied_release = material.release_at;
@@ -106,7 +115,8 @@ impl Folder {
         }
     }
 
-    /// Names the new files that are hidden as drafts, and the drafts that stay visible in `live`.
+    /// Names the new files that are hidden as drafts, the drafts that stay visible in `live`, and marked solutions that
+    /// aren't hidden.
     pub fn draft_warnings(&self, live: &Course) -> Vec<String> {
         let now_ms = self.layout.now_ms;
         let on_server = by_slug(live);
@@ -128,7 +138,34 @@ impl Folder {
                 format!("hidden from students because of {reason}: {paths}")
             });
         }
+        warnings.extend(self.marker_warning(live));
         warnings
+    }
+
+    /// Names the materials and starter files with solution markers that students are about to get.
+    fn marker_warning(&self, live: &Course) -> Option<String> {
+        let is_marked = |file: &StoredFile| self.layout.marked.contains(&file.digest);
+        let on_server = by_slug(live);
+        let mut names = Vec::new();
+
+        for material in self.course.materials.iter().filter(|it| is_marked(&it.file)) {
+            let is_held = self.layout.materials.get(&material.slug).and_then(|it| it.hold.as_ref());
+            let is_held = is_held.is_some_and(|hold| hold.until_ms > self.layout.now_ms);
+            let old = on_server.get(material.slug.as_str()).filter(|old| release_time(live, old) <= self.layout.now_ms);
+            let is_new = old.is_none_or(|old| old.file.digest != material.file.digest);
+            if is_new && !is_held && material.release_at.is_none_or(|at_ms| at_ms <= self.layout.now_ms) {
+                names.push(material.file.name.clone());
+            }
+        }
+
+        for assignment in &self.course.assignments {
+            let old = live.assignments.iter().filter(|it| it.slug == assignment.slug).flat_map(|it| &it.attachments);
+            let is_new = |file: &StoredFile| old.clone().all(|it| it.digest != file.digest);
+            let files = assignment.attachments.iter().filter(|file| is_marked(file) && is_new(file));
+            names.extend(files.map(|file| format!("{} of {}", file.name, assignment.slug)));
+        }
+
+        (!names.is_empty()).then(|| format!("students will get the solutions that are marked in {}", name_some(&names)))
     }
 
     /// Names the files that `live` lacks, that have no release date, and whose names suggest answers.

@@ -169,3 +169,40 @@ fn warns_once_about_a_new_solution() {
     assert!(folder.solution_warning(&Course::default()).unwrap().contains("answers: w1/solution2.py. To"));
     assert_eq!(folder.solution_warning(&folder.course), None);
 }
+
+const MASTER: &str = "### BEGIN SOLUTION\nreturn 1\n### END SOLUTION";
+
+#[test]
+fn new_file_with_solution_markers_is_hidden() {
+    let folder = read(&[("source/a.py", MASTER), ("source/b.py", "# YOUR CODE HERE")]);
+
+    assert_eq!(folder.course.materials.iter().map(|it| it.release_at).collect::<Vec<_>>(), [Some(NEVER), None]);
+    assert_eq!(
+        folder.draft_warnings(&Course::default()),
+        ["hidden from students because of solution markers: source/a.py"]
+    );
+}
+
+#[test]
+fn released_solution_stays_visible() {
+    let live = read(&[("a.py", "")]).course;
+    let mut folder = read(&[("a.py", MASTER)]);
+    folder.follow(&live, &applied(&live));
+
+    assert_eq!(folder.course.materials[0].release_at, None);
+    assert!(folder.draft_warnings(&live)[0].contains("still visible despite solution markers: a.py"));
+}
+
+#[test]
+fn named_solution_and_starter_code_get_one_warning() {
+    let task = "+++\ntitle = 'A'\npoints = 1\n+++\n";
+    let mut files =
+        memory(&[("a.py", MASTER), ("assignments/hw/task.md", task), ("assignments/hw/starter/b.py", MASTER)]);
+    files.insert(COURSE_FILE.into(), format!("{HEADER}content = ['a.py']").into());
+    let folder = read_at(files, NOW_MS).unwrap();
+
+    assert_eq!(folder.course.materials[0].release_at, None);
+    let warning = "students will get the solutions that are marked in a.py, b.py of hw";
+    assert_eq!(folder.draft_warnings(&Course::default()), [warning]);
+    assert!(folder.draft_warnings(&folder.course).is_empty());
+}

@@ -374,6 +374,9 @@ pub(super) fn read_text(source: &mut dyn Source, path: &str) -> Result<String> {
 pub(super) fn store(folder: &mut Folder, path: &str, name: &str, bytes: &[u8], offset: usize) -> StoredFile {
     let file = StoredFile::of(name, &bytes[offset..]);
     folder.contents.insert(file.digest.clone(), Location { path: path.into(), offset });
+    if super::has_solution_markers(bytes) {
+        folder.layout.marked.insert(file.digest.clone());
+    }
     file
 }
 
