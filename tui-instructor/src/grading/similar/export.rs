@@ -12,6 +12,7 @@ use lectern_session::{Error, Result, Session};
 
 use super::jplag::BASE_CODE;
 use super::layout::{self, EARLIER, STARTER, SUBMISSIONS};
+use super::readable;
 use super::work::ComparedWork;
 use crate::autograding::bundles;
 
@@ -66,6 +67,7 @@ pub async fn export(work: &ComparedWork, dir: &Path, session: &Session) -> Resul
         wanted.extend(files);
     }
     earlier.dedup();
+    add_readable_copies(&mut wanted, session).await?;
     let language = most_common_language(wanted.iter().map(|file| &*file.path).filter(|it| it.starts_with(SUBMISSIONS)));
 
     let handouts = other_handouts(work, language, session).await?;
@@ -105,8 +107,29 @@ async fn other_handouts(work: &ComparedWork, language: &str, session: &Session) 
         unpacked.map_err(|error| Error::io(&zip.name, error))?;
     }
 
+    add_readable_copies(&mut files, session).await?;
     files.retain(|file| language_of(&file.path) == Some(language));
     Ok(files)
+}
+
+/// Adds a copy that JPlag can read beside each notebook and SQL file.
+async fn add_readable_copies(files: &mut Vec<MirrorFile>, session: &Session) -> Result<()> {
+    let mut copies = Vec::new();
+    for MirrorFile { path, content } in &*files {
+        if readable::is_sql(path) {
+            copies.push(MirrorFile { path: format!("{path}.txt"), content: content.clone() });
+        } else if readable::is_notebook(path) {
+            let bytes = match content {
+                Content::Stored(stored) => transfer::download_bytes(stored, session).await?,
+                Content::Bytes(bytes) => bytes.clone(),
+            };
+            let Some((extension, code)) = readable::copy_of(path, &bytes) else { continue };
+            copies.push(MirrorFile { path: format!("{path}{extension}"), content: Content::Bytes(code) });
+        }
+    }
+
+    files.extend(copies);
+    Ok(())
 }
 
 /// Lists the files to export for one submission, under `folder`. A text answer becomes a file too.
@@ -130,7 +153,26 @@ async fn save_starter(work: &ComparedWork, folder: &Path, session: &Session) -> 
     }
     let saved = starter::begin(folder, &work.hw, &work.assignment, ForceArg { force: true }, session).await?;
     let attachments = saved.downloads.into_iter().map(|wanted| wanted.path);
-    Ok(attachments.chain(saved.unpacked.iter().map(|file| folder.join(&file.name))).collect())
+    let mut paths: Vec<PathBuf> =
+        attachments.chain(saved.unpacked.iter().map(|file| folder.join(&file.name))).collect();
+
+    let copies: Vec<Option<PathBuf>> = paths.iter().map(|path| save_readable_copy(path)).collect::<Result<_>>()?;
+    paths.extend(copies.into_iter().flatten());
+    Ok(paths)
+}
+
+/// Saves a copy that JPlag can read beside a notebook or SQL file, and returns its path.
+fn save_readable_copy(path: &Path) -> Result<Option<PathBuf>> {
+    let name = path.to_string_lossy();
+    if !readable::is_notebook(&name) && !readable::is_sql(&name) {
+        return Ok(None);
+    }
+
+    let content = std::fs::read(path).map_err(|error| Error::io(path, error))?;
+    let Some((extension, code)) = readable::copy_of(&name, &content) else { return Ok(None) };
+    let copy = PathBuf::from(format!("{name}{extension}"));
+    std::fs::write(&copy, code).map_err(|error| Error::io(&copy, error))?;
+    Ok(Some(copy))
 }
 
 /// Returns true if the files have enough code in `language` to be JPlag's base code.
@@ -156,6 +198,10 @@ fn most_common_language<'a>(paths: impl Iterator<Item = &'a str>) -> &'static st
 }
 
 fn language_of(path: &str) -> Option<&'static str> {
+    if path.to_lowercase().ends_with(readable::SQL_COPY) {
+        return Some(FALLBACK_LANGUAGE);
+    }
+
     let (_, extension) = path.rsplit_once('.')?;
     let extension = extension.to_lowercase();
     LANGUAGES.iter().find(|(_, extensions)| extensions.contains(&&*extension)).map(|(language, _)| *language)
@@ -213,6 +259,7 @@ mod tests {
     fn picks_most_common_language() {
         assert_eq!(most_common_language(["a/x.py", "a/y.PY", "b/x.java", "b/data.csv"].into_iter()), "python3");
         assert_eq!(most_common_language(["a/essay.md"].into_iter()), FALLBACK_LANGUAGE);
+        assert_eq!(most_common_language(["a/1.sql.txt", "a/2.SQL.txt", "a/load.py"].into_iter()), FALLBACK_LANGUAGE);
     }
 
     #[test]

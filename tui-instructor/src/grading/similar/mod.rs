@@ -13,6 +13,7 @@ mod jplag;
 pub mod keys;
 mod layout;
 mod pairs;
+mod readable;
 mod report;
 pub mod screen;
 #[cfg(test)]
