@@ -81,6 +81,25 @@ fn outputs_and_earlier_tests_are_no_inputs() {
     assert_eq!(generate(&fixture).outcome["tests"], json!(["input1", "out-of-range", "twelve", "two"]));
 }
 
+/// Runs `new` on the submission, in the fixture's folder.
+fn generate_with(fixture: &Fixture, options: &[&str]) -> RunOutput {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
+    command.args(["--json", "--state", "state", "new", "submission", "--output", "bundle"]).args(options);
+    RunOutput::parse(&command.current_dir(fixture.path("")).output().unwrap())
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn tests_with_commands_need_no_program() {
+    let fixture = Fixture::new().submission("a.txt", "one");
+    fs::write(fixture.path("first.run"), "cat a.txt").unwrap();
+    assert_eq!(generate_with(&fixture, &["first.run", "--build", "true", "--input", "1"]).code, 2);
+
+    let made = generate_with(&fixture, &["first.run"]);
+    assert_eq!(made.outcome["tests"], json!(["first"]), "{}", made.stderr);
+    assert_eq!(fixture.submission("a.txt", "two").check(&[]).score(), "0");
+}
+
 #[test]
 #[ignore = "needs bubblewrap"]
 fn unusable_solution_gives_no_tests() {

@@ -11,7 +11,7 @@ use lectern_client::walk_directory;
 use lectern_diagnosis::SourceFile;
 use lectern_features::checks::runner::NewTestsArgs;
 use lectern_runner::{
-    Bundle, Example, ImageRef, Limits, Outcome, Recipe, Runner, Status, TESTS_FILE, Work, truncate_middle,
+    Bundle, Example, ImageRef, Invocation, Limits, Outcome, Recipe, Runner, Status, TESTS_FILE, Work, truncate_middle,
 };
 use lectern_session::{Error, Result, input, output};
 use lectern_text as text;
@@ -49,10 +49,7 @@ pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
 
     // A command names the program too, but a copy of the solution would replace every student's work.
     inputs.data.retain(|place, path| !(solution.join(place).exists() && (is_tool(place) || is_executable(path))));
-    let recipe = match &args.run {
-        Some(run) => Recipe { build: args.build.clone(), run: run.clone() },
-        None => Recipe::detect(&read_sources(solution)?)?.named_as_in(&inputs.examples),
-    };
+    let recipe = choose_recipe(args, solution, &inputs.examples)?;
 
     let image = args.image.as_deref().map(ImageRef::from_argument).transpose()?;
     let first_draft = draft(&recipe, &inputs, runner)?;
@@ -73,7 +70,8 @@ pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
         "data_files": data, "compared": inputs.compared, "left_out": inputs.left_out, "warnings": warnings,
     });
     output::show(as_json, value, || {
-        let commands: Vec<&str> = recipe.build.iter().chain([&recipe.run]).map(String::as_str).collect();
+        let start = if recipe.run.is_empty() { "each test's own command" } else { &recipe.run };
+        let commands: Vec<&str> = recipe.build.as_deref().into_iter().chain([start]).collect();
         let count = text::count(inputs.examples.len(), "test", "tests");
         let mut lines = vec![
             describe(&inputs.examples),
@@ -91,6 +89,24 @@ pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
         lines.join("\n")
     });
     Ok(())
+}
+
+/// Returns the commands for the solution. No command for the program is needed if every test has its own.
+fn choose_recipe(args: &NewTestsArgs, solution: &Path, examples: &[Example]) -> Result<Recipe> {
+    let given = Recipe { build: args.build.clone(), run: args.run.clone().unwrap_or_default() };
+    let have_commands = examples.iter().all(|example| matches!(example.invocation, Invocation::Command(_)));
+    if args.run.is_some() || (args.build.is_some() && have_commands) {
+        return Ok(given);
+    }
+    if args.build.is_some() {
+        return Err(Error::usage("--build needs --run, unless every test has a .run file"));
+    }
+
+    match Recipe::detect(&read_sources(solution)?) {
+        Ok(detected) => Ok(detected.named_as_in(examples)),
+        Err(_) if have_commands => Ok(given),
+        Err(error) => Err(error),
+    }
 }
 
 fn is_executable(path: &Path) -> bool {

@@ -34,11 +34,11 @@ pub struct NewTestsArgs {
     /// The folder for the tests.
     #[arg(long, value_name = "DIR", default_value = "tests")]
     pub output: PathBuf,
-    /// The shell command that starts the program, in any language.
+    /// The shell command that starts the program, in any language. Tests with a .run file don't need it.
     #[arg(long, value_name = "COMMAND")]
     pub run: Option<String>,
     /// The shell command that compiles the program.
-    #[arg(long, value_name = "COMMAND", requires = "run")]
+    #[arg(long, value_name = "COMMAND")]
     pub build: Option<String>,
     /// Run the solution in this image. Give the same one to `test set`.
     #[arg(long)]
