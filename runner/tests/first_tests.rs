@@ -100,6 +100,42 @@ fn tests_with_commands_need_no_program() {
     assert_eq!(fixture.submission("a.txt", "two").check(&[]).score(), "0");
 }
 
+/// Returns a solution whose `driver` prints what the student's `half.sh` calculates.
+fn with_driver(driver: &str) -> Fixture {
+    let fixture = Fixture::new().submission("Makefile", &format!("check:\n\t@sh {driver}\n"));
+    fixture.submission(driver, "sh half.sh 10").submission("half.sh", "echo $(($1 / 2))")
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn edited_test_program_gains_nothing() {
+    for (driver, options) in [("test_half.sh", &[][..]), ("main.sh", &["--file", "submission/main.sh"][..])] {
+        let fixture = with_driver(driver).submission("test_unused.sh", "secret");
+        let made = generate_with(&fixture, &[&["--input", "", "--run", "make"][..], options].concat());
+        let restored = json!(["GNUmakefile", "Makefile", driver]);
+        assert_eq!(
+            (&made.outcome["restored"], &made.outcome["protected"]),
+            (&restored, &json!(false)),
+            "{}",
+            made.stderr
+        );
+
+        assert_eq!(fixture.check(&[]).score(), "1");
+        let wrong = fixture.submission("half.sh", "echo 0").submission(driver, "echo 5");
+        assert_eq!(wrong.submission("makefile", "check:\n\t@echo 5\n").check(&[]).score(), "0");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn whole_solution_is_never_restored() {
+    let fixture = with_driver("test_half.sh");
+    let made = generate_with(&fixture, &["--input", "", "--run", "make", "--file", "submission/half.sh"]);
+
+    assert_eq!(made.outcome["restored"], json!([]), "{}", made.stderr);
+    assert!(made.outcome["warnings"][0].as_str().unwrap().contains("without any work"));
+}
+
 #[test]
 #[ignore = "needs bubblewrap"]
 fn unusable_solution_gives_no_tests() {

@@ -1,6 +1,7 @@
 //! `lectern-runner new`: makes tests from a solution and inputs, and tries them.
 
 mod inputs;
+mod restored;
 mod roles;
 
 use std::fs;
@@ -11,7 +12,8 @@ use lectern_client::walk_directory;
 use lectern_diagnosis::SourceFile;
 use lectern_features::checks::runner::NewTestsArgs;
 use lectern_runner::{
-    Bundle, Example, ImageRef, Invocation, Limits, Outcome, Recipe, Runner, Status, TESTS_FILE, Work, truncate_middle,
+    Bundle, Example, ImageRef, Invocation, Limits, Outcome, Recipe, Runner, Status, TESTS_FILE, Test, Work,
+    truncate_middle,
 };
 use lectern_session::{Error, Result, input, output};
 use lectern_text as text;
@@ -49,12 +51,35 @@ pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
 
     // A command names the program too, but a copy of the solution would replace every student's work.
     inputs.data.retain(|place, path| !(solution.join(place).exists() && (is_tool(place) || is_executable(path))));
+    let named = restored::named(solution, &args.files)?;
+    inputs.data.retain(|_, path| !named.values().any(|other| other == path));
     let recipe = choose_recipe(args, solution, &inputs.examples)?;
 
     let image = args.image.as_deref().map(ImageRef::from_argument).transpose()?;
     let first_draft = draft(&recipe, &inputs, runner)?;
     let mut warnings = runner.record(&recipe, solution, &first_draft, &mut inputs.examples, image.as_ref())?;
     require_pass(&draft(&recipe, &inputs, runner)?, solution, image.as_ref(), runner)?;
+    let data: Vec<String> = inputs.data.keys().cloned().collect();
+
+    let passes = |inputs: &Inputs, work: &Path| -> Result<bool> {
+        Ok(first_failure(&draft(&recipe, inputs, runner)?, work, image.as_ref(), runner)?.is_none())
+    };
+    let mut own = restored::find(solution, runner, |work| passes(&inputs, work))?;
+    own.extend(named);
+    let generated = runner.state().create_scratch()?;
+    restored::add_build_files(&mut own, solution, generated.path())?;
+    inputs.data.extend(own.clone());
+    if !own.is_empty() && passes(&inputs, runner.state().create_scratch()?.path())? {
+        let list = own.keys().cloned().collect::<Vec<_>>().join(", ");
+        warnings.push(format!("Students keep their copies of {list}, because yours would pass without any work."));
+        inputs.data.retain(|place, _| !own.contains_key(place));
+        own.clear();
+    }
+    if !own.is_empty() {
+        require_pass(&draft(&recipe, &inputs, runner)?, solution, image.as_ref(), runner)?;
+    }
+
+    refuse_overwrite(&own, args)?;
     save(&recipe, &inputs, &args.output)?;
 
     if inputs.compared.iter().any(|name| args.output.join(name).exists() && !inputs.data.contains_key(name)) {
@@ -63,11 +88,15 @@ pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
     }
 
     let protection = Bundle::read(&args.output, runner.state())?.protection;
-    let data: Vec<String> = inputs.data.keys().cloned().collect();
+    let mut students: Vec<String> = restored::program_files(solution)?.into_keys().collect();
+    let has_choice = students.len() > 1;
+    students.retain(|name| has_choice && !own.contains_key(name));
+    let own: Vec<String> = own.into_keys().collect();
+
     let value = json!({
         "file": target.to_string_lossy(), "build": recipe.build, "run": recipe.run, "protected": protection.is_enforced(),
         "tests": inputs.examples.iter().map(|it| &it.name).collect::<Vec<_>>(),
-        "data_files": data, "compared": inputs.compared, "left_out": inputs.left_out, "warnings": warnings,
+        "data_files": data, "restored": own, "compared": inputs.compared, "left_out": inputs.left_out, "warnings": warnings,
     });
     output::show(as_json, value, || {
         let start = if recipe.run.is_empty() { "each test's own command" } else { &recipe.run };
@@ -79,8 +108,13 @@ pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
             format!("Students' work is run with: {}", text::clean(&commands.join("; "))),
         ];
 
-        let lists =
-            [("Data files", &data), ("Compared with the solution", &inputs.compared), ("Left out", &inputs.left_out)];
+        let lists = [
+            ("Data files", &data),
+            ("Your files replace a student's copies", &own),
+            ("Taken from students (to use your copy, add --file)", &students),
+            ("Compared with the solution", &inputs.compared),
+            ("Left out", &inputs.left_out),
+        ];
         for (label, names) in lists.into_iter().filter(|(_, names)| !names.is_empty()) {
             lines.push(format!("{label}: {}", text::clean(&names.join(", "))));
         }
@@ -107,6 +141,17 @@ fn choose_recipe(args: &NewTestsArgs, solution: &Path, examples: &[Example]) -> 
         Err(_) if have_commands => Ok(given),
         Err(error) => Err(error),
     }
+}
+
+/// Fails if one of the solution's files would overwrite another file in the tests' folder.
+fn refuse_overwrite(files: &restored::Files, args: &NewTestsArgs) -> Result<()> {
+    for (place, path) in files {
+        let copy = args.output.join(place);
+        if !args.force && copy.exists() && fs::read(&copy).ok() != fs::read(path).ok() {
+            return Err(Error::usage(format!("{} exists already. To replace it, add --force", copy.display())));
+        }
+    }
+    Ok(())
 }
 
 fn is_executable(path: &Path) -> bool {
@@ -138,17 +183,20 @@ fn draft(recipe: &Recipe, inputs: &Inputs, runner: &Runner) -> Result<Bundle> {
 
 /// Fails unless the solution passes the new tests. It doesn't if its output depends on chance or the time.
 fn require_pass(bundle: &Bundle, solution: &Path, image: Option<&ImageRef>, runner: &Runner) -> Result<()> {
-    let environment = runner.environment(bundle, &runner.system_for(bundle, image)?)?;
-    let report = match runner.check(bundle, &environment, &Work::of(solution), &Limits::default())? {
-        Outcome::Checked(report) => report,
-        Outcome::Failed { reason, .. } => return Err(Error::autograder(reason)),
-    };
-    let Some(failed) = report.tests.iter().find(|test| test.status == Status::Failed) else { return Ok(()) };
+    let Some(failed) = first_failure(bundle, solution, image, runner)? else { return Ok(()) };
     Err(Error::autograder(format!(
         "the solution fails `{}` in a second run. Its output must depend only on the input.\n{}",
         failed.name,
         text::clean_body(&failed.output)
     )))
+}
+
+fn first_failure(bundle: &Bundle, work: &Path, image: Option<&ImageRef>, runner: &Runner) -> Result<Option<Test>> {
+    let environment = runner.environment(bundle, &runner.system_for(bundle, image)?)?;
+    match runner.check(bundle, &environment, &Work::of(work), &Limits::default())? {
+        Outcome::Checked(report) => Ok(report.tests.into_iter().find(|test| test.status == Status::Failed)),
+        Outcome::Failed { reason, .. } => Err(Error::autograder(reason)),
+    }
 }
 
 fn read_sources(solution: &Path) -> Result<Vec<SourceFile>> {

@@ -28,7 +28,7 @@ pub struct NewTestsArgs {
     /// The arguments of one test, as in a shell. Repeat it for more tests. Files that they name are added to the tests.
     #[arg(long = "args", value_name = "TEXT", allow_hyphen_values = true)]
     pub arguments: Vec<String>,
-    /// Another file or folder that the program reads. It is put beside the submission.
+    /// Another file or folder that the program reads. It is put beside the submission, and replaces a student's copy.
     #[arg(long = "file", value_name = "PATH")]
     pub files: Vec<PathBuf>,
     /// The folder for the tests.
