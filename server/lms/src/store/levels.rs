@@ -158,9 +158,6 @@ const _: () = assert!(Body::NEWEST_LEVEL <= NEWEST, "the contract declares a fea
 
 /// Returns the minimum feature level at which a command may be proposed.
 pub fn required_level(body: &Body) -> u32 {
-    if keeps_curve(body) {
-        return V0_6;
-    }
     body.rules().level.max(needed_by_fields(body))
 }
 
@@ -168,16 +165,17 @@ pub fn required_level(body: &Body) -> u32 {
 /// command. The first matching arm wins, so higher levels come first. `tests/field_levels.rs` finds missing arms.
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
+        _ if keeps_curve(body) => V0_6,
         Body::CreateAnnouncement(request) if !request.assignment.is_empty() => V0_6,
-        Body::ChangeGrades(request) if request.raw_scores || matches!(request.what, Some(What::Clear(_))) => V0_5,
-        Body::Pledge(request) if request.content.is_some() => V0_5,
         Body::ImportRoster(request) if request.by_hand => V0_6,
-        _ if has_tutor_notes_or_topic(body) => V0_5,
-        _ if uses_time_limit(body) => V0_5,
         Body::RegradeItem(request) if !request.topic.is_empty() => V0_6,
         Body::CreateItems(request) if request.items.iter().any(|it| it.case_sensitive) => V0_6,
         Body::UpdateItem(request) if request.content.as_ref().is_some_and(|it| it.case_sensitive) => V0_6,
         Body::ReopenQuizAttempts(request) if request.skip_finished || request.skip_earlier_sittings => V0_6,
+        Body::ChangeGrades(request) if request.raw_scores || matches!(request.what, Some(What::Clear(_))) => V0_5,
+        Body::Pledge(request) if request.content.is_some() => V0_5,
+        _ if has_tutor_notes_or_topic(body) => V0_5,
+        _ if uses_time_limit(body) => V0_5,
         Body::UpdateGradingPolicy(request)
             if request.policy.iter().flat_map(|it| &it.results).any(|row| row.passes.is_some()) =>
         {
