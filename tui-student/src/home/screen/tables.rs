@@ -70,6 +70,7 @@ pub fn unread_table() -> Table<v1::UnreadItem> {
             v1::NotificationKind::Reminder => "reminder".into(),
             v1::NotificationKind::Starter => "new files".into(),
             v1::NotificationKind::Material => "material".into(),
+            _ if !item.announcement_id.is_empty() && !item.assignment_slug.is_empty() => "correction".into(),
             _ if item.thread_number == 0 => "announced".into(),
             _ => text::count(item.count, "message"),
         };

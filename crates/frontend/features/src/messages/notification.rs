@@ -146,6 +146,7 @@ async fn list(unread_only: bool, session: &Session) -> Result<()> {
 /// Summarises a notification in a few words, such as `graded 8 / 10`.
 pub fn summarize(notification: &Notification) -> String {
     match notification.kind() {
+        NotificationKind::Announcement if !notification.assignment_slug.is_empty() => "correction".into(),
         NotificationKind::Announcement => "announced".into(),
         NotificationKind::Message => text::count(notification.count, "new message", "new messages"),
         NotificationKind::Grade => {

@@ -226,6 +226,7 @@ pub(crate) fn latest(view: &View<'_>, access: &CourseAccess, unread_only: bool) 
         }
         let item = v1::UnreadItem {
             course_slug: course.slug.clone(),
+            assignment_slug: corrections::assignment_slug(view.store, &record)?,
             announcement_id: record.announcement_id,
             title: record.title,
             at_ms: record.created_at_ms,

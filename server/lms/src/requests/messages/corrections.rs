@@ -158,6 +158,9 @@ mod tests {
         assert_eq!(corrections(&class, "ada"), ["It may be empty."]);
         assert!(corrections(&class, "bob").is_empty());
 
+        let notifications = class.view_of("ada").notifications().unwrap();
+        assert_eq!(notifications.iter().find(|it| it.title == "Task 1").unwrap().assignment_slug, "exam");
+
         start(&mut class, "bob");
         assert_eq!(corrections(&class, "bob"), ["It may be empty."]);
         assert_eq!(class.ask("bob", &v1::ListAnnouncementsRequest { ..cs101() }).unwrap().announcements.len(), 2);

@@ -162,6 +162,7 @@ fn add_course(view: &View<'_>, access: &CourseAccess, found: &mut Vec<Notificati
                 at_ms: it.at_ms,
                 count: 1,
                 announcement_id: it.announcement_id,
+                assignment_slug: it.assignment_slug,
                 ..Notification::default()
             });
         }
