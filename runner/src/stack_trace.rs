@@ -106,7 +106,7 @@ fn java_frame(call: &str) -> Option<Frame<'_>> {
     Some(if is_library { Frame::Library } else { Frame::Own(call) })
 }
 
-/// Returns true for a call such as `square (/work/a.js:2:85)`.
+/// Returns true for a call such as `square (/src/a.js:2:85)`.
 fn has_line_and_column(call: &str) -> bool {
     let parts: Vec<&str> = call.trim_end_matches(')').rsplitn(3, ':').collect();
     let is_number = |text: &str| text.parse::<u32>().is_ok();
