@@ -5,6 +5,7 @@
 //!
 //! A diagnosis points to suspicious lines and asks the student a guiding question. It only shows code and values that
 //! are in the files or the output, so it can't give a solution away. The student's code is read, and never run.
+//! A [`trace`] comes from a runner, which has run it.
 
 mod assertion;
 mod comparison;
@@ -19,6 +20,7 @@ mod suspects;
 mod syntax;
 #[cfg(test)]
 mod tests;
+pub mod trace;
 mod wrong_output;
 
 use std::fmt;

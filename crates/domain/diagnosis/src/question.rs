@@ -5,10 +5,15 @@
 
 use std::fmt;
 
+use crate::trace::{Trace, summary};
 use crate::{Diagnosis, SourceFile, diagnose, longest_backtick_run};
 
 const TEST_HEADING: &str = "### Test: ";
 const FILE_HEADING: &str = "### File: ";
+const TRACE_HEADING: &str = "### Trace: ";
+const TRACE_TITLE: &str = "what the code did";
+/// The maximum size of the trace's summary in a message, in bytes.
+const MAX_TRACE_BYTES: usize = 1_000;
 /// The maximum size of the test's output in a message, in bytes.
 const MAX_OUTPUT_BYTES: usize = 4 * 1024;
 /// The maximum size of all code in a message, in bytes.
@@ -27,6 +32,8 @@ pub struct TestQuestion {
     pub output: String,
     /// The files that matter for the test, the most important first.
     pub files: Vec<SourceFile>,
+    /// The lines and values that matter in the test's trace. Empty if the test has no trace.
+    pub trace: String,
 }
 
 impl TestQuestion {
@@ -36,9 +43,24 @@ impl TestQuestion {
     /// Builds a question that fits in a message. If the diagnosis points at specific files, only those files are
     /// included. If the test failed because of a missing file, the submitted files are listed without their contents.
     pub fn new(words: &str, test: &str, output: &str, files: &[SourceFile]) -> Self {
+        Self::with_files(words, test, output, files, &[])
+    }
+
+    /// Builds a question with the summary of the test's trace, and with the files that ran.
+    pub fn traced(words: &str, test: &str, output: &str, files: &[SourceFile], trace: &Trace) -> Self {
+        let question = Self::with_files(words, test, output, files, &trace.files);
+        // The summary may only tell about code that is sent.
+        let is_sent = |name: &String| question.files.iter().any(|file| file.name == *name && !file.text.is_empty());
+        let summary = if trace.files.iter().all(is_sent) { summary(trace, &question.files) } else { String::new() };
+        question.with_trace(&summary)
+    }
+
+    fn with_files(words: &str, test: &str, output: &str, files: &[SourceFile], traced: &[String]) -> Self {
         let diagnosis = diagnose(output, files);
-        let is_named = |file: &&SourceFile| diagnosis.lines.iter().any(|line| line.file == file.name);
-        let chosen = files.iter().filter(|file| diagnosis.lines.is_empty() || is_named(file));
+        let is_named = |file: &&SourceFile| {
+            traced.contains(&file.name) || diagnosis.lines.iter().any(|line| line.file == file.name)
+        };
+        let chosen = files.iter().filter(|file| (diagnosis.lines.is_empty() && traced.is_empty()) || is_named(file));
         let mut room = if diagnosis.cause == crate::Cause::MissingFile { 0 } else { MAX_CODE_BYTES };
         let shorten = |file: &SourceFile| {
             let code = &file.text[..file.text.floor_char_boundary(room)];
@@ -47,7 +69,14 @@ impl TestQuestion {
         };
         let files = chosen.take(MAX_FILES).map(shorten).collect();
         let words = if words.trim().is_empty() { Self::DEFAULT_WORDS } else { words.trim() };
-        Self { words: words.into(), test: one_line(test), output: shorten_output(output.trim_end()), files }
+        let output = shorten_output(output.trim_end());
+        Self { words: words.into(), test: one_line(test), output, files, trace: String::new() }
+    }
+
+    /// Adds the summary of the test's trace.
+    #[must_use]
+    pub fn with_trace(self, summary: &str) -> Self {
+        Self { trace: summary[..summary.floor_char_boundary(MAX_TRACE_BYTES)].trim_end().into(), ..self }
     }
 
     /// Parses a message. Returns `None` if it isn't about a failed test.
@@ -59,8 +88,11 @@ impl TestQuestion {
             files.push(SourceFile { name: name.into(), text: text.into() });
             rest = after;
         }
+
+        let section = rest.trim_start().strip_prefix(TRACE_HEADING).and_then(parse_section);
+        let (_, trace, rest) = section.unwrap_or(("", "", rest));
         let words = format!("{}\n{}", words.trim(), rest.trim()).trim().to_owned();
-        Some(Self { words, test: test.into(), output: output.into(), files })
+        Some(Self { words, test: test.into(), output: output.into(), files, trace: String::new() }.with_trace(trace))
     }
 
     /// Explains the test's failure with this crate's rules, without a language model.
@@ -72,8 +104,10 @@ impl TestQuestion {
 impl fmt::Display for TestQuestion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.words)?;
-        let files = self.files.iter().map(|file| (FILE_HEADING, &file.name, &file.text));
-        for (heading, name, text) in [(TEST_HEADING, &self.test, &self.output)].into_iter().chain(files) {
+        let files = self.files.iter().map(|file| (FILE_HEADING, &*file.name, &file.text));
+        // The trace comes last, where a tutor of release 0.5 reads it as part of the student's words.
+        let trace = (!self.trace.is_empty()).then_some((TRACE_HEADING, TRACE_TITLE, &self.trace));
+        for (heading, name, text) in [(TEST_HEADING, &*self.test, &self.output)].into_iter().chain(files).chain(trace) {
             let fence = "`".repeat(longest_backtick_run(text).max(2) + 1);
             write!(f, "\n\n{heading}{name}\n\n{fence}\n{text}\n{fence}")?;
         }
@@ -117,6 +151,8 @@ mod tests {
         let files = [file("a.py", "\ns = '''\n```\n### File: b\n'''\n"), file("empty.py", "")];
         let question = TestQuestion::new("", "one\ntwo", "", &files);
         assert_eq!(question.files.len(), 2);
+        let traced = question.clone().with_trace("line 2: s = '```'");
+        assert_eq!(TestQuestion::parse(&traced.to_string()), Some(traced));
         assert_eq!(TestQuestion::parse(&question.to_string()), Some(question));
         assert_eq!(TestQuestion::parse("Why?\n```\nprint(1)\n```"), None);
     }
