@@ -78,6 +78,9 @@ pub const CHECKER_SAMPLES: &str = "samples/work.zip";
 /// How often in 24 hours a student can run the public tests on a runner, unless the checker's settings differ.
 pub const DEFAULT_RUNS_PER_DAY: u32 = 20;
 
+/// The maximum size of all traces of one run of the public tests, in bytes.
+pub const MAX_TRACE_BYTES: usize = 64 << 10;
+
 /// The start of a similarity case's title. The rest of the title names the two students and the assignment, such as
 /// `ada and grace (cs101-f25/hw1)`. The server reads the title to decide who may see the case.
 pub const CASE_TITLE_PREFIX: &str = "Similar passages: ";

@@ -166,6 +166,9 @@ pub fn required_level(body: &Body) -> u32 {
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
         _ if keeps_curve(body) => V0_6,
+        Body::ReportCheck(request) if request.report.iter().flat_map(|it| &it.tests).any(|it| !it.trace.is_empty()) => {
+            V0_6
+        }
         Body::CreateAnnouncement(request) if !request.assignment.is_empty() => V0_6,
         Body::ImportRoster(request) if request.by_hand => V0_6,
         Body::RegradeItem(request) if !request.topic.is_empty() => V0_6,

@@ -178,7 +178,18 @@ pub fn to_json(check: &v1::Check) -> Value {
     value
 }
 
-/// Parses the output of [`to_json`] for a finished check. Only restores the fields that a student sees.
+/// Converts a check to JSON like [`to_json`], and adds the `trace` of each test that has one.
+pub fn to_json_with_traces(check: &v1::Check) -> Value {
+    let mut value = to_json(check);
+    for (at, test) in check.report.iter().flat_map(|report| &report.tests).enumerate() {
+        if let Ok(trace) = serde_json::from_str(&test.trace) {
+            value["tests"][at]["trace"] = trace;
+        }
+    }
+    value
+}
+
+/// Parses the output of [`to_json_with_traces`] for a finished check. Only restores the fields that a student sees.
 pub fn from_json(value: &Value) -> v1::Check {
     let string = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let points = |value: &Value| lectern_grading::points::parse(&string(value)).unwrap_or(0);
@@ -188,6 +199,7 @@ pub fn from_json(value: &Value) -> v1::Check {
         max_score: points(&test["max_score"]),
         passed: test["status"] == "passed",
         output: string(&test["output"]),
+        trace: if test["trace"].is_object() { test["trace"].to_string() } else { String::new() },
         number: string(&test["number"]),
         tags: test["tags"].as_array().into_iter().flatten().map(string).collect(),
         visibility: if test["visibility"] == "visible" { TestVisibility::Visible.into() } else { 0 },
@@ -316,8 +328,9 @@ mod tests {
 
     #[test]
     fn result_survives_json() {
-        let check = v1::Check { attempt: 0, ..checked(vec![test("a", true, ""), test("b", false, "wrong")]) };
-        assert_eq!(from_json(&to_json(&check)), check);
+        let traced = v1::TestResult { trace: r#"{"focus":1}"#.into(), ..test("b", false, "wrong") };
+        let check = v1::Check { attempt: 0, ..checked(vec![test("a", true, ""), traced]) };
+        assert_eq!(from_json(&to_json_with_traces(&check)), check);
     }
 
     #[test]

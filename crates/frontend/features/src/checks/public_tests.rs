@@ -81,10 +81,10 @@ impl Run {
         runner::run(command).await
     }
 
-    /// Runs the tests and returns their result. Dropping the future stops them.
+    /// Runs the tests and returns their result, with traces of the failed ones. Dropping the future stops them.
     pub async fn result(self) -> Result<v1::Check> {
         let Self { mut command, scratch: _scratch, .. } = self;
-        command.arg("--json");
+        command.arg("--json").env(runner::TRACE_VARIABLE, "true");
         parse_output(&runner::capture(command).await?)
     }
 }

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use lectern_proto::MAX_TRACE_BYTES;
 use lectern_proto::v1::{CheckReport, ReportCheckRequest, TestResult};
 use prost::Message as _;
 
@@ -57,6 +58,7 @@ pub fn shorten(request: &mut ReportCheckRequest) {
     let Some(report) = &mut request.report else { return };
     merge_excess(&mut report.tests);
     report.tests.iter_mut().for_each(shorten_labels);
+    drop_excess_traces(&mut report.tests);
     (report.score, report.max_score) = (clamp_points(report.score).max(0), clamp_points(report.max_score).max(0));
     truncate(&mut report.limit, MAX_NAME_BYTES);
     let outputs = report.tests.iter_mut().map(|test| &mut test.output);
@@ -89,6 +91,26 @@ fn merge_excess(tests: &mut Vec<TestResult>) {
         sum.passed &= test.passed;
     }
     tests.extend(merged.into_values().map(|(count, sum)| TestResult { name: format!("Other tests ({count})"), ..sum }));
+}
+
+/// Drops the traces that don't fit into `MAX_TRACE_BYTES` together. A part of a trace would be unreadable.
+fn drop_excess_traces(tests: &mut [TestResult]) {
+    let mut room = MAX_TRACE_BYTES;
+    for test in tests {
+        match room.checked_sub(test.trace.len()) {
+            Some(rest) => room = rest,
+            None => test.trace.clear(),
+        }
+    }
+}
+
+/// Returns a report without its traces. The staff can read a submission's report, and it is kept for the whole term.
+pub(crate) fn without_traces(report: &CheckReport) -> CheckReport {
+    let mut report = report.clone();
+    for test in &mut report.tests {
+        test.trace.clear();
+    }
+    report
 }
 
 fn clamp_points(score: i64) -> i64 {
@@ -143,6 +165,15 @@ mod tests {
         assert!(lengths[0] > 50_000, "{lengths:?}");
         assert!(shortened.tests[0].output.ends_with("more bytes were cut]"));
         check_size(&shortened).unwrap();
+    }
+
+    #[test]
+    fn traces_share_one_limit() {
+        let test = |kib: usize| TestResult { trace: "x".repeat(kib << 10), ..TestResult::default() };
+        let report = CheckReport { tests: [40, 40, 24, 1].map(test).into(), ..CheckReport::default() };
+        let mut request = ReportCheckRequest { report: Some(report), ..Default::default() };
+        shorten(&mut request);
+        assert_eq!(request.report.unwrap().tests, [40, 0, 24, 0].map(test));
     }
 
     #[test]

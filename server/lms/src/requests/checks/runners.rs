@@ -214,7 +214,7 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
 
     let errors = if tx.is_at_least(levels::V0_5) { report::truncate_errors(&request.compiler_errors) } else { "" };
     match report {
-        Some(report) => outcome::finish(tx, &check, Some(report))?,
+        Some(report) => outcome::finish(tx, &check, Some(&report::without_traces(report)))?,
         None => leases::fail(tx, &check, report::truncate_reason(failure), errors)?,
     }
     Ok(v1::ReportCheckResponse { accepted: true })

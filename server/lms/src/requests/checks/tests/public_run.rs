@@ -79,6 +79,27 @@ fn public_run_gives_result_but_no_grade() {
 }
 
 #[test]
+fn only_own_visible_public_tests_have_traces() {
+    let mut checked = fixture(None);
+    let failed = |name, visibility| v1::TestResult { trace: format!("trace {name}"), ..test(name, 0, visibility) };
+    let result = report_of(vec![failed("a", TestVisibility::Visible), failed("b", TestVisibility::Hidden)]);
+    let traces = |check: v1::Check| check.report.unwrap().tests.into_iter().map(|it| it.trace).collect::<Vec<_>>();
+
+    queue(&mut checked, "ada");
+    let lease = checked.lease("robin", 1).remove(0);
+    assert!(lease.wants_traces && checked.report("robin", &lease, result.clone()));
+    let run = get(&checked, "ada").unwrap();
+    assert_eq!(run.runs_left, run.runs_per_day - 1);
+    assert_eq!(traces(run.check.unwrap()), ["trace a"]);
+    assert_eq!(get(&checked, "ines"), None);
+
+    checked.submit("bob", "7");
+    let lease = checked.lease("robin", 1).remove(0);
+    assert!(!lease.wants_traces && checked.report("robin", &lease, result));
+    assert_eq!(traces(checked.check("ines", "bob").unwrap()), ["", ""]);
+}
+
+#[test]
 fn submissions_have_priority_over_public_runs() {
     let mut checked = fixture(None);
     let first = queue(&mut checked, "ada");
