@@ -135,6 +135,7 @@ fn read_test(fields: &Fields, number: usize, default_visibility: Visibility) -> 
         visibility: read_visibility(fields, "visibility")?.unwrap_or(default_visibility),
         output: text(fields.get("output")),
         extra_fields: extra_fields.collect(),
+        ..Test::default()
     })
 }
 

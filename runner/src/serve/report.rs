@@ -124,6 +124,7 @@ fn test(test: Test) -> v1::TestResult {
         passed: test.status == Status::Passed,
         visibility: visibility(test.visibility).into(),
         output: test.output,
+        trace: test.trace,
     }
 }
 

@@ -5,6 +5,7 @@
 mod expression;
 mod grader;
 mod run;
+mod selection;
 mod workflow;
 
 use std::time::Duration;

@@ -1,0 +1,127 @@
+"""Starts the recorder in each Python program of a traced run. Python imports this module from `PYTHONPATH`.
+
+It is also a pytest plugin, which runs each wanted test in a process of its own. PYTEST_DONT_REWRITE
+
+`request.json`, beside this file, has the student's `files` and the wanted `tests`. The trace of the test with index N
+goes to `trace-N.json` there. If the whole command is one test, `LECTERN_TRACE_TEST` is its index.
+"""
+
+# mypy: ignore-missing-imports
+
+from __future__ import annotations
+
+import atexit
+import json
+import os
+import sys
+from types import TracebackType
+from typing import Any, NoReturn
+
+from lectern_recorder import Recorder, Step
+from lectern_source import Sources
+
+FOLDER = os.path.dirname(__file__)
+TEST_VARIABLE = "LECTERN_TRACE_TEST"
+
+with open(os.path.join(FOLDER, "request.json"), encoding="utf-8") as request_file:
+    REQUEST = json.load(request_file)
+SOURCES = Sources(REQUEST["files"])
+
+
+class Recording:
+    """The recorder of this process, and the tests that its trace belongs to."""
+
+    def __init__(self) -> None:
+        self.restart([])
+
+    def restart(self, tests: list[int]) -> None:
+        """Forgets all steps. The command's own test takes precedence over `tests`."""
+        self.tests = [int(os.environ[TEST_VARIABLE])] if TEST_VARIABLE in os.environ else tests
+        self.error: BaseException | None = None
+        self.recorder = Recorder(SOURCES, self.save_and_exit)
+        self.recorder.start()
+
+    def discard(self) -> None:
+        self.recorder.pause()
+        self.tests = []
+
+    def save(self, trace: Step | None = None) -> None:
+        trace = trace or self.recorder.finish(self.error)
+        for index in self.tests if trace["steps"] else []:
+            # A lone surrogate, as from a file name, is not valid in JSON.
+            with open(os.path.join(FOLDER, f"trace-{index}.json"), "w", encoding="utf-8", errors="replace") as file:
+                json.dump(trace, file, ensure_ascii=False)
+        self.tests = []
+
+    def save_and_exit(self, trace: Step) -> NoReturn:
+        self.save(trace)
+        os._exit(1)
+
+
+def wanted_tests(node: Any, is_file: bool = False) -> list[int]:
+    """Returns the indices of the wanted tests that are this test of pytest, or are in this file."""
+    path, _, name = str(getattr(node, "lectern_id", node.nodeid)).partition("::")
+    file, names = os.path.basename(path), [name, node.name]
+    if file in REQUEST["doctests"]:
+        # The runner wrote this file, and names its tests after the module and the docstrings.
+        file, names = REQUEST["doctests"][file], [name[len(REQUEST["doctest_prefix"]) :]]
+
+    tests = enumerate(REQUEST["tests"])
+    return [at for at, test in tests if file in (test["tags"] or [file]) and (is_file or test["name"] in names)]
+
+
+def pytest_collectstart(collector: Any) -> None:
+    # The import of a file gets the trace if it crashes or never ends.
+    if collector.nodeid.endswith(".py"):
+        RECORDING.restart(wanted_tests(collector, is_file=True))
+
+
+def pytest_exception_interact(call: Any) -> None:
+    RECORDING.error = call.excinfo.value
+    RECORDING.save()
+
+
+def pytest_collection_finish() -> None:
+    RECORDING.discard()
+
+
+def pytest_runtestloop(session: Any) -> bool:
+    for item in session.items:
+        if TEST_VARIABLE in os.environ:
+            if not passes_in_child(item, int(os.environ[TEST_VARIABLE])):
+                break
+        else:
+            for index in wanted_tests(item)[:1]:
+                passes_in_child(item, index)
+    return True
+
+
+def passes_in_child(item: Any, index: int) -> bool:
+    """Runs a test in a child process, because the recorder ends the process of an endless loop."""
+    child = os.fork()
+    if child:
+        return os.waitpid(child, 0)[1] == 0
+
+    has_passed = False
+    try:
+        from _pytest.runner import runtestprotocol
+
+        # A program that the test starts inherits the variable, and records its own trace.
+        os.environ[TEST_VARIABLE] = str(index)
+        RECORDING.restart([])
+        has_passed = not any(report.failed for report in runtestprotocol(item, log=False))
+        RECORDING.save()
+    finally:
+        os._exit(0 if has_passed else 1)
+
+
+def on_crash(kind: type[BaseException], error: BaseException, traceback: TracebackType | None) -> None:
+    RECORDING.error = error
+    RECORDING.save()
+    sys.__excepthook__(kind, error, traceback)
+
+
+os.environ["PYTEST_PLUGINS"] = ",".join(filter(None, [os.environ.get("PYTEST_PLUGINS"), __name__]))
+sys.excepthook = on_crash
+RECORDING = Recording()
+atexit.register(RECORDING.save)
