@@ -132,7 +132,7 @@ fn demo_without_sandbox_suggests_no_tests() {
 
     assert!(said.contains("The autograder is off") && said.contains("install bubblewrap"), "{said}");
     assert!(said.contains("submission show") && !said.contains("test show"), "{said}");
-    assert!(!screen.contains("fix your code"), "{screen}");
+    assert!(!screen.contains("trace your bug"), "{screen}");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use lectern_tui_kit::shared::{account, calendar, discussion, material, notificat
 use crate::assignments::keys::{ASSIGNMENT_SCOPE, ASSIGNMENTS_SCOPE, PICK_FILES};
 use crate::attendance::keys::ATTEND_SCOPE;
 use crate::chat::keys::CHAT_SCOPE;
-use crate::checks::keys::DIAGNOSIS_SCOPE;
+use crate::checks::keys::{DIAGNOSIS_SCOPE, TRACE_SCOPE};
 use crate::courses::keys::{ANNOUNCEMENTS_SCOPE, MATERIALS_SCOPE, SYLLABUS_SCOPE, THREADS_SCOPE};
 use crate::drafts::keys::{DRAFT_SCOPE, HISTORY_SCOPE, VERSION_SCOPE};
 use crate::exam_questions::keys::EXAM_QUESTIONS_SCOPE;
@@ -69,6 +69,7 @@ pub const SCOPES: &[Scope] = &[
     ATTEMPT_SCOPE,
     WORKBENCH_SCOPE,
     DIAGNOSIS_SCOPE,
+    TRACE_SCOPE,
     GRADE_SCOPE,
     EXAM_QUESTIONS_SCOPE,
     QUIZ_SCOPE,

@@ -45,7 +45,7 @@ impl Program for Student {
     const GATHERS_CHANGES: bool = true;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = NOT_FOR_GUESTS;
     const DEMO_TIPS: &'static [(Action, &'static str)] =
-        &[(TESTS, "fix your code"), (CHAT, "ask the tutor"), (PALETTE, "find anything")];
+        &[(TESTS, "trace your bug"), (CHAT, "ask the tutor"), (PALETTE, "find anything")];
 
     fn dock(model: &Model) -> Option<Dockable<Self>> {
         model.account.signed_in.then_some(Dockable {

@@ -19,6 +19,8 @@ pub enum CheckCommand {
     },
     /// Explain why a test failed, and point at the lines to look at. Without --tutor, nothing is sent anywhere.
     Why(WhyArgs),
+    /// Show what your Python code did in a failed public test: each line, its values, calls and output.
+    Trace(TraceArgs),
     /// Run the public tests without submitting: on this machine if it can, and otherwise on the server.
     Run(RunArgs),
 }
@@ -45,6 +47,21 @@ pub struct RunArgs {
     /// Exit with 1 if a test fails. Without this option, the exit code only says whether the tests ran.
     #[arg(long)]
     pub exit_code: bool,
+    /// Also print the trace of the first failed test, as `test trace` does. With --json, add all traces.
+    #[arg(long)]
+    pub trace: bool,
+}
+
+/// The arguments of `test trace`.
+#[derive(Args, Debug)]
+pub struct TraceArgs {
+    /// The assignment, such as `cs101/hw3`.
+    pub assignment: AssignmentRef,
+    /// The test's name, or a part of it; by default the first failed test.
+    pub test: Option<String>,
+    /// The attempt; by default the latest, or your last `test run` if that is newer.
+    #[arg(long, default_value_t = 0)]
+    pub attempt: u32,
 }
 
 /// The arguments of `test why`.
@@ -57,8 +74,8 @@ pub struct WhyArgs {
     /// The attempt; by default the latest, or your last `test run` if that is newer.
     #[arg(long, default_value_t = 0)]
     pub attempt: u32,
-    /// Also ask the tutor. This sends the test's result and your code to its language model, and saves them in a
-    /// private thread that the staff can read.
+    /// Also ask the tutor. This sends the test's result, your code and its values to its language model, and saves
+    /// them in a private thread that the staff can read.
     #[arg(long)]
     pub tutor: bool,
     /// Your own question for the tutor.

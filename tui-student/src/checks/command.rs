@@ -17,6 +17,7 @@ pub async fn run(command: CheckCommand, session: &Session) -> Result<()> {
             Ok(())
         }
         CheckCommand::Why(args) => super::why::run(args, session).await,
+        CheckCommand::Trace(args) => super::trace::command::run(args, session).await,
         CheckCommand::Run(args) => super::run::run(args, session).await,
     }
 }

@@ -1,12 +1,12 @@
 //! The screen that explains a failed test, and lets the student ask the tutor or the staff about it.
 
 use crossterm::event::MouseEvent;
-use lectern_diagnosis::{TestQuestion, diagnose};
+use lectern_diagnosis::diagnose;
 use lectern_proto::v1::AskedOf;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Cx, Screen};
+use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::subject::{FailedTest, Subject};
 use lectern_tui_kit::widgets::markdown;
@@ -15,7 +15,9 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{ASK_STAFF_ABOUT_TEST, ASK_TUTOR_ABOUT_TEST, DIAGNOSIS_SCOPE};
+use super::keys::{ASK_STAFF_ABOUT_TEST, ASK_TUTOR_ABOUT_TEST, DIAGNOSIS_SCOPE, TRACE};
+use super::trace::screen::TraceScreen;
+use super::trace::{Traced, TracedTest};
 use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::checks::TestedFiles;
@@ -27,6 +29,8 @@ pub struct DiagnosisScreen {
     files: Live<TestedFiles>,
     /// The explanation, in Markdown.
     diagnosis: String,
+    /// The trace that a question waits for, and whom the question is for.
+    asking: Option<(Ticket<Traced>, AskedOf)>,
     sending: Ticket<()>,
     scroll: Scroll,
 }
@@ -38,6 +42,7 @@ impl DiagnosisScreen {
             files: Live::new(TestedFiles::of(&failed)),
             failed,
             diagnosis: String::new(),
+            asking: None,
             sending: Ticket::default(),
             scroll: Scroll::default(),
         }
@@ -47,9 +52,19 @@ impl DiagnosisScreen {
         visible_output(&self.failed.test, &self.failed.report)
     }
 
-    fn confirm_question(&mut self, asked_of: AskedOf, cx: &mut Cx<'_, Student>) {
-        let Some(files) = self.files.value() else { return };
-        let question = TestQuestion::new("", &self.failed.test.name, &self.output(), files);
+    fn ask(&mut self, asked_of: AskedOf, cx: &mut Cx<'_, Student>) {
+        self.asking = Some((cx.fetch(TracedTest::for_question(&self.failed)), asked_of));
+    }
+
+    /// Asks before anything is sent, once the trace has arrived.
+    fn confirm_question(&mut self, cx: &mut Cx<'_, Student>) {
+        let Some(traced) = self.asking.as_mut().and_then(|(ticket, _)| ticket.take()) else { return };
+        let Some((_, asked_of)) = self.asking.take() else { return };
+        let question = match traced {
+            Ok(traced) => traced.question("", &self.failed.test.name, &self.output()),
+            Err(failure) => return cx.toast(Tone::Bad, failure.sentence()),
+        };
+
         let receiver = if asked_of == AskedOf::Tutor { "the tutor" } else { "your instructor" };
         let confirmation = Confirm {
             question: format!("Ask {receiver} about this test?"),
@@ -92,8 +107,12 @@ impl Screen<Student> for DiagnosisScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         match *action {
-            ASK_TUTOR_ABOUT_TEST => self.confirm_question(AskedOf::Tutor, cx),
-            ASK_STAFF_ABOUT_TEST => self.confirm_question(AskedOf::Instructor, cx),
+            TRACE => {
+                self.asking = None;
+                cx.push(TraceScreen::new(self.failed.clone()));
+            }
+            ASK_TUTOR_ABOUT_TEST => self.ask(AskedOf::Tutor, cx),
+            ASK_STAFF_ABOUT_TEST => self.ask(AskedOf::Instructor, cx),
             _ => return self.scroll.act(action),
         }
         true
@@ -103,7 +122,8 @@ impl Screen<Student> for DiagnosisScreen {
         self.scroll.mouse(event);
     }
 
-    fn answered(&mut self, _cx: &mut Cx<'_, Student>) {
+    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
+        self.confirm_question(cx);
         let output = self.output();
         if let Some(files) = self.files.arrived() {
             self.diagnosis = text::clean_body(&diagnose(&output, files).to_string());

@@ -75,8 +75,9 @@ pub fn describe_sending(question: &TestQuestion, asked_of: v1::AskedOf) -> Strin
     let content = if code.is_empty() { "the names of your files".into() } else { code.join(", ") };
     let receiver =
         if asked_of == v1::AskedOf::Tutor { "the course's tutor and its language model" } else { "the staff" };
+    let values = if question.trace.is_empty() { "" } else { ", with a few values from its run," };
     let notice = format!(
-        "This sends the test's result and {content} to {receiver}. They are saved in a private thread that only you and \
+        "This sends the test's result and {content}{values} to {receiver}. They are saved in a private thread that only you and \
          the staff can read."
     );
     lectern_text::clean(&notice)

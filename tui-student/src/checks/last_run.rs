@@ -1,4 +1,4 @@
-//! Keeps the last `check run` of an assignment on this machine, so that `check why` can explain it. The code is kept
+//! Keeps the last `check run` of an assignment on this machine, for `test why` and `test trace`. The code is kept
 //! too, because the student may edit it in between. Signing out deletes both.
 
 use lectern_diagnosis::SourceFile;
@@ -24,7 +24,8 @@ fn key(assignment: &AssignmentRef) -> String {
 
 pub async fn save(assignment: &AssignmentRef, found: &v1::Check, files: &[SourceFile], session: &Session) {
     let files = files.iter().map(|file| (file.name.clone(), file.text.clone())).collect();
-    let saved = Saved { at_ms: jiff::Timestamp::now().as_millisecond(), check: check::to_json(found), files };
+    let saved =
+        Saved { at_ms: jiff::Timestamp::now().as_millisecond(), check: check::to_json_with_traces(found), files };
     offline::save(session, &key(assignment), serde_json::to_vec(&saved).unwrap_or_default()).await;
 }
 

@@ -8,6 +8,7 @@ pub mod keys;
 pub mod last_run;
 pub mod poller;
 pub mod run;
+pub mod trace;
 pub mod waiting;
 pub mod why;
 

@@ -18,7 +18,7 @@ use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::args::RunArgs;
-use super::last_run;
+use super::{last_run, trace};
 use crate::checks::failed_test;
 use crate::ui::piped::{Content, Piped, content_root};
 
@@ -107,7 +107,8 @@ async fn run_remotely(remote: &RemoteRun, tested: &Tested<'_>, session: &Session
 
 /// Prints the test results. Returns an error if the tests didn't run, or if a test failed and `--exit-code` was given.
 async fn show(found: &v1::Check, quota: Value, closing: &str, tested: &Tested<'_>, session: &Session) -> Result<()> {
-    let mut value = json!({ "check": check::to_json(found) });
+    let to_json = if tested.args.trace { check::to_json_with_traces } else { check::to_json };
+    let mut value = json!({ "check": to_json(found) });
     if !quota.is_null() {
         value["remote"] = quota;
     }
@@ -116,12 +117,21 @@ async fn show(found: &v1::Check, quota: Value, closing: &str, tested: &Tested<'_
     let report = found.report.as_ref().ok_or_else(not_run)?;
     last_run::save(tested.assignment, found, &tested.sources, session).await;
     if let Some(test) = report.tests.iter().find(|test| !test.passed) {
+        let traced = trace::of_run(test, report);
+        if tested.args.trace && !session.is_json() {
+            let steps = traced.as_ref().map_or_else(trace::sentence, |it| trace::command::format(it, &tested.sources));
+            output::show(false, json!({}), || format!("\n✗ {}\n\n{steps}", text::clean(&test.name)));
+        }
+
         // An ssh gate keeps nothing for a later `test why`.
         if guest::is_on() {
             let diagnosis = diagnose(&failed_test::visible_output(test, report), &tested.sources);
             note(&text::clean_body(&format!("\nWhy \"{}\" failed:\n\n{diagnosis}", test.name)), session);
         } else {
             note(&format!("To find the cause: test why {}", tested.assignment), session);
+            if traced.is_ok() && !tested.args.trace {
+                note(&format!("To see what your code did: test trace {}", tested.assignment), session);
+            }
         }
     }
     if tested.args.exit_code && check::is_failing(&check::summarise(report)) {

@@ -1,5 +1,7 @@
 //! The `test why` subcommand, which explains a failed test.
 
+use std::time::Duration;
+
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose};
 use lectern_features::checks::check;
@@ -12,45 +14,91 @@ use serde_json::{Value, json};
 
 use super::args::WhyArgs;
 use super::last_run;
+use super::trace::{self, QUESTION_TIMEOUT, Traced};
 use crate::checks::failed_test;
 
 /// The maximum number of test names in a message.
 const MAX_NAMES: usize = 5;
+const LAST_RUN: &str = "your last `test run`";
+
+/// A failed test of an attempt or of the last `test run`, with the files that were tested.
+pub struct FailedResult {
+    /// The attempt's number, or 0 for a `test run`.
+    pub attempt: u32,
+    /// The test.
+    pub test: v1::TestResult,
+    report: v1::CheckReport,
+    files: Vec<SourceFile>,
+}
+
+impl FailedResult {
+    /// Finds the named test, or else the first failed one. If none failed, says so and returns `None`. The JSON then has
+    /// a null in the field `subject`.
+    pub async fn find(
+        assignment: &AssignmentRef,
+        attempt: u32,
+        name: Option<&str>,
+        subject: &str,
+        session: &Session,
+    ) -> Result<Option<Self>> {
+        let (found, files_of_run) = find_result(assignment, attempt, session).await?;
+        let Some(report) = &found.report else {
+            let errors = text::clean_body(&found.compiler_errors);
+            let message = format!("attempt {} has no result: {}\n{errors}", found.attempt, check::status_text(&found));
+            return Err(Error::usage(message.trim_end()));
+        };
+
+        let Some(test) = choose(report, name)? else {
+            let origin = if files_of_run.is_some() { LAST_RUN.into() } else { format!("attempt {}", found.attempt) };
+            let hidden = if found.hidden_tests > 0 { " Hidden tests are not explained." } else { "" };
+            session.show(json!({"attempt": found.attempt, "test": null, subject: null}), || {
+                format!("No test that you can see failed in {origin}.{hidden}")
+            })?;
+            return Ok(None);
+        };
+
+        let files = match files_of_run {
+            Some(files) => files,
+            None => failed_test::submitted_files(assignment, found.attempt, session).await?,
+        };
+        Ok(Some(Self { attempt: found.attempt, test: test.clone(), report: report.clone(), files }))
+    }
+
+    /// Returns the line that names the test.
+    pub fn heading(&self) -> String {
+        let origin = if self.attempt == 0 { format!(" (in {LAST_RUN})") } else { String::new() };
+        format!("✗ {}{origin}", text::clean(&self.test.name))
+    }
+
+    /// Returns the files with the test's trace. An attempt is traced now, for at most `timeout`.
+    pub async fn trace(&self, assignment: &AssignmentRef, timeout: Duration, session: &Session) -> Traced {
+        let trace = match self.attempt {
+            0 => trace::of_run(&self.test, &self.report),
+            attempt => trace::of_attempt(assignment, attempt, &self.test, &self.files, timeout, session).await,
+        };
+        Traced { files: self.files.clone(), trace }
+    }
+}
 
 pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let assignment = &args.assignment;
-    let (found, files_of_run) = find_result(&args, session).await?;
-    let subject =
-        if files_of_run.is_some() { "your last `test run`".into() } else { format!("attempt {}", found.attempt) };
-    let Some(report) = &found.report else {
-        let errors = text::clean_body(&found.compiler_errors);
-        let message = format!("attempt {} has no result: {}\n{errors}", found.attempt, check::status_text(&found));
-        return Err(Error::usage(message.trim_end()));
-    };
-    let failed: Vec<&v1::TestResult> = report.tests.iter().filter(|test| !test.passed).collect();
-    let Some(test) = choose(report, args.test.as_deref())? else {
-        let hidden = if found.hidden_tests > 0 { " Hidden tests are not explained." } else { "" };
-        return session.show(json!({"attempt": found.attempt, "test": null, "diagnosis": null}), || {
-            format!("No test that you can see failed in {subject}.{hidden}")
-        });
-    };
-    let files = match files_of_run {
-        Some(files) => files,
-        None => failed_test::submitted_files(assignment, found.attempt, session).await?,
-    };
+    let found = FailedResult::find(assignment, args.attempt, args.test.as_deref(), "diagnosis", session).await?;
+    let Some(found) = found else { return Ok(()) };
+    let FailedResult { test, report, files, .. } = &found;
+
     let visible = failed_test::visible_output(test, report);
     if args.tutor {
-        let question = TestQuestion::new(args.question.as_deref().unwrap_or_default(), &test.name, &visible, &files);
+        let traced = found.trace(assignment, QUESTION_TIMEOUT, session).await;
+        let question = traced.question(args.question.as_deref().unwrap_or_default(), &test.name, &visible);
         return ask_tutor(assignment, &question, session).await;
     }
-    let diagnosis = diagnose(&visible, &files);
+
+    let diagnosis = diagnose(&visible, files);
+    let failed: Vec<&v1::TestResult> = report.tests.iter().filter(|test| !test.passed).collect();
     let names: Vec<&str> = failed.iter().map(|it| &*it.name).collect();
     let value =
         json!({"attempt": found.attempt, "test": test.name, "failed_tests": names, "diagnosis": to_json(&diagnosis)});
-    let origin = if found.attempt == 0 { format!(" (in {subject})") } else { String::new() };
-    session.show(value, || {
-        format!("✗ {}{origin}\n\n{}", text::clean(&test.name), text::clean_body(&diagnosis.to_string()))
-    })?;
+    session.show(value, || format!("{}\n\n{}", found.heading(), text::clean_body(&diagnosis.to_string())))?;
     if !session.is_json() {
         let others = list(failed.iter().copied().filter(|it| it.name != test.name));
         let others =
@@ -62,10 +110,13 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
 
 /// Returns the named attempt's result, or else the newer of the latest attempt and the last `test run`. A run comes
 /// with its files, and has the attempt number 0.
-async fn find_result(args: &WhyArgs, session: &Session) -> Result<(v1::Check, Option<Vec<SourceFile>>)> {
-    let assignment = &args.assignment;
-    let run = last_run::read(assignment, session).await.filter(|_| args.attempt == 0);
-    let submitted = match check::get(assignment, "", args.attempt, session).await {
+async fn find_result(
+    assignment: &AssignmentRef,
+    attempt: u32,
+    session: &Session,
+) -> Result<(v1::Check, Option<Vec<SourceFile>>)> {
+    let run = last_run::read(assignment, session).await.filter(|_| attempt == 0);
+    let submitted = match check::get(assignment, "", attempt, session).await {
         Err(error) if run.is_some() && is_cluster_unavailable(&error) => None,
         other => other?,
     };
@@ -73,8 +124,8 @@ async fn find_result(args: &WhyArgs, session: &Session) -> Result<(v1::Check, Op
         (Some(submitted), Some((run, _))) if submitted.queued_at_ms >= run.queued_at_ms => Ok((submitted, None)),
         (_, Some((run, files))) => Ok((run, Some(files))),
         (Some(submitted), None) => Ok((submitted, None)),
-        (None, None) if args.attempt > 0 => {
-            Err(Error::usage(format!("you have no tested attempt {} at {assignment}", args.attempt)))
+        (None, None) if attempt > 0 => {
+            Err(Error::usage(format!("you have no tested attempt {attempt} at {assignment}")))
         }
         (None, None) => Err(Error::usage(format!(
             "you have no test result for {assignment}. If it has tests, use `test run` or submit first"

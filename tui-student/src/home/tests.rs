@@ -67,7 +67,7 @@ fn demo_suggests_a_fix_only_for_failed_tests() {
         let mut harness = open_home(&response);
         harness.start_demo(DemoApp::Student);
 
-        assert_eq!(harness.screen().contains("t fix your code"), is_suggested, "{}", harness.screen());
+        assert_eq!(harness.screen().contains("t trace your bug"), is_suggested, "{}", harness.screen());
     }
 }
 

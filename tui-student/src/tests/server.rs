@@ -26,6 +26,7 @@ use super::fixtures::{
 use crate::app::effects::{Effect, Message};
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
+use crate::checks::trace::{self, TracedTest};
 use crate::checks::{TestResults, TestedFiles};
 use crate::courses::{AssignmentDetails, AssignmentList, CourseDetails, SavedAssignment};
 use crate::drafts::{DraftRevisions, DraftVersion};
@@ -145,6 +146,7 @@ fn student_answers(mode: ServerMode, call: &mut Call<'_>) {
     }
     call.query(|_: &TestResults| None);
     call.query(|_: &TestedFiles| sample(mode, workbench::tests::tested_files));
+    call.query(|_: &TracedTest| trace::tests::traced());
     call.accept::<v1::CreateThreadRequest>();
     call.query(|_: &UpdateStarter| Report::default());
     call.change(|_: &StartFolder| workbench::tests::folder());

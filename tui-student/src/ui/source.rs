@@ -207,7 +207,8 @@ fn lay_out(source: &Source, name: &str, width: u16, ctx: &RenderContext) -> Rows
     rows
 }
 
-fn coloured<'t>(line: &'t str, tokens: &[code::Token], theme: &Theme) -> Vec<Span<'t>> {
+/// Splits a line of code into spans with the colours of its tokens.
+pub fn coloured<'t>(line: &'t str, tokens: &[code::Token], theme: &Theme) -> Vec<Span<'t>> {
     let (mut spans, mut done) = (Vec::new(), 0);
     for (range, kind) in tokens {
         spans.push(Span::raw(&line[done..range.start]));

@@ -80,7 +80,7 @@ fn open_assignment(ctx: RenderContext) -> Harness<Student> {
 }
 
 /// Opens the workbench from the assignment screen with a working folder, and lets the tests run once.
-fn start(ctx: RenderContext) -> Harness<Student> {
+pub fn start(ctx: RenderContext) -> Harness<Student> {
     let mut harness = open_assignment(ctx);
     harness.keys("b");
     serve(&mut harness);
@@ -118,10 +118,11 @@ fn code_is_sent_to_tutor_only_after_confirmation() {
     harness.assert_shows("sort.py:6");
     harness.assert_shows("The index is past the end.");
     harness.keys("a");
-    harness.assert_shows("This sends the test's result and sort.py");
+    serve(&mut harness);
+    harness.assert_shows("This sends the test's result and sort.py, with a few");
     assert!(harness.sent::<v1::CreateThreadRequest>().is_empty());
     harness.keys("y");
-    assert!(harness.last::<v1::CreateThreadRequest>().body.contains("def sort"));
+    assert!(harness.last::<v1::CreateThreadRequest>().body.contains("### Trace"));
 }
 
 #[test]
@@ -134,7 +135,7 @@ fn chat_sends_selected_test_after_confirmation() {
     harness.assert_shows("This sends the test's result and sort.py");
     harness.keys("y");
     let body = crate::chat::tests::new_thread(&harness).body;
-    assert!(body.starts_with("why?") && body.contains("def sort"), "{body}");
+    assert!(body.starts_with("why?") && body.contains("def swap"), "{body}");
 }
 
 #[test]

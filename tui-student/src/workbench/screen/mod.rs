@@ -38,7 +38,9 @@ use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::Student;
 use crate::checks::diagnosis::DiagnosisScreen;
+use crate::checks::keys::TRACE;
 use crate::checks::poller::CheckPoller;
+use crate::checks::trace::screen::TraceScreen;
 use crate::courses::ASSIGNMENT_EVENTS;
 use crate::exam_questions::{self, keys::ASK_STAFF};
 use crate::exams::keys::FINISH_EXAM;
@@ -106,8 +108,8 @@ pub struct Workbench {
     missing: Option<String>,
     /// The name of a new file, while the student types it.
     new_name: Option<LineInput>,
-    /// The key of the test to explain once the current run has ended.
-    to_explain: Option<String>,
+    /// The key of the test to explain or trace once the current run has ended, and which of the two.
+    to_explain: Option<(String, Action)>,
     code: SourceView,
     focus: Panel,
     scroll: Scroll,
@@ -362,11 +364,13 @@ impl Workbench {
 
     fn explain_after_run(&mut self, cx: &mut Cx<'_, Student>) {
         let has_ended = !self.is_running();
-        let Some(key) = self.to_explain.take_if(|_| has_ended).filter(|_| self.shows_folder()) else { return };
+        let Some((key, action)) = self.to_explain.take_if(|_| has_ended).filter(|_| self.shows_folder()) else {
+            return;
+        };
         if self.tests.rows().iter().any(|row| row.key == key && row.test.passed) {
             cx.toast(Tone::Good, "That test passes now.");
         } else {
-            self.try_act(&WHY, cx);
+            self.try_act(&action, cx);
         }
     }
 
@@ -429,8 +433,10 @@ impl Screen<Student> for Workbench {
         let reason = match *action {
             START => return self.start_disabled_reason(model),
             FINISH_EXAM => return self.exam.clock.finish_disabled_reason(),
-            WHY if !self.tests.selected().is_some_and(Row::has_failed) => "Select a failed test.",
-            WHY if self.is_outdated() && !self.is_running() => "Your files have changed. Press r to test them first.",
+            WHY | TRACE if !self.tests.selected().is_some_and(Row::has_failed) => "Select a failed test.",
+            WHY | TRACE if self.is_outdated() && !self.is_running() => {
+                "Your files have changed. Press r to test them first."
+            }
             EDIT_FILE if self.missing.is_some() => return None,
             EDIT_FILE | NEW_FILE | SUBMIT_FOLDER | SWITCH_RESULTS | RUN_ON_SERVER if self.folder.is_none() => {
                 "There is no folder for this work."
@@ -483,8 +489,8 @@ impl Screen<Student> for Workbench {
             BACK if self.new_name.is_some() => self.new_name = None,
             ASK_STAFF => exam_questions::screen::open(&self.assignment_ref, cx),
             NEW_FILE => self.new_name = Some(LineInput::default()),
-            WHY if self.is_outdated() => {
-                self.to_explain = self.tests.selected().map(|row| row.key.clone());
+            WHY | TRACE if self.is_outdated() => {
+                self.to_explain = self.tests.selected().map(|row| (row.key.clone(), *action));
                 cx.toast(Tone::Plain, "Waiting for the tests to finish.");
             }
             START => self.start_folder(cx),
@@ -493,6 +499,7 @@ impl Screen<Student> for Workbench {
             RUN_ON_SERVER if self.server.sent.is_none() => self.ask_to_run_on_server(cx),
             RUN_ON_SERVER => self.run_on_server(cx),
             WHY => self.failed_test().into_iter().for_each(|failed| cx.push(DiagnosisScreen::new(failed))),
+            TRACE => self.failed_test().into_iter().for_each(|failed| cx.push(TraceScreen::new(failed))),
             SUBMIT_FOLDER => {
                 if let Some(folder) = self.folder.clone() {
                     self.paths_to_submit = cx.fetch(FolderPaths(self.assignment_ref.clone(), folder));

@@ -124,7 +124,7 @@ impl<'a> Demo<'a> {
         let installation = &self.cluster.installation;
         let hint = |option| installation.hint("demo", option, &self.cluster.dir);
         let show_result = if self.has_runner() {
-            format!("test show {COURSE}/hw1")
+            format!("test show {COURSE}/hw1\n  lectern-student test trace {COURSE}/hw1")
         } else {
             format!("submission show {COURSE}/hello")
         };
