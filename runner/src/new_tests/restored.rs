@@ -5,16 +5,14 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::test_files::file_name;
+use lectern_bundle::project::names::{is_build_file, is_source, is_test_program, source_stems};
 use lectern_client::walk_directory;
 use lectern_runner::Runner;
 use lectern_session::{Error, Result};
 
 use super::roles::is_hidden;
 
-const SOURCE_EXTENSIONS: [&str; 13] = ["c", "cc", "cpp", "go", "h", "hpp", "java", "js", "py", "rb", "rs", "sh", "ts"];
 const FIRST_MAKEFILE: &str = "GNUmakefile";
-const BUILD_FILES: [&str; 4] = ["CMakeLists.txt", FIRST_MAKEFILE, "Makefile", "makefile"];
 
 /// Files on this machine, by their paths in the solution.
 pub type Files = BTreeMap<String, PathBuf>;
@@ -28,11 +26,11 @@ pub fn program_files(solution: &Path) -> Result<Files> {
 /// Returns the test programs that the solution needs to pass. `passes` tests a folder.
 pub fn find(solution: &Path, runner: &Runner, passes: impl Fn(&Path) -> Result<bool>) -> Result<Files> {
     let files = program_files(solution)?;
-    let names: Vec<&str> = files.keys().map(String::as_str).collect();
+    let stems = source_stems(files.keys().map(String::as_str));
 
     // A test that no command uses may be secret, and would cost the protection.
     let mut restored = Files::new();
-    for (name, path) in files.iter().filter(|(name, _)| is_test_program(name, &names)) {
+    for (name, path) in files.iter().filter(|(name, _)| is_test_program(name, &stems)) {
         let copy = runner.state().create_scratch()?;
         runner.state().copy(solution, copy.path(), true, &[])?;
         fs::remove_file(copy.path().join(name)).map_err(|error| Error::io(name, error))?;
@@ -77,51 +75,4 @@ pub fn named(solution: &Path, options: &[PathBuf]) -> Result<Files> {
         }
     }
     Ok(named)
-}
-
-fn is_source(path: &str) -> bool {
-    path.rsplit_once('.').is_some_and(|(_, extension)| SOURCE_EXTENSIONS.contains(&extension))
-}
-
-fn is_build_file(path: &str) -> bool {
-    BUILD_FILES.contains(&file_name(path))
-}
-
-fn stem(path: &str) -> &str {
-    file_name(path).rsplit_once('.').map_or("", |(stem, _)| stem)
-}
-
-/// Returns true for names such as `test_half.c` and `tests/half.c`. `half_test.c` needs a `half.c` among `all`, because
-/// `primality_test.c` may be the task.
-fn is_test_program(path: &str, all: &[&str]) -> bool {
-    let is_test = |word: &str| matches!(word, "test" | "tests" | "Test" | "Tests");
-    let own = stem(path);
-    let is_camel_case = own.strip_prefix("Test").is_some_and(|rest| rest.starts_with(char::is_uppercase));
-    let subject = ["_test", "_tests", ".test", "Test"].iter().find_map(|ending| own.strip_suffix(ending));
-
-    let is_named = path.split('/').any(is_test)
-        || own.split(['_', '-']).next().is_some_and(is_test)
-        || is_camel_case
-        || subject.is_some_and(|subject| all.iter().any(|other| is_source(other) && stem(other) == subject));
-    is_source(path) && is_named
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn task_is_no_test_program() {
-        for (path, expected) in [
-            ("test_half.c", true),
-            ("tests/main.cc", true),
-            ("TestHalf.java", true),
-            ("half_test.go", true),
-            ("primality_test.c", false),
-            ("testament.py", false),
-            ("tests/1.out", false),
-        ] {
-            assert_eq!(is_test_program(path, &["src/half.go", path]), expected, "{path}");
-        }
-    }
 }

@@ -10,10 +10,13 @@ use std::io::{Read, Seek};
 use std::path::Path;
 
 use lectern_client::LocalFile;
-use lectern_files::scratch::Scratch;
 use lectern_files::zip_file::{decode_entry_name, is_os_metadata};
 use lectern_session::{Error, Result};
 use zip::ZipArchive;
+
+use crate::archive::{Built, Zip};
+use crate::plan::{PLAN_FILE, TestPlan, is_runner_guard};
+use crate::project::{self, Project};
 
 /// The maximum number of bytes to read from one file in a zip archive.
 const MAX_TEXT_BYTES: u64 = 1 << 20;
@@ -32,6 +35,8 @@ const MANIFESTS: [&str; 10] = [
     "pyproject.toml",
     "setup.py",
 ];
+/// The other files that decide what a project's recipe downloads. The digests of stored tests don't cover them.
+const PROJECT_MANIFESTS: [&str; 5] = ["go.sum", "go.work", ".npmrc", "config.toml", "build.rs"];
 /// The files that start the tests.
 const ENTRY_POINTS: [&str; 5] =
     ["run_autograder", "autograde-Makefile", "Makefile", "autograding.json", "classroom.yml"];
@@ -56,14 +61,20 @@ impl Entry {
         MANIFESTS.contains(&self.file_name()) || self.file_name().contains("requirements")
     }
 
+    fn is_project_manifest(&self) -> bool {
+        PROJECT_MANIFESTS.contains(&self.file_name()) || project::is_read_by_recipes(&self.name)
+    }
+
     fn is_script(&self) -> bool {
         Path::new(&self.name).extension().is_some_and(|end| end == "sh") || ENTRY_POINTS.contains(&self.file_name())
     }
 
-    /// Returns true if a person who reviews the tests should read this file. That applies to scripts and package
-    /// manifests, but not to lock files.
+    /// Returns true if a person who reviews the tests should read this file. That applies to scripts, package
+    /// manifests and the instructor's commands, but not to lock files.
     pub fn is_for_review(&self) -> bool {
-        (self.is_script() || self.is_manifest()) && !self.file_name().contains("lock")
+        let is_lock = self.file_name().contains("lock") || self.file_name() == "go.sum";
+        let has_commands = self.file_name() == PLAN_FILE && !self.text.is_empty();
+        (self.is_script() || self.is_manifest() || self.is_project_manifest() || has_commands) && !is_lock
     }
 }
 
@@ -75,37 +86,54 @@ pub fn entries(zip: impl Read + Seek) -> Result<Vec<Entry>> {
     for index in 0..archive.len() {
         let file = archive.by_index(index).map_err(|error| unreadable(&error))?;
         let mut entry = Entry { name: decode_entry_name(file.name_raw()), size: file.size(), text: String::new() };
-        if file.is_dir() || is_os_metadata(&entry.name) {
+        if file.is_dir() || is_os_metadata(&entry.name) || is_runner_guard(&entry.name) {
             continue;
         }
-        if entry.is_script() || entry.is_manifest() {
+        if entry.is_script() || entry.is_manifest() || entry.is_project_manifest() || entry.file_name() == PLAN_FILE {
             let mut bytes = Vec::new();
             file.take(MAX_TEXT_BYTES.min(remaining)).read_to_end(&mut bytes).map_err(|error| unreadable(&error))?;
             remaining -= bytes.len() as u64;
             entry.text = String::from_utf8_lossy(&bytes).into_owned();
+        }
+        if entry.file_name() == PLAN_FILE {
+            entry.text = commands(&entry.text);
         }
         entries.push(entry);
     }
     Ok(entries)
 }
 
-/// Returns a digest of `setup.sh`, the package manifests, and any install commands in the other scripts.
-pub fn digest(zip: &Path) -> Result<Vec<u8>> {
+/// Returns the commands of a plan without its long lists. A plan that can't be read is shown whole.
+fn commands(text: &str) -> String {
+    let Ok(plan) = TestPlan::parse(text) else { return text.to_owned() };
+    let named = [("build", plan.build), ("run", plan.run)];
+    let lines: Vec<String> = named.into_iter().filter_map(|(name, it)| Some(format!("{name}: {}", it?))).collect();
+    lines.join("\n")
+}
+
+/// Returns a digest of `setup.sh`, the package manifests, and any install commands in the other scripts. For
+/// a `project`, it also covers the recipe's manifests and the instructor's commands.
+pub(crate) fn digest(zip: &Path, project: Option<&Project>, installs_requirements: bool) -> Result<Vec<u8>> {
     let entries = entries(File::open(zip).map_err(|error| Error::io(zip, error))?)?;
     let mut parts: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for entry in &entries {
-        let is_whole = entry.is_manifest() || entry.file_name() == "setup.sh";
-        let lines: Vec<&str> = entry.text.lines().filter(|line| is_whole || line.contains(" install")).collect();
+        let is_of_project = project.is_some() && (entry.is_project_manifest() || entry.file_name() == PLAN_FILE);
+        let is_whole = is_of_project || entry.is_manifest() || entry.file_name() == "setup.sh";
+        let installs = |line: &str| entry.is_script() && line.contains(" install");
+        let lines: Vec<&str> = entry.text.lines().filter(|line| is_whole || installs(line)).collect();
         if !lines.is_empty() {
             parts.insert(&entry.name, lines);
         }
+    }
+    if installs_requirements {
+        parts.insert(PLAN_FILE, vec!["requirements"]);
     }
     Ok(blake3::hash(serde_json::json!(parts).to_string().as_bytes()).as_bytes().to_vec())
 }
 
 /// A temporary zip file with the instructor's solution and starter code, for the test runners.
 #[derive(Debug)]
-pub struct Samples(Scratch);
+pub struct Samples(Zip);
 
 impl Samples {
     /// Zips the solution and starter folders. Returns `None` if neither is given.
@@ -115,27 +143,24 @@ impl Samples {
         if let Some((_, other)) = folders.iter().find(|(_, path)| !path.is_dir()) {
             return Err(Error::local_file(format!("{} is not a folder", other.display())));
         }
-        let Some((_, first)) = folders.first() else { return Ok(None) };
-        let samples = Self(Scratch::new()?);
-        crate::pack(&folders, &samples.zip()).map_err(|error| Error::io(first, error))?;
-        Ok(Some(samples))
-    }
-
-    fn zip(&self) -> std::path::PathBuf {
-        self.0.path().join("work.zip")
+        if folders.is_empty() {
+            return Ok(None);
+        }
+        let (zip, _) = Zip::pack("work.zip", &folders, Built::Skip)?;
+        Ok(Some(Self(zip)))
     }
 
     /// Returns the zip file for uploading.
     pub fn file(&self) -> LocalFile {
-        LocalFile::named(self.zip(), lectern_proto::CHECKER_SAMPLES)
+        LocalFile::named(&self.0.path, lectern_proto::CHECKER_SAMPLES)
     }
 
-    /// Returns the [`digest`] of the setup files in the solution and starter code. Returns an empty vector if neither
+    /// Returns the digest of the setup files in the solution and starter code. Returns an empty vector if neither
     /// contains a package manifest.
     pub fn setup_digest(&self) -> Result<Vec<u8>> {
-        let zip = self.zip();
-        let entries = entries(File::open(&zip).map_err(|error| Error::io(&zip, error))?)?;
-        if entries.iter().any(Entry::is_manifest) { digest(&zip) } else { Ok(Vec::new()) }
+        let zip = &self.0.path;
+        let entries = entries(File::open(zip).map_err(|error| Error::io(zip, error))?)?;
+        if entries.iter().any(Entry::is_manifest) { digest(zip, None, false) } else { Ok(Vec::new()) }
     }
 }
 

@@ -7,9 +7,11 @@ use lectern_session::{Error, Result};
 use lectern_text as text;
 
 use crate::discovery::{Discovery, UnitTests};
+use crate::project;
 use crate::protection::WITHHELD_FILES;
 
 /// An optional list of a bundle's test files and folders, one on each line. It replaces the guess from their names.
+/// A line that starts with `!` names a file or folder of the students, and leaves the rest of the guess as it is.
 pub const LIST_FILE: &str = "test-files.txt";
 const TEST_FOLDERS: [&str; 4] = ["test", "tests", "__tests__", "spec"];
 /// Words that show that a file checks something. A name isn't enough: `primality_test.py` may be the task.
@@ -19,6 +21,8 @@ const BLANKS: [&str; 4] = ["your code here", "write your", "add your", "your tes
 /// The files of C test libraries that projects keep a copy of.
 pub const C_LIBRARIES: [&str; 6] = ["acutest.h", "minunit.h", "unity.c", "unity.h", "unity_internals.h", "utest.h"];
 const MAX_NAMED: usize = 12;
+/// In a long list, a folder with more files than this is named instead of them.
+const MAX_NAMED_IN_FOLDER: usize = 3;
 
 /// The files of a bundle, with what their names and contents say about them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,8 +31,12 @@ pub struct TestFiles {
     files: BTreeMap<String, bool>,
     /// The files in a folder such as `cache_tests/` that students aren't asked to complete.
     helpers: BTreeSet<String>,
-    /// The lines of [`LIST_FILE`].
+    /// The test files and folders in [`LIST_FILE`].
     listed: Option<Vec<String>>,
+    /// The students' files and folders in [`LIST_FILE`].
+    students: Vec<String>,
+    /// The text of the files that say which recipe a project needs.
+    pub(crate) manifests: BTreeMap<String, String>,
     /// The unit tests in the files.
     pub discovery: Discovery,
 }
@@ -38,8 +46,7 @@ impl TestFiles {
     pub fn add(&mut self, path: &str, text: &str) {
         let text = text.trim_start_matches('\u{feff}');
         if path == LIST_FILE {
-            let lines = text.lines().map(|line| line.trim().trim_start_matches("./").trim_end_matches('/'));
-            self.listed = Some(lines.filter(|it| !it.is_empty() && !it.starts_with('#')).map(str::to_owned).collect());
+            self.read_list(text);
         }
         let is_foreign =
             |part: &str| part.starts_with('.') || ["__pycache__", "node_modules", "site-packages"].contains(&part);
@@ -54,6 +61,54 @@ impl TestFiles {
         if is_own {
             self.discovery.add(path, text);
         }
+        if is_own && project::is_read_by_recipes(path) {
+            self.manifests.insert(path.into(), text.into());
+        }
+    }
+
+    fn read_list(&mut self, text: &str) {
+        let path =
+            |line: &str| line.trim_start_matches(['!', ' ']).trim_start_matches("./").trim_end_matches('/').into();
+        let lines = text.lines().map(str::trim).filter(|line| !line.starts_with('#'));
+        let (students, listed): (Vec<&str>, Vec<&str>) = lines.partition(|line| line.starts_with('!'));
+        let paths = |lines: Vec<&str>| lines.into_iter().map(path).filter(|it: &String| !it.is_empty()).collect();
+
+        self.students = paths(students);
+        let listed: Vec<String> = paths(listed);
+        self.listed = (!listed.is_empty() || self.students.is_empty()).then_some(listed);
+    }
+
+    /// Returns the text of a [`LIST_FILE`] that names the guessed files of unit tests, and also `helpers`.
+    pub(crate) fn list_with(&self, helpers: &BTreeSet<String>) -> String {
+        let mut lines =
+            vec!["# The tests, and the files that are equal in the solution and the starter code.".to_owned()];
+        lines.extend(self.replacing(Layout::UnitTests).into_iter().map(str::to_owned));
+        lines.extend(helpers.iter().cloned());
+        lines.extend(self.students.iter().map(|path| format!("!{path}")));
+        lines.join("\n") + "\n"
+    }
+
+    /// Returns whether the instructor's list names a file, or `None` if there is no list.
+    pub(crate) fn is_in_list(&self, path: &str) -> Option<bool> {
+        Some(self.listed.as_ref()?.iter().any(|line| is_within(path, line)))
+    }
+
+    /// Returns true if the instructor has said that a file is the students' to write.
+    pub fn is_students(&self, path: &str) -> bool {
+        self.students.iter().any(|line| is_within(path, line))
+    }
+
+    pub(crate) fn looks_like_test(&self, path: &str) -> bool {
+        self.files.get(path) == Some(&true) || self.helpers.contains(path)
+    }
+
+    /// Returns the doctests of the students' files. Those of the instructor's files would pass without any work.
+    pub(crate) fn doctests(&self) -> UnitTests {
+        let restored = self.replacing(Layout::UnitTests);
+        let mut doctests = self.discovery.doctests.clone();
+        doctests.retain(|path, _| restored.binary_search(&path.as_str()).is_err());
+        doctests.retain(|path, _| !project::names::is_in_solutions(path));
+        doctests
     }
 
     /// Fails if the list names a file that the bundle lacks.
@@ -85,6 +140,7 @@ impl TestFiles {
             |path: &str| self.helpers.contains(path) && named_test_folder(path).is_some_and(|it| folders.contains(it));
 
         let replaces = |path: &&str| match &self.listed {
+            _ if self.is_students(path) => false,
             _ if tests.contains_key(*path) => true,
             None if layout == Layout::UnitTests && C_LIBRARIES.contains(&file_name(path)) => true,
             Some(lines) => lines.iter().any(|line| is_within(path, line)),
@@ -105,7 +161,7 @@ impl TestFiles {
     pub fn describe(&self, layout: Layout) -> Vec<String> {
         let replacing = self.replacing(layout);
         let is_kept =
-            |path: &&str| replacing.binary_search(path).is_err() && !path.starts_with('.') && !path.contains("__");
+            |path: &&str| replacing.binary_search(path).is_err() && !path.starts_with('.') && !path.contains("__/");
         let kept: Vec<&str> = self.paths().filter(is_kept).collect();
         let mut notes = Vec::new();
         if !replacing.is_empty() {
@@ -128,7 +184,7 @@ impl TestFiles {
 
         let left_out = self.discovery.left_out(&self.unit_tests(layout));
         if layout == Layout::UnitTests && !left_out.is_empty() {
-            let names = name_some(&left_out.iter().map(String::as_str).collect::<Vec<_>>());
+            let names = name_some(&left_out);
             notes.push(format!("These look like tests, but are not run: {names}. See \"Unit tests\" in the manual."));
         }
         notes
@@ -146,9 +202,25 @@ pub enum Layout {
     UnitTests,
 }
 
-fn name_some(paths: &[&str]) -> String {
-    let named = text::clean(&paths[..paths.len().min(MAX_NAMED)].join(", "));
-    if paths.len() > MAX_NAMED { format!("{named} and {} more", paths.len() - MAX_NAMED) } else { named }
+/// Lists paths in one line. A long list names large folders as a whole, and leaves out its end.
+pub fn name_some(paths: &[impl AsRef<str>]) -> String {
+    let mut by_folder: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for path in paths.iter().map(AsRef::as_ref) {
+        let top = path.split_once('/').filter(|_| paths.len() > MAX_NAMED).map_or(path, |(folder, _)| folder);
+        by_folder.entry(top).or_default().push(path);
+    }
+
+    let mut names = Vec::new();
+    for (folder, inside) in by_folder {
+        if inside.len() > MAX_NAMED_IN_FOLDER {
+            names.push(format!("{} files in {folder}/", inside.len()));
+        } else {
+            names.extend(inside.into_iter().map(str::to_owned));
+        }
+    }
+
+    let shown = text::clean(&names[..names.len().min(MAX_NAMED)].join(", "));
+    if names.len() > MAX_NAMED { format!("{shown} and {} more", names.len() - MAX_NAMED) } else { shown }
 }
 
 fn is_within(path: &str, parent: &str) -> bool {

@@ -1,8 +1,12 @@
 //! Finds the unit tests in a bundle by reading its files.
 //!
 //! Nothing is run, so the instructor app knows the tests' total on any system, and no submission can change it.
+//!
+//! The rules for pytest, JUnit and C are frozen, because stored tests depend on them. Other tools get a
+//! [recipe](crate::project::Recipe).
 
 mod c;
+mod doctests;
 mod java;
 mod python;
 mod tokens;
@@ -31,12 +35,20 @@ pub struct Discovery {
     python: python::Modules,
     java: Vec<java::Class>,
     c: BTreeMap<String, c::Program>,
+    /// The names with examples in their docstrings, for each Python file.
+    pub(crate) doctests: UnitTests,
 }
 
 impl Discovery {
     pub(crate) fn add(&mut self, path: &str, text: &str) {
         match path.rsplit_once('.').map_or("", |(_, extension)| extension) {
-            "py" => self.python.add(path, text),
+            "py" => {
+                self.python.add(path, text);
+                let names = doctests::names(path, text);
+                if !names.is_empty() {
+                    self.doctests.insert(path.into(), names);
+                }
+            }
             "ini" | "toml" | "cfg" => self.python.configure(path, text),
             "java" => self.java.extend(java::classes(path, text)),
             "c" => self.c.extend(c::Program::read(path, text).map(|program| (path.to_owned(), program))),
@@ -85,7 +97,7 @@ pub fn test_name(id: &str) -> String {
 }
 
 /// Returns the rule for tests in C if a bundle without tests has C files. It is meant to follow an error message.
-pub fn advice_for_c(paths: &[String]) -> &'static str {
+pub(crate) fn advice_for_c(paths: &[String]) -> &'static str {
     if !paths.iter().any(|path| matches!(path.rsplit_once('.'), Some((_, "c")))) {
         return "";
     }

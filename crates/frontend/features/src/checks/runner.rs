@@ -4,6 +4,7 @@ use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 use std::process::{Command, ExitStatus, Output, Stdio};
 
+use lectern_bundle::Choices;
 use lectern_proto::v1;
 use lectern_session::{Error, Result};
 
@@ -12,6 +13,33 @@ const PROGRAM: &str = "lectern-runner";
 pub const NOT_INSTALLED: &str = "it is not installed";
 /// Stands for `verify --record-tests`. An older runner ignores the variable, but would refuse the option.
 pub const RECORD_TESTS_VARIABLE: &str = "LECTERN_RECORD_TESTS";
+/// Stands for `try --trace`. An older runner ignores the variable, but would refuse the option.
+pub const TRACE_VARIABLE: &str = "LECTERN_TRACE";
+
+/// The options that say how to run a folder's tests.
+#[derive(clap::Args, Clone, Debug, Default)]
+pub struct ProjectArgs {
+    /// The shell command that runs the project's tests. Projects for npm, cargo, Go, ctest and make don't need it.
+    #[arg(long, value_name = "COMMAND", requires = "bundle")]
+    pub run: Option<String>,
+    /// The shell command that builds the project. If it fails, the submission gets 0 and the compiler's message.
+    #[arg(long, value_name = "COMMAND", requires = "bundle")]
+    pub build: Option<String>,
+    /// Count the examples in your docstrings beside pytest's tests. In a folder without other tests, they always count.
+    #[arg(long, requires = "bundle")]
+    pub doctests: bool,
+    /// Install the tests' requirements.txt, even if no import fails without it. This needs an approval.
+    #[arg(long, requires = "bundle")]
+    pub requirements: bool,
+}
+
+impl ProjectArgs {
+    /// Returns these options, without a solution or starter code.
+    pub fn choices(&self) -> Choices {
+        let Self { run, build, doctests, requirements } = self.clone();
+        Choices { build, run, doctests, requirements, ..Choices::default() }
+    }
+}
 
 /// The arguments of `checker new` and `lectern-runner new`.
 #[derive(clap::Args, Debug)]

@@ -1,0 +1,158 @@
+//! Reads and writes [`PLAN_FILE`], which says how a bundle's tests are run and which of them count.
+
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::path::Path;
+
+use lectern_session::{Error, Result};
+use serde_json::{Value, json};
+use zip::ZipArchive;
+
+use crate::expected_tests::ExpectedTests;
+
+/// The file with the plan, at the top of a bundle.
+pub const PLAN_FILE: &str = "lectern-tests.json";
+/// An empty entry in the zip file of a bundle that runners before 0.6 would misgrade. They refuse any path that has a
+/// `.` as a part, and quote it in their error.
+pub(crate) const RUNNER_GUARD: &str = "./These tests need lectern-runner 0.6 or later";
+
+/// Returns true if a zip file's entry exists only to stop older runners.
+pub fn is_runner_guard(name: &str) -> bool {
+    name.ends_with(RUNNER_GUARD)
+}
+
+/// Returns true if a path is a zip file that was uploaded with its plan.
+pub fn is_guarded(path: &Path) -> bool {
+    let archive = File::open(path).ok().filter(|_| path.is_file()).and_then(|file| ZipArchive::new(file).ok());
+    archive.is_some_and(|archive| archive.file_names_raw().any(|name| name.ends_with(RUNNER_GUARD.as_bytes())))
+}
+
+/// What the instructor has chosen, and what their solution has shown.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TestPlan {
+    /// The command that builds a project.
+    pub build: Option<String>,
+    /// The command that runs a project's tests.
+    pub run: Option<String>,
+    /// True if doctests count even beside other tests in Python.
+    pub doctests: bool,
+    /// True if `requirements.txt` is installed even if no import fails without it.
+    pub requirements: bool,
+    /// The files of a project that are equal in the solution and the starter code.
+    pub helpers: BTreeSet<String>,
+    /// The files of a project that were left out of the bundle, because they are the solution.
+    pub solved: Vec<String>,
+    /// The tests of the solution's run.
+    pub tests: Option<ExpectedTests>,
+}
+
+impl TestPlan {
+    /// Reads [`PLAN_FILE`]. An unknown field is an error, because a later release may grade by it.
+    pub fn parse(text: &str) -> Result<Self> {
+        let invalid = |why: String| Error::local_file(format!("{PLAN_FILE} {}", lectern_text::clean(&why)));
+        let file: Value = serde_json::from_str(text.trim_start_matches('\u{feff}'))
+            .map_err(|error| invalid(format!("is not JSON: {error}")))?;
+        let fields =
+            file.as_object().ok_or_else(|| invalid("must be an object, such as {\"run\": \"make\"}".into()))?;
+
+        let mut plan = Self::default();
+        for (field, value) in fields {
+            let wrong = |kind: &str| invalid(format!("needs {kind} for `{field}`"));
+            let command = || value.as_str().map(command).ok_or_else(|| wrong("a command in quotes"));
+            let switch = || value.as_bool().ok_or_else(|| wrong("true or false"));
+            let paths = || paths(value).ok_or_else(|| wrong("a list of paths inside the project"));
+
+            match field.as_str() {
+                "build" => plan.build = command()?,
+                "run" => plan.run = command()?,
+                "doctests" => plan.doctests = switch()?,
+                "requirements" => plan.requirements = switch()?,
+                "helpers" => plan.helpers = paths()?.into_iter().collect(),
+                "solved" => plan.solved = paths()?,
+                "tests" => plan.tests = Some(ExpectedTests::from_json(value).map_err(|it| invalid(it.to_string()))?),
+                _ => {
+                    return Err(invalid(format!("has the field `{field}`, which this version of Lectern doesn't know")));
+                }
+            }
+        }
+        Ok(plan)
+    }
+
+    /// Returns the text of [`PLAN_FILE`], with one file or test on each line.
+    pub fn to_text(&self) -> String {
+        let mut fields = Vec::new();
+        for (name, command) in [("build", &self.build), ("run", &self.run)] {
+            fields.extend(command.iter().map(|command| format!("\"{name}\": {}", json!(command))));
+        }
+        for (name, is_set) in [("doctests", self.doctests), ("requirements", self.requirements)] {
+            if is_set {
+                fields.push(format!("\"{name}\": true"));
+            }
+        }
+
+        let lists = [
+            ("helpers", self.helpers.iter().map(|path| json!(path)).collect()),
+            ("solved", self.solved.iter().map(|path| json!(path)).collect()),
+            ("tests", self.tests.as_ref().map(ExpectedTests::to_json).unwrap_or_default()),
+        ];
+        for (name, values) in lists.into_iter().filter(|(_, values)| !values.is_empty()) {
+            let lines: Vec<String> = values.iter().map(|value| format!("  {value}")).collect();
+            fields.push(format!("\"{name}\": [\n{}\n]", lines.join(",\n")));
+        }
+        format!("{{{}}}\n", fields.join(",\n"))
+    }
+}
+
+/// Returns a command without the white space around it, or `None` if it is empty.
+pub(crate) fn command(text: &str) -> Option<String> {
+    Some(text.trim().to_owned()).filter(|command| !command.is_empty())
+}
+
+fn paths(value: &Value) -> Option<Vec<String>> {
+    let is_inside = |path: &&str| !path.split('/').any(|part| matches!(part, "" | "." | "..")) && !path.contains('\0');
+    value.as_array()?.iter().map(|path| path.as_str().filter(is_inside).map(str::to_owned)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_grading::points::POINT;
+
+    use super::*;
+    use crate::expected_tests::ExpectedTest;
+
+    #[test]
+    fn plan_survives_its_file() {
+        let quoted = ExpectedTest { name: "adds \"two\"".into(), ..ExpectedTest::default() };
+        let tests = ExpectedTests(vec![quoted, ExpectedTest { suite: "A".into(), name: "b".into(), is_todo: true }]);
+        assert_eq!(tests.total(), POINT);
+
+        let plan = TestPlan {
+            run: Some("echo \"a\"\nmake".into()),
+            doctests: true,
+            helpers: ["a.h".to_owned()].into(),
+            solved: vec!["src/a.c".into()],
+            tests: Some(tests),
+            ..TestPlan::default()
+        };
+        for plan in [plan, TestPlan::default()] {
+            assert_eq!(TestPlan::parse(&plan.to_text()).unwrap(), plan);
+        }
+    }
+
+    #[test]
+    fn unusable_plan_is_refused() {
+        for (text, reason) in [
+            ("{", "is not JSON"),
+            ("[]", "must be an object"),
+            (r#"{"tests": []}"#, "lists no tests"),
+            (r#"{"tests": [{"name": "a"}], "weights": 1}"#, "the field `weights`"),
+            (r#"{"tests": [{"name": "a", "points": 2}]}"#, "a test has a `name`"),
+            (r#"{"tests": ["a"]}"#, "a test has a `name`"),
+            (r#"{"run": ["make"]}"#, "a command in quotes for `run`"),
+            (r#"{"solved": ["../a"]}"#, "paths inside the project"),
+        ] {
+            let error = TestPlan::parse(text).unwrap_err().to_string();
+            assert!(error.contains(reason), "{error}");
+        }
+    }
+}

@@ -1,0 +1,154 @@
+//! Recognises a project that has its own test command, and tells the instructor's files from the students'.
+
+pub mod inline_tests;
+pub mod names;
+mod recipes;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lectern_session::{Error, Result};
+use lectern_text as text;
+
+use crate::plan::TestPlan;
+use crate::test_files::{TestFiles, file_name};
+use recipes::RECIPES;
+pub use recipes::Recipe;
+
+/// A repository with tests, and the commands that run them.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Project {
+    /// The recipe for the project's manifest, if it has a known one.
+    pub recipe: Option<&'static Recipe>,
+    /// The folder in which the commands run. It is empty, or ends with a slash.
+    pub folder: String,
+    /// The instructor's build command, which replaces the recipe's.
+    pub build: Option<String>,
+    /// The instructor's test command, which replaces the recipe's.
+    pub run: Option<String>,
+    /// True if the recipe has to download packages, which needs an approval.
+    pub downloads: bool,
+    /// The files that replace a student's copies.
+    pub restored: BTreeSet<String>,
+    /// The students' files that the bundle lacks, because the instructor's copies are the solution.
+    pub solved: Vec<String>,
+    /// The text of the project's makefiles.
+    makefiles: String,
+}
+
+impl Project {
+    /// Returns the project in a bundle, if it has a test command from a recipe or from the `plan`.
+    pub(crate) fn find(files: &TestFiles, plan: &TestPlan) -> Result<Option<Self>> {
+        let manifests = &files.manifests;
+        let top = top_manifests(manifests);
+        let has_manifest = |recipe: &Recipe, path: &str| recipe.manifests.contains(&file_name(path));
+        let candidates = RECIPES.iter().flat_map(|recipe| top.iter().map(move |path| (recipe, *path)));
+        let candidates: Vec<_> = candidates.filter(|(recipe, path)| has_manifest(recipe, path)).collect();
+        let usable: Vec<_> = candidates.iter().filter(|(recipe, path)| (recipe.applies)(&manifests[*path])).collect();
+
+        // The usual spelling of a recipe's command selects it, with its options for a report.
+        let named = plan.run.as_deref().and_then(|run| usable.iter().find(|it| it.0.commands.contains(&run)));
+        let run = plan.run.clone().filter(|_| named.is_none());
+        let found = match (named.or(usable.first()), &run) {
+            (Some(found), None) => Some(**found),
+            (_, Some(_)) => candidates.first().copied(),
+            (None, None) if plan.build.is_some() => return Err(Error::usage("--build needs --run for this project")),
+            (None, None) => return Ok(None),
+        };
+
+        // An instructor's commands start at the top of the project, as they would in a shell.
+        let (recipe, manifest) = found.filter(|(_, path)| run.is_none() || !path.contains('/')).unzip();
+        let manifest = manifest.unwrap_or_default();
+        let own_manifests = manifests.iter().filter(|(path, _)| recipe.is_some_and(|it| names::is_own_file(it, path)));
+        let makefiles = manifests.iter().filter(|(path, _)| names::is_makefile(path));
+
+        let mut project = Self {
+            recipe,
+            folder: manifest.strip_suffix(file_name(manifest)).unwrap_or_default().to_owned(),
+            build: plan.build.clone(),
+            run,
+            downloads: recipe.is_some_and(|it| own_manifests.into_iter().any(|(_, text)| (it.downloads)(text))),
+            restored: BTreeSet::new(),
+            solved: plan.solved.clone(),
+            makefiles: makefiles.map(|(_, text)| text.as_str()).collect::<Vec<_>>().join("\n"),
+        };
+        project.restored = project.choose_restored(files, plan);
+        Ok(Some(project))
+    }
+
+    fn choose_restored(&self, files: &TestFiles, plan: &TestPlan) -> BTreeSet<String> {
+        let stems = names::source_stems(files.paths().chain(plan.solved.iter().map(String::as_str)));
+        let is_guessed = |path: &str| {
+            let is_test = files.looks_like_test(path) || names::is_test_program(path, &stems);
+            is_test || self.is_found_by_tool(path) || plan.helpers.contains(path)
+        };
+
+        let is_restored = |path: &&str| {
+            let is_chosen = files.is_in_list(path).unwrap_or_else(|| is_guessed(path));
+            (is_chosen || self.is_manifest(path)) && !files.is_students(path)
+        };
+        files.paths().filter(is_restored).map(str::to_owned).collect()
+    }
+
+    /// Returns true if a file says how to build the project, or which packages it needs.
+    pub fn is_manifest(&self, path: &str) -> bool {
+        names::is_build_file(path) || self.recipe.is_some_and(|recipe| recipe.manifests.contains(&file_name(path)))
+    }
+
+    /// Returns true if the project's tools would take a file as a test or as their configuration.
+    fn is_found_by_tool(&self, path: &str) -> bool {
+        names::is_build_file(path)
+            || names::is_in_tests(path)
+            || self.recipe.is_some_and(|recipe| names::is_own_file(recipe, path))
+    }
+
+    /// Returns true if a file that a student has added could change which tests run, or how.
+    pub fn ignores(&self, path: &str) -> bool {
+        // make would take such a file as the finished target, and skip its commands.
+        let is_target = !file_name(path).contains('.') && recipes::has_target(&self.makefiles, path);
+        is_target || self.is_found_by_tool(path)
+    }
+
+    /// Returns the command that builds the project. It may be empty.
+    pub fn build_command(&self) -> &str {
+        self.build.as_deref().or(self.recipe.map(|recipe| recipe.build)).unwrap_or_default()
+    }
+
+    /// Returns the command that runs the tests.
+    pub fn test_command(&self) -> &str {
+        self.run.as_deref().or(self.recipe.map(|recipe| recipe.test)).unwrap_or_default()
+    }
+
+    /// Returns the test command as people type it.
+    pub fn short_command(&self) -> &str {
+        self.run.as_deref().or(self.recipe.map(|recipe| recipe.commands[0])).unwrap_or_default()
+    }
+
+    /// Tells the instructor how submissions are tested.
+    pub fn describe(&self) -> String {
+        let build = self.build.as_ref().map(|command| format!("built with `{command}` and ")).unwrap_or_default();
+        let place = if self.folder.is_empty() { String::new() } else { format!(" in {}", self.folder) };
+        text::clean(&format!("Submissions are {build}tested with `{}`{place}.", self.short_command()))
+    }
+}
+
+/// Returns true if the recipes need the text of a file.
+pub(crate) fn is_read_by_recipes(path: &str) -> bool {
+    let name = file_name(path);
+    let is_manifest = RECIPES.iter().any(|recipe| recipe.manifests.contains(&name));
+    is_manifest || name.starts_with("CMakeLists.txt") || matches!(name.rsplit_once('.'), Some((_, "cmake")))
+}
+
+/// Returns the manifests in the folder that is nearest to the top. If several folders are, the bundle isn't one project.
+fn top_manifests(manifests: &BTreeMap<String, String>) -> Vec<&str> {
+    let is_manifest = |path: &&str| RECIPES.iter().any(|recipe| recipe.manifests.contains(&file_name(path)));
+    let mut paths: Vec<&str> = manifests.keys().map(String::as_str).filter(is_manifest).collect();
+    let depth = |path: &str| path.matches('/').count();
+    let least = paths.iter().map(|path| depth(path)).min().unwrap_or_default();
+    paths.retain(|path| depth(path) == least);
+
+    let folders: BTreeSet<_> = paths.iter().map(|path| path.strip_suffix(file_name(path))).collect();
+    if folders.len() == 1 { paths } else { Vec::new() }
+}
+
+#[cfg(test)]
+mod tests;

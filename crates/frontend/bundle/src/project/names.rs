@@ -1,0 +1,153 @@
+//! Tells from a file's name whether it is a test, a build file or a solution.
+
+use std::collections::BTreeSet;
+
+use lectern_grading::test_names::matches_wildcards;
+
+use super::Recipe;
+use crate::test_files::{C_LIBRARIES, file_name};
+
+const SOURCE_EXTENSIONS: [&str; 22] = [
+    "c", "cc", "cpp", "cs", "cxx", "go", "h", "hpp", "hs", "java", "js", "kt", "ml", "php", "pl", "py", "rb", "rs",
+    "scala", "sh", "swift", "ts",
+];
+const MAKEFILES: [&str; 3] = ["GNUmakefile", "makefile", "Makefile"];
+/// The build files of the tools that have no recipe, and of those that projects combine with others.
+const BUILD_FILES: [&str; 24] = [
+    "CMakeLists.txt",
+    "*.mk",
+    "meson.build",
+    "pom.xml",
+    ".mvn/",
+    "build.xml",
+    "*.gradle",
+    "*.gradle.kts",
+    "gradle.properties",
+    "build.sbt",
+    "*.csproj",
+    "*.sln",
+    "Gemfile*",
+    "Rakefile",
+    ".rspec",
+    "composer.json",
+    "phpunit.xml*",
+    "*.cabal",
+    "stack.yaml",
+    "dune",
+    "dune-project",
+    "mix.exs",
+    "conftest.py",
+    "pytest.ini",
+];
+/// The folders of tests, and the test libraries that projects keep a copy of.
+const TEST_PLACES: [&str; 11] = [
+    "test/",
+    "tests/",
+    "__tests__/",
+    "spec/",
+    "gtest/",
+    "googletest/",
+    "catch/",
+    "catch2/",
+    "catch.hpp",
+    "catch_amalgamated.*",
+    "doctest.h",
+];
+
+/// Returns true if a path has a file or folder that matches one of the patterns. A folder's pattern ends with a slash.
+fn matches_any(patterns: &[&str], path: &str) -> bool {
+    let (folders, name) = path.rsplit_once('/').unwrap_or(("", path));
+    patterns.iter().any(|pattern| match pattern.strip_suffix('/') {
+        Some(folder) => folders.split('/').any(|part| part == folder),
+        None => matches_wildcards(pattern, name, '*'),
+    })
+}
+
+pub(super) fn is_own_file(recipe: &Recipe, path: &str) -> bool {
+    matches_any(recipe.own_files, path)
+}
+
+pub(super) fn is_in_tests(path: &str) -> bool {
+    matches_any(&TEST_PLACES, path) || C_LIBRARIES.contains(&file_name(path))
+}
+
+pub(super) fn is_makefile(path: &str) -> bool {
+    MAKEFILES.contains(&file_name(path))
+}
+
+/// Returns true for a file such as a `Makefile` or a `pom.xml`.
+pub fn is_build_file(path: &str) -> bool {
+    is_makefile(path) || matches_any(&BUILD_FILES, path)
+}
+
+/// Returns true if a file has the extension of a programming language.
+pub fn is_source(path: &str) -> bool {
+    path.rsplit_once('.').is_some_and(|(_, extension)| SOURCE_EXTENSIONS.contains(&extension))
+}
+
+/// Returns true for a file that is only for people or for their editors.
+pub(crate) fn is_documentation(path: &str) -> bool {
+    let is_hidden = path.split('/').any(|part| part.starts_with('.') || part == "__pycache__");
+    is_hidden || matches_any(&["*.md", "*.pdf", "README*", "LICENSE*"], path)
+}
+
+/// Returns true if a file is in a folder where courses keep their solutions.
+pub(crate) fn is_in_solutions(path: &str) -> bool {
+    matches_any(&["solution/", "solutions/", ".meta/"], path)
+}
+
+/// Returns true if a folder with this name holds only downloads or the results of a build.
+pub fn is_built_folder(name: &str) -> bool {
+    matches!(name, "node_modules" | "target" | ".venv" | ".gradle")
+}
+
+/// Returns true if a file that starts with these bytes is a compiled program, object file or library.
+pub fn is_compiled(start: &[u8]) -> bool {
+    const MAGIC_NUMBERS: [&[u8]; 4] = [b"\x7fELF", b"!<arch>\n", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe"];
+    MAGIC_NUMBERS.iter().any(|magic| start.starts_with(magic))
+}
+
+fn stem(path: &str) -> &str {
+    file_name(path).rsplit_once('.').map_or("", |(stem, _)| stem)
+}
+
+/// Returns the names of the source files among `paths`, without their folders and extensions.
+pub fn source_stems<'a>(paths: impl Iterator<Item = &'a str>) -> BTreeSet<&'a str> {
+    paths.filter(|path| is_source(path)).map(stem).collect()
+}
+
+/// Returns true for names such as `test_half.c` and `tests/half.c`. `half_test.c` needs `half` among the
+/// [`source_stems`], because `primality_test.c` may be the task.
+pub fn is_test_program(path: &str, stems: &BTreeSet<&str>) -> bool {
+    let is_test = |word: &str| matches!(word, "test" | "tests" | "Test" | "Tests");
+    let own = stem(path);
+    let is_camel_case = own.strip_prefix("Test").is_some_and(|rest| rest.starts_with(char::is_uppercase));
+    let subject = ["_test", "_tests", ".test", "Test"].iter().find_map(|ending| own.strip_suffix(ending));
+
+    let is_named = path.split('/').any(is_test)
+        || own.split(['_', '-']).next().is_some_and(is_test)
+        || is_camel_case
+        || subject.is_some_and(|subject| stems.contains(subject));
+    is_source(path) && is_named
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn task_is_no_test_program() {
+        for (path, expected) in [
+            ("test_half.c", true),
+            ("tests/main.cc", true),
+            ("TestHalf.java", true),
+            ("half_test.go", true),
+            ("primality_test.c", false),
+            ("testament.py", false),
+            ("tests/1.out", false),
+        ] {
+            let stems = source_stems(["src/half.go", path].into_iter());
+            assert_eq!(is_test_program(path, &stems), expected, "{path}");
+        }
+    }
+}

@@ -1,0 +1,149 @@
+use std::fs::File;
+use std::io::Read as _;
+
+use zip::ZipArchive;
+
+use crate::plan::{PLAN_FILE, RUNNER_GUARD, TestPlan};
+use crate::route::Route;
+use crate::tests::folder;
+use crate::{Bundle, Choices, preparation};
+
+type Files<'a> = &'a [(&'a str, &'a str)];
+
+const MAKEFILE: (&str, &str) = ("Makefile", "test: check.c half.c\n\tcc check.c half.c && ./a.out");
+const STARTER: Files = &[MAKEFILE, ("check.c", "main"), ("half.c", "stub"), ("half.h", "header"), ("README.md", "")];
+const SOLUTION: Files = &[MAKEFILE, ("check.c", "main"), ("half.c", "secret"), ("half.h", "header")];
+
+fn open(files: Files, choices: &Choices) -> Bundle {
+    Bundle::open_with(folder(files).path(), choices).unwrap()
+}
+
+fn solved(files: Files, solution: Files, starter: Option<Files>) -> Bundle {
+    let solution = folder(solution);
+    let starter = starter.map(folder);
+    let starter = starter.as_ref().map(|it| it.path().to_owned());
+    open(files, &Choices { solution: Some(solution.path().into()), starter, ..Choices::default() })
+}
+
+fn run(command: &str) -> Choices {
+    Choices { run: Some(command.into()), ..Choices::default() }
+}
+
+fn restored(bundle: &Bundle) -> Vec<&str> {
+    bundle.project().unwrap().restored.iter().map(String::as_str).collect()
+}
+
+/// Returns the names and contents of everything that is uploaded.
+fn uploaded(bundle: &Bundle) -> String {
+    let mut archive = ZipArchive::new(File::open(bundle.public_path()).unwrap()).unwrap();
+    let mut text = String::new();
+    for index in 0..archive.len() {
+        let mut entry = archive.by_index(index).unwrap();
+        text += &String::from_utf8_lossy(entry.name_raw());
+        entry.read_to_string(&mut text).unwrap();
+    }
+    text
+}
+
+#[test]
+fn manifest_selects_the_recipe() {
+    let package = |script: &str, more: &str| format!(r#"{{"scripts": {{"test": "{script}"}}{more}}}"#);
+    for (manifest, text, sign, downloads) in [
+        ("package.json", package("jest", r#", "devDependencies": {"jest": "29"}"#), "--runInBand", true),
+        ("package.json", package("vitest", ""), "--reporter=json", false),
+        ("package.json", package("node --test", r#", "dependencies": {}"#), "--test-reporter=tap", false),
+        ("Cargo.toml", "[dependencies]\nown = { path = \"own\" }".into(), "cargo test", false),
+        ("Cargo.toml", "[dev-dependencies]\nrand = \"0.8\"".into(), "cargo test", true),
+        ("src/go.mod", "module a\nrequire b v1".into(), "go test", true),
+        ("CMakeLists.txt", "include(FetchContent)".into(), "ctest", true),
+        ("Makefile", "X := 1\nall check: a".into(), "make -k check", false),
+    ] {
+        let bundle = open(&[(manifest, &text), ("notes.txt", "")], &Choices::default());
+
+        assert!(bundle.project().unwrap().test_command().contains(sign), "{text}");
+        assert_eq!(bundle.has_setup, downloads, "{text}");
+        assert!(uploaded(&bundle).contains(RUNNER_GUARD));
+    }
+}
+
+#[test]
+fn folders_of_release_0_5_keep_their_route() {
+    let files = &[MAKEFILE, ("test_a.py", "def test_a(): assert 1"), ("a.py", "'''>>> 1'''")];
+    let bundle = open(files, &Choices::default());
+    assert!(matches!(&bundle.route, Some(Route::UnitTests { doctests, .. }) if doctests.is_empty()));
+    assert!(bundle.file_notes().iter().any(|note| note.contains("--run 'make test'")));
+    assert!(!uploaded(&bundle).contains(RUNNER_GUARD));
+
+    assert_eq!(open(files, &run("make test")).project().unwrap().test_command(), "make -k test");
+    assert_eq!(open(files, &Choices { doctests: true, ..Choices::default() }).declared_total, Some(20_000));
+}
+
+#[test]
+fn files_that_the_solution_leaves_alone_are_restored() {
+    assert_eq!(restored(&solved(STARTER, SOLUTION, None)), ["Makefile", "check.c", "half.h"]);
+    assert_eq!(restored(&solved(STARTER, &[("half.c", "secret")], None)), ["Makefile", "check.c", "half.h"]);
+
+    let with_list = [STARTER, &[("test-files.txt", "\u{feff}! ./half.h\r\n")]].concat();
+    assert_eq!(restored(&solved(&with_list, SOLUTION, None)), ["Makefile", "check.c"]);
+    let with_list = [STARTER, &[("test-files.txt", "half.h")]].concat();
+    assert_eq!(restored(&solved(&with_list, SOLUTION, None)), ["Makefile", "half.h"]);
+}
+
+#[test]
+fn solution_is_never_uploaded_with_the_tests() {
+    let alone = solved(SOLUTION, SOLUTION, None);
+    assert_eq!(restored(&alone), ["Makefile"]);
+    assert_eq!(alone.plan().solved, ["check.c", "half.c", "half.h"]);
+
+    let with_starter = solved(SOLUTION, SOLUTION, Some(STARTER));
+    assert_eq!(restored(&with_starter), ["Makefile", "check.c", "half.h"]);
+    assert!(uploaded(&with_starter).contains("stub"));
+
+    let beside = solved(&[STARTER, &[("solution/half.c", "secret")]].concat(), SOLUTION, None);
+    let rust = &[("Cargo.toml", ""), ("src/lib.rs", "fn secret() {} #[test] fn kept() {}"), ("target/a", "secret")];
+    let rust = solved(rust, rust, None);
+    assert!(uploaded(&rust).contains("fn kept"));
+
+    for bundle in [alone, with_starter, beside, rust] {
+        assert!(!uploaded(&bundle).contains("secret"), "{}", uploaded(&bundle));
+    }
+}
+
+#[test]
+fn unit_tests_restore_helpers_through_their_list() {
+    let given = &[("test_a.py", "def test_a(): assert 1"), ("helper.py", "same"), ("task.py", "stub")];
+    let bundle = solved(given, &[("helper.py", "same"), ("task.py", "done")], None);
+
+    assert!(bundle.file_notes()[0].ends_with("copies: helper.py, test_a.py."), "{:?}", bundle.file_notes());
+    assert!(!uploaded(&bundle).contains(RUNNER_GUARD));
+}
+
+#[test]
+fn corrected_tests_keep_their_plan() {
+    let text = r#"{"run": "./check", "helpers": ["half.h"], "tests": [{"name": "a"}]}"#;
+    let earlier = Some(TestPlan::parse(text).unwrap());
+    let corrected = open(STARTER, &Choices { earlier: earlier.clone(), ..Choices::default() });
+    assert_eq!(Some(corrected.plan()), earlier.as_ref());
+
+    let other = open(STARTER, &Choices { earlier: earlier.clone(), ..run("") });
+    assert_eq!(other.plan(), &TestPlan::default());
+    let script = open(&[("run_autograder", "")], &Choices { earlier, ..Choices::default() });
+    assert_eq!(script.plan(), &TestPlan::default());
+}
+
+#[test]
+fn approval_covers_manifests_and_commands() {
+    let digest = |module: &str, test: &str, choices: &Choices| {
+        open(&[("go.mod", module), ("a_test.go", test)], choices).setup_digest
+    };
+    let first = digest("module a", "one", &run("go test ./a"));
+    assert_eq!(digest("module a", "two", &run("go test ./a")), first);
+    assert_ne!(digest("module b", "one", &run("go test ./a")), first);
+    assert_ne!(digest("module a", "one", &run("go test ./b")), first);
+    assert_ne!(digest("module a", "one", &Choices { build: Some("true".into()), ..run("go test ./a") }), first);
+
+    let bundle = open(&[("go.mod", "module a")], &run("go test ./a"));
+    let entries = preparation::entries(File::open(bundle.upload_path()).unwrap()).unwrap();
+    let shown: Vec<_> = entries.iter().filter(|it| it.is_for_review()).map(|it| (&*it.name, &*it.text)).collect();
+    assert_eq!(shown, [("go.mod", "module a"), (PLAN_FILE, "run: go test ./a")]);
+}

@@ -1,0 +1,185 @@
+//! Compares a bundle with the instructor's solution and starter code.
+//!
+//! A file that the solution leaves as it is belongs to the instructor, and replaces a student's copy. A project's files
+//! that solve the task are taken out of the bundle, so that they reach no sandbox and no cache.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+
+use lectern_session::{Error, Result};
+use zip::ZipArchive;
+
+use crate::archive::{Built, Edits, Listing, list_files};
+use crate::contents::Contents;
+use crate::project::{Project, inline_tests, names};
+use crate::test_files::{Layout, file_name};
+
+/// What the solution says about a bundle's files.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Comparison {
+    /// The files that are equal in the solution and the starter code, apart from those that are restored anyway.
+    pub helpers: BTreeSet<String>,
+    /// The files that the bundle loses, because they are the solution.
+    pub solved: Vec<String>,
+    /// The changes that take the solution out of the bundle.
+    pub edits: Edits,
+    /// The restored files of which the solution has another version.
+    pub changed_tests: Vec<String>,
+}
+
+/// The solution or the starter code.
+struct Sample {
+    files: BTreeMap<String, PathBuf>,
+    /// The files at paths that the bundle lacks, by their names. They may just lack their folders.
+    strays: BTreeMap<String, PathBuf>,
+}
+
+impl Sample {
+    fn open(folder: &Path, given: &BTreeSet<&str>) -> Result<Self> {
+        let listing = Listing::of(&[("", folder)], Built::Skip).map_err(|error| Error::io(folder, error))?;
+        let files: BTreeMap<String, PathBuf> = listing.files.into_iter().collect();
+        let strays = files.iter().filter(|(name, _)| !given.contains(name.as_str()));
+        let strays = strays.map(|(name, path)| (file_name(name).to_owned(), path.clone())).collect();
+        Ok(Self { files, strays })
+    }
+
+    /// Returns this sample's version of a file of the bundle.
+    fn read(&self, name: &str) -> Result<Option<Vec<u8>>> {
+        let Some(path) = self.files.get(name).or_else(|| self.strays.get(file_name(name))) else { return Ok(None) };
+        fs::read(path).map(Some).map_err(|error| Error::io(path, error))
+    }
+
+    /// Returns true if the sample has source code that the bundle lacks.
+    fn adds_code(&self, given: &BTreeSet<&str>, project: &Project) -> bool {
+        let mut added = self.files.keys().filter(|name| !given.contains(name.as_str()));
+        added.any(|name| names::is_source(name) && !project.ignores(name))
+    }
+}
+
+/// How a file of the bundle relates to the samples.
+struct Version {
+    name: String,
+    /// Whether the solution's copy is the same. `None` if the solution lacks the file.
+    is_as_solution: Option<bool>,
+    /// Whether the starter's copy is the same. `None` if there is no starter code, or it lacks the file.
+    is_as_starter: Option<bool>,
+    is_compiled: bool,
+}
+
+/// Compares files, whatever their line ends are.
+fn is_same(one: &[u8], other: &[u8]) -> bool {
+    one.iter().filter(|byte| **byte != b'\r').eq(other.iter().filter(|byte| **byte != b'\r'))
+}
+
+fn compare_files(
+    zip: &Path,
+    given: &BTreeSet<&str>,
+    solution: &Sample,
+    starter: Option<&Sample>,
+) -> Result<Vec<Version>> {
+    let unreadable = |error: zip::result::ZipError| Error::io(zip, io::Error::other(error));
+    let mut archive = ZipArchive::new(File::open(zip).map_err(|error| Error::io(zip, error))?).map_err(unreadable)?;
+
+    let mut versions = Vec::new();
+    for (index, name) in list_files(&mut archive).map_err(unreadable)? {
+        if !given.contains(name.as_str()) {
+            continue;
+        }
+        let entry = archive.by_index(index).map_err(unreadable)?;
+        let size = entry.size();
+        let mut content = Vec::new();
+        entry.take(size).read_to_end(&mut content).map_err(|error| Error::io(&name, error))?;
+
+        let is_as = |sample: &Sample| Ok::<_, Error>(sample.read(&name)?.map(|other| is_same(&content, &other)));
+        let is_as_solution = is_as(solution)?;
+        let is_as_starter = starter.map(is_as).transpose()?.flatten();
+        versions.push(Version { name, is_as_solution, is_as_starter, is_compiled: names::is_compiled(&content) });
+    }
+    Ok(versions)
+}
+
+/// The folders with the instructor's own work.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Folders<'a> {
+    /// The path that the bundle was opened from.
+    pub bundle: &'a Path,
+    pub solution: &'a Path,
+    pub starter: Option<&'a Path>,
+}
+
+/// Compares the bundle in `zip` with the samples. Without a `project`, it is a folder of unit tests.
+pub(crate) fn compare(
+    zip: &Path,
+    contents: &Contents,
+    project: Option<&Project>,
+    folders: Folders,
+) -> Result<Comparison> {
+    let given: BTreeSet<&str> = contents.files.paths().collect();
+    let restored: BTreeSet<&str> = match project {
+        Some(project) => project.restored.iter().map(String::as_str).collect(),
+        None => contents.files.replacing(Layout::UnitTests).into_iter().collect(),
+    };
+    let solution = Sample::open(folders.solution, &given)?;
+    let starter = folders.starter.map(|folder| Sample::open(folder, &given)).transpose()?;
+    let versions = compare_files(zip, &given, &solution, starter.as_ref())?;
+
+    let is_task =
+        |it: &&Version| !restored.contains(&*it.name) && !it.is_compiled && !names::is_documentation(&it.name);
+    let tasks = || versions.iter().filter(is_task);
+    let is_starter = tasks().any(|it| it.is_as_solution == Some(false))
+        || project.is_some_and(|project| solution.adds_code(&given, project));
+    let has_starter = is_starter || tasks().any(|it| it.is_as_starter == Some(false));
+    let nested = nested_folder(folders.bundle, folders.solution);
+
+    let mut comparison = Comparison::default();
+    for version in &versions {
+        let name = &version.name;
+        let is_changed = version.is_as_solution == Some(false);
+        let is_beside = nested.as_ref().is_some_and(|folder| name.starts_with(folder)) || names::is_in_solutions(name);
+        // In a solved project, only the starter code can show that a file isn't a part of the solution.
+        let is_solved = version.is_as_solution == Some(true) && !is_starter && version.is_as_starter != Some(true);
+
+        if project.is_some() && !is_changed && (is_beside || (is_solved && version.is_compiled)) {
+            comparison.edits.insert(name.clone(), None);
+        } else if restored.contains(name.as_str()) {
+            if is_changed && !version.is_compiled && !name.contains("lock") {
+                comparison.changed_tests.push(name.clone());
+            }
+        } else if is_changed || names::is_documentation(name) || (project.is_none() && contents.files.is_students(name))
+        {
+            // Students start from this file.
+        } else if is_solved && project.is_some() {
+            let unsolved = starter.as_ref().map(|starter| starter.read(name)).transpose()?.flatten();
+            comparison.replace_solved(name, unsolved, contents);
+        } else if has_starter && !is_solved && version.is_as_starter != Some(false) && !is_beside {
+            comparison.helpers.insert(name.clone());
+        }
+    }
+    Ok(comparison)
+}
+
+impl Comparison {
+    /// Replaces a solved file with its `unsolved` version, or leaves it out. The tests in it stay.
+    fn replace_solved(&mut self, name: &str, unsolved: Option<Vec<u8>>, contents: &Contents) {
+        let content = match contents.with_inline_tests.get(name).filter(|code| inline_tests::has_tests(code)) {
+            Some(code) => {
+                Some(inline_tests::restore(&String::from_utf8_lossy(&unsolved.unwrap_or_default()), code).into())
+            }
+            None => unsolved,
+        };
+        if content.is_none() {
+            self.solved.push(name.to_owned());
+        }
+        self.edits.insert(name.to_owned(), content);
+    }
+}
+
+/// Returns the path of `inner` in the folder `outer`, with a slash at its end.
+fn nested_folder(outer: &Path, inner: &Path) -> Option<String> {
+    let inner = fs::canonicalize(inner).ok()?;
+    let inside = inner.strip_prefix(fs::canonicalize(outer).ok()?).ok()?;
+    let parts: Vec<_> = inside.iter().map(|part| part.to_string_lossy()).collect();
+    (!parts.is_empty()).then(|| format!("{}/", parts.join("/")))
+}

@@ -1,0 +1,175 @@
+//! Tells the instructor what they should know about a bundle.
+
+use lectern_grading::test_names;
+use lectern_proto::v1::{self, CheckerSettings};
+use lectern_text as text;
+
+use crate::discovery::{Framework, UnitTests, test_name};
+use crate::plan::TestPlan;
+use crate::project::{Project, inline_tests};
+use crate::route::Route;
+use crate::test_files::{LIST_FILE, file_name, name_some};
+use crate::{Bundle, SETUP};
+
+impl Bundle {
+    /// Returns warnings for the instructor about unprotected tests, an unapproved setup script, or a missing git history.
+    pub fn warnings(&self, settings: &CheckerSettings) -> Vec<String> {
+        let mut warnings = Vec::new();
+        if !self.best_protection.is_enforced() {
+            warnings.push(self.best_protection.describe());
+        }
+        if self.has_setup && !settings.setup_approved {
+            warnings.push(self.approval_note());
+        }
+        if self.contents.reads_history && !settings.history && self.project().is_none() {
+            warnings.push(
+                "The tests seem to run git, but they get no git history. To give it to them: `test set \
+                 COURSE/ASSIGNMENT --history`."
+                    .into(),
+            );
+        }
+        if self.contents.has_leaderboard && self.project().is_none() {
+            warnings
+                .push("The tests seem to report values for a leaderboard. Lectern has none, and drops them.".into());
+        }
+
+        warnings.extend(self.counting_note());
+        warnings.extend(self.file_notes());
+        warnings.extend(settings.criteria.iter().flat_map(|criterion| self.unmatched(criterion)));
+        warnings
+    }
+
+    fn approval_note(&self) -> String {
+        let reason = match &self.route {
+            Some(Route::UnitTests { framework: Framework::Junit, .. }) => "Maven must download the tests' libraries",
+            _ if self.contents.has(SETUP) => {
+                return "The tests have a setup.sh, which runs with network. Nothing is tested until an administrator \
+                        reads it with `test review COURSE/ASSIGNMENT`, and approves it with `test approve`."
+                    .into();
+            }
+            _ => "The runners must download the tests' packages",
+        };
+        format!(
+            "{reason}. Nothing is tested until an administrator reads the tests with `test review COURSE/ASSIGNMENT`, \
+             and approves them with `test approve`."
+        )
+    }
+
+    /// Says which tests in a report count.
+    pub(crate) fn counting_note(&self) -> Option<String> {
+        let script = self.contents.script().filter(|_| self.route.is_none());
+        match &self.plan().tests {
+            Some(_) if script.is_none() && self.project().is_none() => None,
+            Some(expected) if expected.0.len() == 1 && self.project().is_some() => Some(
+                "The command reports only one test, so a submission gets all points or none. For partial credit, see \
+                 \"Which tests count\" in the manual."
+                    .into(),
+            ),
+            Some(expected) => Some(format!(
+                "Points come only from the {} of the solution's run. After you add or rename a test, use `test set \
+                 --solution` again.",
+                text::count(expected.0.len(), "test", "tests")
+            )),
+            None if script.is_some_and(names_report) => Some(
+                "Every test in the script's report earns a point, including tests that students add. To count only \
+                 yours, use `test set --solution` with lectern-runner 0.6 or later."
+                    .into(),
+            ),
+            None => None,
+        }
+    }
+
+    /// Says how the tests are run, and which files replace a student's copies.
+    pub fn file_notes(&self) -> Vec<String> {
+        let mut notes = match (self.project(), self.layout) {
+            (Some(project), _) => self.describe_project(project),
+            (None, Some(layout)) if !self.is_unchanged || self.route.is_some() => self.contents.files.describe(layout),
+            _ => Vec::new(),
+        };
+
+        if let Some(Route::UnitTests { doctests, .. }) = &self.route
+            && !doctests.is_empty()
+        {
+            let files = name_some(&doctests.keys().collect::<Vec<_>>());
+            notes.push(format!("The examples in your docstrings test a student's {files}."));
+        }
+        if let [first, ..] = &self.comparison.changed_tests[..] {
+            notes.push(format!(
+                "Your solution has other versions of these files, which aren't used: {}. If students must edit one, \
+                 add a line such as `!{}` to {LIST_FILE}.",
+                name_some(&self.comparison.changed_tests),
+                text::clean(first)
+            ));
+        }
+
+        notes.extend(self.unused_command_note());
+        notes
+    }
+
+    /// Says how to use the project's own command, if unit tests take precedence over it.
+    fn unused_command_note(&self) -> Option<String> {
+        let Some(Route::UnitTests { framework, tests, .. }) = &self.route else { return None };
+        let project = Project::find(&self.contents.files, &TestPlan::default()).ok().flatten();
+        let advice = match project.as_ref().map(Project::short_command) {
+            Some(command) => format!("To use the project's own command instead, add --run '{command}'."),
+            None if *framework == Framework::C && !self.contents.files.manifests.is_empty() => {
+                "To use your build files instead, give the test command with --run.".into()
+            }
+            None => return None,
+        };
+
+        let names: Vec<String> = tests.values().flatten().map(|id| test_name(id)).collect();
+        let is_relevant = *framework != Framework::Junit && !names.is_empty();
+        is_relevant.then(|| format!("Lectern runs these unit tests itself: {}. {advice}", name_some(&names)))
+    }
+
+    fn describe_project(&self, project: &Project) -> Vec<String> {
+        let mut notes = vec![project.describe()];
+        let restored: Vec<&str> = project.restored.iter().map(String::as_str).collect();
+        notes.push(format!("These files replace a student's copies: {}.", name_some(&restored)));
+
+        let given = self.contents.files.paths().filter(|path| !project.restored.contains(*path));
+        let mut students: Vec<&str> = given.chain(project.solved.iter().map(String::as_str)).collect();
+        students.retain(|path| !crate::project::names::is_documentation(path));
+        let taken = if students.is_empty() { "the files that they add".into() } else { name_some(&students) };
+        notes.push(format!(
+            "Taken from students: {taken}. To let them edit another file, write its path after a `!` in {LIST_FILE}."
+        ));
+
+        let shared = self.contents.with_inline_tests.iter().filter(|(path, _)| !project.restored.contains(*path));
+        let with = |has: fn(&str) -> bool| shared.clone().filter(|it| has(it.1)).map(|it| it.0).collect::<Vec<_>>();
+        let inline = with(inline_tests::has_tests);
+        if !inline.is_empty() {
+            notes.push(format!("Your tests in {} replace a student's too.", name_some(&inline)));
+        }
+        let nested = with(inline_tests::has_nested_tests);
+        if !nested.is_empty() {
+            notes.push(format!(
+                "Students can edit the tests inside the modules of {}. Move them to the top level or to tests/.",
+                name_some(&nested)
+            ));
+        }
+        notes
+    }
+
+    /// Warns about each of a criterion's patterns that matches no unit test. A trial run checks other kinds of tests.
+    pub(crate) fn unmatched(&self, criterion: &v1::CriterionTests) -> Vec<String> {
+        let Some(Route::UnitTests { tests, doctests, .. }) = &self.route else { return Vec::new() };
+        let has_match = |pattern: &str, tests: &UnitTests| {
+            let mut tests = tests.iter().flat_map(|(file, ids)| ids.iter().map(move |id| (file, id)));
+            tests.any(|(file, id)| test_names::selects(pattern, &test_name(id), [file_name(file)]))
+        };
+
+        let known = criterion.tests.iter().filter(|it| !it.contains('[') && *it != "compiles");
+        let key = &criterion.criterion;
+        known
+            .filter(|it| !has_match(it, tests) && !has_match(it, doctests))
+            .map(|it| format!("`{it}` matches no test, so `{key}` gets no score."))
+            .collect()
+    }
+}
+
+/// Returns true if a script seems to write TAP or XML instead of its own scores.
+fn names_report(script: &str) -> bool {
+    !script.contains("results.json") && [".tap", "xml"].iter().any(|sign| script.contains(sign))
+}
