@@ -73,12 +73,16 @@ pub struct Test {
     pub max_score: i64,
     /// Whether the test passed.
     pub status: Status,
+    /// True if a test tool didn't run the test. Its status is then that of a failure.
+    pub is_skipped: bool,
     /// When students may see the test.
     pub visibility: Visibility,
     /// The test's output or feedback.
     pub output: String,
     /// The checker's other fields, such as the test's number, tags and text formats. They are kept unchanged.
     pub extra_fields: Map<String, Value>,
+    /// What the student's code did, as JSON. Only [`crate::Runner::add_traces`] sets it.
+    pub trace: String,
 }
 
 /// Whether a test passed.

@@ -158,7 +158,7 @@ fn run_test(workspace: &Workspace, library: CLibrary, test: &str) -> Result<Case
 }
 
 /// Returns true for a line such as `[FAIL] push` or `push: FAILED`, but not for a count such as `FAILED: 0`.
-fn reports_failure(line: &str) -> bool {
+pub(super) fn reports_failure(line: &str) -> bool {
     let words: Vec<&str> = line.split(|c: char| !c.is_alphanumeric() && c != '_').filter(|it| !it.is_empty()).collect();
     let Some(at) = words.iter().position(|word| matches!(*word, "FAIL" | "FAILED")) else { return false };
 

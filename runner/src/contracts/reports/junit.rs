@@ -105,6 +105,7 @@ impl Parser {
                 if let Some(test) = self.tests.last_mut() {
                     test.score = 0;
                     test.status = Status::Failed;
+                    test.is_skipped = tag.local_name().as_ref() == "skipped";
                     self.element = Element::Failure { message: attribute(tag, "message"), details: String::new() };
                 }
             }

@@ -6,8 +6,13 @@
 //! - TAP: <https://testanything.org/tap-version-14-specification.html>
 //! - check50's JSON: <https://cs50.readthedocs.io/projects/check50/en/latest/json_specification.html>
 
+mod ctest;
+mod jest;
 mod junit;
+mod lines;
+mod reading;
 mod tap;
+mod verdicts;
 
 use serde_json::Value;
 
@@ -16,6 +21,7 @@ use crate::expected::TestList;
 use crate::safe_folder::Folder;
 use crate::{Bundle, Origin, Report, Status, Test};
 pub use junit::{junit, junit_with};
+pub(crate) use reading::{Format, Reading, Run};
 pub use tap::tap;
 
 const POINT: i64 = lectern_grading::points::POINT;

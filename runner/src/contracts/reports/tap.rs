@@ -76,8 +76,10 @@ fn split_indent(line: &str) -> (usize, &str) {
 }
 
 /// A line with a result, such as `not ok 2 - divides # TODO`.
+#[allow(clippy::struct_excessive_bools, reason = "they are separate parts of the line")]
 struct Point<'a> {
     is_passed: bool,
+    is_skipped: bool,
     is_todo: bool,
     /// An indented `ok` without a number is more likely something that the student's program printed.
     has_number: bool,
@@ -95,6 +97,7 @@ impl<'a> Point<'a> {
         let directive = directive.to_ascii_uppercase();
         Some(Self {
             is_passed: text.starts_with("ok") && !directive.starts_with("SKIP"),
+            is_skipped: directive.starts_with("SKIP"),
             is_todo: directive.starts_with("TODO"),
             has_number: name.trim_start().starts_with(|c: char| c.is_ascii_digit()),
             name: name.trim().trim_start_matches(|c: char| c.is_ascii_digit()).trim().trim_start_matches("- "),
@@ -148,7 +151,7 @@ impl Parser {
         };
         let points = if point.is_todo { 0 } else { POINT };
         let output = if point.is_passed { String::new() } else { describe(diagnostic) };
-        let test = Test::new(name, points, status(point.is_passed), output);
+        let test = Test { is_skipped: point.is_skipped, ..Test::new(name, points, status(point.is_passed), output) };
 
         if subtests.is_empty() {
             level.tests.push(test);

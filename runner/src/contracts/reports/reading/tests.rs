@@ -1,0 +1,104 @@
+use lectern_bundle::expected_tests::ExpectedTest;
+use proptest::prelude::*;
+
+use super::*;
+
+fn read(output: &str, expected: &[&str]) -> Reading {
+    let list = expected.iter().map(|name| ExpectedTest { name: (*name).into(), ..ExpectedTest::default() });
+    let list = ExpectedTests(list.collect());
+    let run = Run { command: "make test", files: &[], output, failure: None };
+    Reading::of(&run, Some(&list).filter(|_| !expected.is_empty()))
+}
+
+/// Writes a passed test as `a+`, a failed one as `a-message`, and an unfinished one as `a?`.
+fn summary(reading: &Reading) -> Vec<String> {
+    let finished = reading.tests.iter().map(|test| {
+        let sign = if test.status == Status::Passed { '+' } else { '-' };
+        format!("{}{sign}{}", test.name, test.output.trim())
+    });
+    finished.chain(reading.unfinished.iter().map(|test| format!("{}?", test.name))).collect()
+}
+
+const GOOGLE_TEST: &str = "[ RUN      ] A.one\nnoise[       OK ] A.one (0 ms)\n[ RUN      ] A.two\na.cc:3: Failure\n\
+                           [  FAILED  ] A.two (1 ms)\n[ RUN      ] A.off\n[  SKIPPED ] A.off (0 ms)\n[ RUN      ] A.end";
+
+#[test]
+fn reads_each_tools_lines() {
+    let cargo = "     Running tests/a.rs (target/a-1)\ntest one ... ok\ntest two - should panic ... FAILED\n\
+                 test off ... ignored, slow\n\nfailures:\n\n---- two stdout ----\nno panic\n\nfailures:\n    two\n\
+                 \x20    Running unittests src/lib.rs (target/b-1)\ntest deep ... ";
+    let go = "=== RUN   TestA\n=== RUN   TestA/x\n=== RUN   TestA/y\n    a_test.go:9: got 1\n--- FAIL: TestA (0.00s)\n\
+              \x20   --- PASS: TestA/x (0.00s)\n    --- FAIL: TestA/y (0.00s)\n=== RUN   TestB\n--- FAIL: TestB (0.00s)\n\
+              panic: todo\nFAIL\thw\t0.1s";
+    let ctest = "1: Test command: /a\n1: wrong sum\n1/3 Test #1: adds two ....***Failed    0.01 sec\n\
+                 2/3 Test #2: b ...........   Passed    0.00 sec\n3: [ RUN      ] A.end\n\
+                 3/3 Test #3: all .........***Exception: SegFault  0.10 sec";
+
+    for (output, expected) in [
+        (GOOGLE_TEST, &["A.one+", "A.two-a.cc:3: Failure", "A.end?"][..]),
+        (cargo, &["one+", "two-no panic", "deep?"]),
+        (go, &["TestA/x+", "TestA/y-a_test.go:9: got 1", "TestB-panic: todo"]),
+        (ctest, &["adds two-wrong sum", "b+", "A.end-The program crashed (SegFault)."]),
+        ("t.c:3:one:PASS\nt.c:9:two:FAIL: Expected 1\nt.c:9:off:IGNORE\nFAIL", &["one+", "two-t.c:9: Expected 1"]),
+        ("cc a.c\nok 1 - a\nok 2 - off # SKIP\nnot ok 3 - b\n1..3", &["a+", "b-"]),
+        ("<testsuite><testcase name='a'/><testcase name='b'><skipped/></testcase></testsuite>", &["a+"]),
+        (
+            "[ OK ] push\npop ... ok\nTest 3 passed!\n✓ peek (2 ms)\n4 of 4 tests passed",
+            &["push+", "pop+", "Test 3+", "peek+"],
+        ),
+        ("cc a.c\nAll tests passed.\nok", &["make test+"]),
+        ("FAILED", &["make test-FAILED"]),
+    ] {
+        assert_eq!(summary(&read(output, &[])), expected);
+    }
+}
+
+#[test]
+fn printed_noise_does_not_change_the_format() {
+    let output = format!("[ RUN      ] A.one\nPASS: push\nFAIL: pop: got 3\n  at a.c:4\nmake: done");
+
+    assert_eq!(summary(&read(&output, &["push", "pop"])), ["push+", "pop-FAIL: pop: got 3\nat a.c:4"]);
+    assert!(read("it crashed", &["push"]).is_empty());
+}
+
+#[test]
+fn go_subtests_fail_with_their_parent() {
+    let output = "=== RUN   TestA\n=== RUN   TestA/x\n=== NAME  TestA\n    a_test.go:9: leak\n--- FAIL: TestA (0.00s)\n\
+                  \x20   --- PASS: TestA/x (0.00s)";
+
+    assert_eq!(summary(&read(output, &["TestA/x"])), ["TestA/x-a_test.go:9: leak"]);
+    assert!(summary(&read(output, &["TestA"]))[0].starts_with("TestA-"));
+}
+
+#[test]
+fn jest_names_tests_after_their_groups() {
+    let json = r#"{"testResults": [{"name": "b.test.js", "status": "failed", "message": "no module", "assertionResults": []},
+        {"name": "a.test.js", "status": "failed", "assertionResults": [
+            {"ancestorTitles": ["", "sum"], "title": "adds", "status": "failed", "failureMessages": ["got 1"]},
+            {"ancestorTitles": [], "title": "off", "status": "pending", "failureMessages": null}]}]}"#;
+    let files = [("tests.json".to_owned(), json.to_owned())];
+    let reading = Reading::of(&Run { command: "", files: &files, output: "PASS a.test.js", failure: None }, None);
+
+    assert_eq!(summary(&reading), ["sum::adds-got 1", "b.test.js-no module"]);
+    assert!(reading.lacks_file && reading.tests[0].suite == "a.test.js");
+}
+
+proptest! {
+    #[test]
+    fn any_output_can_be_read(lines in prop::collection::vec(
+        r"(=== RUN   |--- (PASS|FAIL): |test |\[ RUN      \] |1: |1/1 Test #1: |(not )?ok 1 |FAIL: |<testsuite>)?[aé/ :.]{0,6}( \(0.0s\)| \.\.\. ok|   Passed 0.1 sec)?",
+        0..12,
+    )) {
+        for expected in [&[][..], &["a", "a/é"]] {
+            let reading = read(&lines.join("\n"), expected);
+            prop_assert!(reading.tests.iter().all(|test| (test.score == POINT) == (test.status == Status::Passed)));
+        }
+    }
+
+    /// This lives here because the bundle's crate has no property tests.
+    #[test]
+    fn any_code_keeps_its_lines(code in r#"(#\[test\]|#\[cfg\(test\)\]|#!\[a\]|//!?|/\*|\*/|r#*"|[{}()\[\];'"\\#é\n ]){0,24}"#) {
+        let restored = lectern_bundle::project::inline_tests::restore(&code, "");
+        prop_assert_eq!(restored.matches('\n').count(), code.matches('\n').count());
+    }
+}
