@@ -31,8 +31,8 @@ const FORMATS: [&str; 8] = [
     r"^error(?:\[E\d+\])?: (?<message>.+)\n *--> (?<file>[^:\n]+):(?<line>\d+):",
     // Go.
     r"^(?<file>[^:\s]+\.go):(?<line>\d+):\d+: (?<message>.+)",
-    // Node.js.
-    r"^(?:file://)?(?<file>[^:\n]+):(?<line>\d+)\n.*\n.*\n\n?(?<message>SyntaxError: .+)",
+    // Node.js and Mocha.
+    r"^(?: *Exception during run: )?(?:file://)?(?<file>[^:\n]+):(?<line>\d+)\n.*\n.*\n\n?(?<message>SyntaxError: .+)",
     // Jest.
     r"^ *SyntaxError: (?<file>[^:\n]+): (?<message>.+) \((?<line>\d+):\d+\)",
     // TypeScript and C#.
@@ -74,7 +74,11 @@ pub(crate) fn lines_about(output: &str, bundle: &Bundle, submission: &Path) -> S
 }
 
 fn own_files(submission: &Folder, bundle: &Bundle) -> Vec<String> {
-    let tests = bundle.files.replacing(Layout::Repository);
+    let tests = if bundle.contract.project().is_some() {
+        bundle.restored_files()
+    } else {
+        bundle.files.replacing(Layout::Repository)
+    };
     let mut own = submission.file_paths().unwrap_or_default();
     own.retain(|path| !tests.iter().any(|test| file_name(test) == file_name(path)));
     own

@@ -1,5 +1,5 @@
 //! Shortens the stack traces in a failed test's output to the frames in the student's code and in the test. Every kind
-//! of report goes through this. It knows the traces of Java, JavaScript, Python and Go.
+//! of report goes through this. It knows the traces of Java, JavaScript, Python, Go and Rust.
 
 /// The packages of Java, of test libraries and of build tools.
 const JAVA_LIBRARIES: [&str; 15] = [
@@ -27,6 +27,8 @@ const GO_LIBRARIES: [&str; 2] = ["/src/runtime/", "/src/testing/"];
 const SUBMISSION: &str = "/autograder/submission/";
 /// The number of frames that are kept for each exception.
 const MAX_FRAMES: usize = 6;
+/// The length of the rulers in Catch2's output.
+const CATCH_WIDTH: usize = 79;
 
 /// A line of a stack trace.
 enum Frame<'a> {
@@ -38,10 +40,15 @@ enum Frame<'a> {
     LibraryWithCode,
     /// The place of a call in Go's library. The previous line names the function.
     LibraryAfterName,
+    /// The place of a call in the student's or the test's Go code. The previous line names the function.
+    OwnAfterName(&'a str),
+    /// The place of a panic in Rust. The message follows.
+    Panic(&'a str),
 }
 
 /// Removes the frames of libraries, and repeated ones. Text without a stack trace stays as it is.
 pub(crate) fn shorten(output: &str) -> String {
+    let output = without_banner(output);
     if !output.lines().any(|line| frame(line).is_some()) {
         return output.to_owned();
     }
@@ -58,6 +65,15 @@ pub(crate) fn shorten(output: &str) -> String {
             Some(Frame::Own(_) | Frame::Library) => {}
             Some(Frame::LibraryWithCode) => while lines.next_if(|next| is_code_of(line, next)).is_some() {},
             Some(Frame::LibraryAfterName) => drop(kept.pop()),
+            Some(Frame::OwnAfterName(place)) => {
+                kept.pop();
+                if calls.len() < MAX_FRAMES && !calls.contains(&place) {
+                    calls.push(place);
+                    kept.push(format!("    at {}", place.replace(SUBMISSION, "")));
+                }
+            }
+            Some(Frame::Panic(place)) => kept.push(format!("Panicked at {}", place.replace(SUBMISSION, ""))),
+            None if lines.peek().is_some_and(|next| is_go_place(next)) => kept.push(line.to_owned()),
             None if line.trim_start().starts_with("... ") && line.ends_with(" more") => {}
             None => {
                 calls.clear();
@@ -68,6 +84,15 @@ pub(crate) fn shorten(output: &str) -> String {
     kept.join("\n")
 }
 
+/// Removes the heading and the summary that Catch2 prints around its failures.
+fn without_banner(output: &str) -> &str {
+    let ruler = |mark: &str| format!("\n{}\n", mark.repeat(CATCH_WIDTH));
+    let Some((_, failures)) = output.split_once(&ruler(".")).filter(|_| output.contains(" host application.")) else {
+        return output;
+    };
+    failures.split_once(&ruler("=")).map_or(failures, |(failures, _)| failures).trim()
+}
+
 /// Returns true if `line` is indented below `frame`.
 fn is_code_of(frame: &str, line: &str) -> bool {
     let indent = |line: &str| line.len() - line.trim_start().len();
@@ -75,6 +100,7 @@ fn is_code_of(frame: &str, line: &str) -> bool {
 }
 
 fn frame(line: &str) -> Option<Frame<'_>> {
+    let is_go = is_go_place(line);
     let line = line.trim();
     let mentions = |parts: &[&str]| parts.iter().any(|part| line.contains(part));
     if let Some(call) = line.strip_prefix("at ") {
@@ -88,8 +114,21 @@ fn frame(line: &str) -> Option<Frame<'_>> {
     if mentions(&PYTHON_LIBRARIES) && (line.starts_with("File \"") || line.contains(": in ")) {
         return Some(Frame::LibraryWithCode);
     }
-    let is_go_library = mentions(&GO_LIBRARIES) && line.starts_with('/') && line.contains(".go:");
-    is_go_library.then_some(Frame::LibraryAfterName)
+    if is_go {
+        let place = line.split(' ').next().unwrap_or(line);
+        return Some(if mentions(&GO_LIBRARIES) { Frame::LibraryAfterName } else { Frame::OwnAfterName(place) });
+    }
+
+    if line.starts_with("note: run with `RUST_BACKTRACE") || (line.starts_with("goroutine ") && line.ends_with("]:")) {
+        return Some(Frame::Library);
+    }
+    line.strip_prefix("thread '")?.split_once(" panicked at ").map(|(_, place)| Frame::Panic(place))
+}
+
+/// Returns true for a line such as `\t/hw/a.go:3 +0x2`.
+fn is_go_place(line: &str) -> bool {
+    let place = line.strip_prefix('\t').and_then(|rest| rest.split(' ').next()?.rsplit_once(".go:"));
+    place.is_some_and(|(_, number)| number.parse::<u32>().is_ok())
 }
 
 /// Reads a call such as `java.base/java.util.List.of(List.java:7)`.
@@ -125,17 +164,27 @@ mod tests {
                     \x20   at run (/a/node_modules/jest-circus/run.js:3:1)\n    at next (node:internal/queues:95:5)";
         let python = "  File \"/usr/lib/python3.11/unittest/case.py\", line 57, in run\n    yield\n\
                       \x20 File \"a.py\", line 2, in f\n    1 / 0\nZeroDivisionError";
-        let go =
-            "panic: zero\ntesting.tRunner(0xc0)\n\t/usr/local/go/src/testing/testing.go:16 +0x2\nhw.F()\n\t/a.go:3";
+        let go = "panic: zero\ngoroutine 7 [running]:\ntesting.tRunner(0xc0)\n\t/usr/local/go/src/testing/testing.go:16 +0x2\nhw.F()\n\t/a.go:3";
+        let rust = "thread 'a' (7) panicked at src/a.rs:2:5:\nzero\nnote: run with `RUST_BACKTRACE=1` to see more";
 
         for (trace, expected) in [
             (java, "java.lang.Error: zero\n    at A.f(A.java:3)\n    at ATest.g(ATest.java:9)"),
             (jest, "Expected: 9\n    at f (a.js:2:8)"),
             (python, "  File \"a.py\", line 2, in f\n    1 / 0\nZeroDivisionError"),
-            (go, "panic: zero\nhw.F()\n\t/a.go:3"),
+            (go, "panic: zero\n    at /a.go:3"),
+            (rust, "Panicked at src/a.rs:2:5:\nzero"),
         ] {
             assert_eq!(shorten(trace), expected);
         }
+    }
+
+    #[test]
+    fn keeps_only_the_assertion_of_catch2() {
+        let [dots, bar] = [".", "="].map(|mark| mark.repeat(CATCH_WIDTH));
+        let output =
+            format!("t is a Catch v2 host application.\nt.cc:5\n{dots}\n\nt.cc:5: FAILED:\n\n{bar}\ntest cases: 1");
+
+        assert_eq!(shorten(&output), "t.cc:5: FAILED:");
     }
 
     #[test]
