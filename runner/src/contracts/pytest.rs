@@ -12,6 +12,7 @@ use lectern_session::{Error, Result};
 use serde::Deserialize;
 
 use super::classroom::shares;
+use super::doctests;
 use super::size::check_tests;
 use super::unit_tests::{self, DIRECTORY, Language};
 use crate::check::{Step, Workspace, describe_failure};
@@ -42,7 +43,12 @@ fn is_package(bundle: &Bundle) -> bool {
 /// Returns the folder for the bundle's files, relative to the submission.
 fn subfolder(bundle: &Bundle) -> &'static str {
     let has_own = bundle.files.paths().any(|path| path.starts_with("tests/") || path.starts_with("test/"));
-    if (is_package(bundle) || bundle.expects_subfolder) && !has_own { "tests/" } else { "" }
+    // Doctests are in the students' own files.
+    if (is_package(bundle) || bundle.expects_subfolder) && !has_own && bundle.doctests.is_empty() {
+        "tests/"
+    } else {
+        ""
+    }
 }
 
 /// Copies the tests beside the submission.
@@ -61,6 +67,7 @@ pub fn prepare(workspace: &Workspace) -> Result<()> {
         exclude.extend(files.paths().filter(|path| !path.contains('/')).filter(is_solved));
     }
     workspace.add_bundle_files(subfolder(workspace.bundle), Layout::UnitTests, &exclude)?;
+    doctests::write(workspace)?;
     remove_submitted_plugins(workspace)
 }
 
@@ -69,13 +76,31 @@ pub fn prepare(workspace: &Workspace) -> Result<()> {
 fn remove_submitted_plugins(workspace: &Workspace) -> Result<()> {
     let (files, folder) = (&workspace.bundle.files, Path::new(subfolder(workspace.bundle)));
     let own: BTreeSet<_> = files.paths().map(|path| folder.join(path)).collect();
-    for test in workspace.bundle.unit_tests.keys().map(|path| folder.join(path)) {
+    for test in test_files(workspace.bundle).map(|file| folder.join(file.path)) {
         for plugin in test.ancestors().skip(1).map(|it| it.join("conftest.py")).filter(|it| !own.contains(it)) {
             remove(&workspace.autograder().join("submission").join(&plugin))
                 .map_err(|error| Error::io(&plugin, error))?;
         }
     }
     Ok(())
+}
+
+/// A file that pytest runs.
+struct TestFile<'a> {
+    path: String,
+    /// The file in the bundle that has its tests.
+    source: &'a str,
+    functions: &'a [String],
+}
+
+fn test_files(bundle: &Bundle) -> impl Iterator<Item = TestFile<'_>> {
+    let own = bundle.unit_tests.iter().map(|(source, functions)| TestFile { path: source.clone(), source, functions });
+    let generated = bundle.doctests.iter().enumerate();
+    own.chain(generated.map(|(index, (source, functions))| TestFile {
+        path: doctests::test_file(index),
+        source,
+        functions,
+    }))
 }
 
 /// Runs each file of tests. The test functions share the checker's total.
@@ -87,11 +112,11 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
     let settings = settings.map_or_else(|| "/dev/null".into(), |name| format!("{folder}{name}"));
     let misnamed = describe_misnamed(workspace)?;
     let (mut tests, mut log) = (Vec::new(), String::new());
-    for (index, (file, functions)) in workspace.bundle.unit_tests.iter().enumerate() {
+    for (index, TestFile { path, source, functions }) in test_files(workspace.bundle).enumerate() {
         let report = format!("results/pytest-{index}.jsonl");
         let mut command = shell(r#"exec python3 -c "$0" "/autograder/$1" "./$2" -c "$3" --confcutdir=."#);
         command
-            .extend([include_str!("pytest_driver.py"), &report, &format!("{folder}{file}"), &settings].map(Into::into));
+            .extend([include_str!("pytest_driver.py"), &report, &format!("{folder}{path}"), &settings].map(Into::into));
         let limits = Some(workspace.limits().with_timeout(Duration::MAX));
         let ended =
             workspace.run(Step { command, directory: DIRECTORY, input: Vec::new(), merge_stderr: true, limits })?;
@@ -101,7 +126,7 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
         let fallback = format!("{}\n{failure}", truncate_middle(printed.trim(), 2_000));
         let worth = points.by_ref().take(functions.len()).sum();
         let scored = score(functions, &String::from_utf8_lossy(&report), worth, fallback.trim());
-        tests.extend(scored.into_iter().map(|test| test.with_tag(file_name(file))));
+        tests.extend(scored.into_iter().map(|test| test.with_tag(file_name(source))));
         log.push_str(&printed);
     }
 
@@ -182,7 +207,8 @@ fn score(functions: &[String], report: &str, points: i64, fallback: &str) -> Vec
 
 /// Returns a test's id without its file.
 fn without_file(case: &str) -> &str {
-    case.split_once("::").map_or(case, |(_, name)| name)
+    let name = case.split_once("::").map_or(case, |(_, name)| name);
+    name.strip_prefix(doctests::PREFIX).unwrap_or(name)
 }
 
 /// Returns a test's id without its parameters.
