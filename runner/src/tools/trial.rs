@@ -117,6 +117,13 @@ pub fn missed_download(outcome: &Outcome) -> Option<String> {
         .map(|line| truncate_middle(line.trim(), MAX_QUOTE_BYTES).replace('\n', " "))
 }
 
+/// Returns the Python modules that a run, or the lookup before it, didn't find.
+pub fn missing_modules(outcome: &Outcome) -> BTreeSet<String> {
+    let imports = lines(outcome).filter_map(|line| Some(MISSING_MODULE.captures(line).ok()??[1].to_owned()));
+    let reason = if let Outcome::Failed { reason, .. } = outcome { reason.strip_prefix(super::MISSING) } else { None };
+    imports.chain(reason.and_then(|rest| rest.split('`').nth(1)).map(str::to_owned)).collect()
+}
+
 /// Returns the first problem that a trial run revealed. `failed_downloads` lists the download commands that failed, one
 /// per line. `missing` lists the programs that the checker uses but the environment lacks.
 pub fn problem(
