@@ -65,10 +65,14 @@ install_test_tools() {
   [ "$(id -u)" != 0 ] || install_packages sshd=openssh-server || fail 'the tests need an sshd; install it, and run this again'
 
   # Without these, a few tests are skipped: students' programs in three languages, a real PDF, and the alert rules.
-  install_packages /usr/bin/python3=python3 /usr/bin/gcc=gcc /usr/bin/javac=default-jdk-headless \
-    /usr/bin/valgrind=valgrind /usr/bin/pytest-3=python3-pytest \
+  install_packages /usr/bin/python3=python3 /usr/bin/gcc=gcc /usr/bin/javac=default-jdk-headless /usr/bin/cmake=cmake \
+    /usr/bin/valgrind=valgrind /usr/bin/pytest-3=python3-pytest /usr/bin/pip3=python3-pip \
     /usr/share/doc/shared-mime-info/shared-mime-info-spec.pdf=shared-mime-info ||
-    say 'note: python3, pytest, gcc, valgrind, a JDK or shared-mime-info could not be installed'
+    say 'note: python3, pytest, pip, gcc, CMake, valgrind, a JDK or shared-mime-info could not be installed'
+  # Only long tests grade projects in Rust and Go. A sandbox doesn't see rustup's cargo.
+  if [ -z "${SHORT:-}" ]; then
+    install_packages /usr/bin/cargo=cargo /usr/bin/go=golang-go || say 'note: cargo or Go could not be installed'
+  fi
   # Up to Debian 12, promtool is part of the server's package.
   unpack_tool promtool prometheus || say 'note: promtool could not be installed'
   unpack_tool docker-registry || say 'note: docker-registry could not be installed'

@@ -5,12 +5,14 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::discovery::{UnitTests, advice_for_c};
-use lectern_bundle::expected_tests::{EXPECTED_FILE, ExpectedTests, is_runner_guard};
+use lectern_bundle::discovery::UnitTests;
+use lectern_bundle::expected_tests::ExpectedTests;
+use lectern_bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
 use lectern_bundle::protection::{Protection, WITHHELD_FILES};
-use lectern_bundle::test_files::TestFiles;
+use lectern_bundle::route::{Route, explain_no_tests};
+use lectern_bundle::test_files::{Layout, TestFiles};
 use lectern_bundle::test_rules::Rules;
-use lectern_bundle::{MAX_FILES, MAX_LIST_BYTES, VISIBILITY_FILE};
+use lectern_bundle::{MAX_FILES, MAX_LIST_BYTES, REQUIREMENTS_FILE, VISIBILITY_FILE};
 use lectern_files::tar;
 use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_session::{Error, Result};
@@ -54,7 +56,13 @@ pub struct Bundle {
     pub(crate) files: TestFiles,
     /// The unit tests in those files.
     pub(crate) unit_tests: UnitTests,
-    /// Which tests in a script's report count.
+    /// The names with examples in their docstrings, for each of the students' Python files.
+    pub(crate) doctests: UnitTests,
+    /// The instructor's choices. Its list of tests is in `test_list`.
+    pub(crate) plan: TestPlan,
+    /// True if the tests' `requirements.txt` is installed once an import fails without it.
+    pub(crate) may_need_requirements: bool,
+    /// Which tests in a report count.
     pub(crate) test_list: TestList,
     /// The tests that the instructor hides from students.
     pub(crate) hidden_tests: HiddenTests,
@@ -94,31 +102,12 @@ impl Bundle {
 
     fn load(path: &Path, state: &StateDir, is_legacy: bool, default_rules: Rules) -> Result<Self> {
         let scratch = state.create_scratch()?;
-        let mut folder = scratch.path().join("bundle");
-        state.create_folder(&folder)?;
-        if path.is_dir() {
-            state.copy(path, &folder, true, &[])?;
-        } else if tar::is_tar(path) {
-            let unpacked = scratch.path().join("unpacked");
-            state.create_folder(&unpacked)?;
-            tar::unpack(path, &unpacked)?;
-            state.copy(&unpacked, &folder, true, &[])?;
-        } else {
-            unpack(path, &folder, state)?;
-        }
-        // Some people zip the enclosing folder instead of its contents, so look one level down.
-        if Contract::find(&folder, is_legacy)?.is_none() {
-            let inside =
-                Folder::open(&folder).and_then(|open| open.entries()).map_err(|error| Error::io(path, error))?;
-            if let [only] = &inside[..]
-                && only.kind == FileType::Directory
-            {
-                folder = folder.join(&only.name);
-            }
-        }
-        let contract = Contract::find(&folder, is_legacy)?;
+        let folder = copy_or_unpack(path, &scratch, state)?;
         let open = Folder::open(&folder).map_err(|error| Error::io(path, error))?;
-        let test_list = if contract == Some(Contract::Gradescope) { take_list(&open, &folder)? } else { TestList::Any };
+        let mut plan = take_plan(&open, &folder)?;
+        let has_commands = plan.run.is_some() || plan.build.is_some();
+        let contract = if has_commands { None } else { Contract::find(&folder, is_legacy)? };
+
         repair_scripts(&open, &folder, state)?;
         let mut digest = blake3::Hasher::new();
         let mut paths = Vec::new();
@@ -137,15 +126,22 @@ impl Bundle {
             mentions_metadata |= METADATA_SIGNS.iter().any(|sign| text.contains(sign));
         };
         hash_folder(&open, "", &mut digest, &mut search).map_err(|error| Error::io(path, error))?;
-        let (framework, unit_tests) = files.discovery.tests().unzip();
-        let Some(contract) = contract.or(framework.map(Contract::from)) else {
-            return Err(Error::local_file(format!(
-                "{} has no tests that lectern-runner knows: no run_autograder, autograding.json, classroom.yml, \
-                 autograde-Makefile or unit tests in Python, Java or C{}",
-                path.display(),
-                advice_for_c(&paths)
-            )));
+
+        let (contract, unit_tests, doctests) = match (Route::find(&files, &plan, contract.is_some())?, contract) {
+            (Some(Route::UnitTests { framework, tests, doctests }), _) => (framework.into(), tests, doctests),
+            (Some(Route::Project(project)), _) => {
+                // The environment depends on the commands.
+                digest.update(format!("{:?} {:?} {:?}", plan.build, plan.run, plan.solved).as_bytes());
+                (Contract::Project(project), UnitTests::new(), UnitTests::new())
+            }
+            (None, Some(contract)) => {
+                (contract, files.discovery.tests().unzip().1.unwrap_or_default(), UnitTests::new())
+            }
+            (None, None) => return Err(Error::local_file(format!("{} {}", path.display(), explain_no_tests(&paths)))),
         };
+        let is_listed = matches!(contract, Contract::Gradescope | Contract::Project(_));
+        let test_list = plan.tests.take().filter(|_| is_listed).map_or(TestList::Any, TestList::Only);
+
         let rules = match contract {
             Contract::Classroom(_) => named_rules(path).unwrap_or(default_rules),
             _ => Rules::Current,
@@ -158,8 +154,14 @@ impl Bundle {
         let needs = Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?;
         let is_test_step = contract.mentions_setup_script() && needs.runs_setup_script;
         let hints = open.read(HINTS_FILE, MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join(HINTS_FILE), error))?;
-        Ok(Self {
-            unit_tests: unit_tests.unwrap_or_default(),
+        let has_requirements = contract == Contract::Pytest && paths.iter().any(|path| path == REQUIREMENTS_FILE);
+        let is_new = !doctests.is_empty() || named_rules(path).unwrap_or(default_rules) == Rules::Current;
+
+        let mut bundle = Self {
+            may_need_requirements: has_requirements && is_new && setup.is_none(),
+            unit_tests,
+            doctests,
+            plan,
             test_list,
             hidden_tests: HiddenTests::parse(&read_text(&open, VISIBILITY_FILE)?.unwrap_or_default())?,
             hints: Hints::parse(&String::from_utf8_lossy(&hints.unwrap_or_default())).map_err(Error::local_file)?,
@@ -177,7 +179,34 @@ impl Bundle {
             contract,
             folder,
             scratch,
-        })
+        };
+        if bundle.plan.requirements && has_requirements {
+            bundle.install_requirements(state)?;
+        }
+        Ok(bundle)
+    }
+
+    /// Returns the files that replace a student's copies in a project or beside unit tests, in order.
+    pub(crate) fn restored_files(&self) -> Vec<&str> {
+        match self.contract.project() {
+            Some(project) => project.restored.iter().map(String::as_str).collect(),
+            None => self.files.replacing(Layout::UnitTests),
+        }
+    }
+
+    /// Returns true if tests that pass with an empty submission are refused. Release 0.5's kinds only get a note.
+    pub fn needs_work(&self) -> bool {
+        self.contract.project().is_some() || !self.doctests.is_empty()
+    }
+
+    /// Returns true if the tests can't start before their libraries were downloaded, which needs an approval.
+    pub fn needs_libraries(&self) -> bool {
+        self.contract == Contract::Junit || (self.contract.project().is_some() && !self.needs.downloads.is_empty())
+    }
+
+    /// Returns the plan, with the tests that count.
+    pub fn plan(&self) -> TestPlan {
+        TestPlan { tests: self.expected_tests().cloned(), ..self.plan.clone() }
     }
 
     /// Returns true if the permissions of files apply to a command, as on GitHub or an instructor's machine. Nothing
@@ -189,7 +218,7 @@ impl Bundle {
 
     /// Returns true if the tests can't start in an environment, because it wasn't prepared with network access.
     pub(crate) fn lacks_libraries(&self, environment: &Environment) -> bool {
-        self.contract == Contract::Junit && !environment.has_caches()
+        self.needs_libraries() && !environment.has_caches()
     }
 
     /// Returns the tests that count, if a solution's run has defined them.
@@ -219,13 +248,36 @@ impl Bundle {
     }
 }
 
-/// Reads the list of expected tests, and deletes its file. So no sandbox sees the names of hidden tests, and a new list
-/// needs neither a new environment nor an approval. `path` is the path of `folder`.
-fn take_list(folder: &Folder, path: &Path) -> Result<TestList> {
-    let io_error = |error| Error::io(EXPECTED_FILE, error);
-    let Some(bytes) = folder.read(EXPECTED_FILE, MAX_LIST_BYTES).map_err(io_error)? else { return Ok(TestList::Any) };
-    remove(&path.join(EXPECTED_FILE)).map_err(io_error)?;
-    ExpectedTests::parse(&String::from_utf8_lossy(&bytes)).map(TestList::Only)
+/// Puts a bundle's files into `scratch`, and returns their top folder.
+fn copy_or_unpack(path: &Path, scratch: &ScratchDir, state: &StateDir) -> Result<PathBuf> {
+    let folder = scratch.path().join("bundle");
+    state.create_folder(&folder)?;
+    if path.is_dir() {
+        state.copy(path, &folder, true, &[])?;
+    } else if tar::is_tar(path) {
+        let unpacked = scratch.path().join("unpacked");
+        state.create_folder(&unpacked)?;
+        tar::unpack(path, &unpacked)?;
+        state.copy(&unpacked, &folder, true, &[])?;
+    } else {
+        unpack(path, &folder, state)?;
+    }
+
+    // Some people zip the enclosing folder instead of its contents, so look one level down.
+    let inside = Folder::open(&folder).and_then(|open| open.entries()).map_err(|error| Error::io(path, error))?;
+    Ok(match &inside[..] {
+        [only] if only.kind == FileType::Directory && only.name != ".github" => folder.join(&only.name),
+        _ => folder,
+    })
+}
+
+/// Reads the plan, and deletes its file. So no sandbox sees the names of hidden tests, and a new list of tests needs
+/// neither a new environment nor an approval. `path` is the path of `folder`.
+fn take_plan(folder: &Folder, path: &Path) -> Result<TestPlan> {
+    let io_error = |error| Error::io(PLAN_FILE, error);
+    let Some(bytes) = folder.read(PLAN_FILE, MAX_LIST_BYTES).map_err(io_error)? else { return Ok(TestPlan::default()) };
+    remove(&path.join(PLAN_FILE)).map_err(io_error)?;
+    TestPlan::parse(&String::from_utf8_lossy(&bytes))
 }
 
 /// Returns the rules that a bundle names, if it is a zip file.

@@ -11,7 +11,7 @@ use lectern_bundle::test_files::{LIST_FILE, Layout};
 use lectern_bundle::test_rules::Rules;
 use lectern_session::{Error, Result};
 
-use crate::contracts::Contract;
+use crate::contracts::{Contract, ignored_edits};
 use crate::environment::{Environment, OFFLINE_APT, SHARED_FOLDER};
 use crate::helper::Helper;
 use crate::history::{self, History, Unpacked};
@@ -38,7 +38,7 @@ const NO_HISTORY: &str = "These tests read the git history, but this attempt has
 /// Explains the result of a submission that is a single archive.
 const ONLY_ARCHIVE: &str = "This attempt is one archive, which Lectern doesn't unpack. Unless the task asks for one, \
                             submit the files or their folder.";
-const NO_LIBRARIES: &str = "The JUnit tests need their libraries, and downloading them needs an approval.";
+const NO_LIBRARIES: &str = "The tests need their libraries, and downloading them needs an approval.";
 
 /// The minimum free disk space. A machine with less counts as faulty, because it can't store even one file of the
 /// maximum size.
@@ -134,6 +134,11 @@ impl Runner {
                     report.output = format!("{ONLY_ARCHIVE}\n{}", report.output).trim_end().into();
                 }
 
+                let ignored = ignored_edits::describe(&stage);
+                if !ignored.is_empty() {
+                    report.output = format!("{}\n{ignored}", report.output).trim_start().into();
+                }
+
                 report.remove_escapes();
                 for test in report.tests.iter_mut().filter(|test| test.status == Status::Failed) {
                     test.output = stack_trace::shorten(&test.output);
@@ -172,9 +177,11 @@ pub struct Workspace<'a> {
     /// The variables that tell package managers to use the environment's caches.
     cache_variables: &'static [(&'static str, &'static str)],
     /// True during an approved preparation, which has network access and no student's code.
-    is_online: bool,
+    pub(crate) is_online: bool,
     /// Options to put before the image's own `JAVA_TOOL_OPTIONS`.
     pub(crate) java_options: Option<String>,
+    /// A folder to put before the image's own `PYTHONPATH`.
+    pub(crate) python_path: Option<String>,
 }
 
 /// One program to run as part of a check.
@@ -234,6 +241,7 @@ impl<'a> Workspace<'a> {
             cache_variables: environment.variables(),
             is_online: false,
             java_options: None,
+            python_path: None,
         };
         if let Some(helper) = &runner.check_helper {
             helper.add_to(&mut stage, environment.system())?;
@@ -321,6 +329,13 @@ impl<'a> Workspace<'a> {
         self.mounts.push(Mount::Writable { from: downloads.into(), at: SHARED_FOLDER.into() });
     }
 
+    /// Keeps what the programs wrote outside the submission, as a layer in `folder`.
+    pub(crate) fn keep_changes(self, folder: &Path) -> Result<()> {
+        self.root.keep()?;
+        lectern_atomic_file::publish(&self.scratch.path().join("system"), folder)
+            .map_err(|error| Error::io(folder, error))
+    }
+
     /// Adds a fallback script, which runs only if the system has no program with this name.
     pub(crate) fn add_program(&mut self, name: &str, script: &str) -> Result<()> {
         self.mount_script(Path::new(PROGRAMS).join(name), script)
@@ -363,6 +378,11 @@ impl<'a> Workspace<'a> {
             let own = sandbox.variables.iter().rfind(|(name, _)| name == "JAVA_TOOL_OPTIONS");
             let own = own.map(|(_, value)| format!(" {}", value.display())).unwrap_or_default();
             sandbox.variables.push(("JAVA_TOOL_OPTIONS".into(), format!("{options}{own}").into()));
+        }
+        if let Some(folder) = &self.python_path {
+            let own = sandbox.variables.iter().rfind(|(name, _)| name == "PYTHONPATH");
+            let own = own.map(|(_, value)| format!(":{}", value.display())).unwrap_or_default();
+            sandbox.variables.push(("PYTHONPATH".into(), format!("{folder}{own}").into()));
         }
         for name in ["apt", "apt-get"] {
             let at = Path::new(PROGRAMS).join("bin").join(name);

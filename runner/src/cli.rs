@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::{Args, Parser, Subcommand};
 use lectern_client::ClusterAddress;
-use lectern_features::checks::runner::{NewTestsArgs, RECORD_TESTS_VARIABLE};
+use lectern_features::checks::runner::{NewTestsArgs, ProjectArgs, RECORD_TESTS_VARIABLE, TRACE_VARIABLE};
 use lectern_manual::ManualCommand;
 use lectern_runner::{Limits, System};
 use lectern_session::args::{GLOBAL_OPTIONS, duration};
@@ -120,8 +120,9 @@ pub struct ConfigArg {
 
 /// The arguments of `try`.
 #[derive(Args, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "each is an option of the command")]
 pub struct TryArgs {
-    /// A zip file, tar file or folder with unit tests, or with tests for Gradescope, GitHub Classroom or Autolab.
+    /// A folder, zip file or tar file with a project, unit tests, or tests for Gradescope, GitHub Classroom or Autolab.
     pub bundle: PathBuf,
     /// The folder with a student's files.
     pub submission: PathBuf,
@@ -132,9 +133,12 @@ pub struct TryArgs {
     #[arg(long)]
     pub allow_setup: bool,
     /// A folder with your solution or starter code, which the preparation runs the tests on. The submission never gets
-    /// network access. If a script writes TAP or XML, only the tests of the solution's run count.
+    /// network access. In a project, or if a script writes TAP or XML, only the tests of the solution's run count.
     #[arg(long, value_name = "DIR")]
     pub prepare_with: Vec<PathBuf>,
+    /// How to run the tests.
+    #[command(flatten)]
+    pub project: ProjectArgs,
     /// Run the tests twice, and fail if the results differ.
     #[arg(long)]
     pub twice: bool,
@@ -142,6 +146,9 @@ pub struct TryArgs {
     /// immediately.
     #[arg(long)]
     pub as_student: bool,
+    /// With --as-student and --json, add a trace of the Python code to each failed test.
+    #[arg(long, env = TRACE_VARIABLE, hide_env = true)]
+    pub trace: bool,
     /// Use this file as `submission_metadata.json`. The default has a placeholder name and dates.
     #[arg(long, value_name = "FILE")]
     pub metadata: Option<PathBuf>,
@@ -153,7 +160,7 @@ pub struct TryArgs {
 /// The arguments of `verify`.
 #[derive(Args, Debug)]
 pub struct VerifyArgs {
-    /// A zip file, tar file or folder with unit tests, or with tests for Gradescope, GitHub Classroom or Autolab.
+    /// A folder, zip file or tar file with a project, unit tests, or tests for Gradescope, GitHub Classroom or Autolab.
     pub bundle: PathBuf,
     /// The folder with the reference solution.
     pub solution: PathBuf,
@@ -163,11 +170,14 @@ pub struct VerifyArgs {
     /// The folder with the starter code.
     #[arg(long, value_name = "DIR")]
     pub starter: Option<PathBuf>,
+    /// How to run the tests.
+    #[command(flatten)]
+    pub project: ProjectArgs,
     /// Write the solution's maximum score to this file.
     #[arg(long, value_name = "FILE")]
     pub max_score_file: Option<PathBuf>,
-    /// If a script writes TAP or XML, save the solution's tests in this file. As lectern-tests.json beside
-    /// `run_autograder`, it makes only those tests count.
+    /// Save the solution's tests and your commands in this file. As lectern-tests.json at the top of a project or
+    /// beside `run_autograder`, it makes only those tests count.
     #[arg(long, value_name = "FILE", env = RECORD_TESTS_VARIABLE, hide_env = true)]
     pub record_tests: Option<PathBuf>,
     /// Fail unless the solution's result has a test with this name, number or tag; may be given several times.

@@ -5,19 +5,25 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::CommandFactory as _;
+use lectern_bundle::plan::TestPlan;
 use lectern_client::ClusterAddress;
-use lectern_runner::contracts::Contract;
 use lectern_runner::{
-    Bundle, Environment, Finding, ImageRef, LimitReached, Machine, Outcome, Runner, System, Visibility, Work,
-    check_requirements, describe_difference,
+    Bundle, Finding, LimitReached, Machine, Outcome, Runner, System, Visibility, Work, check_requirements,
+    describe_difference,
 };
-use lectern_session::{Error, Result, input, output};
+use lectern_session::{Error, Result, output};
 use serde_json::json;
 
 use crate::cli::{Cli, Command, ConfigArg, TryArgs, VerifyArgs};
+use crate::local_tests::LocalTests;
 use crate::{display, images, new_tests, serve, verify};
 
 pub fn main() -> ExitCode {
+    // Root's sandboxes run as other users, who must be able to read what the runner prepares.
+    if rustix::process::getuid().is_root() {
+        lectern_setup::files::use_standard_umask();
+    }
+
     let cli: Cli = match lectern_session::parse() {
         Ok(cli) => cli,
         Err(code) => return code,
@@ -58,52 +64,25 @@ fn require_folder(path: &Path) -> Result<()> {
     if path.is_dir() { Ok(()) } else { Err(Error::local_file(format!("{} is not a folder", path.display()))) }
 }
 
-/// Loads a bundle and opens its environment. Asks for approval first if `setup.sh` needs to run. The tests
-/// themselves only get network access with `allow_setup`, and only on `samples`.
-fn prepare(
-    cli: &Cli,
-    tests: &Path,
-    image: Option<&str>,
-    samples: &[PathBuf],
-    allow_setup: bool,
-    state: &Path,
-) -> Result<(Runner, Bundle, Environment)> {
-    let runner = Runner::new(Machine::find()?, state, cli.system())?;
-    let bundle = Bundle::read(tests, runner.state())?;
-    for note in bundle.contract.notes().iter().filter(|_| !cli.json) {
-        output::note(&format!("note: {note}"));
-    }
-    let system = runner.system_for(&bundle, image.map(ImageRef::from_argument).transpose()?.as_ref())?;
-    for note in system.notes().iter().filter(|_| !cli.json) {
-        output::note(&format!("note: {note}"));
-    }
-    let environment = if allow_setup || runner.is_prepared(&bundle, &system, samples)? {
-        runner.prepare(&bundle, &system, samples)?
-    } else if bundle.contract == Contract::Junit {
-        if let Some(setup) = &bundle.setup {
-            approve(setup, cli.json)?;
-        }
-        approve_download(cli.json)?;
-        runner.prepare(&bundle, &system, samples)?
-    } else {
-        if let Some(setup) = runner.pending_setup(&bundle, &system) {
-            approve(setup, cli.json)?;
-        }
-        runner.environment(&bundle, &system)?
-    };
-    Ok((runner, bundle, environment))
-}
-
 fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode> {
     let samples: Vec<PathBuf> = std::iter::once(&args.solution).chain(&args.starter).cloned().collect();
     samples.iter().try_for_each(|folder| require_folder(folder))?;
-    let (runner, mut bundle, environment) =
-        prepare(cli, &args.bundle, args.image.as_deref(), &samples, args.allow_setup, state)?;
+    let runner = Runner::new(Machine::find()?, state, cli.system())?;
+    let tests = LocalTests {
+        runner: &runner,
+        path: &args.bundle,
+        project: &args.project,
+        image: args.image.as_deref(),
+        samples: &samples,
+        allow_setup: args.allow_setup,
+        as_json: cli.json,
+    };
+    let (mut bundle, environment) = tests.open_with_solution(&args.solution, args.starter.as_deref())?;
     let limits = args.limits.limits();
 
     // An instructor app before 0.6 asks only for the maximum. It uploads no list, so the maximum must hold without one.
     let is_as_uploaded = args.max_score_file.is_some() || bundle.expected_tests().is_some();
-    let first = if args.record_tests.is_none() && is_as_uploaded {
+    let first = if args.record_tests.is_none() && is_as_uploaded && bundle.contract.project().is_none() {
         runner.check(&bundle, &environment, &Work::of(&args.solution), &limits)?
     } else {
         runner.define_tests(&mut bundle, &environment, &args.solution, &limits)?
@@ -116,7 +95,16 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
         let max_score = if report.max_score > 0 { report.max_score } else { report.score.max(0) };
         fs::write(path, lectern_grading::points::format(max_score)).map_err(|error| Error::io(path, error))?;
     }
-    let mut steps = vec![verify::check_solution(&first), verify::check_agreement(&first, &check(&args.solution)?)];
+    let mut steps = vec![verify::check_solution(&first)];
+    if bundle.needs_work() && !steps[0].is_met {
+        verify::show(&steps, cli.json);
+        return Ok(ExitCode::FAILURE);
+    }
+
+    steps.push(verify::check_agreement(&first, &check(&args.solution)?));
+    if bundle.needs_work() {
+        steps.push(verify::check_unsolved(runner.unsolved_problem(&bundle, &environment, &limits)?.as_deref()));
+    }
     steps.extend(args.expect_test.iter().map(|name| verify::check_test_exists(&first, name)));
     steps.extend(bundle.visibility_patterns().map(|pattern| verify::check_test_exists(&first, pattern)));
     steps.extend(args.starter.as_ref().map(check).transpose()?.as_ref().map(verify::check_starter));
@@ -124,46 +112,43 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
         return Ok(ExitCode::FAILURE);
     }
 
-    if let (Some(path), Some(expected)) = (&args.record_tests, bundle.expected_tests()) {
-        fs::write(path, expected.to_text()).map_err(|error| Error::io(path, error))?;
+    let plan = bundle.plan();
+    if let Some(path) = args.record_tests.as_ref().filter(|_| plan != TestPlan::default()) {
+        fs::write(path, plan.to_text()).map_err(|error| Error::io(path, error))?;
     }
     Ok(ExitCode::SUCCESS)
-}
-
-/// Lets the first of `--prepare-with` that passes a script's tests define them, as `test set --solution` does.
-fn define_by_samples(runner: &Runner, bundle: &mut Bundle, environment: &Environment, args: &TryArgs) -> Result<()> {
-    if bundle.contract != Contract::Gradescope {
-        return Ok(());
-    }
-
-    let stored = bundle.expected_tests().cloned();
-    for sample in &args.prepare_with {
-        let outcome = runner.define_tests(bundle, environment, sample, &args.limits.limits())?;
-        if matches!(&outcome, Outcome::Checked(report) if verify::has_full_score(report)) {
-            break;
-        }
-        bundle.set_expected_tests(stored.clone());
-    }
-    Ok(())
 }
 
 fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
     args.prepare_with.iter().chain([&args.submission]).try_for_each(|folder| require_folder(folder))?;
     let read = |path: &PathBuf| fs::read(path).map_err(|error| Error::io(path, error));
     let metadata = args.metadata.as_ref().map(read).transpose()?;
-    let (runner, mut bundle, environment) =
-        prepare(cli, &args.bundle, args.image.as_deref(), &args.prepare_with, args.allow_setup, state)?;
-    define_by_samples(&runner, &mut bundle, &environment, args)?;
+    let runner = Runner::new(Machine::find()?, state, cli.system())?;
+    let tests = LocalTests {
+        runner: &runner,
+        path: &args.bundle,
+        project: &args.project,
+        image: args.image.as_deref(),
+        samples: &args.prepare_with,
+        allow_setup: args.allow_setup,
+        as_json: cli.json,
+    };
+    let (bundle, environment) = tests.open_and_define(&args.limits.limits())?;
 
     let work = Work { metadata: metadata.as_deref(), ..Work::of(&args.submission) };
     let check = || runner.check(&bundle, &environment, &work, &args.limits.limits());
-    let outcome = check()?;
+    let mut outcome = check()?;
     let disagreement = if args.twice { describe_difference(&outcome, &check()?) } else { None };
     if args.as_student {
+        if args.trace {
+            runner.add_traces(&mut outcome, &bundle, &environment, &work, &args.limits.limits());
+        }
         let check = display::to_student(&outcome, bundle.protection.is_enforced());
-        output::show(cli.json, json!({ "check": lectern_features::checks::check::to_json(&check) }), || {
-            display::format_check(&check, false)
-        });
+        output::show(
+            cli.json,
+            json!({ "check": lectern_features::checks::check::to_json_with_traces(&check) }),
+            || display::format_check(&check, false),
+        );
     } else if cli.json {
         output::show(true, run_info(&bundle, &outcome, disagreement.as_deref()), String::new);
         output::unversioned_json(&outcome.to_json());
@@ -203,32 +188,6 @@ fn require_sandbox(state: &Path, system: &System) -> Result<()> {
         Some(unmet) => Err(Error::environment(format!("{}: {}. {}", unmet.name, unmet.description, unmet.advice))),
         None => Ok(()),
     }
-}
-
-/// Shows `setup.sh` and asks the user to approve it.
-fn approve(setup: &str, as_json: bool) -> Result<()> {
-    let question =
-        "This bundle has a setup.sh. It runs once, in a sandbox with network, and its result is kept for later runs.";
-    if as_json || !input::should_prompt(false) {
-        return Err(Error::usage(
-            "the bundle has a setup.sh, which runs with network access; read it, then approve it with --allow-setup",
-        ));
-    }
-    output::note(&format!("{question}\n\n{}\n", setup.trim()));
-    if input::confirm("Run this setup.sh?")? {
-        Ok(())
-    } else {
-        Err(Error::usage("setup.sh was not approved, so nothing was run"))
-    }
-}
-
-/// Asks the user to let Maven download the tests' libraries.
-fn approve_download(as_json: bool) -> Result<()> {
-    let question = "Download JUnit and the project's libraries? Maven runs once, in a sandbox with network access.";
-    if !as_json && input::should_prompt(false) && input::confirm(question)? {
-        return Ok(());
-    }
-    Err(Error::usage("Maven must download JUnit and the project's libraries once. To allow that, add --allow-setup"))
 }
 
 /// Builds the JSON line printed before the outcome. It describes the bundle and the run as a whole.

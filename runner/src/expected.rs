@@ -9,11 +9,12 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_session::Result;
+use lectern_session::{Error, Result};
 use lectern_text as text;
 
 use crate::compiler_errors::{build_errors, compiler_errors, lines_about};
 use crate::contracts::unit_tests::BUILD_TEST;
+use crate::tools::is_full;
 use crate::{Bundle, Environment, Limits, Origin, Outcome, Report, Runner, Status, Test, Work, truncate_middle};
 
 const NOT_RUN: &str = "This test did not run.";
@@ -21,6 +22,12 @@ const NOTHING_RAN: &str = "The tests could not run with your code. Check that it
                            functions have the names that the task asks for.";
 const NO_TESTS: &str = "None of the expected tests ran.";
 const SOLUTION_FAILS: &str = "The tests don't run on this runner, not even with the solution.";
+const NEEDS_SOLUTION: &str = "The starter code's run doesn't list all tests, so Lectern needs your solution. Give it to \
+                              `test set --solution`, or to `lectern-runner try --prepare-with`.";
+const NEEDS_NO_WORK: &str = "An empty submission gets full points. Either the tests' folder holds the solution, or the \
+                             test command passes whatever the code does. Use the starter code's folder, or another --run.";
+/// What compilers and linkers print if the runner lacks a library.
+const MISSING_LIBRARY: [&str; 3] = ["No such file", "cannot find -l", "not found"];
 /// What shells print if a signal ends a program.
 const CRASHES: [&str; 5] = ["Segmentation fault", "Aborted", "Floating point exception", "Bus error", "Killed"];
 /// The maximum length of the names of other tests in the log.
@@ -60,6 +67,72 @@ impl Runner {
         outcome
     }
 
+    /// Defines the tests of a project that lists none, by the run of the solution or else of the starter code. Fails if
+    /// they can't give correct grades.
+    pub fn define_project(
+        &self,
+        bundle: &mut Bundle,
+        environment: &Environment,
+        solution: Option<&Path>,
+        limits: &Limits,
+    ) -> Result<()> {
+        if bundle.contract.project().is_none() || bundle.expected_tests().is_some() {
+            return Ok(());
+        }
+
+        // The project's own files stand in for those that a submission lacks.
+        let empty = self.state().create_scratch()?;
+        let report = match self.define_tests(bundle, environment, solution.unwrap_or(empty.path()), limits)? {
+            Outcome::Checked(report) => report,
+            Outcome::Failed { reason, .. } => return Err(Error::autograder(reason)),
+        };
+
+        let failed = report.tests.iter().find(|test| test.status == Status::Failed);
+        let quote = |test: &Test| format!("`{}`:\n{}", test.name, truncate_middle(test.output.trim(), MAX_NAMES_BYTES));
+        let problem = match (solution, failed) {
+            (Some(_), Some(test)) => Some(format!("The solution fails {}", quote(test))),
+            (Some(_), None) => self.unsolved_problem(bundle, environment, limits)?,
+            (None, Some(_)) => bundle.expected_tests().is_none().then(|| NEEDS_SOLUTION.into()),
+            (None, None) => Some(NEEDS_NO_WORK.into()),
+        };
+        problem.map_or(Ok(()), |problem| Err(Error::autograder(problem)))
+    }
+
+    /// Returns the problem of tests that give an empty submission full points.
+    pub fn unsolved_problem(
+        &self,
+        bundle: &Bundle,
+        environment: &Environment,
+        limits: &Limits,
+    ) -> Result<Option<String>> {
+        let empty = self.state().create_scratch()?;
+        let outcome = self.check(bundle, environment, &Work::of(empty.path()), limits)?;
+        Ok(is_full(&outcome, 0).then(|| NEEDS_NO_WORK.into()))
+    }
+
+    /// Says without a solution whether a project may be why no test started. It isn't if the tests just don't compile
+    /// with the submission, or if they start with the starter code.
+    fn is_project_at_fault(
+        &self,
+        report: &Report,
+        bundle: &Bundle,
+        environment: &Environment,
+        work: &Work,
+        limits: &Limits,
+    ) -> Result<bool> {
+        let is_compiled = report.tests.first().is_none_or(|test| test.name != BUILD_TEST);
+        if !is_compiled && !MISSING_LIBRARY.iter().any(|words| report.log.contains(words)) {
+            return Ok(false);
+        }
+        if std::fs::read_dir(work.folder).is_ok_and(|mut entries| entries.next().is_none()) {
+            return Ok(true);
+        }
+
+        let empty = self.state().create_scratch()?;
+        let outcome = self.check(bundle, environment, &Work::of(empty.path()), limits)?;
+        Ok(!matches!(outcome, Outcome::Checked(report) if report.origin == Origin::TestTool))
+    }
+
     /// Turns a run in which no test started into a failure of the autograder, unless it is the submission's fault. The
     /// list was made on another machine, which may have had a library that this one lacks.
     pub(crate) fn confirm_with_solution(
@@ -76,10 +149,17 @@ impl Runner {
         if report.origin != Origin::NoTests || report.limit_reached.is_some() || is_confirmed.load(Ordering::Relaxed) {
             return Ok(outcome);
         }
+        // A run that is to define the tests reports its own failure.
+        if bundle.expected_tests().is_none() {
+            return Ok(outcome);
+        }
 
         let Some(solution) = work.solution else {
             let failed = Outcome::Failed { reason: NO_TESTS.into(), output: report.log.clone() };
             let is_own_fault = crash(report).is_some() || !compiler_errors(&failed, bundle, work.folder).is_empty();
+            let is_project = bundle.contract.project().is_some();
+            let is_own_fault =
+                is_own_fault || (is_project && !self.is_project_at_fault(report, bundle, environment, work, limits)?);
             return Ok(if is_own_fault { outcome } else { failed });
         };
 

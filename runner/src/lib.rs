@@ -22,6 +22,7 @@
 #![cfg(target_os = "linux")]
 
 mod bundle;
+mod cache;
 mod capture;
 mod cgroup;
 mod check;
@@ -40,6 +41,8 @@ mod machine;
 mod network;
 mod overlay;
 mod process;
+mod process_group;
+mod requirements;
 mod results;
 mod root;
 pub mod safe_folder;
@@ -49,6 +52,7 @@ mod stack_trace;
 mod state;
 mod system;
 mod tools;
+mod trace;
 mod usage;
 mod user_ids;
 mod visibility;
@@ -63,6 +67,7 @@ pub use history::History;
 pub use image::{DEFAULT_IMAGE, Image, ImageRef, Images, Mirrors};
 pub use limits::{LimitReached, Limits, MAX_WALL_TIME};
 pub use machine::{Finding, MIN_BUBBLEWRAP_VERSION, Machine, check_requirements};
+pub use requirements::INSTALL_REQUIREMENTS;
 pub use results::{Origin, Outcome, Report, Status, Test, Visibility, describe_difference, parse_points};
 pub use state::{ScratchDir, StateDir};
 pub use system::System;

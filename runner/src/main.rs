@@ -13,6 +13,8 @@ mod display;
 #[cfg(target_os = "linux")]
 mod images;
 #[cfg(target_os = "linux")]
+mod local_tests;
+#[cfg(target_os = "linux")]
 mod new_tests;
 #[cfg(target_os = "linux")]
 mod serve;

@@ -11,7 +11,7 @@ use crate::StateDir;
 use crate::sandbox::{Mount, Sandbox};
 
 /// The environment variables that the runner passes on to a sandbox with network access.
-const INHERITED: [&str; 13] = [
+const INHERITED: [&str; 16] = [
     "http_proxy",
     "https_proxy",
     "no_proxy",
@@ -25,6 +25,9 @@ const INHERITED: [&str; 13] = [
     "NPM_CONFIG_REGISTRY",
     "MAVEN_OPTS",
     "GRADLE_OPTS",
+    "GOPROXY",
+    "GOSUMDB",
+    "GOPRIVATE",
 ];
 /// The variables that name a file of certificate authorities (CAs). Each tool has its own.
 const CA_VARIABLES: [&str; 7] = [

@@ -11,10 +11,10 @@ use crate::display;
 #[derive(Debug)]
 pub struct Step {
     name: &'static str,
-    is_met: bool,
-    description: String,
+    pub is_met: bool,
+    pub description: String,
     /// The test results that show why the condition isn't met. May be empty.
-    detail: String,
+    pub detail: String,
 }
 
 impl Step {
@@ -96,6 +96,14 @@ pub fn check_starter(outcome: &Outcome) -> Step {
         format!("the starter code {}{suffix}", describe_outcome(outcome)),
         outcome,
     )
+}
+
+/// Checks that an empty submission doesn't get full points. `problem` says why it does.
+pub fn check_unsolved(problem: Option<&str>) -> Step {
+    let verb = if problem.is_some() { "gets" } else { "doesn't get" };
+    let description = format!("an empty submission {verb} full points");
+    let advice = problem.and_then(|text| text.split_once(". ")).map(|(_, advice)| advice.to_owned());
+    Step { name: "unsolved", is_met: problem.is_none(), description, detail: advice.unwrap_or_default() }
 }
 
 /// Prints the steps. Returns true if all conditions are met.

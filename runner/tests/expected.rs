@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use lectern_bundle::expected_tests::EXPECTED_FILE;
+use lectern_bundle::plan::PLAN_FILE;
 use lectern_runner::{Bundle, Limits, Machine, Outcome, Runner, System, Work};
 use serde_json::json;
 
@@ -30,7 +30,7 @@ fn recorded(script: &str) -> Fixture {
 
     let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
     command.args(["--json", "--state", "state", "verify", "bundle", "submission", "--record-tests"]);
-    let output = command.arg(format!("bundle/{EXPECTED_FILE}")).current_dir(fixture.path("")).output().unwrap();
+    let output = command.arg(format!("bundle/{PLAN_FILE}")).current_dir(fixture.path("")).output().unwrap();
     assert!(output.status.success(), "{output:?}");
     fixture
 }
@@ -93,7 +93,7 @@ fn printed_error_reveals_no_hidden_test() {
 #[ignore = "needs bubblewrap"]
 fn explicit_scores_stay() {
     let explicit = r#"echo '{"tests": [{"name": "a", "score": 7, "max_score": 7}]}' >results/results.json"#;
-    assert!(!recorded(explicit).path("bundle").join(EXPECTED_FILE).exists());
+    assert!(!recorded(explicit).path("bundle").join(PLAN_FILE).exists());
 
     assert_eq!(recorded(SCRIPT).autograder(explicit).check(&[]).score(), "7");
 }
@@ -103,7 +103,7 @@ fn explicit_scores_stay() {
 fn list_is_not_in_the_sandbox() {
     let run = recorded(SCRIPT).autograder("ls source; echo 'ok - n=2' >results/a.tap").check(&[]);
 
-    assert!(run.log().contains("tests.c") && !run.log().contains(EXPECTED_FILE), "{}", run.log());
+    assert!(run.log().contains("tests.c") && !run.log().contains(PLAN_FILE), "{}", run.log());
 }
 
 /// Without a list, the score must stay that of release 0.5.

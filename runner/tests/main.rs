@@ -4,15 +4,18 @@
 
 mod common;
 mod contracts;
+mod doctests;
 mod expected;
 mod first_tests;
 mod frameworks;
 mod images;
 mod isolation;
 mod preparation;
+mod projects;
 #[path = "../../tests/src/skip.rs"]
 mod skip;
 #[path = "../../tests/src/image.rs"]
 mod tiny_image;
 mod tools;
+mod traces;
 mod verify;

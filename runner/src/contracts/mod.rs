@@ -1,15 +1,20 @@
-//! The supported autograder formats, called contracts: Gradescope, GitHub Classroom, Autolab, and unit tests in
-//! Python, Java and C. Each follows the documentation of the original system.
+//! The supported autograder formats, called contracts: Gradescope, GitHub Classroom, Autolab, unit tests in
+//! Python, Java and C, and a project's own test command. Each follows the documentation of the original system.
+//!
+//! The contracts for single languages are frozen, because stored tests depend on them. Other tools are projects.
 //!
 //! An unsupported step that could affect the score is refused, because skipping it would give a plausible, wrong grade.
 
 pub(crate) mod autolab;
 mod c;
 mod classroom;
+pub(crate) mod doctests;
 pub(crate) mod formats;
 mod gradescope;
 mod gradescope_results;
+pub(crate) mod ignored_edits;
 pub(crate) mod junit;
+pub(crate) mod project;
 pub(crate) mod pytest;
 mod reports;
 mod size;
@@ -19,6 +24,7 @@ use std::path::Path;
 
 use lectern_bundle::classroom::parse_yaml;
 use lectern_bundle::discovery::Framework;
+use lectern_bundle::project::Project;
 use lectern_bundle::protection::Judge;
 use lectern_session::{Error, Result};
 
@@ -51,6 +57,8 @@ pub enum Contract {
     Junit,
     /// The bundle has unit tests in C.
     C,
+    /// The bundle is a repository, and its own command runs the tests.
+    Project(Project),
 }
 
 impl From<Framework> for Contract {
@@ -76,6 +84,11 @@ impl Contract {
         Ok(autolab::Lab::find(&open, is_legacy)?.map(Self::Autolab))
     }
 
+    /// Returns the project, if its own command runs the tests.
+    pub fn project(&self) -> Option<&Project> {
+        if let Self::Project(project) = self { Some(project) } else { None }
+    }
+
     /// Returns the contract's name in JSON output.
     pub fn name(&self) -> &'static str {
         match self {
@@ -85,6 +98,7 @@ impl Contract {
             Self::Pytest => "pytest",
             Self::Junit => "junit",
             Self::C => "c",
+            Self::Project(_) => "project",
         }
     }
 
@@ -101,7 +115,9 @@ impl Contract {
     /// Returns what decides whether the tests have passed.
     pub(crate) fn judge(&self) -> Judge {
         match self {
-            Self::Gradescope | Self::Autolab(_) | Self::Pytest | Self::Junit | Self::C => Judge::Sandbox,
+            Self::Gradescope | Self::Autolab(_) | Self::Pytest | Self::Junit | Self::C | Self::Project(_) => {
+                Judge::Sandbox
+            }
             Self::Classroom(tests) => tests.judge(),
         }
     }
@@ -115,6 +131,7 @@ impl Contract {
             Self::Pytest => vec!["python3 -m pytest".into()],
             Self::Junit => vec![junit::libraries::DOWNLOAD.into()],
             Self::C => vec!["gcc".into(), "ar".into()],
+            Self::Project(project) => project::commands(project),
         }
     }
 
@@ -126,7 +143,7 @@ impl Contract {
     /// Returns the differences from the original system that an instructor should know about, such as skipped steps.
     pub fn notes(&self) -> Vec<String> {
         match self {
-            Self::Gradescope | Self::Pytest | Self::Junit | Self::C => Vec::new(),
+            Self::Gradescope | Self::Pytest | Self::Junit | Self::C | Self::Project(_) => Vec::new(),
             Self::Classroom(tests) => tests.notes(),
             Self::Autolab(lab) => lab.notes(),
         }
@@ -138,7 +155,7 @@ impl Contract {
             Self::Gradescope => None,
             Self::Classroom(_) => Some(classroom::WORKSPACE),
             Self::Autolab(_) => Some(autolab::DIRECTORY),
-            Self::Pytest | Self::Junit | Self::C => Some(unit_tests::DIRECTORY),
+            Self::Pytest | Self::Junit | Self::C | Self::Project(_) => Some(unit_tests::DIRECTORY),
         }
     }
 
@@ -160,6 +177,7 @@ impl Contract {
             Self::Autolab(lab) => lab.prepare(workspace),
             Self::Pytest => pytest::prepare(workspace),
             Self::Junit | Self::C => unit_tests::prepare(workspace),
+            Self::Project(project) => project::prepare(workspace, project),
         }
     }
 
@@ -172,6 +190,7 @@ impl Contract {
             Self::Pytest => pytest::check(workspace),
             Self::Junit => junit::check(workspace),
             Self::C => c::check(workspace),
+            Self::Project(project) => project::check(workspace, project),
         }
     }
 }

@@ -99,7 +99,8 @@ impl Results {
 
 /// Returns the points of each test: an equal share of the checker's total, or else one point.
 pub fn points(workspace: &Workspace) -> Vec<i64> {
-    let count: usize = workspace.bundle.unit_tests.values().map(Vec::len).sum();
+    let bundle = workspace.bundle;
+    let count: usize = bundle.unit_tests.values().chain(bundle.doctests.values()).map(Vec::len).sum();
     if workspace.total > 0 { shares(workspace.total, count) } else { vec![POINT; count] }
 }
 
@@ -135,12 +136,15 @@ pub enum Language {
     /// Java or C.
     Compiled,
     Python,
+    /// Whatever a project's students write.
+    Any,
 }
 
 impl Language {
     pub fn is_source(self, name: &str) -> bool {
         let Some((stem, extension)) = name.rsplit_once('.') else { return false };
         match self {
+            Self::Any => true,
             Self::Compiled => matches!(extension, "java" | "c" | "h"),
             // Any package may have files with these names.
             Self::Python => extension == "py" && !matches!(stem, "__init__" | "__main__" | "conftest"),
@@ -150,12 +154,17 @@ impl Language {
 
 /// Puts each source file that was submitted without its folders into its place in the project.
 pub fn place_sources(workspace: &Workspace, language: Language) -> Result<()> {
+    let given = workspace.bundle.files.paths().filter(|path| !is_solution(path)).collect();
+    move_sources(workspace, &given, language)
+}
+
+/// Puts each file that was submitted without its folders in the place of one of the `given` files.
+pub fn move_sources(workspace: &Workspace, given: &BTreeSet<&str>, language: Language) -> Result<()> {
     let submission = workspace.autograder().join("submission");
     let io_error = |error| Error::io(&submission, error);
     let submitted = Folder::open(&submission).and_then(|folder| folder.file_paths()).map_err(io_error)?;
-    let given: BTreeSet<&str> = workspace.bundle.files.paths().filter(|path| !is_solution(path)).collect();
 
-    for (from, to) in misplaced(&submitted, &given, language) {
+    for (from, to) in misplaced(&submitted, given, language) {
         // The project's file is then another module, such as a reference that the tests compare the work with.
         if language == Language::Python && tests_use(workspace, from)? {
             continue;
@@ -165,7 +174,9 @@ pub fn place_sources(workspace: &Workspace, language: Language) -> Result<()> {
         overlay::create_folders(&submission, folder, workspace.state().users()).map_err(io_error)?;
         remove(&submission.join(to)).map_err(io_error)?;
         match language {
-            Language::Compiled => fs::rename(submission.join(from), submission.join(to)).map_err(io_error)?,
+            Language::Compiled | Language::Any => {
+                fs::rename(submission.join(from), submission.join(to)).map_err(io_error)?
+            }
             // The student's other files may import it from where it was submitted, so it stays there too.
             Language::Python => fs::hard_link(submission.join(from), submission.join(to)).map_err(io_error)?,
         }

@@ -3,11 +3,13 @@
 
 use std::path::{Path, PathBuf};
 
+use lectern_bundle::REQUIREMENTS_FILE;
+use lectern_bundle::test_files::name_some;
 use lectern_client::v1;
 use lectern_runner::{Bundle, Correction, Environment, ImageRef, Limits, Runner, ScratchDir, unpack};
 use lectern_session::Error;
 
-use super::worker::Verdict;
+use super::worker::{Verdict, limits};
 
 /// The folders in a checker's zip file of sample submissions.
 const SAMPLES: [&str; 2] = ["solution", "starter"];
@@ -30,6 +32,8 @@ pub struct PreparedBundle {
     samples: ScratchDir,
     /// True if these tests haven't run with network access, but would if an administrator approved them.
     can_be_approved: bool,
+    /// True if this runner has listed the project's tests, because the bundle lists none.
+    has_own_list: bool,
 }
 
 /// Returns a key that covers everything that [`prepare`] depends on.
@@ -53,7 +57,7 @@ pub fn prepare(
     // Blame errors on the tests for now. The worker then runs a self-test to see if this machine is at fault instead.
     let failed = |error: Error| Verdict::TestsFailed(error.to_string());
     let settings = checker.settings.clone().unwrap_or_default();
-    let (bundle, samples) = read(runner, checker, tests).map_err(failed)?;
+    let (mut bundle, samples) = read(runner, checker, tests).map_err(failed)?;
     // An image is only pinned to a digest after it was approved, so `pinned_image` needs no further approval.
     let image = if checker.pinned_image.is_empty() { &settings.image } else { &checker.pinned_image };
     if !settings.setup_approved && !settings.image.is_empty() && checker.pinned_image.is_empty() {
@@ -61,8 +65,21 @@ pub fn prepare(
     }
     let image = (!image.is_empty()).then(|| ImageRef::name(image)).transpose().map_err(failed)?;
     let system = runner.system_for(&bundle, image.as_ref()).map_err(failed)?;
+
+    let sample = sample_folders(&samples).into_iter().next();
+    if runner.lacks_requirements(&bundle, &system, sample.as_deref()).map_err(failed)? {
+        bundle.install_requirements(runner.state()).map_err(failed)?;
+    }
+
     let environment = if !settings.setup_approved {
-        if runner.pending_setup(&bundle, &system).is_some() {
+        let has_setup = runner.pending_setup(&bundle, &system).is_some();
+        let is_project = bundle.contract.project().is_some();
+        if (has_setup && bundle.plan().requirements) || (is_project && bundle.needs_libraries()) {
+            return Err(Verdict::NeedsApproval(
+                "the tests' packages must be downloaded, and no administrator has approved that".into(),
+            ));
+        }
+        if has_setup {
             return Err(Verdict::NeedsApproval(
                 "the tests have a setup.sh, which runs with network, and no administrator has approved it".into(),
             ));
@@ -77,7 +94,13 @@ pub fn prepare(
             )),
             Err(_) => failed(error),
         };
-        let (approved, samples) = read(runner, checker, approved).map_err(unusable)?;
+        let (mut approved, samples) = read(runner, checker, approved).map_err(unusable)?;
+        if bundle.plan().requirements && !approved.plan().requirements {
+            if !approved.folder().join(REQUIREMENTS_FILE).is_file() {
+                return Err(Verdict::NeedsApproval(format!("{REQUIREMENTS_FILE} was added after the approval")));
+            }
+            approved.install_requirements(runner.state()).map_err(unusable)?;
+        }
         let environment = runner.prepare(&approved, &system, &sample_folders(&samples)).map_err(unusable)?;
         match runner.correct(&environment, &approved, &bundle).map_err(failed)? {
             Correction::Ready(environment) => *environment,
@@ -92,7 +115,14 @@ pub fn prepare(
     } else {
         runner.prepare(&bundle, &system, &sample_folders(&samples)).map_err(failed)?
     };
-    Ok(PreparedBundle { bundle, environment, samples, can_be_approved: !settings.setup_approved || approved.is_some() })
+
+    let solution = Some(samples.path().join(SAMPLES[0])).filter(|folder| folder.is_dir());
+    let limits = limits(settings.limits.unwrap_or_default());
+    let has_own_list = bundle.expected_tests().is_none();
+    runner.define_project(&mut bundle, &environment, solution.as_deref(), &limits).map_err(failed)?;
+
+    let can_be_approved = !settings.setup_approved || approved.is_some();
+    Ok(PreparedBundle { bundle, environment, samples, can_be_approved, has_own_list })
 }
 
 fn read(runner: &Runner, checker: &v1::Checker, files: &TestFiles) -> Result<(Bundle, ScratchDir), Error> {
@@ -135,6 +165,17 @@ impl PreparedBundle {
             let commands = self.bundle.downloads().join("`, `");
             findings.problems = vec![format!("The tests download packages, which needs an approval: `{commands}`")];
         }
+        if let (Some(project), Some(tests)) = (self.bundle.contract.project(), self.bundle.expected_tests())
+            && self.has_own_list
+        {
+            let names: Vec<&str> = tests.0.iter().map(|test| test.name.as_str()).collect();
+            let restored: Vec<&String> = project.restored.iter().collect();
+            findings.notes.extend([
+                format!("{} The tests are: {}.", project.describe(), name_some(&names)),
+                format!("These files replace a student's copies: {}.", name_some(&restored)),
+            ]);
+        }
+
         let system = self.environment.system();
         findings.notes.insert(0, format!("The tests ran in {system}."));
         Ok(v1::Trial {

@@ -169,6 +169,7 @@ impl Worker {
         let metadata = metadata::to_gradescope(lease, prepared.bundle.mentions_metadata);
         let lease_time = Duration::from_millis(u64::try_from(ends_at_ms - now_ms() - CHECK_MARGIN_MS).unwrap_or(0));
         let timeout = lease_time.clamp(MIN_CHECK_TIME, MAX_WALL_TIME);
+        let wants_traces = lease.wants_traces;
         let verdict = tokio::task::spawn_blocking(move || {
             let history = history.as_ref().map(|(commit, packs)| History { commit, packs: packs.path() });
             let solution = prepared.solution();
@@ -187,7 +188,10 @@ impl Worker {
             // as long as the first run, and skip the retry if it would outlast the lease.
             let is_time_left =
                 2 * now_ms() - began_ms + REPORT_MARGIN_MS < ends_at_ms && now_ms() - began_ms < MAX_REPEATED_MS;
-            let outcome = if hit_wall_limit(&first) && is_time_left { check()? } else { first };
+            let mut outcome = if hit_wall_limit(&first) && is_time_left { check()? } else { first };
+            if wants_traces {
+                runner.add_traces(&mut outcome, &prepared.bundle, &prepared.environment, &work, &limits);
+            }
             Ok::<_, Error>(to_verdict(outcome, &prepared.bundle, work.folder))
         });
         verdict.await.map_err(runner_failure)?.map_err(runner_failure)
@@ -349,7 +353,7 @@ fn hit_wall_limit(outcome: &Outcome) -> bool {
 }
 
 /// Converts a checker's configured limits, using the default for any limit that is 0.
-fn limits(configured: v1::CheckLimits) -> Limits {
+pub fn limits(configured: v1::CheckLimits) -> Limits {
     let default = Limits::default();
     let seconds = |configured: u32, default| {
         if configured == 0 { default } else { Duration::from_secs(configured.into()).min(MAX_WALL_TIME) }

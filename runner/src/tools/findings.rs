@@ -63,7 +63,7 @@ impl Runner {
         let mut findings = Findings { notes: bundle.contract.notes(), ..Findings::default() };
         findings.notes.extend_from_slice(environment.system().notes());
         let empty = self.state().create_scratch()?;
-        for name in &bundle.needs.submitted_files {
+        for name in bundle.needs.submitted_files.iter().filter(|_| !bundle.needs_work()) {
             self.state().write(&empty.path().join(name), b"", true)?;
         }
         let sample = solution.or(starter);
@@ -107,14 +107,16 @@ impl Runner {
                         "The solution gets only {score} of {max_score} here. Compare with `lectern-runner try`, and \
                          name the same --image."
                     ));
-                } else if solution.is_none() && report.max_score > 0 && is_full(&outcome, 0) {
+                } else if solution.is_none() && report.max_score > 0 && is_full(&outcome, 0) && !bundle.needs_work() {
                     findings.notes.push(ALREADY_SOLVED.into());
                 }
             }
         }
 
         // The files beside unit tests stand in for those that a submission lacks, even if they solve the task.
-        if findings.problems.is_empty() && solution.is_some() && !bundle.unit_tests.is_empty() {
+        if findings.problems.is_empty() && bundle.needs_work() {
+            findings.problems.extend(self.unsolved_problem(bundle, environment, limits)?);
+        } else if findings.problems.is_empty() && solution.is_some() && !bundle.unit_tests.is_empty() {
             let unsolved = self.check(bundle, environment, &Work::of(empty.path()), limits)?;
             if is_full(&unsolved, 0) {
                 findings.notes.push(ALREADY_SOLVED.into());
@@ -133,7 +135,7 @@ impl Runner {
                 ));
             }
             if let (Some(command), None) = (bundle.downloads().first(), sample)
-                && bundle.contract != Contract::Junit
+                && !matches!(bundle.contract, Contract::Junit | Contract::Project(_))
             {
                 findings.notes.push(format!(
                     "`{command}` gets only the packages that the bundle names. For others, give --solution or --starter."

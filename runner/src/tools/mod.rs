@@ -31,8 +31,8 @@ use lectern_session::{Error, Result};
 use crate::check::{Step, Workspace};
 use crate::{Bundle, Environment, Limits, Outcome, Runner, Status, Work, process};
 pub use findings::Findings;
-pub(crate) use needs::Needs;
-pub(crate) use trial::missed_download;
+pub(crate) use needs::{Needs, PYTHON_PACKAGES};
+pub(crate) use trial::{missed_download, missing_modules};
 
 /// The maximum duration of a trial run (a run of the tests on empty files). A runner's lease on a check must last long
 /// enough for a trial run plus the longest check.
@@ -164,6 +164,8 @@ impl<'a> Tools<'a> {
         };
         let problem = match self.missing.iter().find(was_needed) {
             Some(name) => Some(Problem::Missing(name.rsplit(' ').next().unwrap_or(name).into())),
+            // The solution's run shows whether a project has all that it needs.
+            None if self.bundle.contract.project().is_some() => None,
             None => match missed_download(&outcome).filter(|_| !self.bundle.needs.downloads.is_empty()) {
                 Some(line) if !self.downloads_succeed(work.folder, stage.limits())? => Some(Problem::Download(line)),
                 Some(_) => {
@@ -247,7 +249,7 @@ pub(crate) fn is_missing_something(reason: &str) -> bool {
 }
 
 /// Returns true if every test passed, and the score is at least `total`.
-fn is_full(outcome: &Outcome, total: i64) -> bool {
+pub(crate) fn is_full(outcome: &Outcome, total: i64) -> bool {
     let Outcome::Checked(report) = outcome else { return false };
     report.score >= total.max(report.max_score).max(1) && report.tests.iter().all(|test| test.status == Status::Passed)
 }

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
+use lectern_bundle::project::Project;
 use rustix::fs::FileType;
 
 use super::shell;
@@ -135,6 +136,10 @@ impl Needs {
     /// Finds a bundle's requirements. Scans the commands that start its tests, the scripts that those commands mention,
     /// and all of its Python files.
     pub fn of(contract: &Contract, bundle: &Path) -> io::Result<Self> {
+        if let Contract::Project(project) = contract {
+            return Ok(Self::of_project(project, contract.commands()));
+        }
+
         let mut files = BTreeMap::new();
         let folder = Folder::open(bundle)?;
         read_scripts(&folder, &mut files)?;
@@ -150,6 +155,19 @@ impl Needs {
         let mut needs = Self::scan(contract.commands(), &files, false);
         needs.submitted_files.extend(submitted_files);
         Ok(needs)
+    }
+
+    /// Scans only a project's commands. Its makefiles and scripts may do much that the tests don't need.
+    fn of_project(project: &Project, commands: Vec<String>) -> Self {
+        let mut needs = Self::scan(commands, &BTreeMap::new(), true);
+        // The recipe knows from the manifest whether its own tool downloads anything.
+        let programs = project.recipe.map(|recipe| recipe.programs).unwrap_or_default();
+        let is_recipes = |program: &str| programs.contains(&program.replace("npx", "npm").as_str());
+        needs.downloads.retain(|command| !is_recipes(command.split(' ').next().unwrap_or_default()));
+        if project.downloads {
+            needs.downloads = [project.short_command().to_owned()].into();
+        }
+        needs
     }
 
     /// Returns true if students might be expected to define this command in their submission.

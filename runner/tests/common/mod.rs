@@ -47,6 +47,18 @@ impl Fixture {
         self
     }
 
+    /// Adds an executable file to the instructor's solution.
+    pub fn solution(self, name: &str, content: &str) -> Self {
+        write(&self.path("solution").join(name), content);
+        self
+    }
+
+    /// Runs `lectern-runner try` with the solution as its sample.
+    pub fn check_with_solution(&self, options: &[&str]) -> RunOutput {
+        let solution = self.path("solution").display().to_string();
+        self.check(&[options, &["--prepare-with", &solution]].concat())
+    }
+
     /// Writes `run_autograder` as a shell script.
     pub fn autograder(self, script: &str) -> Self {
         self.bundle("run_autograder", &format!("#!/bin/bash\n{script}\n"))
@@ -94,6 +106,13 @@ impl RunOutput {
     pub fn score(&self) -> &str {
         assert_eq!(self.outcome["outcome"], "checked", "{} {}", self.last_line, self.stderr);
         self.outcome["score"].as_str().unwrap()
+    }
+
+    /// Returns the feedback on the whole submission, followed by each test's.
+    pub fn feedback(&self) -> String {
+        let tests = self.outcome["tests"].as_array().into_iter().flatten();
+        let outputs = std::iter::once(&self.run_info).chain(tests).filter_map(|part| part["output"].as_str());
+        outputs.collect::<Vec<_>>().join("\n")
     }
 
     /// Returns the log of the run.

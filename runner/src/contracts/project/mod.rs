@@ -1,0 +1,169 @@
+//! Runs a project's own test command, and scores its results by the tests of the solution's run.
+
+mod command;
+mod placement;
+mod reruns;
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use lectern_bundle::expected_tests::ExpectedTests;
+use lectern_bundle::project::Project;
+use lectern_bundle::test_files::file_name;
+use lectern_grading::points::POINT;
+use lectern_session::Result;
+
+use super::classroom::shares;
+use super::reports::{Format, Reading};
+use super::size::check_tests;
+use super::unit_tests::{BUILD_TEST, Case};
+use crate::check::Workspace;
+use crate::{Limits, Origin, Outcome, Report, Status, Test, expected, truncate_middle};
+pub(crate) use command::Commands;
+use command::Ended;
+pub(crate) use placement::{ignored_files, prepare};
+
+/// The time for building a submission, unless the instructor set a limit.
+const BUILD_TIME: Duration = Duration::from_mins(5);
+/// Compilers need more memory than the programs that they build.
+const BUILD_MEMORY: u64 = 2 << 30;
+/// The number of failures outside the expected tests that a student sees.
+const MAX_OTHER_FAILURES: usize = 3;
+const MAX_LOG_BYTES: usize = 4_000;
+
+/// Returns the shell commands that name the programs which the project needs.
+pub(crate) fn commands(project: &Project) -> Vec<String> {
+    let programs = project.recipe.filter(|_| project.run.is_none() || project.downloads).map(|recipe| recipe.programs);
+    let programs = programs.unwrap_or_default().iter().map(|program| (*program).to_owned());
+    let own = project.build.iter().chain(&project.run).cloned();
+    std::iter::once(command::SEARCH_PATH.to_owned()).chain(programs).chain(own).collect()
+}
+
+/// Builds the submission and runs its tests.
+pub(crate) fn check(workspace: &Workspace, project: &Project) -> Result<Outcome> {
+    let commands = Commands { workspace, project };
+    let expected = workspace.bundle.expected_tests();
+
+    let failed_build = build(commands)?;
+    let is_built = failed_build.is_none();
+    let (ended, mut reading) = match failed_build {
+        Some(ended) => (ended, Reading::new(Format::Named, Vec::new())),
+        None => commands.test(project.test_command(), None, expected, *workspace.limits())?,
+    };
+    if let Err(error) = check_tests(reading.tests.len()) {
+        return Ok(Outcome::Failed { reason: format!("The report can't be used: {error}."), output: String::new() });
+    }
+
+    let Some(expected) = expected else { return Ok(record(project, &ended, reading)) };
+    if is_built {
+        reruns::complete(commands, &ended, &mut reading, expected)?;
+    }
+    Ok(Outcome::Checked(score(workspace, &ended, reading, expected)))
+}
+
+/// Builds the submission. Returns how the build ended if it failed.
+fn build(commands: Commands) -> Result<Option<Ended>> {
+    let link = commands.project.recipe.map(|recipe| recipe.link).unwrap_or_default();
+    let build = commands.project.build_command();
+    if link.is_empty() && build.is_empty() {
+        return Ok(None);
+    }
+
+    let limits = commands.workspace.limits();
+    let limits = Limits {
+        memory: limits.memory.max(BUILD_MEMORY),
+        cpu: Duration::MAX,
+        wall: limits.wall.max(BUILD_TIME),
+        ..*limits
+    };
+    let ended = commands.run(&format!("{link}\n{build}"), limits)?;
+    Ok(ended.failure.is_some().then_some(ended))
+}
+
+/// Returns the log of a command, with the reason for its failure.
+fn describe(ended: &Ended) -> String {
+    let log = truncate_middle(ended.output.trim(), MAX_LOG_BYTES);
+    format!("{log}\n{}", ended.failure.as_deref().unwrap_or_default()).trim().to_owned()
+}
+
+/// Returns every test of a run that is to define them. Its origin says whether the list is sure to be complete.
+fn record(project: &Project, ended: &Ended, mut reading: Reading) -> Outcome {
+    if ended.is_cut && !matches!(reading.format, Format::Report | Format::ExitCode) {
+        let reason = "The tests print more than 1 MiB, so some results are lost. Print less, or write JUnit XML.";
+        return Outcome::Failed { reason: reason.into(), output: String::new() };
+    }
+
+    // make and a shell's `&&` stop at the first program that fails.
+    let runs_all = project.run.is_none() && project.recipe.is_some_and(|recipe| !recipe.single.is_empty());
+    let is_listed = reading.format == Format::Report
+        || (runs_all && !matches!(reading.format, Format::Verdicts | Format::ExitCode));
+    let is_whole = !reading.is_interrupted && !reading.lacks_file && ended.limit_reached.is_none();
+    let has_tests = !reading.tests.is_empty();
+
+    let mut tests = std::mem::take(&mut reading.tests);
+    tests.append(&mut reading.unfinished);
+    let is_failure_shown = tests.iter().any(|test| test.status == Status::Failed);
+    let is_unexplained = tests.is_empty() || (ended.failure.is_some() && !is_failure_shown);
+    if is_unexplained {
+        let output =
+            if ended.failure.is_some() { describe(ended) } else { format!("It ran no tests.\n{}", describe(ended)) };
+        tests.push(Test::new(project.short_command(), POINT, Status::Failed, output));
+    }
+
+    let has_passed = tests.iter().all(|test| test.status == Status::Passed);
+    let is_complete = has_passed || (has_tests && is_listed && is_whole && !is_unexplained);
+    Outcome::Checked(Report {
+        log: ended.output.clone(),
+        limit_reached: ended.limit_reached,
+        origin: if is_complete { Origin::TestTool } else { Origin::NoTests },
+        ..Report::from_tests(tests.into_iter().map(with_file_tag).collect())
+    })
+}
+
+/// Lets patterns select a test by its file or class.
+fn with_file_tag(test: Test) -> Test {
+    let file = file_name(&test.suite).to_owned();
+    if file.is_empty() { test } else { test.with_tag(&file) }
+}
+
+fn score(workspace: &Workspace, ended: &Ended, mut reading: Reading, expected: &ExpectedTests) -> Report {
+    let bundle = workspace.bundle;
+    // The log may have the input of a hidden test.
+    let shows_log = bundle.visibility_patterns().next().is_none();
+
+    let has_all = reading.tests.len() >= expected.0.len();
+    if ended.failure.is_some() && has_all && reading.tests.iter().all(|test| test.status == Status::Passed) {
+        reading.fail_last(&if shows_log { describe(ended) } else { ended.failure.clone().unwrap_or_default() });
+    }
+    let others = other_failures(&reading.tests, expected);
+
+    let found =
+        Report { log: ended.output.clone(), limit_reached: ended.limit_reached, ..Report::from_tests(reading.tests) };
+    let mut report = expected::score(found, expected, bundle, &workspace.submitted);
+
+    let is_explained = report.tests.first().is_some_and(|test| test.name == BUILD_TEST && test.max_score == 0);
+    if shows_log && !is_explained && report.score < report.max_score {
+        let has_nothing = report.origin == Origin::NoTests && others.is_empty();
+        let cause = if has_nothing { Case::failed(&describe(ended)).output } else { others.join("\n") };
+        report.output = format!("{cause}\n{}", report.output).trim().into();
+    }
+
+    let scored = report.tests.split_off(usize::from(is_explained));
+    let total = if workspace.total > 0 { workspace.total } else { expected.total() };
+    for ((test, listed), points) in scored.into_iter().zip(&expected.0).zip(shares(total, expected.0.len())) {
+        let output = if test.status == Status::Passed { test.output } else { Case::failed(&test.output).output };
+        let shared = Test { suite: listed.suite.clone(), ..Test::new(test.name, points, test.status, output) };
+        report.tests.push(with_file_tag(shared));
+    }
+
+    let Report { score, max_score, tests, .. } = Report::from_tests(report.tests);
+    Report { score, max_score, tests, ..report }
+}
+
+/// Describes the first failures that aren't expected tests, such as that of a file which can't be loaded.
+fn other_failures(tests: &[Test], expected: &ExpectedTests) -> Vec<String> {
+    let names: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
+    let failed = tests.iter().filter(|test| test.status == Status::Failed && !test.output.trim().is_empty());
+    let others = failed.filter(|test| !names.contains(test.name.as_str())).take(MAX_OTHER_FAILURES);
+    others.map(|test| format!("{}:\n{}", test.name, Case::failed(&test.output).output)).collect()
+}

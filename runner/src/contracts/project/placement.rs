@@ -1,0 +1,96 @@
+//! Combines a submission with the instructor's project.
+
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::io::Read as _;
+use std::path::Path;
+use std::time::{Duration, SystemTime};
+
+use lectern_bundle::project::{Project, inline_tests, names};
+use lectern_bundle::protection::WITHHELD_FILES;
+use lectern_session::{Error, Result};
+
+use crate::check::Workspace;
+use crate::contracts::read_text;
+use crate::contracts::unit_tests::{Language, move_sources};
+use crate::safe_folder::Folder;
+use crate::state::remove;
+use crate::{Bundle, overlay};
+
+/// How much older than the instructor's files the submitted ones are made. So make rebuilds whatever depends on a test.
+const SUBMITTED_AGE: Duration = Duration::from_secs(10);
+/// Compiled files in the project are older still, so that make rebuilds them if it can.
+const COMPILED_AGE: Duration = Duration::from_hours(1);
+/// A larger Rust file is emptied, and so doesn't compile.
+const MAX_SOURCE_BYTES: u64 = 64 << 20;
+
+/// Returns the project's files that students write.
+fn students_files<'a>(bundle: &'a Bundle, project: &'a Project) -> BTreeSet<&'a str> {
+    let given = bundle.files.paths().filter(|path| !project.restored.contains(*path));
+    given.chain(project.solved.iter().map(String::as_str)).collect()
+}
+
+/// Returns the files in `submission` that the student added, and that would change the tests.
+pub(crate) fn ignored_files(submission: &Folder, bundle: &Bundle, project: &Project) -> Vec<String> {
+    let own = students_files(bundle, project);
+    let mut paths = submission.file_paths().unwrap_or_default();
+    paths.retain(|path| !own.contains(path.as_str()) && !project.restored.contains(path));
+    paths.retain(|path| project.ignores(path) && !bundle.files.is_students(path));
+    paths
+}
+
+/// Leaves the student's own files in the submission, and takes all others from the project.
+pub(crate) fn prepare(workspace: &Workspace, project: &Project) -> Result<()> {
+    let bundle = workspace.bundle;
+    let path = workspace.autograder().join("submission");
+    let io_error = |error| Error::io(&path, error);
+    move_sources(workspace, &students_files(bundle, project), Language::Any)?;
+
+    let submission = Folder::open(&path).map_err(io_error)?;
+    let ignored: BTreeSet<String> = ignored_files(&submission, bundle, project).into_iter().collect();
+    let given = Folder::open(bundle.folder()).map_err(io_error)?;
+    for name in submission.file_paths().map_err(io_error)? {
+        if project.restored.contains(&name) || ignored.contains(&name) || is_compiled(&submission, &name) {
+            remove(&path.join(&name)).map_err(io_error)?;
+            continue;
+        }
+
+        if let Some(code) = with_given_tests(&name, &submission, &given, bundle) {
+            workspace.state().write(&path.join(&name), code.as_bytes(), false)?;
+        }
+        set_age(&path.join(&name), SUBMITTED_AGE)?;
+    }
+
+    for name in &project.restored {
+        // This replaces any submitted symlink on the way, which could lead out of the submission.
+        let folder = Path::new(name).parent().unwrap_or(Path::new(""));
+        overlay::create_folders(&path, folder, workspace.state().users()).map_err(io_error)?;
+        remove(&path.join(name)).map_err(io_error)?;
+    }
+    workspace.state().copy(bundle.folder(), &path, false, &[&WITHHELD_FILES[..], &["setup.sh"]].concat())?;
+
+    for name in bundle.files.paths().filter(|name| is_compiled(&submission, name)) {
+        set_age(&path.join(name), COMPILED_AGE)?;
+    }
+    Ok(())
+}
+
+/// Returns a submitted Rust file with the instructor's tests in place of its own.
+fn with_given_tests(name: &str, submission: &Folder, given: &Folder, bundle: &Bundle) -> Option<String> {
+    if !inline_tests::is_rust(name) || bundle.files.is_students(name) {
+        return None;
+    }
+
+    let submitted = submission.read(name, MAX_SOURCE_BYTES).ok().flatten().unwrap_or_default();
+    let tests = read_text(given, name).ok().flatten().unwrap_or_default();
+    Some(inline_tests::restore(&String::from_utf8_lossy(&submitted), &tests))
+}
+
+fn is_compiled(folder: &Folder, name: &str) -> bool {
+    let mut start = Vec::new();
+    folder.open_file(name).and_then(|file| file.take(8).read_to_end(&mut start)).is_ok() && names::is_compiled(&start)
+}
+
+fn set_age(path: &Path, age: Duration) -> Result<()> {
+    File::open(path).and_then(|file| file.set_modified(SystemTime::now() - age)).map_err(|error| Error::io(path, error))
+}
