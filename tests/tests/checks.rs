@@ -124,6 +124,41 @@ fn autogrades_submission_and_shows_results() {
     runner.terminate();
 }
 
+/// The command and the list of tests stay through a correction, and the public tests run without the solution.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn project_is_graded_with_its_own_command() {
+    let fixture = Fixture::new();
+    let class = &fixture.class;
+    let check = |second: &str| {
+        format!(
+            "t() {{ grep -qx $1 answer && echo \"ok - $2\" || echo \"not ok - $2\"; }}\nt '4.' first; t {second} second"
+        )
+    };
+    class.file("repo/check.sh", check("42"));
+    class.file("repo/answer", "");
+    let repo = class.cluster.path("repo").display().to_string();
+    let solution = fixture.answer_dir("42");
+
+    let set = ["test", "set", "cs101/hw1", &repo, "--public", &repo];
+    let options = ["--solution", &solution, "--run", "sh check.sh"];
+    fixture.run_locally(class.instructor.command(&[&set[..], &options].concat())).ok();
+    let _runner = fixture.start_runner("first");
+    assert_eq!(fixture.await_trial()["state"], "checked");
+
+    class.file("work-41-0/check.sh", check("41"));
+    fixture.submit(&class.student, "41", 0);
+    assert_eq!(fixture.await_grade("ada"), "15");
+    let work = class.cluster.path("work-41-0").display().to_string();
+    let run = fixture.run_locally(class.student.command(&["test", "run", "cs101/hw1", &work, "--remote=false"]));
+    assert_eq!(run.json()["check"]["score"], "1");
+
+    class.file("repo/check.sh", check("41"));
+    class.instructor.run(&set).ok();
+    class.instructor.run(&["test", "rerun", "cs101/hw1", "--yes"]).ok();
+    assert_eq!(fixture.await_grade("ada"), "30");
+}
+
 #[test]
 #[ignore = "needs bubblewrap"]
 fn trial_run_reports_missing_tool() {
@@ -319,6 +354,39 @@ fn public_tests_give_same_results_locally_and_on_server() {
     for field in ["state", "score", "max_score", "tests", "output", "log", "limit"] {
         assert_eq!(local["check"][field], remote["check"][field], "{field}");
     }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn trace_is_the_same_from_server_machine_and_attempt() {
+    let fixture = Fixture::new();
+    let student = &fixture.class.student;
+    let path = |name: &str| fixture.class.cluster.path(name).display().to_string();
+    let tests = r#"{"tests": [{"name": "double", "run": "python3 a.py", "input": "4", "output": "8"}]}"#;
+    fixture.class.file("python/autograding.json", tests);
+    fixture.class.file("work/a.py", "n = input()\nprint(n * 2)\n");
+    let set = ["checker", "set", "cs101/hw1", &path("python"), "--public", &path("python")];
+    fixture.class.instructor.run(&set).ok();
+
+    let _runner = fixture.start_runner("first");
+    wait::until("a runner", TIMEOUT, || {
+        (fixture.class.instructor.run(&["checker", "show", "cs101/hw1"]).json()["runners"] == 1).then_some(())
+    });
+    let run = |options: &[&str]| fixture.run_locally(student.command(&[&["test"], options].concat())).json();
+    let trace = || run(&["trace", "cs101/hw1"]);
+
+    assert_eq!(run(&["run", "cs101/hw1", &path("work"), "--remote"])["remote"]["runs_left"], 19);
+    let remote = trace()["trace"].clone();
+    assert_eq!(remote["steps"][1]["values"], serde_json::json!([["n", "'4'"]]));
+    assert_eq!((&remote["focus"], &remote["steps"][2]["output"]), (&2.into(), &"44\n".into()));
+
+    let local = run(&["run", "cs101/hw1", &path("work"), "--remote=false", "--trace"]);
+    assert_eq!(local["check"]["tests"][0]["trace"], remote);
+
+    student.run(&["submit", "cs101/hw1", &path("work")]).ok();
+    wait::until("a result", TIMEOUT, || (run(&["show", "cs101/hw1"])["check"]["state"] == "checked").then_some(()));
+    let of_attempt = trace();
+    assert_eq!((&of_attempt["attempt"], &of_attempt["trace"]), (&1.into(), &remote));
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use lectern_features::checks::runner::NewTestsArgs;
+use lectern_features::checks::runner::{NewTestsArgs, ProjectArgs};
 use lectern_features::courses::section::SectionArg;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
@@ -13,8 +13,9 @@ use crate::rule_change::args::PreviewArgs;
 use crate::ui::settings::flags::Flags;
 
 const SET_AFTER_HELP: &str = "\
-The tests are a zip or a folder: from `test new`, with unit tests in Python,
-Java or C, or as for Gradescope, GitHub Classroom or Autolab.
+The tests are a zip or a folder: your repository with the starter code and its
+tests, tests from `test new`, or as for Gradescope, GitHub Classroom or Autolab.
+--run and --build stay until you change them. --run '' removes the command.
 With --solution they are tried on this machine first, which needs lectern-runner.
 A runner gets the solution and the starter code for a trial run, and keeps the
 packages that the tests download for them.
@@ -26,18 +27,21 @@ assignment's points when the tests were set.";
 /// The test bundles to upload, and the code to verify them against.
 #[derive(Args, Debug)]
 pub struct TestsArgs {
-    /// A zip or a folder with the tests; by default the current tests are kept.
+    /// Your repository, or another folder or zip with the tests; by default the current tests are kept.
     pub bundle: Option<PathBuf>,
     /// A zip or a folder with public tests. Students can read all its files, and run the tests with `test run`.
     #[arg(long, value_name = "BUNDLE", requires = "bundle")]
     pub public: Option<PathBuf>,
     /// A folder with your solution. The tests are set only if it gets full points, with the same results in two runs.
-    /// If a script writes TAP or XML, only the tests of this run count.
+    /// In a project, or if a script writes TAP or XML, only the tests of this run count.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub solution: Option<PathBuf>,
     /// A folder with the starter code. With --solution, the tests are set only if it misses some points.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub starter: Option<PathBuf>,
+    /// How to run the tests.
+    #[command(flatten)]
+    pub project: ProjectArgs,
     /// Approve the image, and one run of setup.sh and the tests with network access: on this machine for --solution, and on
     /// the runners if you are an administrator.
     #[arg(long)]

@@ -6,45 +6,41 @@ use std::fs::File;
 use std::io::{self, Cursor, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::expected_tests::{EXPECTED_FILE, ExpectedTests, is_runner_guard};
-use lectern_bundle::{Bundle, MAX_FILES};
+use lectern_bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
+use lectern_bundle::{Bundle, Choices, MAX_FILES};
 use lectern_client::private_file;
 use lectern_course_folder::StoredFile;
 use lectern_features::checks::visibility;
 use lectern_features::coursework::transfer;
 use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata, is_zip};
-use lectern_proto::{PUBLIC_TESTS, v1};
+use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 use lectern_text::format;
 use zip::write::SimpleFileOptions;
 use zip::{DateTime, ZipArchive, ZipWriter};
 
 /// Opens tests for uploading. Fails if runners can't run them, or would refuse their `visibility.toml`.
-pub fn open(path: &Path) -> Result<Bundle> {
-    let bundle = Bundle::open(path)?;
+pub fn open(path: &Path, choices: &Choices) -> Result<Bundle> {
+    let bundle = Bundle::open_with(path, choices)?;
     visibility::parse(&bundle.visibility)
         .map_err(|error| Error::local_file(format!("{} cannot be used: {error}", path.display())))?;
     Ok(bundle)
 }
 
-/// Gives corrected tests the list of expected tests from the `stored` ones, whose total was measured with it.
-pub async fn keep_expected_tests(bundle: &mut Bundle, stored: &[v1::FileRef], session: &Session) -> Result<()> {
-    let zip = stored.iter().find(|file| file.name != PUBLIC_TESTS && is_zip(&file.name));
-    let Some(zip) = zip.filter(|_| bundle.lacks_expected_tests()) else { return Ok(()) };
+/// Adds the plan of the stored `zip` to the choices, so that corrected tests keep their commands and their list of tests.
+pub async fn with_earlier_plan(mut choices: Choices, zip: Option<&v1::FileRef>, session: &Session) -> Result<Choices> {
+    let Some(zip) = zip.filter(|zip| is_zip(&zip.name)) else { return Ok(choices) };
 
-    let mut list = None;
-    let unpacked = unpack(&transfer::download_bytes(zip, session).await?, |file, content| {
-        if file.name.rsplit('/').next() == Some(EXPECTED_FILE) {
-            list = Some(String::from_utf8_lossy(content).into_owned());
+    // Tests that can't be unpacked must stay replaceable.
+    let _ = unpack(&transfer::download_bytes(zip, session).await?, |file, content| {
+        match file.name.split_once('/').map_or(&*file.name, |(_, inside)| inside) {
+            PLAN_FILE => choices.earlier = TestPlan::parse(&String::from_utf8_lossy(content)).ok(),
+            "run_autograder" => choices.was_script = true,
+            _ => {}
         }
         Ok(())
     });
-
-    // Tests that can't be unpacked must stay replaceable.
-    if let (Ok(()), Some(list)) = (unpacked, list) {
-        *bundle = bundle.with_expected_tests(&ExpectedTests::parse(&list)?)?;
-    }
-    Ok(())
+    Ok(choices)
 }
 
 /// Calls `visit` with each file in a zip file. Skips directories and symlinks.
@@ -138,10 +134,10 @@ mod tests {
         let write = |name: &str, text: &str| std::fs::write(scratch.path().join(name), text).unwrap();
         write("run_autograder", "true");
         write("visibility.toml", "a = 'hidden'\n");
-        open(scratch.path()).unwrap();
+        open(scratch.path(), &Choices::default()).unwrap();
 
         write("visibility.toml", "a = 'hidden'\nb = 'later'\n");
-        let error = open(scratch.path()).unwrap_err().to_string();
+        let error = open(scratch.path(), &Choices::default()).unwrap_err().to_string();
         assert!(error.contains("visibility.toml, line 2: `later` is not a visibility. Use after_due_date"), "{error}");
     }
 }

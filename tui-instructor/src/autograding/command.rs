@@ -3,25 +3,24 @@
 use std::path::Path;
 
 use jiff::tz::TimeZone;
-use lectern_bundle::Bundle;
-use lectern_bundle::expected_tests::ExpectedTests;
+use lectern_bundle::Choices;
 use lectern_bundle::preparation::Samples;
 use lectern_course_folder::folder::COURSE_FILE;
 use lectern_features::checks::{check, runner};
 use lectern_features::courses::section::SectionArg;
 use lectern_features::coursework::assignment;
 use lectern_features::json;
-use lectern_files::scratch::Scratch;
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckScores, RerunAction};
 use lectern_session::args::AssignmentRef;
 use lectern_session::progress::Spinner;
 use lectern_session::{Change as _, Error, Query as _, Result, Session, input, output};
-use lectern_text::{self as text, format};
+use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::reruns::{POLL_INTERVAL, StartRerun, preview_rerun, rerun_request};
 use super::summary::{describe, format_rerun};
+use super::verify::verify;
 use super::{Check, Checks, approval, bundles, check_image_support, get, request, set_stopped, trial, upload};
 use crate::autograding::args::{CheckerCommand, TestsArgs};
 use crate::grading::score_notes;
@@ -110,26 +109,33 @@ async fn set(
     session: &Session,
 ) -> Result<()> {
     session.require_token()?;
-    let mut bundle = tests.bundle.as_deref().map(bundles::open).transpose()?;
-    let mut public = tests.public.as_deref().map(bundles::open).transpose()?;
     let found = get(target, session).await?;
-    if found.checker.is_none() && bundle.is_none() {
+    if found.checker.is_none() && tests.bundle.is_none() {
         return Err(Error::usage(format!("{target} has no tests yet; name a zip or a folder with them")));
     }
     let before = found.checker.clone().unwrap_or_default();
+    let samples = Samples::pack(tests.solution.as_deref(), tests.starter.as_deref())?.filter(|_| found.has_trials);
+
+    let choices =
+        Choices { solution: tests.solution.clone(), starter: tests.starter.clone(), ..tests.project.choices() };
+    let open = async |path: Option<&Path>, is_public: bool| {
+        let Some(path) = path else { return Ok(None) };
+        let stored = before.files.iter().find(|file| (file.name == PUBLIC_TESTS) == is_public);
+        let choices = Box::pin(bundles::with_earlier_plan(choices.clone(), stored, session)).await?;
+        bundles::open(path, &choices).map(Some)
+    };
+    let mut bundle = open(tests.bundle.as_deref(), false).await?;
+    let mut public = open(tests.public.as_deref(), true).await?;
     if let Some(bundle) = &mut bundle {
         bundle.keep_rules(&before.files, public.as_mut())?;
-        if tests.solution.is_none() {
-            Box::pin(bundles::keep_expected_tests(bundle, &before.files, session)).await?;
-        }
     }
+
     let wanted = flags.apply(&before, &TimeZone::UTC)?;
     let total = flags.edited().has("total").then_some(wanted.total);
     let mut settings = wanted.settings.unwrap_or_default();
     // The server decides whether new files keep an earlier approval.
     settings.setup_approved = tests.allow_setup || (settings.setup_approved && bundle.is_none());
     check_image_support(&settings, &found)?;
-    let samples = Samples::pack(tests.solution.as_deref(), tests.starter.as_deref())?.filter(|_| found.has_trials);
     let solution_max_score = verify(tests, bundle.iter_mut().chain(&mut public).collect(), &settings).await?;
     let mut request =
         v1::SetCheckerRequest { total, solution_max_score, ..request(target, Some(settings), before.version, reason) };
@@ -197,53 +203,6 @@ async fn warn_about_attached_folder(place: &AssignmentRef, bundle: &Path, sessio
         ));
     }
     Ok(())
-}
-
-/// Runs the tests and the public tests locally, against both the solution and the starter code. Does nothing if no
-/// solution was given. If the solution's run defines the tests that count, they are added to the `opened` bundle.
-///
-/// Returns the maximum score that the tests report for the solution, or `None` if the tests have no points.
-async fn verify(tests: &TestsArgs, opened: Vec<&mut Bundle>, settings: &v1::CheckerSettings) -> Result<Option<i64>> {
-    let Some(solution) = &tests.solution else { return Ok(None) };
-    let scratch = Scratch::new()?;
-    let max_score_file = scratch.path().join("max-score");
-    for (index, (bundle, opened)) in tests.bundle.iter().chain(&tests.public).zip(opened).enumerate() {
-        output::note(&format!("Trying {} on this machine:", bundle.display()));
-        let mut command = runner::command("verify", settings.limits);
-        let list_file = scratch.path().join(format!("tests-{index}"));
-        command.env(runner::RECORD_TESTS_VARIABLE, &list_file);
-        command.args((!settings.image.is_empty()).then(|| format!("--image={}", settings.image)));
-        command.args(tests.allow_setup.then_some("--allow-setup"));
-        if index == 0 {
-            command.arg("--max-score-file").arg(&max_score_file);
-            let named = settings.criteria.iter().flat_map(|criterion| &criterion.tests);
-            command.args(named.map(|test| format!("--expect-test={test}")));
-        }
-        if let Some(starter) = &tests.starter {
-            command.arg("--starter").arg(starter);
-        }
-        // Send the runner's output to stderr, since stdout is reserved for this command's result.
-        command.arg("--").arg(bundle).arg(solution).stdout(std::io::stderr());
-        let status = runner::status(command).await?;
-        if !status.success() {
-            return Err(not_verified(status.code()));
-        }
-
-        if list_file.exists() {
-            *opened = opened.with_expected_tests(&ExpectedTests::parse(&input::read_text(&list_file)?)?)?;
-        }
-    }
-    let max_score = format::parse_points(input::read_text(&max_score_file)?.trim()).map_err(Error::local_file)?;
-    Ok(Some(max_score).filter(|max_score| *max_score > 0))
-}
-
-/// Returns the error for a runner that exited with `code`. The runner has already printed its reason.
-pub(super) fn not_verified(code: Option<i32>) -> Error {
-    // The runner exits with 2 if it refuses to start, for example without --allow-setup. The tests may be correct.
-    if code == Some(2) {
-        return Error::autograder("the tests were not tried or set. The message above says why");
-    }
-    Error::autograder("the tests were not set. Correct them, or leave out --solution")
 }
 
 async fn show(target: &AssignmentRef, session: &Session) -> Result<()> {

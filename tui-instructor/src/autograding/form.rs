@@ -1,6 +1,7 @@
 //! The form that uploads an assignment's tests or changes their settings.
 
 use jiff::tz::TimeZone;
+use lectern_bundle::Choices;
 use lectern_proto::v1::{self, CheckScores};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -9,7 +10,7 @@ use super::{Checker, SetTests, request};
 use crate::app::model::AssignmentRef;
 use crate::app::{Job, Model};
 use crate::ui::fields::{reason, toggle};
-use crate::ui::form::FormScreen;
+use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
 use crate::ui::settings::fields;
 
@@ -23,7 +24,11 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
         settings.set_scores(CheckScores::Criteria);
     }
     let (is_shown, is_approved) = (settings.scores() == CheckScores::Shown, settings.setup_approved);
-    let mut fields = vec![tests_field(current)];
+    let mut fields = vec![
+        tests_field(current),
+        Field::paths("solution", "Solution").hint("a folder. Its run defines the tests of a project"),
+        Field::text("run", "Test command").hint("empty: as before, or that of npm, cargo, Go, CMake or make"),
+    ];
     fields.extend(fields::build(&before, &TimeZone::UTC, &FIRST_FIELDS, |name, field| {
         match (name, criteria.first()) {
             ("total", _) if current.is_none() => field.hint("the score that earns all points; empty: the assignment's"),
@@ -38,6 +43,7 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
             _ => field,
         }
     }));
+    fields.push(Field::text("build", "Build command").hint("runs before the test command; empty: as before"));
     let is_admin = model.rights().admin;
     fields.extend(is_admin.then(|| toggle("setup", "Allow network", is_approved)));
     fields.push(reason());
@@ -45,6 +51,11 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
     let hw = hw.clone();
     FormScreen::new(format!("Tests of {}", hw.assignment), "the changed tests", Form::new(fields), move |form| {
         let tests = if form.paths("tests").is_empty() { None } else { Some(one_path(form, "tests")?) };
+        let choices = read_choices(form)?;
+        if tests.is_none() && choices != Choices::default() {
+            return Err(FieldError { field: "tests", message: "A solution and commands need their tests too.".into() });
+        }
+
         let wanted = fields::read(form, &before)?;
         let mut settings = wanted.settings.unwrap_or_default();
         // The server decides whether new files keep an earlier approval.
@@ -54,22 +65,28 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
             total: Some(wanted.total).filter(|total| *total != before.total),
             ..request(&target, Some(settings), before.version, form.text("reason"))
         };
-        Ok(Job::change(SetTests { request, tests }, |warnings, cx| match &warnings[..] {
+        Ok(Job::change(SetTests { request, tests, choices }, |warnings, cx| match &warnings[..] {
             [] => cx.toast(Tone::Good, "The tests are set."),
             _ => cx.toast(Tone::Plain, warnings.join(" ")),
         }))
     })
-    .file_fields(&["tests"])
+    .file_fields(&["tests", "solution"])
     .on_conflict(Checker { hw: hw.clone() }, move |latest, _, model| {
         Some(edit(&hw, latest.checker.as_ref(), criteria.clone(), model))
     })
     .note("The autograder tests each submission from now on. Manual scores are kept.")
 }
 
+fn read_choices(form: &Form) -> Result<Choices, FieldError> {
+    let command = |name| Some(form.text(name)).filter(|command| !command.trim().is_empty());
+    let solution = if form.paths("solution").is_empty() { None } else { Some(one_path(form, "solution")?) };
+    Ok(Choices { run: command("run"), build: command("build"), solution, ..Choices::default() })
+}
+
 fn tests_field(current: Option<&v1::Checker>) -> Field {
     let field = Field::paths("tests", "Tests");
     match current {
-        None => field.required().hint("a zip or a folder, as for Gradescope or GitHub Classroom"),
+        None => field.required().hint("your repository, or another folder or zip with tests"),
         Some(checker) if checker.files.iter().any(|file| file.name == lectern_proto::PUBLIC_TESTS) => {
             field.hint("empty: they stay. New ones remove the public tests")
         }

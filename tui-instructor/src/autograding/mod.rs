@@ -14,12 +14,15 @@ mod summary;
 #[cfg(test)]
 pub mod tests;
 pub mod trial;
+mod verify;
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
-use lectern_bundle::Bundle;
 use lectern_bundle::preparation::Samples;
+use lectern_bundle::{Bundle, Choices};
 use lectern_features::coursework::transfer;
+use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query, Result, Session};
@@ -156,26 +159,35 @@ pub struct SetTests {
     pub request: v1::SetCheckerRequest,
     /// A zip or a folder with new tests.
     pub tests: Option<PathBuf>,
+    /// The solution and the commands that go with new tests. A runner tries the solution after the upload.
+    pub choices: Choices,
 }
 
 impl Change for SetTests {
     type Output = Vec<String>;
 
     async fn apply(self, session: &Session) -> Result<Vec<String>> {
-        let Self { mut request, tests } = self;
-        let open = tokio::task::spawn_blocking(move || tests.as_deref().map(bundles::open).transpose());
-        let mut bundle = open.await.map_err(|error| Error::internal(error.to_string()))??;
+        let Self { mut request, tests, choices } = self;
         let prepare = async {
             let found = get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
             check_image_support(request.settings.get_or_insert_default(), &found)?;
-            let Some(bundle) = &mut bundle else { return Ok((request, None)) };
+            let Some(tests) = tests else { return Ok((request, None, None)) };
+
             let stored = found.checker.unwrap_or_default().files;
+            let graded = stored.iter().find(|file| file.name != PUBLIC_TESTS);
+            let choices = Box::pin(bundles::with_earlier_plan(choices, graded, session)).await?;
+            let open = tokio::task::spawn_blocking(move || {
+                let samples = Samples::pack(choices.solution.as_deref(), None)?.filter(|_| found.has_trials);
+                Ok::<_, Error>((bundles::open(&tests, &choices)?, samples))
+            });
+            let (mut bundle, samples) = open.await.map_err(|error| Error::internal(error.to_string()))??;
             bundle.keep_rules(&stored, None)?;
-            Box::pin(bundles::keep_expected_tests(bundle, &stored, session)).await?;
-            let about_total = upload(&mut request, bundle, None, None, session).await?;
-            Ok((request, about_total))
+
+            let about_total = upload(&mut request, &bundle, None, samples.as_ref(), session).await?;
+            Ok((request, about_total, Some(Arc::new(bundle))))
         };
-        let (request, about_total) = session.once("upload", Box::pin(prepare)).await?;
+
+        let (request, about_total, bundle) = session.once("upload", Box::pin(prepare)).await?;
         let saved = Reviewed(request).apply(session).await?.checker.and_then(|it| it.settings).unwrap_or_default();
         Ok(about_total.into_iter().chain(bundle.iter().flat_map(|bundle| bundle.warnings(&saved))).collect())
     }

@@ -132,8 +132,8 @@ impl Screen<Instructor> for CheckerScreen {
         let Some(response) = self.checker.value() else { return };
         let theme = canvas.ctx.theme;
         let Some(current) = &response.checker else {
-            let notice = "No tests yet. Press a to write input/output tests, or e to upload a zip or a \
-                          folder, as for Gradescope or GitHub Classroom.";
+            let notice = "No tests yet. Press a to write input/output tests, or e to upload your \
+                          repository, or tests for Gradescope or GitHub Classroom.";
             return canvas.lines(content_area, text::wrapped(notice, content_area.width, theme.dim));
         };
         let described = summary::describe(current, response);

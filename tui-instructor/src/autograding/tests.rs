@@ -3,9 +3,10 @@ use lectern_course_folder::folder::COURSE_FILE;
 use lectern_files::scratch::Scratch;
 use lectern_proto::v1::{self, CheckScores, RerunAction};
 
-use super::command::{next_step, not_verified};
+use super::command::next_step;
 use super::reruns::{LastRerun, RerunStatus, StartRerun};
 use super::summary::{describe, format_rerun};
+use super::verify::not_verified;
 use super::{Check, Checker, Checks, SetTests};
 use crate::rule_change::Reviewed;
 use crate::tests::fake::checks::{self, rerun};

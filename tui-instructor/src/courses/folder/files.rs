@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::Bundle;
+use lectern_bundle::{Bundle, Choices};
 use lectern_course_folder::{Archive, StoredFile};
 use lectern_features::coursework::transfer;
 use lectern_files::line_ends::to_lf;
@@ -108,6 +108,7 @@ impl Files {
         bundles::pack(&contents, path).map_err(|error| Error::io(path, error))?;
         // The temporary path would mean nothing to the user.
         let shown = path.display().to_string();
-        bundles::open(path).map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))
+        let bundle = bundles::open(path, &Choices::default());
+        bundle.map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))
     }
 }
