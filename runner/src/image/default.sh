@@ -27,7 +27,7 @@ localedef --inputfile=en_US --charmap=UTF-8 en_US.UTF-8
 rm /usr/lib/python3*/EXTERNALLY-MANAGED
 ln -s "$(dirname "$(dirname "$(readlink -f /usr/bin/javac)")")" /usr/lib/jvm/default
 
-# Debian's Java, Gradle and Node.js are too old for many projects. If the host lent us micromamba, take conda-forge's.
+# Debian's Java, Gradle, Go and Node.js are too old for many projects. If the host lent us micromamba, take conda-forge's.
 if [ -f /tmp/micromamba ]; then
     chmod +x /tmp/micromamba
     from_conda() {
@@ -38,16 +38,20 @@ if [ -f /tmp/micromamba ]; then
     # Java 17 stays the default. JUnit tests take this one if they need it.
     from_conda --prefix /opt/java21 openjdk=21
     ln -s /opt/java21/lib/jvm /usr/lib/jvm/java-21
+    from_conda --prefix /opt/go go-nocgo
+    ln -s /opt/go/go /usr/local/go
+    ln -s /usr/local/go/bin/go /usr/local/go/bin/gofmt /usr/local/bin
     from_conda --prefix /opt/node nodejs=22
     ln -s /opt/gradle/bin/gradle /opt/node/bin/node /opt/node/bin/npm /opt/node/bin/npx /usr/local/bin
     # Put the programs of `npm install --global` in PATH.
     echo prefix=/usr/local >/opt/node/etc/npmrc
 else
-    apt-get install --yes --quiet --no-install-recommends gradle nodejs npm
-    echo "note: the image has Debian's old Java, Gradle and Node.js. For newer ones, install micromamba and build it again." >&2
+    apt-get install --yes --quiet --no-install-recommends golang-go gradle nodejs npm
+    echo "note: the image has Debian's old Java, Gradle, Go and Node.js. For newer ones, install micromamba and build it again." >&2
 fi
 
 find /tmp /root/.cache /root/.conda -mindepth 1 -delete 2>/dev/null || true
 # Fail now if a tool doesn't start.
 for tool in cargo cargo-clippy cmake g++ gradle java mvn node npm pip pytest; do "$tool" --version >/dev/null; done
+go version >/dev/null
 rm -rf /root/.gradle /root/.npm /tmp/hsperfdata_root
