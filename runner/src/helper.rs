@@ -33,7 +33,7 @@ impl Helper {
         if fs::read(&program).ok().as_ref() != Some(&content) {
             let temp_path = state.path(format!("{NAME}.{}", std::process::id()));
             state.write(&temp_path, &content, true)?;
-            fs::rename(&temp_path, &program).map_err(|error| Error::io(&program, error))?;
+            lectern_atomic_file::publish(&temp_path, &program).map_err(|error| Error::io(&program, error))?;
         }
         let listed = Command::new("ldd").arg(&original).env_remove("LD_LIBRARY_PATH").env_remove("LD_PRELOAD").output();
         let listed = listed.map(|it| String::from_utf8_lossy(&it.stdout).into_owned()).unwrap_or_default();

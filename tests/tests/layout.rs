@@ -127,6 +127,42 @@ fn add_sources(folder: &Path, sources: &mut Vec<PathBuf>) {
     }
 }
 
+/// After a power cut, a rename without a sync can leave empty files under their final name.
+#[test]
+fn finished_files_are_published_with_a_sync() {
+    // These only move files that nothing has just written, or that no later run reads.
+    const MOVES: [&str; 14] = [
+        "crates/frontend/features/src/coursework/starter_update/files.rs",
+        "crates/frontend/git/src/starter.rs",
+        "crates/system/atomic-file/",
+        "crates/system/platform/",
+        "runner/src/cache.rs",
+        "runner/src/check.rs",
+        "runner/src/contracts/",
+        "runner/src/image/default.rs",
+        "runner/src/image/mod.rs",
+        "server/src/store/data_dir.rs",
+        "server/src/store/log_db.rs",
+        "server/src/store/set_aside.rs",
+        "tests/",
+        "tui-instructor/src/grading/similar/export.rs",
+    ];
+    let mut sources = Vec::new();
+    for folder in packages().iter().map(|package| path(&package["manifest_path"]).with_file_name("src")) {
+        if folder.exists() {
+            add_sources(&folder, &mut sources);
+        }
+    }
+
+    sources.retain(|path| {
+        let is_test =
+            path.iter().any(|name| name == "tests.rs") || path.parent().is_some_and(|it| it.ends_with("tests"));
+        let is_allowed = is_test || MOVES.iter().any(|allowed| path.starts_with(root().join(allowed)));
+        !is_allowed && fs::read_to_string(path).expect("a source file").contains("fs::rename")
+    });
+    assert!(sources.is_empty(), "use lectern_atomic_file::publish in {sources:?}");
+}
+
 /// A read that has timed out must not look like an empty list or an old server.
 #[test]
 fn apps_drop_no_error_of_a_read() {

@@ -69,7 +69,7 @@ impl Source {
     pub fn save(&self, staging: &Path, file: &Path) -> Result<()> {
         run(staging, "skopeo", &["--tmpdir", ".", "copy", "--quiet", &self.location, "docker-archive:saved"])?;
         let saved = staging.join("saved");
-        let moved = fs::rename(&saved, file).or_else(|_| fs::copy(&saved, file).map(drop));
+        let moved = lectern_atomic_file::publish(&saved, file).or_else(|_| fs::copy(&saved, file).map(drop));
         moved.map_err(|error| Error::io(file, error))
     }
 

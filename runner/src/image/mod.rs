@@ -169,9 +169,7 @@ impl Images {
             let finish = || {
                 fs::write(staged.join("config.json"), &source.config)?;
                 self.state.shift_owners(&staged)?;
-                // Sync before renaming, so that a power cut can't leave an installed image with empty files.
-                rustix::fs::syncfs(File::open(&staged)?)?;
-                fs::rename(&staged, &path)
+                lectern_atomic_file::publish(&staged, &path)
             };
             finish().map_err(|error| Error::io(&path, error))?;
         }
@@ -216,10 +214,8 @@ impl Images {
     fn save_names(&self, staging: &Staging, names: &BTreeMap<String, Named>) -> Result<()> {
         let (staged, path) = (staging.folder.path().join("names.json"), self.folder.join("names.json"));
         let save = || -> io::Result<()> {
-            let file = File::create(&staged)?;
-            serde_json::to_writer_pretty(&file, names)?;
-            file.sync_all()?;
-            fs::rename(&staged, &path)
+            serde_json::to_writer_pretty(File::create(&staged)?, names)?;
+            lectern_atomic_file::publish(&staged, &path)
         };
         save().map_err(|error| Error::io(&path, error))
     }

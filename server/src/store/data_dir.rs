@@ -166,8 +166,7 @@ impl DataDir {
 
     /// Marks the partial snapshot as complete, by durably renaming it to `id`.
     pub fn complete_partial(&self, id: &str) -> io::Result<()> {
-        fs::rename(self.partial(), self.staging(id))?;
-        sync_dir(&self.root.join(STAGING))
+        lectern_atomic_file::publish(&self.partial(), &self.staging(id))
     }
 
     /// Turns a snapshot that was not installed into the partial snapshot, so that the next leader needn't send its files
@@ -326,16 +325,14 @@ impl DataDir {
     /// directory yet.
     pub fn promote_staged(&self, id: &str) -> io::Result<PathBuf> {
         let state = self.state(id);
-        let parent = self.root.join("state");
-        fs::create_dir_all(&parent)?;
-        fs::rename(self.staging(id), &state)?;
-        sync_dir(&parent)?;
+        fs::create_dir_all(self.root.join("state"))?;
+        lectern_atomic_file::publish(&self.staging(id), &state)?;
         Ok(state)
     }
 
     /// Atomically and durably writes a file directly inside the data directory. Only the owner can read the file.
     pub fn write_file(&self, path: &Path, contents: &[u8]) -> Result<(), DataDirError> {
-        lectern_atomic_file::write(path, contents, 0o600).and_then(|()| sync_dir(&self.root)).map_err(io_error(path))
+        lectern_atomic_file::write(path, contents, 0o600).map_err(io_error(path))
     }
 }
 

@@ -50,7 +50,7 @@ impl DataDir {
         }
         self.clear_divergence_marker()?;
         let target = self.new_copy_path();
-        fs::rename(&moving, &target).map_err(io_error(&target))?;
+        lectern_atomic_file::publish(&moving, &target).map_err(io_error(&target))?;
         self.sync_copy(target)
     }
 

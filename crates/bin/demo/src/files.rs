@@ -1,7 +1,6 @@
 //! File operations whose errors name the file.
 
 use std::fs::{self, File, TryLockError};
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use crate::error::{At as _, Result, fail};
@@ -13,10 +12,8 @@ pub fn read(path: &Path) -> Result<String> {
 
 /// Replaces a file in one step, and creates its folder if needed. Only the owner can read the file.
 pub fn write(path: &Path, text: &str) -> Result {
-    let folder = create_dir(path.parent().unwrap_or(path))?;
-    let mut file = tempfile::NamedTempFile::new_in(&folder).at(&folder)?;
-    writeln!(file, "{}", text.trim_end()).at(path)?;
-    file.persist(path).map(drop).at(path)
+    create_dir(path.parent().unwrap_or(path))?;
+    lectern_atomic_file::write(path, format!("{}\n", text.trim_end()).as_bytes(), 0o600).at(path)
 }
 
 /// Creates a folder, and returns its path without symbolic links.
@@ -26,9 +23,9 @@ pub fn create_dir(path: &Path) -> Result<PathBuf> {
         .or_else(|error| fail(format!("cannot create the folder {}: {error}", path.display())))
 }
 
-/// Moves a file or folder.
+/// Moves a file or folder, after syncing it.
 pub fn rename(from: &Path, to: &Path) -> Result {
-    fs::rename(from, to).at(to)
+    lectern_atomic_file::publish(from, to).at(to)
 }
 
 /// Locks `dir/NAME.lock` until the result is dropped or the process ends. `holder` names the command that takes it.

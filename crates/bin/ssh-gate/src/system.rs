@@ -65,7 +65,6 @@ pub fn write(path: &Path, text: &str, group: Option<u32>) -> Result<()> {
         let file = replacement.file();
         fchown(file, None, group)?;
         file.set_permissions(Permissions::from_mode(if group.is_some() { 0o640 } else { 0o644 }))?;
-        file.sync_all()?;
         replacement.commit()
     });
     written.map_err(|error| Error::io(path, error))

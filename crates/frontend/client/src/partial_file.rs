@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use lectern_platform::fs::rename;
+use lectern_atomic_file::publish;
 
 use crate::ClientError;
 
@@ -23,19 +23,19 @@ pub(crate) fn file_exists_error(path: &Path) -> ClientError {
     ClientError::local_file(format!("{} exists and is different; it was not replaced", path.display()))
 }
 
-/// Moves a finished temporary file to `path`.
+/// Moves a finished temporary file, which the caller has synced, to `path`.
 ///
 /// If `replace` is false, uses a hard link, which fails atomically if `path` exists. This avoids overwriting a file
 /// that was created concurrently.
 pub(crate) fn move_into_place(temp_path: &Path, path: &Path, replace: bool) -> Result<(), ClientError> {
-    let placed = if replace { rename(temp_path, path) } else { fs::hard_link(temp_path, path) };
+    let placed = if replace { publish(temp_path, path) } else { fs::hard_link(temp_path, path) };
     match placed {
         Ok(()) if replace => Ok(()),
         Ok(()) => fs::remove_file(temp_path).map_err(|error| ClientError::io(temp_path, error)),
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Err(file_exists_error(path)),
         // Some file systems don't support hard links, so fall back to renaming.
         Err(_) if !replace && path.symlink_metadata().is_err() => {
-            rename(temp_path, path).map_err(|error| ClientError::io(path, error))
+            publish(temp_path, path).map_err(|error| ClientError::io(path, error))
         }
         Err(error) => Err(ClientError::io(path, error)),
     }

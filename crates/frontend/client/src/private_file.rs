@@ -23,17 +23,7 @@ pub fn read(path: &Path) -> Result<Option<String>, ClientError> {
 pub fn replace(path: &Path, text: &str) -> Result<(), ClientError> {
     let directory = path.parent().unwrap_or(Path::new("."));
     make_directory(directory)?;
-    lectern_atomic_file::write(path, text.as_bytes(), 0o600).map_err(|error| ClientError::io(path, error))?;
-    sync_directory(directory);
-    Ok(())
-}
-
-/// Syncs a directory, so that its entries survive a power failure. Errors are only logged, because some file systems
-/// can't sync directories.
-pub(crate) fn sync_directory(directory: &Path) {
-    if let Err(error) = lectern_platform::fs::sync_dir(directory) {
-        tracing::debug!(directory = %directory.display(), %error, "a directory could not be synced");
-    }
+    lectern_atomic_file::write(path, text.as_bytes(), 0o600).map_err(|error| ClientError::io(path, error))
 }
 
 /// Creates a directory and any missing parents, accessible only to the user.

@@ -133,7 +133,7 @@ pub fn unpack(zip: &Path, into: &Path, replace: bool) -> Result<Vec<Unpacked>> {
         let placed = written.map_err(|error| Error::io(&path, error)).and_then(|digest| {
             let kept_existing = !replace && path.exists();
             if !kept_existing {
-                lectern_platform::fs::rename(&temp_path, &path).map_err(|error| Error::io(&path, error))?;
+                lectern_atomic_file::publish(&temp_path, &path).map_err(|error| Error::io(&path, error))?;
                 if is_executable {
                     lectern_client::make_executable(&path)?;
                 }

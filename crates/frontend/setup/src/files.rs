@@ -1,6 +1,6 @@
 //! Writes the files of an installation, so that an interruption leaves each one complete or absent.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
@@ -18,6 +18,14 @@ pub fn step_done(step: &str) {
     }
 }
 
+/// Sets this process's umask to 022, which is what systemd gives a service.
+///
+/// Hardened servers use 027 or 077. A folder that root creates with that mask is closed to the service's user and to
+/// sandboxes. Secrets are unaffected, because they are always created with a mode of their own.
+pub fn use_standard_umask() {
+    rustix::process::umask(rustix::fs::Mode::WGRP | rustix::fs::Mode::WOTH);
+}
+
 /// Creates a folder that only its owner can open, unless it exists.
 pub fn create_folder(path: &Path) -> Result<()> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(|error| failed("create", path, &error))
@@ -30,10 +38,7 @@ pub fn read(path: &Path) -> Result<String> {
 
 /// Replaces a file atomically and durably. Only its owner can read it.
 pub fn write(path: &Path, text: &str) -> Result<()> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let written =
-        lectern_atomic_file::write(path, text.as_bytes(), 0o600).and_then(|()| File::open(folder)?.sync_all());
-    written.map_err(|error| failed("write", path, &error))?;
+    lectern_atomic_file::write(path, text.as_bytes(), 0o600).map_err(|error| failed("write", path, &error))?;
     step_done(&path.file_name().unwrap_or_default().to_string_lossy());
     Ok(())
 }

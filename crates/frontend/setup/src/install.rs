@@ -112,6 +112,7 @@ impl Phase {
 
 /// Runs an installation. Progress goes to standard error. Exits the process if a child process has reported an error.
 pub fn install(args: &InstallArgs, installer: &impl Installer) -> Result<()> {
+    files::use_standard_umask();
     let requested = std::env::var(PHASE).unwrap_or_default();
     if let Some(phase) = [Phase::Write, Phase::Finish].into_iter().find(|phase| phase.name() == requested) {
         return phase.run(args, installer);

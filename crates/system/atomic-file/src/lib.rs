@@ -1,7 +1,10 @@
-//! Replaces a file atomically: readers see either the old or the new contents, never a partly written file.
+//! Publishes files and folders atomically and durably: readers see either the old or the new contents, even after a
+//! power cut.
 //!
-//! The new contents are written to a hidden temporary file in the same directory, and that file is then renamed. The
-//! directory is not synced. If the rename must survive a power cut, the caller must sync the directory afterwards.
+//! Every program that gives finished work its final name does so through [`publish()`]. [`write()`] and [`Replacement`]
+//! first put a file's new contents into a hidden temporary file in the same directory.
+
+mod publish;
 
 use std::ffi::OsString;
 use std::fs::File;
@@ -10,17 +13,16 @@ use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
 
-/// Replaces the file at `path`, syncing the new contents to disk first. `mode` gives the Unix permissions, to which the
-/// umask is applied.
+pub use publish::publish;
+
+/// Replaces the file at `path`. `mode` gives the Unix permissions, to which the umask is applied.
 pub fn write(path: &Path, contents: &[u8], mode: u32) -> io::Result<()> {
-    let replacement = Replacement::new(path, contents, mode)?;
-    replacement.file().sync_all()?;
-    replacement.commit()
+    Replacement::new(path, contents, mode)?.commit()
 }
 
 /// A temporary file that will replace a target file. Dropping it without calling `commit` deletes the temporary file.
 ///
-/// Use this type instead of [`write()`] if you need to do something between writing and renaming, or to skip the sync.
+/// Use this type instead of [`write()`] if you need to do something between writing and renaming.
 #[derive(Debug)]
 pub struct Replacement {
     temporary: NamedTempFile,
@@ -28,8 +30,8 @@ pub struct Replacement {
 }
 
 impl Replacement {
-    /// Writes `contents` to a temporary file beside `path`, without syncing. `mode` gives the Unix permissions, to
-    /// which the umask is applied.
+    /// Writes `contents` to a temporary file beside `path`. `mode` gives the Unix permissions, to which the umask is
+    /// applied.
     pub fn new(path: &Path, contents: &[u8], mode: u32) -> io::Result<Self> {
         let mut prefix = OsString::from(".");
         prefix.push(path.file_name().unwrap_or_default());
@@ -46,11 +48,11 @@ impl Replacement {
         self.temporary.as_file()
     }
 
-    /// Renames the temporary file over the target.
+    /// Publishes the temporary file as the target.
     pub fn commit(self) -> io::Result<()> {
         // Don't use `NamedTempFile::persist`: on Windows, it can't replace a file that another process is reading.
         let mut temporary = self.temporary.into_temp_path();
-        lectern_platform::fs::rename(&temporary, &self.path)?;
+        publish(&temporary, &self.path)?;
         temporary.disable_cleanup(true);
         Ok(())
     }

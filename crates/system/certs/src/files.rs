@@ -57,7 +57,6 @@ pub(crate) fn create(files: &[(PathBuf, String, u32)]) -> Result<(), CertsError>
 /// Atomically replaces a file, keeping the previous version in `old/`.
 pub(crate) fn replace(path: &Path, text: &str, mode: u32) -> Result<(), CertsError> {
     let replacement = Replacement::new(path, text.as_bytes(), mode).map_err(|source| file_error(path, source))?;
-    replacement.file().sync_all().map_err(|source| file_error(path, source))?;
     if path.exists() {
         back_up(path)?;
     }

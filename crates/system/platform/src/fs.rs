@@ -74,6 +74,38 @@ pub fn sync_dir(path: &Path) -> io::Result<()> {
     if System::CURRENT.is_unix() { File::open(path)?.sync_all() } else { Ok(()) }
 }
 
+/// Syncs a file or directory. Succeeds on a file system that can't sync it, as is true of some network shares.
+pub fn sync_if_supported(path: &Path) -> io::Result<()> {
+    if !System::CURRENT.is_unix() && path.is_dir() {
+        return Ok(());
+    }
+
+    // Windows only syncs a file that is open for writing.
+    let file = File::options().read(true).write(!System::CURRENT.is_unix()).open(path)?;
+    match file.sync_all() {
+        Err(error) if is_sync_unsupported(&error) => Ok(()),
+        result => result,
+    }
+}
+
+fn is_sync_unsupported(error: &io::Error) -> bool {
+    // On macOS, `ENOTSUP` has no `ErrorKind`.
+    #[cfg(unix)]
+    if rustix::io::Errno::from_io_error(error) == Some(rustix::io::Errno::NOTSUP) {
+        return true;
+    }
+    matches!(error.kind(), io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported)
+}
+
+/// Syncs everything on the file system that holds `path`. Fails on systems other than Linux.
+#[cfg_attr(not(target_os = "linux"), allow(unused_variables))]
+pub fn sync_file_system(path: &Path) -> io::Result<()> {
+    #[cfg(target_os = "linux")]
+    return Ok(rustix::fs::syncfs(File::open(path)?)?);
+    #[cfg(not(target_os = "linux"))]
+    Err(io::ErrorKind::Unsupported.into())
+}
+
 /// Renames a file or directory. On Windows, retries for a second, because renaming fails while a virus scanner has the
 /// file open.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {

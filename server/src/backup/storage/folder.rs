@@ -151,12 +151,16 @@ impl NewFile for PartialFile<'_> {
         create_private_dir(path.parent().unwrap_or(root))?;
 
         let store = || -> io::Result<u64> {
-            file.as_file().sync_all()?;
-            let stored = file.persist(&path)?;
-            for dir in Path::new(key).ancestors().skip(1) {
+            let bytes = file.as_file().metadata()?.len();
+            let mut partial = file.into_temp_path();
+            lectern_atomic_file::publish(&partial, &path)?;
+            partial.disable_cleanup(true);
+
+            // The file's folder may be new.
+            for dir in Path::new(key).ancestors().skip(2) {
                 sync_dir(&root.join(dir))?;
             }
-            Ok(stored.metadata()?.len())
+            Ok(bytes)
         };
         store().map_err(io_error("write", &path))
     }

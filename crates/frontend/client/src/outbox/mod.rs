@@ -251,8 +251,7 @@ impl Outbox {
         }
         let item = Queued { number: self.next_number(&item.id), ..item };
         write(temp_dir, &item)?;
-        lectern_platform::fs::rename(temp_dir, &item.place).map_err(|error| ClientError::io(&item.place, error))?;
-        private_file::sync_directory(&self.root);
+        lectern_atomic_file::publish(temp_dir, &item.place).map_err(|error| ClientError::io(&item.place, error))?;
         Ok(item)
     }
 

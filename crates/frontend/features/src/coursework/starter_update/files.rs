@@ -100,7 +100,7 @@ impl Folder {
         let staged = self.staging_dir().join(STARTER_FILE);
         let path = self.path.join(STARTER_FILE);
         let written = lectern_atomic_file::write(&staged, content.as_bytes(), 0o666);
-        written.and_then(|()| lectern_platform::fs::rename(&staged, &path)).map_err(|error| Error::io(&path, error))
+        written.and_then(|()| lectern_atomic_file::publish(&staged, &path)).map_err(|error| Error::io(&path, error))
     }
 
     /// Looks at a `/`-separated path in the folder.
