@@ -11,7 +11,7 @@ use std::{fmt, fs};
 use lectern_session::{Error, Result};
 
 use crate::process::UserMapping;
-use crate::{Bundle, DEFAULT_IMAGE, Image, ImageRef, Images, Runner, StateDir};
+use crate::{Bundle, DEFAULT_IMAGE, Image, ImageRef, Images, Runner, StateDir, cache};
 
 /// Top-level folders that are never mounted from a custom root file system. The sandbox either has its own version of
 /// each folder or does without it.
@@ -136,8 +136,7 @@ impl System {
         if let Self::Image(_) = self {
             return Ok(SystemParts { base: root.into(), folders: Vec::new() });
         }
-        let key = blake3::hash(format!("{} {users:?}", self.version()).as_bytes());
-        let copy = state.path("systems").join(&key.to_hex()[..16]);
+        let copy = cache::path(&state.path("systems"), &format!("{} {users:?}", self.version()));
         let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
         let mounts: Vec<&Path> = mounts.lines().filter_map(|line| line.split(' ').nth(4)).map(Path::new).collect();
         let absolute = fs::canonicalize(root).map_err(|error| Error::io(root, error))?;
@@ -162,7 +161,7 @@ impl System {
         if !folders.iter().any(|folder| folder.name == Path::new("usr")) {
             return Err(Error::local_file(format!("{} is not the root of a system: it has no usr", root.display())));
         }
-        if !copy.exists() {
+        if !cache::is_usable(state, &copy) {
             let scratch = state.create_scratch()?;
             let staged = scratch.path().join("system");
             let create = || {
@@ -173,11 +172,10 @@ impl System {
                 if matches!(users, UserMapping::Shifted(_)) {
                     state.shift_owners(&staged)?;
                 }
-                fs::create_dir_all(state.path("systems"))?;
-                // The rename fails if another run has just created the same copy. Use that one.
-                fs::rename(&staged, &copy).or_else(|error| if copy.exists() { Ok(()) } else { Err(error) })
+                fs::create_dir_all(state.path("systems"))
             };
             create().map_err(|error| Error::io(&copy, error))?;
+            cache::publish(state, &staged, &copy)?;
         }
         Ok(SystemParts { base: copy.join("root"), folders })
     }

@@ -95,7 +95,8 @@ pub(super) fn fill(runner: &Runner, bundle: &Bundle, environment: &Environment, 
         )));
     }
     root.keep()?;
-    super::publish(&scratch.path().join("caches"), &environment.folder.join(LAYERS[1]))?;
+    let layer = environment.folder.join(LAYERS[1]);
+    lectern_atomic_file::publish(&scratch.path().join("caches"), &layer).map_err(|error| Error::io(&layer, error))?;
     if is_junit {
         return Ok(());
     }

@@ -16,6 +16,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use lectern_bundle::VISIBILITY_FILE;
+use lectern_bundle::project::Project;
 use lectern_session::{Error, Result};
 use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
 use rustix::io::Errno;
@@ -111,16 +112,21 @@ impl Runner {
         let is_used = |name: &Path| {
             let is_read_by_runner = name == Path::new(HINTS_FILE) || name == Path::new(VISIBILITY_FILE);
             let is_library = corrected.contract == Contract::Junit && name.extension().is_some_and(|it| it == "jar");
-            is_library || (has_setup && !is_read_by_runner && !is_replaceable(name))
+            let is_fetched = |project: &Project| project.downloads && project.is_manifest(&name.to_string_lossy());
+            let is_manifest = corrected.contract.project().is_some_and(is_fetched);
+            is_library || is_manifest || (has_setup && !is_read_by_runner && !is_replaceable(name))
         };
         if let Some(name) = changed.iter().find(|name| is_used(name)) {
             return Ok(Correction::NeedsApproval((*name).clone()));
         }
 
-        let autograder = environment.folder.join(format!("autograder-{}", &corrected.digest[..16]));
-        if !autograder.exists() {
+        let cached = crate::cache::path(&environment.folder, &corrected.digest);
+        let autograder = cached.join("autograder");
+        if !crate::cache::is_usable(self.state(), &cached) {
             let (state, scratch) = (self.state(), self.state().create_scratch()?);
-            let staged = scratch.path().join("autograder");
+            let staged_cache = scratch.path().join("correction");
+            state.create_folder(&staged_cache)?;
+            let staged = staged_cache.join("autograder");
             let copied = std::process::Command::new("cp").arg("-a").arg(&environment.autograder).arg(&staged).status();
             if !copied.is_ok_and(|status| status.success()) {
                 return Err(Error::local_file(format!("{} can't be copied", environment.autograder.display())));
@@ -145,7 +151,7 @@ impl Runner {
                 remove(&staged.join("run_autograder")).map_err(|error| Error::io(&staged, error))?;
                 corrected.contract.install(&staged, state)?;
             }
-            super::publish(&staged, &autograder)?;
+            crate::cache::publish(state, &staged_cache, &cached)?;
         }
         Ok(Correction::Ready(Box::new(Environment { autograder, verified: Arc::default(), ..environment.clone() })))
     }

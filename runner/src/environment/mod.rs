@@ -2,11 +2,13 @@
 //! modify it.
 //!
 //! An environment is a base system with up to two layers. The first has everything that `setup.sh` wrote, and the
-//! system packages that the tests install. The second has the package managers' caches ([`caches`]). Building either
+//! system packages that the tests install. The second has the package managers' caches ([`caches`]), or a
+//! project's [`dependencies`]. Building either
 //! layer uses the network, so it needs a person's approval. Corrected tests can reuse both ([`correction`]).
 
 mod caches;
 mod correction;
+mod dependencies;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -21,7 +23,7 @@ use crate::process::{Program, UserMapping, shell};
 use crate::root::{Layer, Root};
 use crate::sandbox::Mount;
 use crate::tools::Verified;
-use crate::{Bundle, Limits, Runner, StateDir, System, truncate_middle};
+use crate::{Bundle, Limits, Runner, StateDir, System, cache, truncate_middle};
 pub(crate) use caches::{OFFLINE_APT, SHARED_FOLDER};
 pub use correction::Correction;
 
@@ -61,7 +63,7 @@ impl Runner {
     /// Returns the `setup.sh` that [`Runner::environment`] would run, or `None` if no setup is needed. The script has
     /// network access, so a person must approve it first.
     pub fn pending_setup<'b>(&self, bundle: &'b Bundle, system: &System) -> Option<&'b str> {
-        let is_built = Environment::path(self.state(), &bundle.digest, system).exists();
+        let is_built = cache::is_usable(self.state(), &Environment::path(self.state(), &bundle.digest, system));
         bundle.setup.as_deref().filter(|_| !is_built)
     }
 
@@ -73,7 +75,7 @@ impl Runner {
 
     /// Returns true if [`Runner::prepare`] would need no network.
     pub fn is_prepared(&self, bundle: &Bundle, system: &System, samples: &[PathBuf]) -> Result<bool> {
-        Ok(Environment::path(self.state(), &key(bundle, Some(samples))?, system).exists())
+        Ok(cache::is_usable(self.state(), &Environment::path(self.state(), &key(bundle, Some(samples))?, system)))
     }
 
     /// Opens a bundle's environment, including a cache of the packages that the tests download. On first use, this runs
@@ -90,6 +92,9 @@ fn key(bundle: &Bundle, samples: Option<&[PathBuf]>) -> Result<String> {
     if bundle.contract == Contract::Junit {
         return junit::libraries::cache_key(bundle);
     }
+    if bundle.contract.project().is_some_and(|project| project.downloads) {
+        return Ok(format!("{} prepared", bundle.digest));
+    }
 
     let digests: Vec<String> = samples.iter().map(|folder| folder_digest(folder)).collect::<Result<_>>()?;
     Ok(format!("{} prepared {}", bundle.digest, digests.join(" ")))
@@ -97,10 +102,7 @@ fn key(bundle: &Bundle, samples: Option<&[PathBuf]>) -> Result<String> {
 
 impl Environment {
     fn path(state: &StateDir, key: &str, system: &System) -> PathBuf {
-        // Releases before 0.4 built environments without the image's `/autograder`.
-        let suffix = if system.autograder().is_some() { " with autograder" } else { "" };
-        let key = format!("{key} {}{suffix}", system.version());
-        state.path("environments").join(&blake3::hash(key.as_bytes()).to_hex()[..32])
+        cache::path(&state.path("environments"), &format!("{key} {}", system.version()))
     }
 
     fn at(folder: PathBuf, system: &System) -> Self {
@@ -112,7 +114,7 @@ impl Environment {
     fn open(runner: &Runner, bundle: &Bundle, system: &System, samples: Option<&[PathBuf]>) -> Result<Self> {
         let state = runner.state();
         let environment = Self::at(Self::path(state, &key(bundle, samples)?, system), system);
-        if environment.folder.exists() {
+        if cache::is_usable(state, &environment.folder) {
             return Ok(environment);
         }
         let samples = samples.filter(|_| !bundle.downloads().is_empty());
@@ -138,10 +140,15 @@ impl Environment {
             staged.run_setup(runner, bundle, &packages, scratch.path())?;
         }
         state.shift_owners(&staged.autograder).map_err(|error| Error::io(&staged.autograder, error))?;
-        if let Some(samples) = samples {
-            caches::fill(runner, bundle, &staged, samples)?;
+        match (bundle.contract.project(), samples) {
+            (Some(project), Some(_)) if project.downloads => dependencies::prepare(runner, bundle, project, &staged)?,
+            (Some(project), None) if bundle.downloads().is_empty() => {
+                dependencies::prepare(runner, bundle, project, &staged)?;
+            }
+            (_, Some(samples)) => caches::fill(runner, bundle, &staged, samples)?,
+            (_, None) => {}
         }
-        publish(&staged.folder, &environment.folder)?;
+        cache::publish(state, &staged.folder, &environment.folder)?;
         Ok(environment)
     }
 
@@ -216,13 +223,6 @@ impl Environment {
         let folders = LAYERS.iter().map(|name| self.folder.join(name)).filter(|folder| folder.exists());
         Root::new(state, &self.system, &folders.map(Layer::new).collect::<Vec<_>>(), writes)
     }
-}
-
-/// Moves a finished folder into place. If another runner has created `folder` in the meantime, keeps the existing
-/// folder.
-fn publish(staged: &Path, folder: &Path) -> Result<()> {
-    let renamed = fs::rename(staged, folder).or_else(|error| if folder.exists() { Ok(()) } else { Err(error) });
-    renamed.map_err(|error| Error::io(folder, error))
 }
 
 fn chown_to_root(path: &Path) -> std::io::Result<()> {
