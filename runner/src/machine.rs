@@ -13,6 +13,7 @@ use crate::{DEFAULT_IMAGE, Images, Limits, StateDir, System, cgroup, user_ids};
 pub const MIN_BUBBLEWRAP_VERSION: (u32, u32) = (0, 8);
 /// The util-linux programs needed to start a sandbox.
 const HELPERS: [&str; 4] = ["unshare", "setpriv", "prlimit", "mount"];
+const SERVICE: &str = "lectern-runner.service";
 const BUBBLEWRAP_ADVICE: &str = "Run `apt-get install bubblewrap`, or name a newer one in LECTERN_BWRAP";
 const NAMESPACES_ADVICE: &str = "on Ubuntu 24.04 and later, allow lectern-runner to use user namespaces with an \
                                 AppArmor profile (see docs/operating/runners.md); in a container, run the runner on \
@@ -90,23 +91,30 @@ pub fn check_requirements(state: &Path, system: &System) -> Vec<Finding> {
         all.extend(state.users().root_on_host().map(check_user_ids));
     }
     all.push(check_images(state));
-    let group = cgroup::delegated();
-    all.push(Finding {
-        name: "control group",
-        is_met: group.is_some(),
-        is_required: false,
-        description: group.as_ref().map_or_else(
-            || "memory and processes are limited by this program alone".into(),
-            |group| group.display().to_string(),
-        ),
-        advice: if group.is_some() {
-            String::new()
-        } else {
-            "for exact limits, start it with `systemd-run --scope -p Delegate=yes`, or set `Delegate=yes` in its unit"
-                .into()
-        },
-    });
+    all.push(check_control_group(cgroup::delegated().as_deref(), service_has_control_group()));
     all
+}
+
+/// Checks for a delegated cgroup. A command in a terminal has none, which doesn't matter if the service gets one.
+fn check_control_group(own: Option<&Path>, service_has_one: bool) -> Finding {
+    let (description, advice) = match own {
+        Some(group) => (group.display().to_string(), ""),
+        None if service_has_one => (format!("delegated to {SERVICE}"), ""),
+        None => (
+            "memory and processes are limited by this program alone".into(),
+            "for exact limits, start it with `systemd-run --scope -p Delegate=yes`, or set `Delegate=yes` in its unit",
+        ),
+    };
+    Finding { name: "control group", is_met: advice.is_empty(), is_required: false, description, advice: advice.into() }
+}
+
+/// Returns true if the runner's unit is installed, and systemd delegates a cgroup of version 2 to it.
+fn service_has_control_group() -> bool {
+    if !Path::new("/run/systemd/system").is_dir() || !Path::new("/sys/fs/cgroup/cgroup.controllers").exists() {
+        return false;
+    }
+    let shown = Command::new("systemctl").args(["show", "--property=Delegate", "--value", SERVICE]).output();
+    shown.is_ok_and(|shown| shown.stdout.trim_ascii() == b"yes")
 }
 
 /// Checks that the sandbox's root has its capabilities. An `AppArmor` profile for bubblewrap can deny them.
@@ -206,6 +214,12 @@ fn try_script(machine: &Machine, state: &StateDir, system: &System, script: &str
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn cgroup_advice_considers_the_service() {
+        assert_eq!(check_control_group(None, true).advice, "");
+        assert!(check_control_group(None, false).advice.contains("Delegate=yes"));
+    }
 
     #[test]
     fn compares_versions_numerically() {

@@ -18,6 +18,7 @@ use rustix::process::{Pid, PidfdFlags, Signal, pidfd_open, pidfd_send_signal};
 use crate::cgroup::{self, Cgroup};
 use crate::limits::MAX_FILES;
 use crate::overlay::Overlays;
+use crate::process_group::ProcessGroup;
 use crate::safe_folder::{Folder, Size};
 use crate::sandbox::Sandbox;
 use crate::usage::{self, Usage};
@@ -36,13 +37,15 @@ const START_TIMEOUT: Duration = Duration::from_secs(20);
 /// The shell script that starts bubblewrap in the new user namespace.
 ///
 /// The script waits for a line on stdin, which signals that the user IDs are mapped. The script then closes inherited
-/// file descriptors, forbids nested user namespaces, switches to user 0 and executes the other arguments.
+/// file descriptors, forbids nested user namespaces, sets the usual umask, switches to user 0 and executes the other
+/// arguments.
 ///
 /// `$0` is the file where bubblewrap records whether the program started. `$1` is the `setpriv` flag that keeps or
 /// clears supplementary groups.
 const LAUNCH_SCRIPT: &str = r#"read -r _ || exit 1
 for open in /proc/self/fd/*; do open=${open##*/}; [ "$open" -le 2 ] || eval "exec $open>&-"; done
 echo 0 > /proc/sys/user/max_user_namespaces || exit 1
+umask 022
 groups=$1; shift
 exec setpriv --reuid 0 --regid 0 "$groups" "$@" 3>>"$0""#;
 
@@ -114,7 +117,8 @@ impl Program<'_> {
         let status = self.scratch_dir.join("status");
         fs::write(&status, "").map_err(|error| Error::io(&status, error))?;
         let delegated = cgroup::delegated();
-        let (mut child, output, errors) = self.start(bubblewrap, &status).map_err(start_error)?;
+        let process_group = ProcessGroup::new().map_err(start_error)?;
+        let (mut child, output, errors) = self.start(bubblewrap, &status, &process_group).map_err(start_error)?;
         let configured = self.configure_child(&mut child, delegated.as_deref());
         let watched = match &configured {
             Ok(group) => self
@@ -124,6 +128,7 @@ impl Program<'_> {
             Err(error) => Err(error.to_string()),
         };
         let exit_status = kill_and_wait(&mut child).map_err(start_error)?;
+        drop(process_group);
         // Remove the run's cgroup, which is now empty.
         drop(configured);
         let join_reader =
@@ -143,7 +148,7 @@ impl Program<'_> {
     }
 
     /// Spawns the process that will execute bubblewrap. Also starts threads that read the process's stdout and stderr.
-    fn start(&self, bubblewrap: &Path, status: &Path) -> io::Result<(Child, Reader, Reader)> {
+    fn start(&self, bubblewrap: &Path, status: &Path, group: &ProcessGroup) -> io::Result<(Child, Reader, Reader)> {
         let groups = if self.users == UserMapping::CurrentUser { "--keep-groups" } else { "--clear-groups" };
         let (output, output_end) = io::pipe()?;
         let (errors, errors_end) = io::pipe()?;
@@ -163,6 +168,7 @@ impl Program<'_> {
             .args(&self.command);
         command.current_dir("/").stdin(Stdio::piped()).env("LC_ALL", "C.UTF-8");
         command.stderr(if self.merge_stderr { output_end.try_clone()? } else { errors_end }).stdout(output_end);
+        group.include(&mut command);
         let child = command.spawn()?;
         // Close this process's copies of the pipes' write ends, so that the readers can reach EOF.
         drop(command);

@@ -62,6 +62,10 @@ impl StateDir {
                 lchown(folder, Some(owner), Some(0)).map_err(io_error)?;
                 fs::set_permissions(folder, Permissions::from_mode(0o710)).map_err(io_error)?;
             }
+            // Releases before 0.6 left these closed to the sandbox's user if the umask was strict.
+            for folder in [folder.join("systems"), folder.join("images")].iter().filter(|it| is_closed(&it.as_path())) {
+                fs::set_permissions(folder, Permissions::from_mode(0o755)).map_err(io_error)?;
+            }
         }
         for entry in fs::read_dir(folder.join("runs")).map_err(io_error)?.flatten() {
             let name = entry.file_name();

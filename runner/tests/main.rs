@@ -12,6 +12,7 @@ mod images;
 mod isolation;
 mod preparation;
 mod projects;
+mod service;
 #[path = "../../tests/src/skip.rs"]
 mod skip;
 #[path = "../../tests/src/image.rs"]

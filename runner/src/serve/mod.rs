@@ -60,6 +60,8 @@ pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output
     }
     let jobs = config.jobs();
     let mut shutdown = std::pin::pin!(shutdown);
+    // Report readiness before signing in, so that a cluster that is down doesn't hold up this machine's boot.
+    notify_supervisor(Phase::Ready);
     tokio::select! {
         signed_in = sign_in(&client) => signed_in?,
         () = &mut shutdown => return Ok(()),
