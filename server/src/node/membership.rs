@@ -16,7 +16,7 @@ use crate::cluster_identity::ClusterKeys;
 
 /// How long to wait for the replica's answer. The replica answers within one step, so only a stalled node times out.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
-/// How long to retry while a new leader doesn't yet know which nodes are healthy.
+/// How long to retry while the leader's answer is provisional.
 const PROVISIONAL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The delay before asking again after a provisional answer.
 const PROVISIONAL_RETRY_INTERVAL: Duration = Duration::from_millis(100);
@@ -26,8 +26,8 @@ const TRANSFER_ATTEMPTS: u32 = 3;
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Node {
-    /// Checks a membership request on the leader without changing anything. A new leader that hasn't heard from its
-    /// peers yet may give a provisional answer. In that case, the request is retried for a short time.
+    /// Checks a membership request on the leader without changing anything. The answer is provisional if the leader
+    /// is new, or if a voter may be about to catch up. In that case, the request is retried for a short time.
     pub(crate) async fn ask(&self, request: Request) -> Result<Answer, NodeError> {
         let deadline = Instant::now() + PROVISIONAL_TIMEOUT;
         loop {

@@ -31,13 +31,16 @@ pub struct Answer {
     pub granted: bool,
     /// A sentence or two that says what will happen, or why the request was refused.
     pub text: String,
-    /// True if the leader was elected too recently to know which nodes are healthy. Asking again shortly may give a
-    /// different answer.
+    /// True if asking again shortly may give a different answer: the leader was elected too recently to know which
+    /// nodes are healthy, or it refused because of a voter that may be about to catch up.
     pub provisional: bool,
 }
 
 /// An upper bound on the number of changes needed to fulfil a request.
 const MAX_CHANGES: usize = 32;
+
+/// A voter that has been silent for up to this many times `lag_ms` may only be slow, or be reconnecting.
+const BRIEF_SILENCE_FACTOR: u64 = 3;
 
 impl Answer {
     fn grant(text: impl Into<String>) -> Self {
@@ -69,7 +72,19 @@ pub fn answer(observations: &Observations, settings: &Settings, now: u64, reques
     };
     // To assess a node's health, the leader must have been in contact with a majority for `lag_ms`.
     let long_enough = |since: u64| now.saturating_sub(since) > settings.lag_ms;
-    Answer { provisional: role == MemberRole::Voter && !observations.contact_since.is_some_and(long_enough), ..answer }
+    let is_new = !observations.contact_since.is_some_and(long_enough);
+
+    // Health is only sampled at ticks. A busy leader can get the request before the tick that finds a voter healthy.
+    let may_recover = match request {
+        Request::Transfer(_) => may_recover_soon(&view, node),
+        _ => observations.with_role(MemberRole::Voter).any(|voter| may_recover_soon(&view, voter)),
+    };
+    Answer { provisional: role == MemberRole::Voter && (is_new || (!answer.granted && may_recover)), ..answer }
+}
+
+/// Returns true if a node is unhealthy, but answers or has only just stopped answering.
+fn may_recover_soon(view: &View, node: NodeId) -> bool {
+    !view.healthy(node) && view.silent_ms(node) <= view.settings.lag_ms.saturating_mul(BRIEF_SILENCE_FACTOR)
 }
 
 fn join(view: &View) -> Answer {

@@ -226,6 +226,22 @@ mod tests {
         );
     }
 
+    /// So an answer that the leader gives between two ticks can't rely on `contact_since` alone.
+    #[test]
+    fn contact_can_be_old_enough_before_a_tick_finds_peers_healthy() {
+        let mut leader = Leader::new();
+        // Under load, the first tick is late, and the schedule shifts.
+        for now in [15, 20, 110] {
+            leader.now = now;
+            leader.health.record_message(2, now);
+            leader.tick();
+        }
+
+        let before_next_tick = 125;
+        assert!(before_next_tick - leader.health.contact_since().unwrap() > LAG);
+        assert_eq!(leader.health.peer_health(2), (None, None), "it answers and lacks nothing, but isn't healthy");
+    }
+
     #[test]
     fn lagging_peer_is_unhealthy() {
         let mut leader = Leader::new();

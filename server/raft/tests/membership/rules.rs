@@ -224,7 +224,7 @@ fn answer_text(line: &str, request: Request) -> String {
 fn answer_is_provisional_until_health_is_known() {
     use Request::{Drain, Join, Remove, Restore, Transfer};
     let provisional = |contact_since, request| {
-        let observed = Observations { contact_since, ..parse_cluster("v1* v2:behind v3:behind l4:drained") };
+        let observed = Observations { contact_since, ..parse_cluster("v1* v2:off60 v3:off60 l4:drained") };
         answer(&observed, &settings(), NOW, request).provisional
     };
     let lag = settings().lag_ms;
@@ -235,6 +235,19 @@ fn answer_is_provisional_until_health_is_known() {
     for request in [Join, Restore(4), Remove(4), Remove(9), Transfer(4)] {
         assert!(!provisional(None, request), "{request:?}: doesn't depend on node health");
     }
+}
+
+/// The leader may get a request just before the tick at which it finds a follower healthy.
+#[test]
+fn refusal_is_provisional_while_a_voter_may_catch_up() {
+    use Request::{Drain, Transfer};
+    let provisional = |line, request| answer(&parse_cluster(line), &settings(), NOW, request).provisional;
+
+    for line in ["v1* v2:behind v3:off60", "v1* v2:off1 v3:off60"] {
+        assert!(provisional(line, Transfer(2)) && provisional(line, Drain(1)), "{line}");
+        assert!(!provisional(line, Transfer(3)), "{line}: node 3 is down");
+    }
+    assert!(!provisional("v1* v2 v3:behind", Transfer(2)), "a grant is final");
 }
 
 #[test]
