@@ -4,9 +4,12 @@
 //! rivals, at least one sees the other. This needs no conditional writes, which not every server supports.
 //!
 //! A lock is a lease, which its holder renews. Its age is judged by the server's clock alone.
+//!
+//! An outage can outlast the lease. Nobody takes over without deleting the expired lock first, so its holder then takes
+//! a second lock, and continues if the first one is still there.
 
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, SystemTime};
 use std::{fs, process};
@@ -15,10 +18,11 @@ use jiff::SignedDuration;
 use rustix::io::Errno;
 use rustix::process::{Pid, test_kill_process};
 
-use crate::{Bucket, Error};
+use crate::http::Upload;
+use crate::{Bucket, Error, Object};
 
 const RENEW_INTERVAL: Duration = Duration::from_secs(20);
-/// How long after a renewal the holder may start a request. The rest of the lease covers that request's retries.
+/// How long after a renewal the holder may start a request. The rest of the lease lets that request end.
 const USABLE_FOR: Duration = Duration::from_mins(2);
 /// How long after a renewal others respect a lock.
 const LEASE: SignedDuration = SignedDuration::from_mins(5);
@@ -39,12 +43,22 @@ pub struct Lock {
     renewer: Option<(mpsc::Sender<()>, JoinHandle<()>)>,
 }
 
-struct Lease {
+pub(crate) struct Lease {
     bucket: Arc<Bucket>,
-    /// `locks/MACHINE-PROCESS-RANDOM-MODE`
-    key: String,
+    mode: LockMode,
+    /// `locks/MACHINE-PROCESS-RANDOM`, the start of all keys of this lock.
+    stem: String,
+    /// Locked during renewals, so that only one thread renews.
+    state: Mutex<State>,
+}
+
+struct State {
+    /// The number of times that the lock was taken again after an outage.
+    generation: u32,
     /// By the system's clock, because the monotonic one stands still while the machine is suspended.
-    renewed_at: Mutex<SystemTime>,
+    renewed_at: SystemTime,
+    /// True once somebody else may have held the lock.
+    is_lost: bool,
 }
 
 impl Lock {
@@ -54,13 +68,16 @@ impl Lock {
     /// Takes a lock, or fails with [`Error::Locked`]. Deletes the locks of dead processes.
     pub fn acquire(bucket: &Arc<Bucket>, mode: LockMode) -> Result<Self, Error> {
         let machine = machine_id().unwrap_or_else(|| "unknown".into());
-        let suffix = if mode == LockMode::Shared { "shared" } else { "exclusive" };
-        let key = format!("{}{machine}-{}-{}-{suffix}", Self::PREFIX, process::id(), ulid::Ulid::generate());
-        let lease = Arc::new(Lease { bucket: Arc::clone(bucket), key, renewed_at: Mutex::new(SystemTime::now()) });
+        let stem = format!("{}{machine}-{}-{}", Self::PREFIX, process::id(), ulid::Ulid::generate());
+        let state = Mutex::new(State { generation: 0, renewed_at: SystemTime::now(), is_lost: false });
+        let lease = Arc::new(Lease { bucket: Arc::clone(bucket), mode, stem, state });
 
-        lease.renew()?;
+        bucket.retries.briefly(|| lease.write(0))?;
         let mut lock = Self { lease: Arc::clone(&lease), renewer: None };
-        lease.require_no_rival(mode)?;
+        bucket.retries.patiently(|| lease.require_no_rival(&bucket.list_once(Self::PREFIX)?, 0))?;
+        if mode == LockMode::Exclusive {
+            bucket.guard_changes(Arc::downgrade(&lease));
+        }
 
         let (stop, stopped) = mpsc::channel();
         let renewer = thread::Builder::new().name("s3-lock".into()).spawn(move || {
@@ -73,9 +90,15 @@ impl Lock {
         Ok(lock)
     }
 
-    /// Fails if the lock may have expired. Call this before each change.
+    /// Fails if somebody else may have held the lock in the meantime.
     pub fn check(&self) -> Result<(), Error> {
-        self.lease.check()
+        self.lease.bucket.retries.patiently(|| self.lease.confirm())
+    }
+
+    /// Pretends that no renewal has succeeded for longer than the lease.
+    #[cfg(test)]
+    pub(crate) fn expire(&self) {
+        self.lease.state().renewed_at = SystemTime::UNIX_EPOCH;
     }
 }
 
@@ -85,35 +108,79 @@ impl Drop for Lock {
             drop(stop);
             let _ended = renewer.join();
         }
-        let _expires_otherwise = self.lease.bucket.delete(&self.lease.key);
+
+        let bucket = &self.lease.bucket;
+        let key = self.lease.key(self.lease.state().generation);
+        let _expires_otherwise = bucket.retries.briefly(|| bucket.delete_once(&key));
+    }
+}
+
+impl State {
+    fn is_fresh(&self) -> bool {
+        self.renewed_at.elapsed().unwrap_or_else(|set_back| set_back.duration()) < USABLE_FOR
     }
 }
 
 impl Lease {
-    fn check(&self) -> Result<(), Error> {
-        let renewed_at = *self.renewed_at.lock().unwrap_or_else(PoisonError::into_inner);
-        let age = renewed_at.elapsed().unwrap_or_else(|set_back| set_back.duration());
-
-        if age < USABLE_FOR { Ok(()) } else { Err(Error::LockExpired) }
+    /// Succeeds if the holder may start a request now. Takes the lock again if its lease may have expired.
+    pub(crate) fn confirm(&self) -> Result<(), Error> {
+        let mut state = self.state();
+        if state.is_fresh() { Ok(()) } else { self.take_again(&mut state) }
     }
 
-    /// An expired lease stays expired, because somebody else may have held the lock in between.
     fn renew(&self) -> Result<(), Error> {
-        let started = SystemTime::now();
-        self.check()?;
-        self.bucket.put(&self.key, format!("{}\n", jiff::Timestamp::now()).into_bytes())?;
-        self.check()?;
+        let mut state = self.state();
+        if !state.is_fresh() {
+            return self.take_again(&mut state);
+        }
 
-        *self.renewed_at.lock().unwrap_or_else(PoisonError::into_inner) = started;
-        Ok(())
+        let started = SystemTime::now();
+        let written = self.write(state.generation);
+        // If the machine was suspended meanwhile, this may have put back a lock that a rival had deleted.
+        state.is_lost = started.elapsed().is_ok_and(|elapsed| elapsed > USABLE_FOR);
+        if written.is_ok() && !state.is_lost {
+            state.renewed_at = started;
+        }
+        written
     }
 
-    fn require_no_rival(&self, mode: LockMode) -> Result<(), Error> {
-        let locks = self.bucket.list(Lock::PREFIX)?;
-        let now = locks.iter().find(|lock| lock.key == self.key).and_then(|own| own.modified);
+    /// Uses a new key, because the old object is the only proof that nobody has taken over.
+    fn take_again(&self, state: &mut State) -> Result<(), Error> {
+        if state.is_lost {
+            return Err(Error::LockExpired);
+        }
+        let started = SystemTime::now();
+        let old_key = self.key(state.generation);
+        let generation = state.generation + 1;
+
+        self.write(generation)?;
+        let locks = self.bucket.list_once(Lock::PREFIX)?;
+        let is_ours = match self.require_no_rival(&locks, generation) {
+            Err(Error::Locked) => false,
+            result => result.map(|()| locks.iter().any(|lock| lock.key == old_key))?,
+        };
+        if !is_ours {
+            state.is_lost = true;
+            let _expires_otherwise = self.bucket.delete_once(&self.key(generation));
+            return Err(Error::LockExpired);
+        }
+
+        state.generation = generation;
+        state.renewed_at = started;
+        let _expires_otherwise = self.bucket.delete_once(&old_key);
+        if state.is_fresh() { Ok(()) } else { Err(Error::LockExpired) }
+    }
+
+    fn write(&self, generation: u32) -> Result<(), Error> {
+        self.bucket.put_once(&self.key(generation), &Upload::new(format!("{}\n", jiff::Timestamp::now()).into_bytes()))
+    }
+
+    fn require_no_rival(&self, locks: &[Object], generation: u32) -> Result<(), Error> {
+        let own_key = self.key(generation);
+        let now = locks.iter().find(|lock| lock.key == own_key).and_then(|own| own.modified);
         let now = now.ok_or_else(|| Error::Listing("it lacks an object that was just written".into()))?;
 
-        for other in locks.iter().filter(|lock| lock.key != self.key) {
+        for other in locks.iter().filter(|lock| !lock.key.starts_with(&self.stem)) {
             let is_shared = other.key.ends_with("-shared");
             if !is_shared && !other.key.ends_with("-exclusive") {
                 continue;
@@ -121,12 +188,25 @@ impl Lease {
 
             let has_expired = other.modified.is_some_and(|modified| now.duration_since(modified) > LEASE);
             if has_expired || local_holder(&other.key).is_some_and(|pid| test_kill_process(pid) == Err(Errno::SRCH)) {
-                let _harmless = self.bucket.delete(&other.key);
-            } else if mode == LockMode::Exclusive || !is_shared {
+                match self.bucket.delete_once(&other.key) {
+                    // A key that may not delete can't remove anything that the lock's holder relies on.
+                    Err(Error::Refused { status: 403, .. }) => {}
+                    result => result?,
+                }
+            } else if self.mode == LockMode::Exclusive || !is_shared {
                 return Err(Error::Locked);
             }
         }
         Ok(())
+    }
+
+    fn key(&self, generation: u32) -> String {
+        let suffix = if self.mode == LockMode::Shared { "shared" } else { "exclusive" };
+        format!("{}.{generation}-{suffix}", self.stem)
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

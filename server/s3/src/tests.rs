@@ -10,7 +10,7 @@ use std::time::Duration;
 use url::Url;
 
 use crate::settings::Settings;
-use crate::{Address, Bucket, Error, Lock, LockMode};
+use crate::{Address, Bucket, Error, Lock, LockMode, MAX_OUTAGE};
 
 const LISTING: &str = r#"<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">"#;
 
@@ -20,6 +20,8 @@ struct Server {
     objects: BTreeMap<String, (String, u8)>,
     minute: u8,
     scripted: VecDeque<String>,
+    /// The head of the last request.
+    head: Vec<String>,
 }
 
 fn response(status: u16, body: &str) -> String {
@@ -41,6 +43,7 @@ impl Server {
         let words: Vec<_> = head[0].split(' ').collect();
         let url = Url::parse(&format!("http://localhost{}", words[1])).unwrap();
         let answer = self.scripted.pop_front().unwrap_or_else(|| self.answer(words[0], &url, body));
+        self.head = head;
         stream.write_all(answer.as_bytes()).unwrap();
     }
 
@@ -81,6 +84,10 @@ fn variables(name: &'static str, value: String) -> impl Fn(&str) -> Option<Strin
 }
 
 fn start() -> (Arc<Bucket>, Arc<Mutex<Server>>) {
+    start_with(MAX_OUTAGE)
+}
+
+fn start_with(max_outage: Duration) -> (Arc<Bucket>, Arc<Mutex<Server>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let variables = variables("AWS_ENDPOINT_URL", format!("http://{}", listener.local_addr().unwrap()));
     let server = Arc::new(Mutex::new(Server::default()));
@@ -88,7 +95,8 @@ fn start() -> (Arc<Bucket>, Arc<Mutex<Server>>) {
     std::thread::spawn(move || listener.incoming().for_each(|stream| shared.lock().unwrap().serve(&stream.unwrap())));
 
     let mut bucket = Bucket::new(&"s3://bucket/cs".parse().unwrap(), &variables).unwrap();
-    bucket.first_pause = Duration::ZERO;
+    bucket.retries.first_pause = Duration::ZERO;
+    bucket.retries.max_outage = max_outage;
     (Arc::new(bucket), server)
 }
 
@@ -110,7 +118,7 @@ fn rejects_partial_listing() {
     let endless = "<NextContinuationToken>1</NextContinuationToken></ListBucketResult>";
     for rest in ["", "<IsTruncated>true</IsTruncated></ListBucketResult>", endless] {
         let (bucket, server) = start();
-        server.lock().unwrap().scripted = vec![response(200, &format!("{LISTING}{rest}")); 6].into();
+        server.lock().unwrap().scripted = vec![response(200, &format!("{LISTING}{rest}")); 12].into();
 
         assert!(matches!(bucket.list(""), Err(Error::Listing(_))), "{rest}");
     }
@@ -125,6 +133,107 @@ fn retries_transient_failures() {
         [refusal(503, "SlowDown"), refusal(400, "RequestTimeout"), String::new(), cut_short].into();
 
     assert_eq!(bucket.get("key").unwrap().unwrap(), b"whole");
+}
+
+fn outage() -> VecDeque<String> {
+    vec![refusal(503, "ServiceUnavailable"); 20].into()
+}
+
+#[test]
+fn outlasts_outage_only_of_a_server_that_has_worked() {
+    let (bucket, server) = start();
+    server.lock().unwrap().scripted = outage();
+    assert!(bucket.get("key").is_err(), "the endpoint may be wrong");
+
+    server.lock().unwrap().scripted.clear();
+    bucket.put("key", b"whole".to_vec()).unwrap();
+    server.lock().unwrap().scripted = outage();
+    assert_eq!(bucket.get("key").unwrap().unwrap(), b"whole");
+}
+
+#[test]
+fn gives_up_after_longest_outage() {
+    let (bucket, server) = start_with(Duration::ZERO);
+    bucket.put("key", Vec::new()).unwrap();
+
+    server.lock().unwrap().scripted = outage();
+    assert!(bucket.get("key").is_err());
+}
+
+/// The digest is that of the test suite in RFC 1321.
+#[test]
+fn upload_has_signed_md5() {
+    let (bucket, server) = start();
+    bucket.put("key", b"abc".to_vec()).unwrap();
+
+    let head = server.lock().unwrap().head.join("\n");
+    assert!(head.contains("content-md5: kAFQmDzST7DWlj99KOF/cg==") && head.contains("Headers=content-md5"), "{head}");
+}
+
+#[test]
+fn full_bucket_is_explained() {
+    let (bucket, server) = start();
+    let body = "<Error><Code>QuotaExceeded</Code><Message>5 GB are used.</Message></Error>";
+    server.lock().unwrap().scripted.push_back(response(403, body));
+
+    let message = bucket.put("key", Vec::new()).unwrap_err().to_string();
+    assert!(message.contains(r#"("5 GB are used"); the bucket is full"#) && !message.contains("clock"), "{message}");
+}
+
+#[test]
+fn notices_that_versioning_keeps_deleted_objects() {
+    let (bucket, server) = start();
+    let script = |answer: String| server.lock().unwrap().scripted.push_back(answer);
+    let marker = |version: &str| {
+        response(204, "").replacen(
+            "\r\n",
+            &format!("\r\nx-amz-delete-marker: true\r\nx-amz-version-id: {version}\r\n"),
+            1,
+        )
+    };
+
+    script(marker("null"));
+    bucket.delete("key").unwrap();
+    assert!(!bucket.keeps_deleted_objects());
+
+    script(marker("7"));
+    bucket.delete("key").unwrap();
+    script(refusal(404, "NoSuchLifecycleConfiguration"));
+    assert!(bucket.keeps_deleted_objects());
+
+    let expiration = "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>";
+    script(response(200, &format!("<Rules><Rule><Status>Enabled</Status>{expiration}</Rule></Rules>")));
+    assert!(!bucket.keeps_deleted_objects());
+}
+
+#[test]
+fn expired_lock_is_taken_again_if_nobody_took_over() {
+    let (bucket, server) = start();
+    let lock = Lock::acquire(&bucket, LockMode::Exclusive).unwrap();
+
+    lock.expire();
+    server.lock().unwrap().minute = 9;
+    server.lock().unwrap().scripted = outage();
+    bucket.put("key", Vec::new()).unwrap();
+
+    assert!(matches!(Lock::acquire(&bucket, LockMode::Shared), Err(Error::Locked)));
+    drop(lock);
+    assert_eq!(bucket.list(Lock::PREFIX).unwrap(), []);
+}
+
+/// The rival may have been a backup that reuses the object.
+#[test]
+fn nothing_is_changed_after_a_rival_took_over() {
+    let (bucket, server) = start();
+    bucket.put("key", Vec::new()).unwrap();
+    let lock = Lock::acquire(&bucket, LockMode::Exclusive).unwrap();
+
+    lock.expire();
+    server.lock().unwrap().minute = 9;
+    drop(Lock::acquire(&bucket, LockMode::Shared).unwrap());
+
+    assert!(matches!(bucket.delete("key"), Err(Error::LockExpired)));
+    assert!(matches!(lock.check(), Err(Error::LockExpired)) && bucket.contains("key").unwrap());
 }
 
 #[test]
