@@ -78,6 +78,8 @@ pub const METRICS: &[Metric] = &[
         "When the newest confirmed backup of this node was made, Unix seconds",
     ),
     Metric::gauge("lectern_backup_damaged", "1 from a failed verification of this node's backup until it is repaired"),
+    Metric::gauge("lectern_backup_step_failed", "1 if the last run of a step of the backup job failed, by step")
+        .labelled(),
     Metric::counter("lectern_cache_hits_total", "Reads that found a block in RocksDB's cache, by block").labelled(),
     Metric::counter("lectern_cache_misses_total", "Reads that loaded a block from a file, by block").labelled(),
     Metric::gauge("lectern_purge_pending", "1 while this node has not finished purging deleted data from its files"),

@@ -155,8 +155,8 @@ fn single_node_refuses_only_the_corrupt_file() {
 
 #[test]
 #[ignore = "slow"]
-fn metrics_include_the_time_of_the_last_backup() {
-    let class = Class::with_nodes(1);
+fn metrics_and_doctor_show_how_the_backup_job_went() {
+    let class = Class::with_cluster(Cluster::bootstrap_with_tls(1));
     let path_string = |name: &str| class.cluster.path(name).to_str().expect("UTF-8").to_owned();
     let (repository, passphrase) = (path_string("backups"), path_string("passphrase"));
     let to = ["--to", &repository, "--passphrase-file", &passphrase];
@@ -168,6 +168,23 @@ fn metrics_include_the_time_of_the_last_backup() {
     let data = class.cluster.data_dir(1);
     lectern_tests::program::server(&[&["backup", "--data", data.to_str().expect("UTF-8")][..], &to].concat()).ok();
     wait::until("the metrics to show the backup", TIMEOUT, || (finished() > before.as_secs_f64()).then_some(()));
+
+    // With the disk gone, the repository can't say which node to tell.
+    let from = ["--from", &repository, "--passphrase-file", &passphrase, "--data", data.to_str().expect("UTF-8")];
+    let prune = || lectern_tests::program::server(&[&["backup", "prune", "--keep", "1"][..], &from].concat());
+    let has_failed = || metric_value(&class.cluster.metrics(1), r#"lectern_backup_step_failed{step="prune"}"#) > 0.5;
+    fs::rename(&repository, path_string("unmounted")).expect("the folder is writable");
+    assert_ne!(prune().code, 0);
+
+    class.cluster.await_doctor("Deleting old backups of node 1 failed");
+    assert!(has_failed());
+    let cause = "contains no backup repository";
+    assert!(class.cluster.run_as_operator(&["doctor"]).stdout.contains(cause));
+    assert!(!class.cluster.monitor().run(&["doctor"]).stdout.contains(cause), "only operators see the error");
+
+    fs::rename(path_string("unmounted"), &repository).expect("the folder is writable");
+    prune().ok();
+    wait::until("the alert to end", TIMEOUT, || (!has_failed()).then_some(()));
 }
 
 #[test]

@@ -128,7 +128,7 @@ fn check(cluster: &Cluster, kind: Kind) -> Result<()> {
             format!("the cluster is at feature level {}, and `add` needs {MIN_FEATURE_LEVEL}", cluster.feature_level);
         return refuse(message, "upgrade all nodes, or see docs/operating/setup-by-hand.md");
     }
-    if kind != Kind::Runner && !leader.maintenance.is_some_and(|maintenance| maintenance.has_ca_key) {
+    if kind != Kind::Runner && !leader.maintenance.as_ref().is_some_and(|maintenance| maintenance.has_ca_key) {
         let message = format!("node {}, the leader, has no CA key, so it can't give out certificates", leader.node_id);
         return refuse(message, "see docs/operating/setup-by-hand.md");
     }

@@ -48,6 +48,13 @@ groups:
           summary: "The backup of {{ $labels.instance }} failed its verification"
           description: "`systemctl start lectern-backup` replaces damaged files. Check both disks."
 
+      - alert: LecternBackupFailed
+        expr: lectern_backup_step_failed > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The step {{ $labels.step }} of the backup job failed on {{ $labels.instance }}"
+          description: "`lectern-monitor doctor` shows the error."
+
       - alert: LecternPanics
         expr: increase(lectern_panics_total[1h]) > 0
         labels: {severity: warning}

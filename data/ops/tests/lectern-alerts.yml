@@ -60,3 +60,17 @@ tests:
             exp_annotations:
               summary: "A member does not replicate from n1"
               description: "It can't replace another node, even if it runs. See `lectern-monitor doctor`."
+
+  - name: A failed step of the backup job is named.
+    interval: 5m
+    input_series:
+      - {series: 'lectern_backup_step_failed{job="lectern",instance="n1",step="backup"}', values: '0+0x4'}
+      - {series: 'lectern_backup_step_failed{job="lectern",instance="n1",step="prune"}', values: '0 1+0x3'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: LecternBackupFailed
+        exp_alerts:
+          - exp_labels: {job: lectern, instance: n1, step: prune, severity: critical}
+            exp_annotations:
+              summary: "The step prune of the backup job failed on n1"
+              description: "`lectern-monitor doctor` shows the error."

@@ -64,6 +64,11 @@ pub(super) fn record(data_dir: &Path, storage: &dyn Storage, at_ms: i64, interva
     notes::write(data_dir, LAST_BACKUP, &format!("{at_ms}\n"))
 }
 
+/// Returns the tag of the repository that the node's scheduled backups use.
+pub(super) fn scheduled_repository(data_dir: &Path) -> Option<String> {
+    Schedule::load(data_dir).map(|schedule| schedule.repository)
+}
+
 /// Returns the last completed backup.
 pub(crate) fn last(data_dir: &Path) -> Option<LastBackup> {
     Some(LastBackup {

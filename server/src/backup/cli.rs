@@ -6,9 +6,12 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use jiff::Timestamp;
 use lectern_lms::phrases;
+use lectern_proto::v1::BackupStep;
 use serde_json::{Value, json};
 
 use super::create::{self, CreateOptions, Created};
+use super::failures::Failures;
+use super::job::{self, DamageFound, Purpose, Step};
 use super::keys;
 use super::manifest::Manifest;
 use super::prune::{self, Pruned, Retention};
@@ -16,8 +19,8 @@ use super::repository::Repository;
 use super::restore::{self, RestoreOptions, RestoredNode};
 use super::scratch;
 use super::storage::{Access, Storage};
-use super::verify::{self, Selection, Verified, VerifyResult};
-use super::{BackupError, EnvFile, Interval, Location};
+use super::verify::{self, Extent, Selection, Verified, VerifyResult};
+use super::{BackupError, EnvFile, Interval, Location, failures};
 use crate::config::Config;
 use crate::init::{self, GenesisMember};
 use crate::subcommand::{CliError, UnconfirmedBackup, UsageError, print_line, print_warning};
@@ -81,6 +84,20 @@ struct RepositoryArgs {
     json: bool,
 }
 
+/// Options for the steps that follow a backup in a scheduled job.
+#[derive(Debug, Args)]
+struct JobArgs {
+    /// The server.toml of the node to tell the outcome, even if the repository can't be read
+    #[arg(long, value_name = "FILE", conflicts_with = "data")]
+    config: Option<PathBuf>,
+    /// That node's data directory, instead of server.toml
+    #[arg(long, value_name = "DIR")]
+    data: Option<PathBuf>,
+    /// Wait this long, such as 6h, if another command is using the repository
+    #[arg(long, value_name = "DURATION")]
+    wait: Option<Interval>,
+}
+
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub(crate) struct Backup {
@@ -104,6 +121,9 @@ pub(crate) struct Backup {
     /// How often your scheduler runs this command, such as 1h; `lectern-monitor doctor` then reports an overdue backup
     #[arg(long, value_name = "DURATION")]
     interval: Option<Interval>,
+    /// Wait this long, such as 6h, if another command is using the repository
+    #[arg(long, value_name = "DURATION")]
+    wait: Option<Interval>,
     /// Print JSON
     #[arg(long)]
     json: bool,
@@ -138,6 +158,11 @@ enum Action {
         /// A directory with space for a temporary decrypted copy of one backup [TMPDIR, else /var/tmp]
         #[arg(long, value_name = "DIR")]
         scratch: Option<PathBuf>,
+        /// Read back only new files, unless the last complete verification is older than this, such as 7d
+        #[arg(long, value_name = "DURATION", conflicts_with_all = ["backup", "all"])]
+        full_every: Option<Interval>,
+        #[command(flatten)]
+        job: JobArgs,
     },
     /// Delete all but the newest backups
     Prune {
@@ -155,6 +180,8 @@ enum Action {
         /// Also delete this backup and all others of its history, if the repository holds several
         #[arg(long, value_name = "ID", conflicts_with = "drop_cluster")]
         drop_history: Option<String>,
+        #[command(flatten)]
+        job: JobArgs,
     },
 }
 
@@ -181,11 +208,32 @@ impl RepositoryArgs {
     fn storage(&self) -> Result<Box<dyn Storage>, CliError> {
         storage_at(&self.repository, &self.passphrase_file)
     }
+
+    fn step(&self, kind: BackupStep, job: &JobArgs, is_one_off: bool) -> Result<Step<'_>, CliError> {
+        Ok(Step {
+            kind,
+            location: location_of(&self.repository)?,
+            passphrase_file: &self.passphrase_file,
+            data_dir: data_dir_of(job.data.as_deref(), job.config.as_deref())?,
+            purpose: if is_one_off { Purpose::OneOff } else { Purpose::Routine },
+        })
+    }
+}
+
+fn location_of(repository: &Path) -> Result<Location, UsageError> {
+    Location::parse(repository).map_err(|error| UsageError(format!("name a folder, or {error}")))
 }
 
 fn storage_at(repository: &Path, passphrase_file: &Path) -> Result<Box<dyn Storage>, CliError> {
-    let location = Location::parse(repository).map_err(|error| UsageError(format!("name a folder, or {error}")))?;
-    Ok(location.storage(&EnvFile::beside(passphrase_file))?)
+    Ok(location_of(repository)?.storage(&EnvFile::beside(passphrase_file))?)
+}
+
+fn data_dir_of(data: Option<&Path>, config: Option<&Path>) -> Result<Option<PathBuf>, CliError> {
+    Ok(match (data, config) {
+        (Some(data), _) => Some(data.into()),
+        (None, Some(config)) => Some(Config::load(config)?.data_dir),
+        (None, None) => None,
+    })
 }
 
 impl Backup {
@@ -194,18 +242,24 @@ impl Backup {
         if let Some(action) = self.action {
             return action.run();
         }
-        let data_dir = match (self.data, self.config) {
-            (Some(data), _) => Some(data),
-            (None, Some(config)) => Some(Config::load(&config)?.data_dir),
-            (None, None) => None,
-        };
-        let (Some(data_dir), Some(to), Some(passphrase_file)) = (data_dir, self.to, self.passphrase_file) else {
+        let data_dir = data_dir_of(self.data.as_deref(), self.config.as_deref())?;
+        let (Some(data_dir), Some(to), Some(passphrase_file)) = (data_dir, &self.to, &self.passphrase_file) else {
             return Err(UsageError("give --config or --data, --to and --passphrase-file".into()).into());
         };
 
-        let storage = storage_at(&to, &passphrase_file)?;
+        let step = Step {
+            kind: BackupStep::Backup,
+            location: location_of(to)?,
+            passphrase_file,
+            data_dir: Some(data_dir.clone()),
+            purpose: if self.interval.is_some() { Purpose::Scheduled } else { Purpose::Routine },
+        };
+        step.run(|storage| self.back_up(&data_dir, storage, &keys::read_passphrase(passphrase_file)?))
+    }
+
+    fn back_up(&self, data_dir: &Path, storage: &dyn Storage, passphrase: &[u8]) -> Result<(), CliError> {
         let options = CreateOptions { reread: self.reread, interval: self.interval };
-        let created = create::create(&data_dir, &*storage, &keys::read_passphrase(&passphrase_file)?, options)?;
+        let created = job::when_unlocked(self.wait, || create::create(data_dir, storage, passphrase, options))?;
 
         print_line(&if self.json { json_text(&created_json(&created)) } else { created_text(&created) })?;
         if let Some(other) = &created.other_history {
@@ -227,41 +281,56 @@ impl Action {
                 let listed = list(&*from.storage()?, &keys::read_passphrase(&from.passphrase_file)?)?;
                 print_line(&if from.json { json_text(&list_json(&listed)) } else { list_text(&listed) })
             }
-            Self::Verify { from, backup, all, scratch } => {
+            Self::Verify { from, backup, all, scratch, full_every, job } => {
                 let which = match &backup {
                     _ if all => Selection::All,
                     Some(id) => Selection::One(id),
-                    None => Selection::Newest,
+                    None => full_every.map_or(Selection::Newest, Selection::NewFiles),
                 };
                 let scratch = scratch.unwrap_or_else(scratch::default_parent);
-                let passphrase = keys::read_passphrase(&from.passphrase_file)?;
-                let results = verify::verify(&*from.storage()?, &passphrase, which, &scratch)?;
-                print_line(&if from.json {
-                    json_text(&verify_results_json(&results))
-                } else {
-                    verify_results_text(&results)
-                })?;
 
-                let errors: Vec<_> = results.iter().filter_map(|result| result.outcome.as_ref().err()).collect();
-                match errors.iter().filter(|error| !error.is_inaccessible()).count() {
-                    0 if errors.is_empty() => Ok(()),
-                    0 => Err(format!("{} could not be read", phrases::count(errors.len(), "backup")).into()),
-                    _ if results.len() == 1 => Err("the backup is damaged".into()),
-                    damaged => Err(format!("{damaged} of {} backups are damaged", results.len()).into()),
-                }
+                from.step(BackupStep::Verify, &job, all || backup.is_some())?.run(|storage| {
+                    let passphrase = keys::read_passphrase(&from.passphrase_file)?;
+                    let results =
+                        job::when_unlocked(job.wait, || verify::verify(storage, &passphrase, which, &scratch))?;
+                    report_verification(storage, &results, from.json)
+                })
             }
-            Self::Prune { from, keep, keep_daily, drop_cluster, drop_history } => {
+            Self::Prune { from, keep, keep_daily, drop_cluster, drop_history, job } => {
                 let retention = Retention {
                     days: keep_daily,
                     drop_cluster: drop_cluster.as_deref(),
                     drop_history: drop_history.as_deref(),
                     ..Retention::newest(keep as usize)
                 };
-                let passphrase = keys::read_passphrase(&from.passphrase_file)?;
-                let pruned = prune::prune(&*from.storage()?, &passphrase, retention)?;
-                print_line(&if from.json { json_text(&pruned_json(&pruned)) } else { pruned_text(&pruned) })
+
+                from.step(BackupStep::Prune, &job, drop_cluster.is_some() || drop_history.is_some())?.run(|storage| {
+                    let passphrase = keys::read_passphrase(&from.passphrase_file)?;
+                    let pruned = job::when_unlocked(job.wait, || prune::prune(storage, &passphrase, retention))?;
+                    print_line(&if from.json { json_text(&pruned_json(&pruned)) } else { pruned_text(&pruned) })
+                })
             }
         }
+    }
+}
+
+/// Prints the results, and fails unless all backups are good.
+fn report_verification(storage: &dyn Storage, results: &[VerifyResult], json: bool) -> Result<(), CliError> {
+    print_line(&if json { json_text(&verify_results_json(results)) } else { verify_results_text(results) })?;
+
+    let errors: Vec<_> = results.iter().filter_map(|result| result.outcome.as_ref().err()).collect();
+    let Some(first) = errors.first() else { return Ok(()) };
+    let summary = match errors.iter().filter(|error| !error.is_inaccessible()).count() {
+        0 => return Err(format!("{} could not be read: {first}", phrases::count(errors.len(), "backup")).into()),
+        _ if results.len() == 1 => "the backup is damaged".to_owned(),
+        damaged => format!("{damaged} of {} backups are damaged", results.len()),
+    };
+
+    // A full scratch disk, for example, leaves no note of damage.
+    if Failures::of(storage).data_dirs().iter().any(|data_dir| failures::any(data_dir)) {
+        Err(DamageFound(summary).into())
+    } else {
+        Err(format!("{summary}: {first}").into())
     }
 }
 
@@ -299,6 +368,9 @@ fn init_repository(to: &Path, passphrase_file: &Path, json: bool) -> Result<Stri
     let storage = storage_at(to, passphrase_file)?;
     let is_generated = keys::create_passphrase_file(passphrase_file)?;
     let repository_id = Repository::init(&*storage, &keys::read_passphrase(passphrase_file)?)?;
+    if storage.keeps_deleted_files() {
+        job::warn_of_versions(&to.display());
+    }
     if json {
         let (repository, passphrase_file) = (to.display().to_string(), passphrase_file.display().to_string());
         return Ok(json_text(&json!({
@@ -452,10 +524,17 @@ fn cluster_label(Manifest { cluster_id, history, .. }: &Manifest) -> String {
 
 fn verify_results_json(results: &[VerifyResult]) -> Value {
     let result_json = |VerifyResult { id, outcome }: &VerifyResult| match outcome {
-        Ok(Verified { manifest, rows }) => {
+        Ok(Verified { manifest, extent }) => {
             let mut value = manifest_json(manifest);
             value["good"] = true.into();
-            value["rows"] = (*rows).into();
+            value["complete"] = matches!(extent, Extent::Complete { .. }).into();
+            match *extent {
+                Extent::Complete { rows } => value["rows"] = rows.into(),
+                Extent::NewFiles { files, bytes } => {
+                    value["read_files"] = files.into();
+                    value["read_bytes"] = bytes.into();
+                }
+            }
             value
         }
         Err(problem) => json!({ "backup_id": id, "good": false, "problem": problem.to_string() }),
@@ -465,8 +544,15 @@ fn verify_results_json(results: &[VerifyResult]) -> Value {
 
 fn verify_results_text(results: &[VerifyResult]) -> String {
     let lines = results.iter().map(|VerifyResult { id, outcome }| match outcome {
-        Ok(Verified { manifest, rows }) => {
+        Ok(Verified { manifest, extent: Extent::Complete { rows } }) => {
             format!("OK: {}; {} files, {rows} rows.", describe_backup(manifest), manifest.files.len())
+        }
+        Ok(Verified { manifest, extent: Extent::NewFiles { files, bytes } }) => {
+            format!(
+                "OK: {}; read back {} of {bytes} bytes.",
+                describe_backup(manifest),
+                phrases::count(*files, "new file")
+            )
         }
         Err(problem) if problem.is_inaccessible() => format!("NOT CHECKED: backup {id}: {problem}"),
         Err(problem) => format!("DAMAGED: backup {id}: {problem}"),

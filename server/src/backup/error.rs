@@ -153,6 +153,11 @@ pub enum BackupError {
 }
 
 impl BackupError {
+    /// Returns true if another command holds the repository's lock.
+    pub(super) fn is_locked(&self) -> bool {
+        matches!(self, Self::Busy(_) | Self::S3 { source: lectern_s3::Error::Locked, .. })
+    }
+
     /// Returns true if a file was out of reach, which says nothing about its content.
     pub(super) fn is_inaccessible(&self) -> bool {
         match self {

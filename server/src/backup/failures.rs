@@ -92,6 +92,11 @@ impl<'a> Failures<'a> {
         }
     }
 
+    /// Returns the repository's [`notes::tag`].
+    pub(super) fn tag(&self) -> &str {
+        &self.tag
+    }
+
     fn note_name(&self, failure: Failure<'_>) -> String {
         let tag = &self.tag;
         match failure {
@@ -117,6 +122,11 @@ impl<'a> Failures<'a> {
     fn header_digest(&self) -> Result<Option<String>, BackupError> {
         Ok(self.storage.read(HEADER_FILE)?.map(|header| blake3::hash(&header).to_string()))
     }
+}
+
+/// Returns true if the node has made a backup to the repository with this tag.
+pub(super) fn is_subscribed(data_dir: &Path, repository: &str) -> bool {
+    data_dir.join(format!("{HEADER_PREFIX}{repository}")).exists()
 }
 
 /// Returns true if a verification has failed, and nothing has repaired that.

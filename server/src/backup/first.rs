@@ -3,12 +3,14 @@
 
 use std::path::Path;
 
+use lectern_proto::v1::BackupStep;
 use lectern_setup::files;
 
 use super::create::CreateOptions;
+use super::outcome::Run;
 use super::repository::Repository;
 use super::storage::{Access, BACKUPS, Folder, HEADER_FILE, Storage};
-use super::{Interval, age, create, keys};
+use super::{Interval, age, create, job, keys, notes};
 use crate::subcommand::CliError;
 
 /// Creates a repository and its passphrase, unless they exist. Checks that the passphrase opens an existing repository.
@@ -54,8 +56,17 @@ pub(crate) fn ensure_backup(
 
     let last = age::last(data_dir);
     let known_ms = last.and_then(|last| last.schedule).map(|schedule| schedule.interval_ms);
-    if is_empty || last.is_none() || interval.is_some_and(|interval| Some(interval.as_millis()) != known_ms) {
+    let is_needed = is_empty || last.is_none() || interval.is_some_and(|it| Some(it.as_millis()) != known_ms);
+    if is_needed {
         create::create(data_dir, storage, &passphrase, CreateOptions { reread: false, interval })?;
+    }
+
+    let keeps_versions = storage.keeps_deleted_files();
+    if keeps_versions {
+        job::warn_of_versions(&storage.name().display());
+    }
+    if is_needed {
+        Run::start(BackupStep::Backup, &notes::tag(storage), vec![data_dir.into()]).succeed(keeps_versions);
     }
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::str::FromStr;
+use std::time::Duration;
 
 use jiff::{Span, SpanRelativeTo};
 
@@ -22,6 +23,10 @@ pub(crate) struct InvalidInterval;
 impl Interval {
     pub(super) fn as_millis(self) -> i64 {
         self.seconds * 1_000
+    }
+
+    pub(super) fn as_duration(self) -> Duration {
+        Duration::from_secs(self.seconds.unsigned_abs())
     }
 
     /// Returns the value of a timer's `OnCalendar`, as in `systemd.time(7)`. Returns `None` unless the interval is whole

@@ -23,6 +23,8 @@
 //! * `control.rs` and `serve.rs` let a backup request a checkpoint from a running node.
 //! * `source.rs` provides the files to back up, from a checkpoint or from a stopped node's directory.
 //! * `create/`, `verify.rs` and `restore.rs` implement the main operations, and `cli.rs` defines their subcommands.
+//! * `job.rs` runs a command as a step of the scheduled job, and `outcome.rs` tells the node how it ended.
+//!   `checked.rs` lets a scheduled verification skip old files.
 //! * `first.rs` creates the repository and the first backup for `lectern-server setup`.
 //! * `scratch.rs` provides the temporary directory that a backup is decrypted into for verification.
 //!
@@ -38,6 +40,7 @@
 //! * The key, the passphrase and the cluster's secret never appear in a backup, message or log.
 
 mod age;
+mod checked;
 mod cli;
 mod control;
 mod create;
@@ -49,10 +52,12 @@ mod files;
 pub(crate) mod first;
 mod history;
 mod interval;
+mod job;
 mod keys;
 mod lineage;
 mod manifest;
 mod notes;
+mod outcome;
 mod progress;
 mod prune;
 mod repository;
@@ -68,5 +73,6 @@ pub(crate) use cli::{Backup, HELP, RESTORE_HELP, Restore};
 pub(crate) use env_file::EnvFile;
 pub use error::BackupError;
 pub(crate) use interval::Interval;
+pub(crate) use outcome::JobStatus;
 pub(crate) use serve::serve;
 pub(crate) use storage::Location;

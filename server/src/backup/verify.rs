@@ -1,20 +1,23 @@
 //! Verifies that a backup can be restored, by decrypting it and reading all its data.
 
+use std::collections::HashSet;
 use std::fs;
+use std::io::{self, Write};
 use std::path::Path;
 
+use jiff::Timestamp;
 use lectern_lms::{ALL_TABLES, Order, Store, lookup};
 use tempfile::TempDir;
 
-use super::BackupError;
+use super::checked::Checked;
 use super::error::io_error;
-use super::failures::{Failure, Failures};
+use super::failures::{self, Failure, Failures};
 use super::files::{private_file_options, require_free_space};
-use super::manifest::Manifest;
+use super::manifest::{BackedUpFile, Manifest};
 use super::progress::Progress;
 use super::repository::Repository;
-use super::scratch;
 use super::storage::{Access, Storage};
+use super::{BackupError, Interval, scratch};
 use crate::store::{Caches, DiskProblem, StateDb, StoreProblem, require_known_format, sync_dir};
 
 /// The RocksDB cache size for reading an extracted backup.
@@ -26,14 +29,24 @@ const PAGE_ROWS: usize = 64;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Verified {
     pub(super) manifest: Manifest,
-    /// The number of rows read from the backup's tables.
-    pub(super) rows: u64,
+    pub(super) extent: Extent,
+}
+
+/// How much of a backup was read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Extent {
+    /// All files, and all rows of the tables in them.
+    Complete { rows: u64 },
+    /// The files that no earlier verification has read.
+    NewFiles { files: usize, bytes: u64 },
 }
 
 /// Selects the backups to verify.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Selection<'a> {
     Newest,
+    /// The newest backup, but only its new files while the last complete verification is more recent than this.
+    NewFiles(Interval),
     One(&'a str),
     All,
 }
@@ -56,18 +69,57 @@ pub(super) fn verify(
     failures.check_header()?;
     let repository = Repository::open(storage, passphrase, Access::Read)?;
     let mut ids = repository.backups()?;
+    let is_newest = matches!(selection, Selection::Newest | Selection::NewFiles(_));
     if let Selection::One(id) = selection {
         if !ids.iter().any(|existing| existing == id) {
             return Err(BackupError::UnknownBackup { id: id.into(), path: storage.name().into() });
         }
         ids = vec![id.to_owned()];
     }
-    if matches!(selection, Selection::Newest) {
+    if is_newest {
         ids.drain(..ids.len().saturating_sub(1));
     }
     if ids.is_empty() {
         return Err(BackupError::NoBackups(storage.name().into()));
     }
+
+    let now_ms = Timestamp::now().as_millisecond();
+    let data_dirs = if is_newest { failures.data_dirs() } else { Vec::new() };
+    let remember = |result: &VerifyResult, complete_at_ms| {
+        for data_dir in &data_dirs {
+            match &result.outcome {
+                Ok(_) => Checked { backup: result.id.clone(), complete_at_ms }.save(data_dir, failures.tag()),
+                Err(error) if error.is_inaccessible() => {}
+                Err(_) => Checked::forget(data_dir, failures.tag()),
+            }
+        }
+    };
+
+    if let Selection::NewFiles(interval) = selection
+        && !repository.is_suspect()?
+        && !data_dirs.iter().any(|data_dir| failures::any(data_dir))
+        && let Some(checked) = data_dirs.iter().find_map(|it| Checked::recent(it, failures.tag(), interval, now_ms))
+        && let Ok(earlier) = repository.manifest(&checked.backup)
+        && let Ok(manifest) = repository.manifest(&ids[0])
+    {
+        let result = VerifyResult { id: ids.remove(0), outcome: verify_new_files(&repository, manifest, &earlier) };
+        remember(&result, checked.complete_at_ms);
+        return Ok(vec![result]);
+    }
+
+    let results = verify_completely(&repository, ids, scratch)?;
+    for result in &results {
+        remember(result, now_ms);
+    }
+    Ok(results)
+}
+
+fn verify_completely(
+    repository: &Repository<'_>,
+    ids: Vec<String>,
+    scratch: &Path,
+) -> Result<Vec<VerifyResult>, BackupError> {
+    let failures = repository.failures();
     let largest = ids.iter().filter_map(|id| Some(repository.manifest(id).ok()?.bytes())).max();
     require_free_space(scratch, largest.unwrap_or_default(), "name a directory with more space: --scratch DIR")?;
     let scratch = scratch::create(scratch).map_err(io_error("write to", scratch))?;
@@ -79,7 +131,7 @@ pub(super) fn verify(
                     failures.set(Failure::Files(&id), true);
                 }
             })
-            .and_then(|manifest| verify_one(&repository, manifest, scratch.path()));
+            .and_then(|manifest| verify_one(repository, manifest, scratch.path()));
         match outcome {
             Err(error @ BackupError::Disk(DiskProblem::Store(StoreProblem::NewerFormat { .. }))) => Err(error),
             outcome => Ok(VerifyResult { id, outcome }),
@@ -98,7 +150,40 @@ fn verify_one(repository: &Repository<'_>, manifest: Manifest, scratch: &Path) -
     let failures = repository.failures();
     failures.set(Failure::Files(&manifest.id), false);
     failures.set(Failure::Content(&manifest.id), rows.is_err());
-    Ok(Verified { rows: rows?, manifest })
+    Ok(Verified { extent: Extent::Complete { rows: rows? }, manifest })
+}
+
+/// Decrypts the files that `earlier` lacks, and compares their digests. Nothing is written to disk.
+fn verify_new_files(
+    repository: &Repository<'_>,
+    manifest: Manifest,
+    earlier: &Manifest,
+) -> Result<Verified, BackupError> {
+    let known: HashSet<&str> = earlier.files.iter().map(|file| file.digest.as_str()).collect();
+    let new: Vec<_> = manifest.files.iter().filter(|file| !known.contains(file.digest.as_str())).collect();
+    let bytes = new.iter().map(|file| file.bytes).sum();
+
+    let progress = Progress::new("verifying", bytes);
+    for listed in &new {
+        read_back(repository, &manifest, listed, &mut progress.wrap_writer(io::sink()))?;
+    }
+    Ok(Verified { extent: Extent::NewFiles { files: new.len(), bytes }, manifest })
+}
+
+/// Decrypts one file of a backup into `to`, and notes any damage.
+fn read_back(
+    repository: &Repository<'_>,
+    manifest: &Manifest,
+    listed: &BackedUpFile,
+    to: &mut impl Write,
+) -> Result<(), BackupError> {
+    let read = repository.read_object(&listed.digest(), &listed.name, to);
+    // The error may also come from writing the copy.
+    if read.as_ref().is_err_and(|error| !error.is_inaccessible()) && !repository.is_intact(&listed.digest()) {
+        repository.set_suspect(true);
+        repository.failures().set(Failure::Files(&manifest.id), true);
+    }
+    read
 }
 
 /// Decrypts a backup's files into an existing, empty directory. Checks and syncs each file.
@@ -112,13 +197,7 @@ pub(super) fn extract(
     for listed in &manifest.files {
         let path = directory.join(&listed.name);
         let file = private_file_options().create_new(true).open(&path).map_err(io_error("write", &path))?;
-        let read = repository.read_object(&listed.digest(), &listed.name, &mut progress.wrap_writer(&file));
-        // The error may also come from writing the copy.
-        if read.as_ref().is_err_and(|error| !error.is_inaccessible()) && !repository.is_intact(&listed.digest()) {
-            repository.set_suspect(true);
-            repository.failures().set(Failure::Files(&manifest.id), true);
-        }
-        read?;
+        read_back(repository, manifest, listed, &mut progress.wrap_writer(&file))?;
         file.sync_all().map_err(io_error("sync", &path))?;
         if fs::metadata(&path).map_err(io_error("read", &path))?.len() != listed.bytes {
             let what = format!("the manifest of backup {}", manifest.id);

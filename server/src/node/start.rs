@@ -36,7 +36,7 @@ use super::{
     COMMAND_BYTES_IN_FLIGHT, Events, Inbox, MAX_COMMAND_BYTES, MAX_WAITING_CALLS, Member, Members, Node, Pending,
     Readers, Shared, StateHandle, StatusBoard, disk_monitor, features, fork_guard, leader_tasks,
 };
-use crate::backup::last_backup;
+use crate::backup::{JobStatus, last_backup};
 use crate::cluster_identity::{self, ClusterIdentity};
 use crate::config::{Config, ConfigError};
 use crate::descriptors::Descriptors;
@@ -437,9 +437,18 @@ async fn measure_sizes(node: Node, data: Arc<DataDir>, log: LogDb) {
             }
             state.tune_blob_gc(free_if_low);
             state.caches().export_metrics();
-            (Sizes::measure(&log, &state), last_backup(data.root()), data.has_data_set_aside())
+            (
+                Sizes::measure(&log, &state),
+                last_backup(data.root()),
+                JobStatus::load(data.root()),
+                data.has_data_set_aside(),
+            )
         });
-        let Ok((sizes, backup, has_data_set_aside)) = measuring.await else { return };
+        let Ok((sizes, backup, backup_job, has_data_set_aside)) = measuring.await else { return };
+        for (step, has_failed) in backup_job.steps() {
+            ::metrics::gauge!("lectern_backup_step_failed", "step" => step).set(u8::from(has_failed));
+        }
+        node.shared.board.stats().set_backup_job(backup_job);
         node.shared.board.stats().set_last_backup(backup);
         node.shared.board.stats().set_has_data_set_aside(has_data_set_aside);
         ::metrics::gauge!("lectern_backup_damaged").set(u8::from(backup.is_some_and(|backup| backup.is_damaged)));

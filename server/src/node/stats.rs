@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use lectern_proto::v1::{LeadershipChange, NodeStatus, PurgeStatus, ScrubStatus, SnapshotTransfer};
 
 use super::disk_monitor::DiskSpace;
-use crate::backup::LastBackup;
+use crate::backup::{JobStatus, LastBackup};
 use crate::store::{LogDb, StateDb};
 use crate::wall_clock;
 
@@ -31,6 +31,7 @@ pub(crate) struct Stats {
     elections: AtomicU64,
     sizes: Mutex<Sizes>,
     last_backup: Mutex<Option<LastBackup>>,
+    backup_job: Mutex<JobStatus>,
     disk_space: Mutex<DiskSpace>,
     commits: Mutex<LatencyWindow>,
     log_syncs: Mutex<LatencyWindow>,
@@ -104,6 +105,10 @@ impl Stats {
     /// Records the node's last confirmed backup.
     pub(crate) fn set_last_backup(&self, backup: Option<LastBackup>) {
         *lock(&self.last_backup) = backup;
+    }
+
+    pub(crate) fn set_backup_job(&self, job: JobStatus) {
+        *lock(&self.backup_job) = job;
     }
 
     /// Records the node's memory and disk usage.
@@ -196,12 +201,15 @@ impl Stats {
         status.damage = self.damage();
         status.scrub = Some(*lock(&self.scrub));
         let backup = *lock(&self.last_backup);
+        let job = lock(&self.backup_job).clone();
         status.maintenance = Some(lectern_proto::v1::MaintenanceStatus {
             last_backup_at_ms: backup.map(|backup| backup.at_ms),
             backup_shares_disk: backup.is_some_and(|backup| backup.shares_disk),
             backup_damaged: backup.is_some_and(|backup| backup.is_damaged),
             backup_schedule: backup.and_then(|backup| backup.schedule),
             backup_fork: backup.and_then(|backup| backup.fork),
+            backup_failures: job.failures,
+            backup_keeps_versions: job.keeps_versions,
             has_data_set_aside: *lock(&self.has_data_set_aside),
             ..Default::default()
         });

@@ -18,7 +18,17 @@ const MAX_WAIT_FOR_CHANGE: Duration = Duration::from_millis(1_900);
 impl Api {
     /// Returns this node's status, including the caller's name if the caller is an operator.
     fn status_for(&self, operator: Option<Operator>) -> GetStatusResponse {
-        GetStatusResponse { operator: operator.map(|operator| operator.name).unwrap_or_default(), ..self.node.status() }
+        let mut status = self.node.status();
+        if let Some(operator) = operator {
+            return GetStatusResponse { operator: operator.name, ..status };
+        }
+
+        // Anybody may read the status, and a backup's error names folders, buckets and hosts.
+        let nodes = status.nodes.iter_mut().chain(&mut status.self_);
+        for failure in nodes.filter_map(|node| node.maintenance.as_mut()).flat_map(|it| &mut it.backup_failures) {
+            failure.error.clear();
+        }
+        status
     }
 }
 

@@ -196,7 +196,11 @@ impl Setup {
         // there is none.
         let made_at_ms = backup::last_backup(&node.config.data_dir).map(|backup| backup.at_ms);
         node.wait_until(|status| {
-            status.self_.as_ref().and_then(|own| own.maintenance).is_some_and(|it| it.last_backup_at_ms >= made_at_ms)
+            status
+                .self_
+                .as_ref()
+                .and_then(|own| own.maintenance.as_ref())
+                .is_some_and(|it| it.last_backup_at_ms >= made_at_ms)
         })?;
         Ok(())
     }

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::v1::{BackupSchedule, MaintenanceStatus, MemberStanding, NodeStatus, WorkerKind, WorkerStatus};
+use lectern_proto::v1::{
+    BackupSchedule, BackupStep, MaintenanceStatus, MemberStanding, NodeStatus, WorkerKind, WorkerStatus,
+};
 use lectern_text as text;
 
 use super::{Facts, Finding, Level, histories};
@@ -76,8 +78,8 @@ impl Facts {
     }
 
     /// Returns each node's id with the status of its certificates and backups. Skips nodes that don't report this.
-    fn maintenance(&self) -> impl Iterator<Item = (u64, MaintenanceStatus)> {
-        self.answers().filter_map(|node| Some((node.node_id, node.maintenance?)))
+    fn maintenance(&self) -> impl Iterator<Item = (u64, &MaintenanceStatus)> {
+        self.answers().filter_map(|node| Some((node.node_id, node.maintenance.as_ref()?)))
     }
 }
 
@@ -268,8 +270,9 @@ fn backups(facts: &Facts, report: &mut Report) -> String {
                       stays, see docs/operating/backups.md.";
         report.add(Level::Problem, format!("A backup of node {node} failed its verification."), remedy);
     }
+    backup_job(facts, report);
     for node in facts.answers() {
-        let Some(fork) = node.maintenance.and_then(|it| it.backup_fork) else { continue };
+        let Some(fork) = node.maintenance.as_ref().and_then(|it| it.backup_fork) else { continue };
         let message = format!(
             "The backups hold two histories. Node {} is at entry {}, and doesn't continue the backup of {}, which ends \
              at entry {}.",
@@ -313,6 +316,35 @@ fn backups(facts: &Facts, report: &mut Report) -> String {
         report.add(Level::Warning, message, format!("{set_up}, with DIR on another disk or in S3."));
     }
     summary
+}
+
+fn backup_job(facts: &Facts, report: &mut Report) {
+    for (node, status) in facts.maintenance() {
+        for failure in &status.backup_failures {
+            let what = match failure.step() {
+                BackupStep::Backup | BackupStep::Unspecified => "Backing up",
+                BackupStep::Verify => "Verifying the backup of",
+                BackupStep::Prune => "Deleting old backups of",
+            };
+            let age = text::span((facts.now_ms - failure.failed_at_ms).max(0).unsigned_abs() / 1_000);
+            // Only operators get the error.
+            let error = text::clean(&failure.error);
+            let cause = if error.is_empty() { error } else { format!(": {}", error.trim_end_matches('.')) };
+
+            let remedy = format!(
+                "On node {node}, read `journalctl -u lectern-backup`, fix the cause, and run `systemctl start \
+                 lectern-backup`."
+            );
+            report.add(Level::Problem, format!("{what} node {node} failed {age} ago{cause}."), remedy);
+        }
+
+        if status.backup_keeps_versions {
+            let message = format!("The bucket of node {node} has versioning, so it keeps deleted personal data.");
+            let remedy = "Add a lifecycle rule that expires noncurrent versions, and let the key read the lifecycle \
+                          rules. See docs/operating/backups.md.";
+            report.add(Level::Warning, message, remedy);
+        }
+    }
 }
 
 fn versions(facts: &Facts, report: &mut Report) -> String {
@@ -427,6 +459,14 @@ mod tests {
         node(facts).maintenance.as_mut().unwrap()
     }
 
+    fn failed_prune() -> v1::BackupFailure {
+        v1::BackupFailure {
+            step: BackupStep::Prune.into(),
+            failed_at_ms: NOW - HOUR_MS,
+            error: "403 AccessDenied".into(),
+        }
+    }
+
     fn accounts(facts: &mut Facts) -> &mut Vec<WorkerStatus> {
         &mut facts.workers.as_mut().unwrap().workers
     }
@@ -441,7 +481,9 @@ mod tests {
     fn each_fault_is_reported_exactly_once() {
         use Level::{Problem, Warning};
         type Fault = fn(&mut Facts);
-        let faults: [(Fault, &str, Level, &str); 30] = [
+        let faults: [(Fault, &str, Level, &str); 32] = [
+            (|it| maintenance(it).backup_failures = vec![failed_prune()], "backups", Problem, "fix the cause"),
+            (|it| maintenance(it).backup_keeps_versions = true, "backups", Warning, "noncurrent"),
             (|it| node(it).other_histories = other(v1::HistoryKind::Recovered), "nodes", Problem, "Keep this cluster"),
             (|it| node(it).other_histories = other(v1::HistoryKind::Former), "nodes", Problem, "set-aside"),
             (|it| maintenance(it).backup_fork = Some(v1::BackupFork::default()), "backups", Problem, "lost work"),

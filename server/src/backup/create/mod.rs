@@ -15,6 +15,7 @@ use jiff::Timestamp;
 use lectern_lms::{StoreExt as _, Table, lookup};
 use lectern_proto::internal::v1::ClusterRecord;
 
+use super::checked::Checked;
 use super::error::io_error;
 use super::failures::{self, Failures};
 use super::history::{self, Past};
@@ -139,14 +140,18 @@ impl<'a> PendingBackup<'a> {
         let mut pending = Self { repository, progress, created, remaining: Vec::new(), source: Some(source) };
 
         for file in files {
-            if let Some(known) = known.get(&file.name)
-                && (known.bytes, known.modified_ns) == (file.bytes, file.modified_ns)
-                && repository.has(&known.digest())?
-                && (!is_suspect || repository.is_intact(&known.digest()))
-            {
-                pending.progress.skip(file.bytes);
-                pending.created.manifest.files.push(known.clone());
-            } else if BackedUpFile::is_immutable(&file.name) {
+            let known = known.get(&file.name).filter(|it| (it.bytes, it.modified_ns) == (file.bytes, file.modified_ns));
+            if let Some(known) = known {
+                if repository.has(&known.digest())? && (!is_suspect || repository.is_intact(&known.digest())) {
+                    pending.progress.skip(file.bytes);
+                    pending.created.manifest.files.push(known.clone());
+                    continue;
+                }
+                // The file is stored again under its old name, so a verification wouldn't take it for a new one.
+                Checked::forget(data_dir, repository.failures().tag());
+            }
+
+            if BackedUpFile::is_immutable(&file.name) {
                 pending.remaining.push((file, None));
             } else {
                 let content = file.open()?;

@@ -7,7 +7,7 @@ use lectern_raft::{Replica, decode_conf_state, encode_conf_state};
 use super::super::prune::{Retention, prune};
 use super::super::restore::{RestoreOptions, restore};
 use super::super::storage::Folder;
-use super::super::verify::{Selection, verify};
+use super::super::verify::{Extent, Selection, verify};
 use super::*;
 use crate::init::{self, Genesis};
 use crate::store::{AppliedMeta, DataDir, DataDirError, INITIAL_STATE, LogDb, StateWrite, StoppedNode, disk_space};
@@ -101,6 +101,37 @@ impl Fixture {
 
 #[test]
 #[ignore = "slow"]
+fn scheduled_verification_reads_only_new_files() {
+    let node = Fixture::new(1);
+    let scheduled = || {
+        let selection = Selection::NewFiles("7d".parse().unwrap());
+        let mut results = verify(&node.storage, PASSPHRASE, selection, node.temp.path()).unwrap();
+        results.remove(0).outcome.map(|verified| verified.extent)
+    };
+    let add_noise = |index: u64, bytes: usize| {
+        let mut noise = vec![0; bytes];
+        blake3::Hasher::new().update(&index.to_le_bytes()).finalize_xof().fill(&mut noise);
+        node.write(index, vec![put(Table::Chunks, &index.to_le_bytes(), noise)]);
+        node.back_up();
+    };
+
+    add_noise(3, 2_000_000);
+    assert!(matches!(scheduled(), Ok(Extent::Complete { .. })), "nothing was verified before");
+
+    add_noise(4, 300_000);
+    assert!(matches!(scheduled(), Ok(Extent::NewFiles { bytes: 300_000..1_000_000, .. })));
+
+    fs::remove_file(&node.objects()[0]).unwrap();
+    node.back_up();
+    assert!(matches!(scheduled(), Ok(Extent::Complete { .. })), "an old file was stored again");
+
+    add_noise(5, 3_000_000);
+    fs::write(&node.objects()[0], "damaged").unwrap();
+    assert!(scheduled().is_err() && failures::any(&node.node()));
+}
+
+#[test]
+#[ignore = "slow"]
 fn only_new_data_is_stored_by_later_backups() {
     let node = Fixture::new(1);
     let first = node.back_up();
@@ -119,8 +150,8 @@ fn only_new_data_is_stored_by_later_backups() {
         create(&node.node(), &node.storage, PASSPHRASE, CreateOptions { reread: true, interval: None }).unwrap();
     assert_eq!((reread.added_files, &reread.manifest.files), (0, &third.manifest.files));
     let results = verify(&node.storage, PASSPHRASE, Selection::All, node.temp.path()).unwrap();
-    let rows: Vec<u64> = results.into_iter().map(|result| result.outcome.unwrap().rows).collect();
-    assert_eq!(rows, [3, 3, 4, 4]);
+    let extents: Vec<_> = results.into_iter().map(|result| result.outcome.unwrap().extent).collect();
+    assert_eq!(extents, [3, 3, 4, 4].map(|rows| Extent::Complete { rows }));
     assert!(
         fs::read_dir(node.temp.path()).unwrap().all(|entry| !entry
             .unwrap()

@@ -90,6 +90,12 @@ pub(crate) trait Storage {
     /// Deletes a file durably.
     fn delete(&self, key: &str) -> Result<(), BackupError>;
 
+    /// Returns true if the deletions so far, which include releasing a lock, have shown that the storage keeps deleted
+    /// files for good.
+    fn keeps_deleted_files(&self) -> bool {
+        false
+    }
+
     /// Reads a small file. Returns `None` if it doesn't exist.
     fn read(&self, key: &str) -> Result<Option<Vec<u8>>, BackupError> {
         let Some(mut file) = self.open(key)? else { return Ok(None) };

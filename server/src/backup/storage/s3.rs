@@ -9,6 +9,7 @@ use lectern_s3::{Address, Bucket, Error, LockMode};
 
 use super::{Access, LOCK, Lock, NewFile, Storage};
 use crate::backup::{BackupError, EnvFile};
+use crate::subcommand::print_warning;
 
 pub(super) struct S3 {
     name: PathBuf,
@@ -21,7 +22,7 @@ impl S3 {
         let variables = settings.aws_variables()?;
 
         match Bucket::new(address, &|name| variables.get(name).cloned()) {
-            Ok(bucket) => Ok(Self { name, bucket: Arc::new(bucket) }),
+            Ok(bucket) => Ok(Self { name, bucket: Arc::new(bucket.on_outage(warn_of_outage)) }),
             Err(Error::NoCredentials) => Err(BackupError::NoCredentials(settings.path().into())),
             Err(source) => Err(BackupError::S3 { what: "use", path: name, source }),
         }
@@ -31,6 +32,10 @@ impl S3 {
         let path = self.name.join(key);
         move |source| BackupError::S3 { what, path, source }
     }
+}
+
+fn warn_of_outage(error: &Error) {
+    print_warning(&format!("{error}. Retrying for up to {} minutes.", lectern_s3::MAX_OUTAGE.as_secs() / 60));
 }
 
 impl Storage for S3 {
@@ -87,6 +92,10 @@ impl Storage for S3 {
 
     fn delete(&self, key: &str) -> Result<(), BackupError> {
         self.bucket.delete(key).map_err(self.failed("delete", key))
+    }
+
+    fn keeps_deleted_files(&self) -> bool {
+        self.bucket.keeps_deleted_objects()
     }
 }
 
