@@ -31,6 +31,14 @@ pub async fn run(command: NodeCommand, order: &NodeCommandArgs, wait: &WaitArg, 
         }
         None => false,
     };
+    // The drain has succeeded, even if the status can't be read now.
+    if command == NodeCommand::Drain
+        && let Ok(cluster) = Cluster::fetch(session.client()).await
+        && is_needed_for_quorum(node, &cluster)
+    {
+        output::note(&format!("warning: switching node {node} off now would stop submissions"));
+    }
+
     let done = waited || matches!(command, NodeCommand::Transfer | NodeCommand::Restore);
     let value = json!({"order": command.to_string(), "node": node, "text": message, "done": done});
     session.show(value, || match (command, waited) {
@@ -40,6 +48,10 @@ pub async fn run(command: NodeCommand, order: &NodeCommandArgs, wait: &WaitArg, 
         }
         _ => sentence(&text::clean(&message)),
     })
+}
+
+fn is_needed_for_quorum(node: u64, cluster: &Cluster) -> bool {
+    cluster.voters().contains(&node) && cluster.is_replicating(node) && cluster.failure_tolerance() == 0
 }
 
 /// Transfers leadership to the given node, or by default to the eligible voter with the longest log.
@@ -214,6 +226,13 @@ mod tests {
         let electing = no_leader_error(&seen_by(&[1, 2], 0, None));
         assert_eq!(electing.reason(), "NO_LEADER");
         assert!(electing.advice().contains("electing a leader"), "{}", electing.advice());
+    }
+
+    #[test]
+    fn last_voters_of_a_majority_are_needed() {
+        let one_down = seen_by(&[1, 2], 1, Some(3));
+        assert_eq!([2, 3, 4].map(|node| is_needed_for_quorum(node, &one_down)), [true, false, false]);
+        assert!(!is_needed_for_quorum(2, &seen_by(&[1, 2, 3], 1, None)));
     }
 
     #[test]
