@@ -129,23 +129,22 @@ impl Installer for Join {
             json!({"config": path, "address": address, "started": is_started}).to_string()
         } else {
             format!(
-                "The tutor has joined. Students' programs must be able to reach {address}.\n{}:\n  ollama pull {}\n  \
-                 sudo lectern-tutor doctor --config {path}",
-                test_advice(ollama.require_test),
-                ollama.model
+                "The tutor has joined. Students' programs must be able to reach {address}.\n{}:\n  \
+                 sudo lectern-tutor setup --config {path}",
+                test_advice(ollama.require_test)
             )
         };
         Ok(writeln!(std::io::stdout(), "{text}")?)
     }
 }
 
-/// Returns the sentence that introduces the commands for testing the language model. The wording depends on whether the
+/// Returns the sentence that introduces the command that downloads and tests a model. The wording depends on whether the
 /// model must pass the test before it may answer. A configuration from an earlier release may not require that.
 fn test_advice(require_test: Option<bool>) -> &'static str {
     if require_test == Some(true) {
         "It only quotes the course unless its model has passed a test"
     } else {
-        "To test its model"
+        "To download and test its model"
     }
 }
 
