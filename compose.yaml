@@ -9,10 +9,13 @@ x-lectern: &lectern
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges"]
+  # Unlike the default driver, this one rotates its logs, which share a disk with the nodes.
+  logging: &logging {driver: local}
   environment:
     LECTERN_HOST: ${LECTERN_HOST:?set it to the name at which people reach this machine}
     BACKUP_KEEP: ${BACKUP_KEEP:-30}
     BACKUP_HOURS: ${BACKUP_HOURS:-}
+    BACKUP_FULL_VERIFY: ${BACKUP_FULL_VERIFY:-}
     BACKUP_TO: ${BACKUP_TO:-}
     AWS_ACCESS_KEY_ID: ${AWS_ACCESS_KEY_ID:-}
     AWS_SECRET_ACCESS_KEY: ${AWS_SECRET_ACCESS_KEY:-}
@@ -78,6 +81,7 @@ services:
     profiles: [tutor]
     image: docker.io/ollama/ollama
     restart: unless-stopped
+    logging: *logging
     environment:
       OLLAMA_HOST: 127.0.0.1:11434
     extra_hosts: *host

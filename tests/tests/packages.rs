@@ -106,6 +106,32 @@ impl Drop for UnprivilegedUser {
 }
 
 #[test]
+fn units_stay_enabled_until_the_package_is_purged() {
+    let scripts = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../scripts/packaging");
+    for (package, link) in [
+        ("lectern-server", "multi-user.target.wants/lectern.service"),
+        ("lectern-server", "timers.target.wants/lectern-backup.timer"),
+        ("lectern-runner", "multi-user.target.wants/lectern-runner.service"),
+        ("lectern-tutor", "multi-user.target.wants/lectern-tutor.service"),
+    ] {
+        let root = tempfile::tempdir().expect("a temporary folder");
+        let link = root.path().join("etc/systemd/system").join(link);
+        fs::create_dir_all(link.parent().expect("a folder")).expect("the folder is writable");
+        fs::write(&link, "").expect("the folder is writable");
+        let is_enabled_after = |action: &str| {
+            let mut postrm = Command::new("sh");
+            postrm.arg(scripts.join(format!("{package}.postrm"))).arg(action).env("DPKG_ROOT", root.path());
+            assert!(postrm.status().expect("sh starts").success());
+            link.exists()
+        };
+
+        // `prerm` only acts on a running systemd, so it can't be tried here.
+        assert!(!fs::read_to_string(scripts.join(format!("{package}.prerm"))).expect("a script").contains("disable"));
+        assert_eq!(["remove", "purge"].map(is_enabled_after), [true, false], "{package}");
+    }
+}
+
+#[test]
 #[ignore = "needs python3"]
 fn installed_demo_runs_without_root() {
     let packages = Packages::build();
