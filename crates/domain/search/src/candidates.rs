@@ -35,7 +35,7 @@ pub struct Candidates {
 impl Candidates {
     pub(crate) fn new(question: &str, passages: Vec<Passage>, subject: Subject) -> Candidates {
         let best = passages.iter().map(rank::keyword_score).fold(f32::EPSILON, f32::max);
-        let fits = passages.iter().map(|it| Fit::new(question, &subject, it, rank::keyword_score(it) / best)).collect();
+        let fits = passages.iter().map(|it| Fit::new(&subject, it, rank::keyword_score(it) / best)).collect();
         Candidates { question: question.into(), is_on_topic: !passages.is_empty(), passages, fits, subject }
     }
 
@@ -114,8 +114,13 @@ impl Candidates {
 
         let ranked = self.rank_by_keywords();
         let Some(best) = ranked.first() else { return false };
+        let is_best = |it: &Passage| it.material == best.material && it.ordinal == best.ordinal;
+        if self.passages.iter().zip(&self.fits).any(|(it, fit)| is_best(it) && fit.is_unrelated()) {
+            return false;
+        }
+
         let scored = || self.passages.iter().zip(similarity).map(|(it, score)| (it, score * rank::section_factor(it)));
-        let own = scored().find(|(passage, _)| passage.material == best.material && passage.ordinal == best.ordinal);
+        let own = scored().find(|(passage, _)| is_best(passage));
         own.is_some_and(|(_, own)| own >= SURE_SIMILARITY && scored().all(|(_, other)| other <= own))
             && self.subject.passage_coverage(best) >= SURE_COVERAGE
     }
@@ -190,7 +195,7 @@ mod tests {
 
     #[test]
     fn keyword_confidence_requires_the_whole_subject() {
-        assert!(candidates("what is a loop", [9.0, 8.0, 1.0]).is_sure_by_keywords());
+        assert!(candidates("what is a loop", [9.0, 4.0, 1.0]).is_sure_by_keywords());
         assert!(!candidates("event loop", [9.0, 4.0, 1.0]).is_sure_by_keywords());
         assert!(!candidates("and why", [9.0, 4.0, 1.0]).is_sure_by_keywords());
     }
@@ -206,13 +211,23 @@ mod tests {
     }
 
     #[test]
-    fn one_shared_word_is_no_answer() {
-        let is_sure = |question: &str| {
-            let passages = vec![passage(0, 9.0, "Seminars have notes."), passage(1, 9.0, "Seminars are fun.")];
-            Candidates::new(question, passages, Subject::of("seminars")).is_sure_by_keywords()
+    fn shared_word_needs_a_clear_lead() {
+        let is_sure = |rival: &str, score| {
+            let passages = vec![passage(0, 9.0, "We have seminars."), passage(1, score, rival)];
+            Candidates::new("seminars", passages, Subject::of("seminars")).is_sure_by_keywords()
         };
-        assert!(is_sure("tell me about seminars"));
-        assert!(!is_sure("do I have to go to seminars"));
+        assert!(is_sure("We have labs.", 1.0));
+        assert!(!is_sure("We like seminars.", 7.0));
+    }
+
+    #[test]
+    fn never_sure_without_the_symbol() {
+        let is_sure = |text: &str| {
+            let question = "'a generic type variable name scope";
+            Candidates::new(question, vec![passage(0, 9.0, text)], Subject::of(question)).is_sure_by_keywords()
+        };
+        assert!(is_sure("A generic type variable like `'a` has a scope."));
+        assert!(!is_sure("A generic type variable has a scope."));
     }
 
     #[test]

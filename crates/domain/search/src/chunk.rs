@@ -4,11 +4,15 @@
 //! Consecutive chunks overlap by about [`OVERLAP_WORDS`] words, so that a statement near a boundary is complete in at
 //! least one of them. The overlap starts at the beginning of a sentence if possible.
 //!
+//! A code block or a table stays whole, together with its lead-in. Only a block that exceeds [`MAX_WORDS`] is cut,
+//! between lines, and each piece of a code block then starts with the block's opening fence.
+//!
 //! A long run of text without spaces counts as several words, so that no chunk is too large for a model to read.
 
 use serde::{Deserialize, Serialize};
 use unicode_normalization::char::is_combining_mark;
 
+use crate::fence::{FenceTracker, LineKind};
 use crate::material::{Material, Page, Section};
 use crate::tokenizer::{MAX_WORD_CHARS, is_single_char_word};
 
@@ -18,6 +22,9 @@ pub const TARGET_WORDS: usize = 150;
 pub const OVERLAP_WORDS: usize = 30;
 /// A chunk may be up to this many words longer or shorter than its target, so that it can end at a sentence boundary.
 const LENGTH_TOLERANCE: usize = 40;
+/// To keep a block whole, a chunk may be this short or this long.
+const MIN_WORDS: usize = 40;
+const MAX_WORDS: usize = 320;
 /// The overlap may be up to this many words longer or shorter than its target, so that it can start at a sentence
 /// boundary.
 const OVERLAP_TOLERANCE: usize = 15;
@@ -86,23 +93,32 @@ struct Word {
     start: usize,
     end: usize,
     boundary: Boundary,
+    /// The index of the word that opens the code block, if this word follows it in that block.
+    fence: Option<usize>,
 }
 
 /// The kind of boundary after a word, ordered from worst to best place to end a chunk.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Boundary {
+    /// Within a line of a block, or between a block and its lead-in.
+    Glued,
+    /// Between two lines of a block.
+    BlockLine,
     Word,
     Sentence,
     Paragraph,
 }
 
 fn split_section(section: &Section) -> Vec<Vec<Part>> {
-    let words = split_words(&section.pages);
+    let mut words = split_words(&section.pages);
+    mark_blocks(&section.pages, &mut words);
+
     let mut cuts = Vec::new();
     let mut start = 0;
     while start < words.len() {
         let end = chunk_end(&words, start);
-        cuts.push(parts(&section.pages, &words[start..end]));
+        let fence = words[start].fence.map(|at| parts(&section.pages, &words[at..=at])).unwrap_or_default();
+        cuts.push([fence, parts(&section.pages, &words[start..end])].concat());
         if end == words.len() {
             break;
         }
@@ -120,7 +136,7 @@ fn split_words(pages: &[Page]) -> Vec<Word> {
             let ends = c.is_whitespace() || is_alone || length == MAX_WORD_CHARS;
             if let Some(from) = start.filter(|_| ends) {
                 let boundary = boundary_after(text, from, at, page + 1 == pages.len());
-                words.push(Word { page, start: from, end: at, boundary });
+                words.push(Word { page, start: from, end: at, boundary, fence: None });
                 start = None;
             }
             if !c.is_whitespace() {
@@ -130,6 +146,53 @@ fn split_words(pages: &[Page]) -> Vec<Word> {
         }
     }
     words
+}
+
+/// Adjusts the boundaries in and around Markdown's code blocks and tables, and after a lead-in.
+fn mark_blocks(pages: &[Page], words: &mut [Word]) {
+    let is_same_line = |a: &Word, b: &Word| a.page == b.page && !pages[a.page].text[a.end..b.start].contains('\n');
+    let lengths: Vec<usize> = words.chunk_by(is_same_line).map(<[Word]>::len).collect();
+
+    let mut tracker = FenceTracker::default();
+    let mut opening = 0;
+    let mut first = 0;
+    let mut follows_row = false;
+    for length in lengths {
+        let last = first + length - 1;
+        let line = &pages[words[first].page].text[words[first].start..words[last].end];
+        let kind = tracker.read(line);
+        let is_row = kind == LineKind::Prose && line.starts_with('|');
+
+        if kind == LineKind::Opening {
+            opening = first;
+        }
+        if first > 0 && (kind == LineKind::Opening || is_row) {
+            words[first - 1].boundary = if is_row && follows_row { Boundary::BlockLine } else { Boundary::Glued };
+        }
+        if first > 0 && kind == LineKind::Closing {
+            words[first - 1].boundary = Boundary::Glued;
+        }
+        if kind != LineKind::Prose || is_row {
+            for word in &mut words[first..last] {
+                word.boundary = Boundary::Glued;
+            }
+        }
+        if matches!(kind, LineKind::Code | LineKind::Closing) {
+            for word in &mut words[first..=last] {
+                word.fence = Some(opening);
+            }
+        }
+        words[last].boundary = match kind {
+            LineKind::Opening => Boundary::Glued,
+            LineKind::Code => Boundary::BlockLine,
+            LineKind::Closing => Boundary::Paragraph,
+            LineKind::Prose if line.ends_with(':') => Boundary::Glued,
+            LineKind::Prose => words[last].boundary,
+        };
+
+        follows_row = is_row;
+        first = last + 1;
+    }
 }
 
 /// Classifies the boundary after the word at `start..end`. A sentence can continue on the next page, so the end of a
@@ -157,18 +220,31 @@ fn chunk_end(words: &[Word], start: usize) -> usize {
         return words.len();
     }
     let near = (target - LENGTH_TOLERANCE)..(target + LENGTH_TOLERANCE);
+    let has_block = near.clone().any(|end| words[end - 1].boundary < Boundary::Word);
     let best = near.max_by_key(|&end| (words[end - 1].boundary, std::cmp::Reverse(end.abs_diff(target))));
-    best.unwrap_or(target)
+    let best = best.unwrap_or(target);
+    if !has_block || words[best - 1].boundary == Boundary::Paragraph {
+        return best;
+    }
+
+    let far = (start + MIN_WORDS)..=(start + MAX_WORDS).min(words.len());
+    let between_blocks = far.filter(|&end| end == words.len() || words[end - 1].boundary == Boundary::Paragraph);
+    between_blocks.min_by_key(|end| end.abs_diff(target)).unwrap_or(best)
 }
 
 /// Returns the index of the first word of the next chunk, given the current chunk `start..end`. Prefers the beginning
 /// of a sentence, even if the two chunks then don't overlap.
 fn next_start(words: &[Word], start: usize, end: usize) -> usize {
     let target = end - OVERLAP_WORDS;
-    let near = (target - OVERLAP_TOLERANCE).max(start + 1)..=(target + OVERLAP_TOLERANCE);
+    let near = target.saturating_sub(OVERLAP_TOLERANCE).max(start + 1)..=(target + OVERLAP_TOLERANCE);
     let best = near.max_by_key(|&first| (words[first - 1].boundary, std::cmp::Reverse(first.abs_diff(target))));
     let starts_sentence = |first: &usize| words[first - 1].boundary > Boundary::Word;
-    best.filter(starts_sentence).or(Some(end).filter(starts_sentence)).or(best).unwrap_or(target)
+    if let Some(first) = best.filter(starts_sentence) {
+        return first;
+    }
+    // Only the middle of a long sentence needs an overlap that starts anywhere.
+    let is_in_prose = |first: &usize| words[first - 1].boundary == Boundary::Word;
+    best.filter(|first| is_in_prose(first) && is_in_prose(&end)).unwrap_or(end)
 }
 
 fn parts(pages: &[Page], words: &[Word]) -> Vec<Part> {
@@ -176,8 +252,8 @@ fn parts(pages: &[Page], words: &[Word]) -> Vec<Part> {
     let part = |run: &[Word]| {
         let (first, last) = (run.first()?, run.last()?);
         let page = &pages[first.page];
-        // Code that continues from the previous page needs its indentation.
-        let is_continued = first.page > words[0].page;
+        // Code that continues from the previous page or chunk needs its indentation.
+        let is_continued = first.page > words[0].page || first.fence.is_some();
         let start =
             if is_continued { page.text[..first.start].trim_end_matches([' ', '\t']).len() } else { first.start };
         Some(Part { page: page.number, text: page.text[start..last.end].to_owned() })
@@ -250,6 +326,37 @@ mod tests {
         for text in cut.iter().map(Chunk::text) {
             assert!(text.ends_with('。') && text.chars().count() < 2 * TARGET_WORDS, "{text}");
         }
+    }
+
+    #[test]
+    fn code_block_stays_with_its_lead_in() {
+        let block = format!("Like this:\n\n```\n{}\n\n{}\n```", numbered(100..160), numbered(160..230));
+        let text = format!("{}.\n\n{block}\n\n{}.", numbered(0..100), numbered(230..330));
+        let cut = chunks(&material(vec![Page { number: 1, text }]));
+        assert!(cut.iter().any(|chunk| chunk.text().contains(&block)), "{cut:?}");
+        assert!(cut.iter().all(|chunk| !chunk.text().ends_with(':')), "{cut:?}");
+    }
+
+    /// Blocks of up to 600 words include some that must be cut.
+    #[test]
+    fn code_stays_code_and_prose_stays_prose() {
+        let config = ProptestConfig { cases: 40, ..ProptestConfig::default() };
+        let rng = proptest::test_runner::TestRng::deterministic_rng(config.rng_algorithm);
+        let blocks = prop::collection::vec((any::<bool>(), 1..200_usize), 1..8);
+        let check = |blocks: Vec<(bool, usize)>| {
+            let write = |(is_code, lines): &(bool, usize)| match is_code {
+                true => format!("```py\n{}```\n\n", "  code = 1\n".repeat(*lines)),
+                false => format!("{}\n\n", "prose goes on. ".repeat(*lines)),
+            };
+            for chunk in chunks(&material(vec![Page { number: 1, text: blocks.iter().map(write).collect() }])) {
+                let mut tracker = FenceTracker::default();
+                for line in chunk.text().lines() {
+                    prop_assert_eq!(tracker.read(line) == LineKind::Code, line == "  code = 1", "{}", chunk.text());
+                }
+            }
+            Ok(())
+        };
+        proptest::test_runner::TestRunner::new_with_rng(config, rng).run(&blocks, check).unwrap();
     }
 
     #[test]

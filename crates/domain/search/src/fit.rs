@@ -8,7 +8,7 @@ use crate::rank;
 use crate::sentences::{is_code, sentences};
 use crate::subject::{Subject, SubjectWord};
 use crate::terms::Stems;
-use crate::tokenizer::{content_words, stemmed};
+use crate::tokenizer::content_words;
 
 /// How much a term counts outside prose. Code and tables use a term without explaining it.
 const CODE_CREDIT: f32 = 0.55;
@@ -27,14 +27,14 @@ const OTHER_QUESTION_FACTOR: f32 = 0.6;
 /// A heading is about the question if the question has this fraction of its words.
 const MIN_FOCUS: f32 = 0.7;
 
-/// With this coverage, a passage answers the question.
-const SURE_COVERAGE: f32 = 0.62;
-/// With this coverage, it does so only if it scores well above all other sections.
-const MIN_COVERAGE: f32 = 0.44;
-const LEAD: f32 = 0.22;
-const CLEAR_LEAD: f32 = 0.4;
-/// A term of this rarity occurs in so few passages that any mention of it matters.
-const RARE: f32 = 2.6;
+/// A passage with less coverage answers no question, however far it leads.
+const MIN_COVERAGE: f32 = 0.6;
+/// How far a passage must lead the next section. A course uses its main terms everywhere, so having them proves little.
+const LEAD: f32 = 0.4;
+/// The lead that is enough for a passage that defines the subject, or has it as its heading.
+const SUBJECT_LEAD: f32 = 0.1;
+/// A heading names the subject if it has all of it, and if that is this fraction of the heading's words.
+const NAMING_FOCUS: f32 = 0.5;
 /// In a question with at most this many terms, each of them is part of the subject. A longer one has background too.
 const SHORT_QUESTION_TERMS: usize = 3;
 
@@ -45,9 +45,6 @@ pub(crate) struct Fit {
     pub score: f32,
     /// The mean coverage of the subject by the best sentence, the best window and the whole passage.
     coverage: f32,
-    /// How many of the question's main terms the passage has, and lacks.
-    found: usize,
-    missing: usize,
     role: Role,
 }
 
@@ -57,9 +54,10 @@ enum Role {
     /// It poses exercises, answers another question, or lacks the words that matter.
     #[default]
     Unrelated,
-    /// It uses the question's only term in passing.
-    Mentions,
+    /// It has the question's terms.
     Discusses,
+    /// It defines the subject, or has it as its heading.
+    Introduces,
 }
 
 /// A sentence, table row or code block.
@@ -71,7 +69,7 @@ struct Unit {
 
 impl Fit {
     /// Rates a passage. `keyword_score` is relative to the best candidate's.
-    pub fn new(question: &str, subject: &Subject, passage: &Passage, keyword_score: f32) -> Fit {
+    pub fn new(subject: &Subject, passage: &Passage, keyword_score: f32) -> Fit {
         let main = subject.main_words();
         let Some(rarest) = main.iter().max_by(|a, b| a.rarity.total_cmp(&b.rarity)) else {
             return Fit { score: keyword_score * rank::section_factor(passage), ..Fit::default() };
@@ -89,7 +87,6 @@ impl Fit {
         let overall = best_of(units.len());
         // The lines of a summary or a schedule have nothing to do with each other.
         let coverage = if passage.explains() { (best_of(1) + best_of(WINDOW) + overall) / 3.0 } else { best_of(1) };
-        let found = main.iter().filter(|word| credit(word, &units) > 0.0).count();
 
         let focus = focus(subject, &passage.title);
         let definition = if main.len() <= 2 { definition(rarest, &units) } else { 0.0 };
@@ -108,36 +105,33 @@ impl Fit {
         }
 
         let is_vague = rarest.term.is_minor && definition < 1.0 && focus < 1.0;
-        let is_plain_word =
-            !rarest.term.own.is_phrase() && rarest.term.own.words().all(|it| it.contains(char::is_alphabetic));
-        let is_aside = main.len() == 1
-            && is_plain_word
-            && in_heading == 0
-            && definition < 1.0
-            && !settles_single_term(question, rarest, definition > 0.0)
-            && !subject.words.iter().any(|word| word.term.asks_for_detail() && credit(word, &units) > 0.0);
         // A page on reading files doesn't say how to read a ZIP file, if the course never mentions ZIP.
         let is_beyond_course = main.len() <= SHORT_QUESTION_TERMS
             && main.iter().any(|word| word.is_unknown && credit(word, &units) <= 0.0);
-        let role = if is_other_question || is_vague || is_beyond_course || rank::is_exercises(passage) {
+        let has_all = main.iter().all(|word| credit(word, &units) > 0.0);
+        let lacks_symbol = main.iter().any(|word| word.term.is_symbol() && credit(word, &units) <= 0.0);
+        let role = if is_other_question || is_vague || is_beyond_course || lacks_symbol || rank::is_exercises(passage) {
             Role::Unrelated
-        } else if is_aside {
-            Role::Mentions
+        } else if (in_heading == main.len() && focus >= NAMING_FOCUS) || (definition >= 1.0 && has_all) {
+            Role::Introduces
         } else {
             Role::Discusses
         };
-        Fit { score, coverage, found, missing: main.len() - found, role }
+        Fit { score, coverage, role }
     }
 
     /// Returns true if the passage very likely answers the question. `lead` is its score minus the next section's.
     pub fn is_answer(self, lead: f32) -> bool {
-        let stands_out =
-            (self.found >= 2 && self.found > self.missing && lead >= LEAD) || (self.missing == 0 && lead >= CLEAR_LEAD);
         match self.role {
             Role::Unrelated => false,
-            Role::Mentions => self.coverage >= SURE_COVERAGE && stands_out,
-            Role::Discusses => self.coverage >= SURE_COVERAGE || (self.coverage >= MIN_COVERAGE && stands_out),
+            Role::Discusses => self.coverage >= MIN_COVERAGE && lead >= LEAD,
+            Role::Introduces => self.coverage >= MIN_COVERAGE && lead >= SUBJECT_LEAD,
         }
+    }
+
+    /// Returns true if the passage can't be the answer, whatever an embedding model says.
+    pub fn is_unrelated(self) -> bool {
+        self.role == Role::Unrelated
     }
 }
 
@@ -220,27 +214,4 @@ fn definition(word: &SubjectWord, units: &[Unit]) -> f32 {
 fn is_question(title: &str) -> bool {
     const MAX_HEADING_WORDS: usize = 12;
     title.contains('?') || title.split_whitespace().count() > MAX_HEADING_WORDS
-}
-
-/// Returns true if a passage that only uses a question's single term can answer the question.
-///
-/// That takes a question about the term itself. "Do I have to come to lectures?" has one term too, but most sentences
-/// about lectures don't answer it.
-fn settles_single_term(question: &str, word: &SubjectWord, starts_sentence: bool) -> bool {
-    if asks_for_definition(question) {
-        return starts_sentence;
-    }
-
-    let stems = stemmed(question);
-    let asks_for_usage = stems.len() <= 2
-        || stems.starts_with(&stemmed("what does"))
-        || stems.iter().any(|stem| ["about", "mean", "understand", "use"].contains(&stem.as_str()));
-    asks_for_usage && (starts_sentence || word.rarity >= RARE)
-}
-
-fn asks_for_definition(question: &str) -> bool {
-    let question = question.to_lowercase().replace(['\'', '’'], "");
-    let asks_how_it_works = question.starts_with("how do") && question.trim_end_matches(['?', ' ']).ends_with(" work");
-    asks_how_it_works
-        || ["what is ", "what are ", "whats ", "explain ", "define "].iter().any(|phrase| question.contains(phrase))
 }

@@ -11,7 +11,7 @@ use crate::passage;
 use crate::tokenizer::ANALYSER;
 
 /// The version of the schema, analyser and chunking. An index with a different version is rebuilt.
-pub(crate) const VERSION: &str = "6";
+pub(crate) const VERSION: &str = "7";
 
 /// The number of chunks on each side of a chunk that are indexed as its context.
 const NEIGHBOURS: usize = 3;

@@ -74,9 +74,9 @@ pub(crate) struct Term {
 }
 
 impl Term {
-    /// Returns true for a phrase like "when is", whose other wordings are possible answers.
-    pub fn asks_for_detail(&self) -> bool {
-        self.is_minor && self.own.is_phrase() && !self.others.is_empty()
+    /// Returns true for a term like `|>` or `'a`.
+    pub fn is_symbol(&self) -> bool {
+        self.own.words().all(|word| !word.starts_with(char::is_alphanumeric))
     }
 
     pub fn wordings(&self) -> impl Iterator<Item = &Stems> {

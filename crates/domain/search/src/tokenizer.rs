@@ -5,7 +5,7 @@
 //! * Punctuation separates words. `print()` becomes `print`, `__init__` becomes `init`, and `x^2` becomes `x` and `2`.
 //!   `c++` and `c#` stay whole, because the letter alone means nothing.
 //! * A camel-case identifier also yields its parts, so `KeyError` matches `key` and `error`.
-//! * Operators are words, because students ask questions like "what does `//` do?".
+//! * Symbols such as `//`, `|>` and `'a` are words ([`symbols`]).
 //! * In scripts that are written without spaces, each character is a word.
 //! * Stop words are indexed, because students in a programming course ask about `for`, `if` and `not`. Common words get
 //!   a lower weight in the query instead (see [`classify`]).
@@ -13,6 +13,8 @@
 use tantivy::tokenizer::{Language, Stemmer, TextAnalyzer, Token, TokenStream, Tokenizer};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
+
+use crate::symbols;
 
 /// The maximum length of a word, in characters. Longer runs are assumed to be hashes or encoded data, and are skipped.
 pub(crate) const MAX_WORD_CHARS: usize = 40;
@@ -178,17 +180,6 @@ const STOP_WORDS: &[&str] = &[
     "youre",
 ];
 
-/// The characters that operators consist of.
-const OPERATOR_CHARS: &[char] = &['!', '%', '&', '*', '+', '-', '/', '<', '=', '>', '^', '|', '~'];
-/// Operators with more than one character.
-const OPERATORS: &[&str] = &[
-    "!=", "!==", "%=", "&&", "&=", "**", "**=", "*=", "+=", "-=", "->", "//", "//=", "/=", "<<", "<=", "<>", "==",
-    "===", "=>", ">=", ">>", "^=", "|=", "||",
-];
-/// Single-character operators. The other operator characters don't count as operators on their own, because they also
-/// separate sentences, words or table cells.
-const SINGLE_CHAR_OPERATORS: &[&str] = &["%", "*", "+", "/", "<", "=", ">", "^", "~"];
-
 /// Words that describe a task rather than a subject, mostly verbs from learning objectives and students' questions.
 /// Sorted for binary search.
 const TASK_WORDS: &[&str] = &[
@@ -287,8 +278,12 @@ pub(crate) fn words(text: &str) -> Vec<(String, usize, usize)> {
     let mut found = Vec::new();
     let mut chars = text.char_indices().peekable();
     while let Some((start, first)) = chars.next() {
-        if OPERATOR_CHARS.contains(&first) {
-            found.extend(operator(text, start, &mut chars));
+        if symbols::is_symbol_char(first) {
+            let mut end = start + 1;
+            while chars.next_if(|(_, c)| symbols::is_symbol_char(*c)).is_some() {
+                end += 1;
+            }
+            found.extend(symbols::symbol(text, start, end).map(|it| (it.to_owned(), start, start + it.len())));
             continue;
         }
         if !first.is_alphanumeric() {
@@ -301,6 +296,7 @@ pub(crate) fn words(text: &str) -> Vec<(String, usize, usize)> {
         if end - start == 1 {
             end = consume_language_suffix(text, end, &mut chars);
         }
+        let start = start - usize::from(symbols::is_primed(text, start, end));
         let word = folded(&text[start..end]);
         if !word.is_empty() && word.chars().count() <= MAX_WORD_CHARS {
             found.push((word, start, end));
@@ -320,26 +316,6 @@ fn camel_case_parts(text: &str, start: usize, end: usize) -> Vec<(String, usize,
         bounds.clear();
     }
     bounds.windows(2).map(|part| (folded(&name[part[0]..part[1]]), start + part[0], start + part[1])).collect()
-}
-
-/// Consumes the run of operator characters at `start`, and returns it if it is an operator.
-///
-/// A run is not an operator if it touches text on only one side, as in `**bold**`, `http://` and `-1`. A horizontal
-/// rule such as `=====` is not an operator either.
-fn operator(
-    text: &str,
-    start: usize,
-    chars: &mut std::iter::Peekable<std::str::CharIndices<'_>>,
-) -> Option<(String, usize, usize)> {
-    let mut end = start + 1;
-    while let Some((at, sign)) = chars.next_if(|(_, c)| OPERATOR_CHARS.contains(c)) {
-        end = at + sign.len_utf8();
-    }
-    let run = &text[start..end];
-    let is_operand = |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() || "_()[]{}\"'".contains(c));
-    let (before, after) = (is_operand(text[..start].chars().next_back()), is_operand(text[end..].chars().next()));
-    let is_operator = if run.len() > 1 { before == after && OPERATORS.contains(&run) } else { !before && !after };
-    (is_operator && (run.len() > 1 || SINGLE_CHAR_OPERATORS.contains(&run))).then(|| (run.to_owned(), start, end))
 }
 
 /// Returns true if `next` continues a word that starts with `first`.
@@ -429,6 +405,10 @@ pub fn stemmed(text: &str) -> Vec<String> {
 
 /// Returns the stem of a single word.
 pub(crate) fn stem(word: &str) -> String {
+    // Out of its context, a symbol can look like punctuation.
+    if word.chars().all(symbols::is_symbol_char) {
+        return word.into();
+    }
     stemmed(word).into_iter().next().unwrap_or_default()
 }
 
@@ -502,6 +482,18 @@ mod tests {
         let without_operators = ["**bold** *it*", "http://x", "=====", "a/b", "-1 - 2", "85%", "# a", "--x"];
         let words: Vec<String> = without_operators.into_iter().flat_map(tokens).collect();
         assert_eq!(words, ["bold", "it", "http", "x", "a", "b", "1", "2", "85", "a", "x"]);
+    }
+
+    #[test]
+    fn keeps_symbols_of_other_languages() {
+        assert_eq!(
+            stemmed("is 'a a `|>` or h::t, +. or @?"),
+            ["is", "'a", "a", "|>", "or", "h", "::", "t", "+.", "or", "@"]
+        );
+        assert_eq!(tokens("the ? in `?`, $? and df$x"), ["the", "?", "in", "?", "$?", "and", "df", "$", "x"]);
+        let prose = ["it's 'a'", "so ... ok ?", "| a | b |\n", "`x`: `y`.", "a@b", "::: note"];
+        let words: Vec<String> = prose.into_iter().flat_map(tokens).collect();
+        assert_eq!(words, ["it", "s", "a", "so", "ok", "a", "b", "x", "y", "a", "b", "note"]);
     }
 
     #[test]

@@ -10,7 +10,7 @@ use crate::material::Page;
 use crate::tokenizer::{ANALYSER, PLAIN_ANALYSER};
 
 /// The version of the schema and analysers. An index with a different version is rebuilt.
-pub(super) const VERSION: &str = "catalogue 4";
+pub(super) const VERSION: &str = "catalogue 5";
 
 /// The `visible_to` value for items that everyone in the course may see.
 pub(super) const COURSE: &str = "course";

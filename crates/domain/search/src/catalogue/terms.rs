@@ -120,7 +120,8 @@ mod tests {
         assert_eq!(parse_query("a // or %"), [word("//")]);
         assert_eq!(parse_query("%"), [word("%")]);
         assert_eq!(parse_query("KeyError "), [word("keyerror"), word("key"), word("error")]);
-        assert_eq!(parse_query("^(a+)+$ OR *:* \\"), [word("a"), word("or")], "operators have no special meaning");
+        assert_eq!(parse_query("^(a+)+$ OR *:* \\"), [word("*:*")], "operators have no special meaning");
+        assert_eq!(parse_query("the |> "), [word("|>")]);
     }
 
     #[test]
