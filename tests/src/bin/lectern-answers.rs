@@ -279,7 +279,7 @@ async fn ask(student: &mut Asker, question: &str) -> Outcome<Answer> {
                 passages.truncate(if is_sure { 1 } else { 3 });
                 return Ok(Answer { passages, is_sure, body: done.body, end, latency: latency.unwrap_or_default() });
             }
-            ask_event::Event::Waiting(_) | ask_event::Event::Piece(_) => {}
+            ask_event::Event::Waiting(_) | ask_event::Event::WaitSeconds(_) | ask_event::Event::Piece(_) => {}
         }
     }
     Err(format!("`{question}` got no answer").into())

@@ -87,7 +87,7 @@ impl DraftStream {
 
 impl Client {
     /// Asks a tutor to answer the last message of a thread. The cluster issues a delegation token, which lets
-    /// the tutor read data on this user's behalf.
+    /// the tutor read data on this user's behalf. If every tutor's queue is full, one answers without its model.
     pub async fn ask_tutor(&self, request: v1::AskRequest) -> Result<AnswerStream, ClientError> {
         let preview = request.preview.is_some();
         let advice = if preview {
@@ -102,7 +102,14 @@ impl Client {
             preview,
             ..Default::default()
         };
-        Ok(AnswerStream { events: self.call_any_tutor(delegation, &request, advice, ask).await? })
+        let events = match self.call_any_tutor(delegation.clone(), &request, advice, ask).await {
+            Err(error) if error.is_refused_for(Reason::Busy) => {
+                let request = v1::AskRequest { may_skip_model: true, ..request };
+                self.call_any_tutor(delegation, &request, advice, ask).await?
+            }
+            result => result?,
+        };
+        Ok(AnswerStream { events })
     }
 
     /// Asks a tutor to draft questions for a course's question bank. Only for course staff.

@@ -42,6 +42,15 @@ pub fn describe_level(level: &str) -> Option<&'static str> {
     })
 }
 
+/// Describes an expected wait, such as "about 2 minutes".
+pub fn describe_wait(seconds: u64) -> String {
+    match seconds {
+        0..55 => format!("about {} seconds", (seconds + 5).max(10) / 10 * 10),
+        55..90 => "about a minute".into(),
+        _ => format!("about {} minutes", seconds.saturating_add(30) / 60),
+    }
+}
+
 /// Describes the highest level of help that the tutor may give on an assignment. Returns `None` if no limit is set.
 pub fn describe_ceiling(ceiling: v1::TutorCeiling) -> Option<&'static str> {
     Some(match ceiling {
@@ -200,7 +209,14 @@ pub fn title(question: &str) -> String {
 /// Prints the tutor's answer as it streams in. With `--json`, prints one object per event, and the last object contains
 /// the saved answer.
 pub async fn stream_answer(course: &str, number: u64, session: &Session) -> Result<()> {
-    let request = v1::AskRequest { course: course.into(), number, time_zone: text::zone::name(), ..Default::default() };
+    let request = v1::AskRequest {
+        course: course.into(),
+        number,
+        time_zone: text::zone::name(),
+        // Scripts that read the JSON events may not expect another kind.
+        wants_wait_seconds: !session.is_json(),
+        ..Default::default()
+    };
     let mut events = session.client().ask_tutor(request).await?;
     let mut streamed = String::new();
     loop {
@@ -258,6 +274,10 @@ fn print_event(course: &str, number: u64, event: &Event, streamed: &str) {
         Event::Waiting(0) => output::note("It is your turn."),
         Event::Waiting(1) => output::note("1 question is ahead of yours."),
         Event::Waiting(ahead) => output::note(&format!("{ahead} questions are ahead of yours.")),
+        Event::WaitSeconds(seconds) => output::note(&format!(
+            "The language model needs {}. To go on without it, press Ctrl-C.",
+            describe_wait((*seconds).into())
+        )),
         Event::Excerpts(_) => {}
         Event::Piece(piece) => output::bytes(text::clean_body(&piece.text).as_bytes()),
         Event::Done(done) if done.held => {
@@ -266,7 +286,10 @@ fn print_event(course: &str, number: u64, event: &Event, streamed: &str) {
         }
         Event::Done(done) => {
             let answer = done.answer.clone().unwrap_or_default();
-            output::bytes(format!("{}\n\n", text::clean_body(&remaining_text(&done.body, streamed))).as_bytes());
+            let rest = remaining_text(&done.body, streamed);
+            if !rest.is_empty() || !streamed.ends_with("\n\n") {
+                output::bytes(format!("{}\n\n", text::clean_body(&rest)).as_bytes());
+            }
             if is_model_written(&answer) {
                 let limit = describe_level(&answer.level).filter(|_| answer.level != "full_explanation");
                 let limit = limit.map(|it| format!(" On this graded work, it may give {it}.")).unwrap_or_default();
@@ -307,6 +330,7 @@ fn read_command(course: &str, citation: &v1::Citation) -> Option<String> {
 fn event_json(course: &str, number: u64, event: &Event) -> Value {
     match event {
         Event::Waiting(ahead) => json!({"event": "waiting", "before": ahead}),
+        Event::WaitSeconds(seconds) => json!({"event": "wait", "seconds": seconds}),
         Event::Excerpts(found) => {
             let excerpt = |it: &v1::Excerpt| json!({"citation": it.citation.as_ref().map(json::citation), "section": it.section, "text": it.text});
             json!({"event": "excerpts", "excerpts": found.excerpts.iter().map(excerpt).collect::<Vec<_>>()})
@@ -395,6 +419,12 @@ mod tests {
         let dates = v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..Default::default() };
         let dates = v1::ThreadMessage { tutor: Some(dates), ..Default::default() };
         assert_eq!(super::answer_labels(&dates), ["automatic answer"]);
+    }
+
+    #[test]
+    fn waits_are_rounded() {
+        let expected = ["about 10 seconds", "about 50 seconds", "about a minute", "about 2 minutes"];
+        assert_eq!([0, 54, 89, 90].map(describe_wait), expected);
     }
 
     #[test]

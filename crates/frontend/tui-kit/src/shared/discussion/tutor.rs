@@ -1,7 +1,7 @@
 //! The tutor's part of the thread screen: the tutor-related actions, and the answer that streams in below the messages.
 
 use lectern_client::{citation_label, merge_citations};
-use lectern_features::messages::tutor::answer_labels;
+use lectern_features::messages::tutor::{answer_labels, describe_wait};
 use lectern_proto::v1;
 use lectern_proto::v1::ask_event::Event;
 use ratatui::text::{Line, Span};
@@ -64,6 +64,8 @@ pub struct PendingAnswer {
     last_asked: u32,
     /// How many questions are ahead of this one in the tutor's queue.
     questions_ahead: u32,
+    /// The expected wait for the language model, until it begins to write.
+    wait_seconds: Option<u32>,
     excerpts: Vec<v1::Excerpt>,
     text: String,
     failure: Option<Failure>,
@@ -86,6 +88,7 @@ impl PendingAnswer {
             course: thread.course_slug.clone(),
             number: thread.number,
             time_zone: lectern_text::zone::name(),
+            wants_wait_seconds: true,
             ..Default::default()
         })
     }
@@ -103,9 +106,11 @@ impl PendingAnswer {
         }
         match update {
             TutorUpdate::Event(Event::Waiting(ahead)) => self.questions_ahead = ahead,
+            TutorUpdate::Event(Event::WaitSeconds(seconds)) => self.wait_seconds = Some(seconds),
             TutorUpdate::Event(Event::Excerpts(found)) => self.excerpts = found.excerpts,
             TutorUpdate::Event(Event::Piece(piece)) => {
                 self.questions_ahead = 0;
+                self.wait_seconds = None;
                 self.text += &piece.text;
             }
             TutorUpdate::Event(Event::Done(_)) => {
@@ -153,6 +158,11 @@ impl PendingAnswer {
             lines.extend(merge_citations(&found).iter().map(|citation| Line::styled(place(citation), theme.dim)));
         } else {
             lines.extend(markdown::message(self.text.trim_end(), width, ctx));
+        }
+        if let Some(seconds) = self.wait_seconds {
+            let note = format!("The language model needs {}. You can go on working.", describe_wait(seconds.into()));
+            lines.push(Line::default());
+            lines.extend(text::wrapped(&note, width, theme.info));
         }
         lines
     }
