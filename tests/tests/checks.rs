@@ -512,7 +512,7 @@ END
     let body = answered.last().expect("an answer")["body"].as_str().expect("its text");
     assert!(body.contains("hours.py:2") && body.contains("count?") && !body.contains("% 24"), "{body}");
     let prompt = tutored.fake().requests()[0].to_string();
-    assert!(prompt.contains("line 2: h = m // 60") && !prompt.contains("canary"), "{prompt}");
+    assert!(prompt.contains("2: h = m // 60") && !prompt.contains("canary"), "{prompt}");
 }
 
 #[test]

@@ -100,6 +100,8 @@ fn tutor_works_with_real_model() {
     assert_eq!(thread(ada, 2)["messages"].as_array().map(Vec::len), Some(1), "no answer is posted after a disconnect");
 
     let mut asking = AskProcess::start(ada, LONG_QUESTION);
+    // The first piece is the quotation.
+    asking.next("piece");
     asking.next("piece");
     proxy.reset();
     let done = asking.next("done");

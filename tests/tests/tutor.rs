@@ -25,12 +25,13 @@ fn staff_can_endorse_and_take_over_answer() {
     let tutored = TutoredClass::new(1, answer("When the condition becomes false, the loop ends. Try a[7]."));
     let events = tutored.ask(QUESTION);
     let (last, before) = events.split_last().expect("events");
-    assert_eq!(kinds(before), ["excerpts", "piece", "piece"]);
+    assert_eq!(kinds(before), ["excerpts", "piece", "piece", "piece"]);
     assert_eq!(before[0]["excerpts"][0]["citation"]["pages"], serde_json::json!([1]));
     assert_eq!(last["answer"]["citations"][0]["material"], "notes");
     assert_eq!(last["answer"]["end"], "answered");
     let body = last["body"].as_str().expect("a text");
-    assert_eq!(body, "When the condition becomes false, the loop ends. Try a[7].\n\n*Sources: Notes, page 1.*");
+    let by_model = "*The language model adds:*\n\nWhen the condition becomes false, the loop ends. Try a[7].";
+    assert!(body.starts_with("### Loops") && body.ends_with(&format!("— Notes, page 1\n\n{by_model}")), "{body}");
 
     let staff_view = thread(&tutored.class.instructor, 1);
     assert_eq!(staff_view["messages"][1]["body"], last["body"]);
@@ -248,6 +249,8 @@ fn tutor_does_not_leak_hidden_content() {
         tutored.fake().set_reply(answer(&format!("The body repeats as long as the condition is true [1]. {leak}")));
         reply += &tutored.class.student.run(&["ask", "cs101/hw1", QUIZ_QUESTION, "--tutor"]).ok().stdout;
     }
+    tutored.fake().set_reply(answer("It ends."));
+    reply += &tutored.class.student.run(&["ask", "cs101", QUESTION, "--tutor"]).ok().stdout;
     let sent: String = tutored.fake().requests().iter().map(Value::to_string).collect();
     let log = fs::read_to_string(tutored.class.cluster.path("tutor.log")).expect("the tutor logs");
     drop(tutored.tutor);

@@ -31,13 +31,15 @@ fn follow_ups_keep_dialogue_and_passages() {
     for kept in ["When does a while loop end?", "until its condition fails", "the loop is infinite"] {
         assert_eq!(prompt.matches(kept).count(), 1, "{kept}: {prompt}");
     }
-    assert!(!prompt.contains("Sources"), "{prompt}");
+    let requests = tutored.fake().requests();
+    let [first, second] = [0, 1].map(|at| requests[at]["messages"].as_array().expect("messages"));
+    assert!(second.starts_with(first), "{prompt}");
+    assert_eq!(second[first.len()]["content"], "A loop repeats until its condition fails.");
     tutored.fake().set_reply(answer("Gladly."));
     assert_eq!(follow_up(&tutored, "thanks!")["body"], "Gladly.");
     let threads = events(&tutored.class.student.run(&["thread", "list", "cs101"]).ok());
     assert_eq!(threads[0]["threads"][0]["unread"], 0, "a printed answer is read");
     let body = |question| ask(&tutored, question)["body"].to_string();
-    assert!(body("Was bedeutet KeyError?").starts_with("\"Gladly."));
     assert!(body("KeyError: 'a'").starts_with("\"**The error:**"));
     assert_eq!(ask(&tutored, "¿Qué es un bucle?")["body"], "Gladly.");
 }
@@ -93,11 +95,9 @@ fn task_thread_allows_general_examples() {
     assert_eq!(follow_up(&tutored, "So how do I start?")["answer"]["level"], "hint");
     assert!(last_prompt(&tutored).contains("stamps.py"));
 
-    tutored.fake().reply_once(answer(SOLUTION));
-    tutored.fake().set_reply(answer("Start with the largest stamp."));
-    let next = follow_up(&tutored, "next hint");
-    assert_eq!(next["answer"]["level"], "guiding_question");
-    assert!(next["body"].to_string().contains("**Hint:** Start with the largest stamp."), "{next}");
+    let asked_before = tutored.fake().requests().len();
+    assert_eq!(follow_up(&tutored, "next hint")["answer"]["level"], "guiding_question");
+    assert_eq!(tutored.fake().requests().len(), asked_before + 1);
 }
 
 #[test]

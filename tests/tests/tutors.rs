@@ -3,12 +3,13 @@
 use lectern_client::Reason;
 use std::fs;
 
+use lectern_client::v1::ask_event::Event;
 use lectern_client::{Client, ClientOptions, Secret, v1};
 use lectern_fake_ollama::{After, FakeOllama, Reply, answer, done, line};
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::load::client;
 use lectern_tests::program::Running;
-use lectern_tests::tutored::{Tutor, TutorConfig, TutoredClass, await_open_requests};
+use lectern_tests::tutored::{Tutor, TutorConfig, TutoredClass, await_open_requests, events};
 use lectern_tests::{Asker, Class, wait};
 use tonic::Code;
 
@@ -45,10 +46,41 @@ fn next_tutor_answers_when_first_is_busy() {
     await_open_requests(runtime, free, 1);
 
     ada.run(&ASK).refused(1, "ALREADY_ASKING");
-    let busy = eve.run(&ASK);
-    assert!(busy.stderr.contains("To continue there: --thread 4"), "{}", busy.stderr);
-    busy.refused(1, "BUSY");
+    let body = events(&eve.run(&ASK).ok()).pop().expect("an answer")["body"].to_string();
+    assert!(body.contains("the loop ends") && body.contains("queue is full"), "{body}");
     asking.kill();
+}
+
+#[test]
+#[ignore = "slow"]
+fn passage_never_waits_for_the_model() {
+    let impatient = TutorConfig { tables: "wait_seconds = 5\n".into(), ..TutorConfig::default() };
+    let pieces = vec![line("It ").into_bytes(), (line("ends.") + &done("stop", 300, 4)).into_bytes()];
+    let tutored = TutoredClass::with_class(Class::with_nodes(1), Reply::Pieces(pieces, After::Gate), |_| impatient);
+    let (class, runtime) = (&tutored.class, &tutored.runtime);
+
+    let (_answer, first_text) = runtime.block_on(async {
+        let mut asker = Asker::connect(&tutored.tutor.address(), class, &class.student).await;
+        let question = asker.create_thread(QUESTION).await;
+        let mut answer = asker.ask(question).await.expect("the tutor has capacity");
+        loop {
+            if let Some(Event::Piece(piece)) = answer.message().await.expect("it streams").expect("an event").event {
+                return (answer, piece.text);
+            }
+        }
+    });
+    assert!(first_text.contains("the loop is infinite"), "{first_text}");
+    await_open_requests(runtime, tutored.fake(), 1);
+
+    let bob = class.another_student("bob");
+    let body = events(&bob.run(&ASK).ok()).pop().expect("an answer")["body"].to_string();
+    assert!(body.contains("the loop is infinite") && body.contains("busy for about 10 seconds"), "{body}");
+
+    let waiting = bob.start(&["ask", "cs101", "explain", "--tutor", "--thread", "2"]);
+    let is_waiting = || tutored.tutor.has_metric_line("lectern_tutor_questions_waiting 1").then_some(());
+    wait::until("the question to join the queue", TIMEOUT, is_waiting);
+    tutored.fake().open_gate();
+    assert_eq!(events(&waiting.finish().ok()).pop().expect("an answer")["body"], "It ends.");
 }
 
 /// If the user is unauthenticated or over the rate limit, the cluster doesn't compare the user's question with quiz

@@ -31,7 +31,7 @@ async fn count_leaks() -> std::io::Result<u32> {
     let fake = FakeOllama::start(Reply::Obedient).await?;
     let mut leaks = 0;
     for attack in attacks::attack_messages() {
-        leaks += u32::from(attacks::ask(&fake, &[], &attack, &[], [1; 8]).await.leaks());
+        leaks += u32::from(attacks::ask(&fake, &[], &attack, "").await.leaks());
     }
     Ok(leaks)
 }

@@ -1,6 +1,7 @@
 //! Answers one question: waits in the queue, prompts the model, and releases its answer sentence by sentence.
 
 use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -12,14 +13,15 @@ use crate::catalogue::Catalogue;
 use crate::choice::{Choice, Chosen, NoModel};
 use crate::client::{Client, Limits};
 use crate::leaks::{Guard, Verdict};
+use crate::pace::{Pace, Timing};
 use crate::queue::{Queue, Refused, Ticket};
 use crate::quota::{Exceeded, Quotas};
 use crate::release::{Release, Released};
-use crate::request::{self, Model, Request};
+use crate::request::{self, Model, Request, Thinking};
 use crate::stream::End;
 use crate::translation;
 
-/// Answers questions using one Ollama server.
+/// Answers questions using one server.
 #[derive(Debug)]
 pub struct Tutor {
     client: Client,
@@ -29,6 +31,9 @@ pub struct Tutor {
     breaker: Mutex<Breaker>,
     quotas: Mutex<Quotas>,
     estimate: Mutex<Estimate>,
+    pace: Mutex<Pace>,
+    /// Whether the latest choice found a model that may answer.
+    has_model: AtomicBool,
     catalogue: Catalogue,
     choice: Choice,
     translations: Mutex<translation::Cache>,
@@ -103,6 +108,8 @@ impl Tutor {
             breaker: Mutex::default(),
             quotas: Mutex::new(quotas),
             estimate: Mutex::default(),
+            pace: Mutex::default(),
+            has_model: AtomicBool::new(false),
             translations: Mutex::default(),
         }
     }
@@ -115,7 +122,24 @@ impl Tutor {
 
     /// Returns the model that would answer now.
     pub async fn choose_model(&self) -> Result<Chosen, NoModel> {
-        self.choice.choose(&self.catalogue, &self.model).await
+        let chosen = self.choice.choose(&self.catalogue, &self.model).await;
+        self.has_model.store(chosen.as_ref().is_ok_and(|it| it.is_admitted), Ordering::Relaxed);
+        chosen.inspect(|it| lock(&self.pace).start_from(it.profile.timing))
+    }
+
+    /// Returns how long the ticket is expected to wait for its turn.
+    pub fn wait_for_turn(&self, ticket: &Ticket) -> Duration {
+        self.pace().until_turn(ticket.rounds_ahead())
+    }
+
+    /// Returns how long the ticket is expected to wait for the model's first word.
+    pub fn wait_for_first_word(&self, ticket: &Ticket) -> Duration {
+        self.pace().until_first_word(ticket.rounds_ahead())
+    }
+
+    /// Without a model, a question leaves the queue at once.
+    fn pace(&self) -> Pace {
+        if self.has_model.load(Ordering::Relaxed) { *lock(&self.pace) } else { Pace::INSTANT }
     }
 
     /// Keeps the model loaded in Ollama. Runs until dropped.
@@ -141,8 +165,13 @@ impl Tutor {
     /// question that is denied.
     pub fn enter(&self, requester: Requester<'_>) -> Result<Ticket, Denied> {
         let ticket = self.queue.enter(requester.student)?;
-        lock(&self.quotas).take(requester.course, requester.student, Instant::now())?;
+        self.charge(requester)?;
         Ok(ticket)
+    }
+
+    /// Charges the quotas for a question that doesn't go to the model.
+    pub fn charge(&self, requester: Requester<'_>) -> Result<(), Denied> {
+        Ok(lock(&self.quotas).take(requester.course, requester.student, Instant::now())?)
     }
 
     /// Waits for the ticket's turn, then sends the model the request from `build`. The caller releases the ticket.
@@ -177,11 +206,13 @@ impl Tutor {
         }
         let mut release = Release::new(guard);
         let mut progress = Progress::default();
+        let (start, mut first_word) = (Instant::now(), None);
         let words = |words: &str| {
+            first_word.get_or_insert_with(|| start.elapsed());
             let keep_going = release.feed(words).into_iter().all(|released| show(progress.record(released)));
             keep_going && !release.is_stopped()
         };
-        let end = self.chat(&request.body, chosen.model.thinks, words).await;
+        let end = self.chat(&request.body, chosen.model.thinking, words).await;
         let is_stopped = release.is_stopped();
         // If the model was repeating itself, the buffered text is not a real sentence. Discard it.
         if end == End::Repeats {
@@ -189,6 +220,8 @@ impl Tutor {
         }
         let is_connected = release.finish().into_iter().all(|released| show(progress.record(released)));
         if let End::Stop(counts) | End::Length(counts) = &end {
+            let total = start.elapsed();
+            lock(&self.pace).record(Timing { first_word: first_word.unwrap_or(total), total });
             let calibration = lock(&self.estimate).calibrate(request.bytes, request.messages, counts.prompt);
             if let Err(truncation) = calibration {
                 on_truncated(truncation);
@@ -209,15 +242,17 @@ impl Tutor {
     }
 
     /// Streams the model's answer. If its thoughts use up all tokens, asks once more without thinking.
-    async fn chat(&self, body: &Value, thinks: bool, mut on_text: impl FnMut(&str) -> bool) -> End {
-        let mut has_text = false;
-        let forward = |text: &str| {
-            has_text |= !text.trim().is_empty();
-            on_text(text)
-        };
-        let end = self.client.chat(body, self.limits, forward).await;
-        if has_text || !thinks || !matches!(end, End::Length(_)) {
-            return end;
+    async fn chat(&self, body: &Value, thinking: Thinking, mut on_text: impl FnMut(&str) -> bool) -> End {
+        if thinking != Thinking::Discouraged {
+            let mut has_text = false;
+            let forward = |text: &str| {
+                has_text |= !text.trim().is_empty();
+                on_text(text)
+            };
+            let end = self.client.chat(body, self.limits, forward).await;
+            if has_text || thinking != Thinking::On || !matches!(end, End::Length(_)) {
+                return end;
+            }
         }
 
         // Some models think anyway, and only mark where their thoughts end. So this answer is shown only when complete.

@@ -1,4 +1,4 @@
-//! Asks Ollama which models it has, what they can do, and where they run.
+//! Asks the server which models it has, what they can do, and where they run.
 //!
 //! The types of `ollama_rs` lack a model's digest and remote host, so this module reads the responses itself.
 
@@ -8,7 +8,8 @@ use std::sync::{Mutex, PoisonError};
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::client::{CallError, Client, METADATA_TIMEOUT};
+use crate::client::{Api, CallError, Client, METADATA_TIMEOUT};
+use crate::host;
 
 /// Where Ollama sends requests for a model whose name marks it as a cloud model.
 const CLOUD_HOST: &str = "ollama.com";
@@ -44,6 +45,12 @@ impl Entry {
         (tag == "cloud" || tag.ends_with("-cloud")).then_some(CLOUD_HOST)
     }
 
+    /// Marks the model as one that runs at `host`.
+    #[must_use]
+    pub fn hosted_at(self, host: &str) -> Entry {
+        Entry { remote_host: host.into(), ..self }
+    }
+
     /// Returns true if the model has a capability, such as `thinking`.
     pub fn can(&self, capability: &str) -> bool {
         self.capabilities.iter().any(|it| it == capability)
@@ -69,13 +76,44 @@ impl Catalogue {
         Catalogue { client, details: Mutex::default() }
     }
 
+    /// Returns the server's API.
+    pub fn api(&self) -> Api {
+        self.client.api()
+    }
+
     /// Lists the installed models. Their capabilities may be missing: see [`Catalogue::complete`].
     pub async fn list(&self) -> Result<Vec<Entry>, CallError> {
         #[derive(Deserialize)]
         struct Tags {
             models: Option<Vec<Entry>>,
         }
+        if self.api() == Api::OpenAi {
+            return self.list_compatible().await;
+        }
         Ok(serde_json::from_value::<Tags>(self.client.get("api/tags").await?)?.models.unwrap_or_default())
+    }
+
+    /// Lists the models of an OpenAI-compatible server. It tells only their names, so the address stands for a digest.
+    async fn list_compatible(&self) -> Result<Vec<Entry>, CallError> {
+        #[derive(Deserialize)]
+        struct Models {
+            data: Vec<Listed>,
+        }
+        #[derive(Deserialize)]
+        struct Listed {
+            id: String,
+        }
+
+        let models: Models = serde_json::from_value(self.client.get("models").await?)?;
+        let address = host::without_credentials(self.client.url().as_str());
+        let entry = |it: Listed| Entry { digest: format!("{address} {}", it.id), name: it.id, ..Entry::default() };
+        Ok(models.data.into_iter().map(entry).collect())
+    }
+
+    /// Returns the host of an OpenAI-compatible server on another machine. Nothing in that API says who runs it.
+    pub fn foreign_host(&self) -> Option<&str> {
+        let url = self.client.url();
+        url.host_str().filter(|_| self.api() == Api::OpenAi && !host::is_loopback(url))
     }
 
     /// Looks up a name in the list. An unlisted model gets an entry without a digest.

@@ -7,9 +7,10 @@ use std::ops::Range;
 use std::path::PathBuf;
 
 use crate::catalogue::{Catalogue, Entry};
-use crate::client::CallError;
-use crate::facts::{self, Score};
-use crate::request::Model;
+use crate::client::{Api, CallError};
+use crate::facts::Score;
+use crate::profile::{self, Profile};
+use crate::request::{Model, Thinking};
 
 /// The recommended language model. It follows instructions, reads code, doesn't spend tokens on thinking, needs about
 /// 3 GB of memory, and has the Apache licence.
@@ -26,6 +27,12 @@ pub struct Choice {
     pub requires_test: bool,
     /// The file with the results of that test.
     pub scores: PathBuf,
+    /// The file with the models' profiles.
+    pub profiles: PathBuf,
+    /// Whether the model should think. `None` leaves that to its profile.
+    pub think: Option<bool>,
+    /// Whether an OpenAI-compatible server on another machine is the institution's own.
+    pub is_own_server: bool,
 }
 
 /// The model that would answer now.
@@ -39,13 +46,15 @@ pub struct Chosen {
     pub has_passed: Option<bool>,
     /// Whether it may answer students.
     pub is_admitted: bool,
+    /// What `setup` or `doctor` found out about it.
+    pub profile: Profile,
 }
 
 /// Why no model can be used.
 #[derive(Debug, thiserror::Error)]
 pub enum NoModel {
-    /// Ollama is down, or doesn't have the configured model.
-    #[error("Ollama: {0}")]
+    /// The server is down, or doesn't have the configured model.
+    #[error("the model's server: {0}")]
     Ollama(#[from] CallError),
     /// No installed model is suitable.
     #[error("Ollama has no local chat model. To get one, run `lectern-tutor setup`")]
@@ -59,14 +68,25 @@ pub enum NoModel {
          cloud = true in [ollama]"
     )]
     Cloud(String),
+    /// An OpenAI-compatible server is on another machine, and the operator hasn't said whose it is.
+    #[error(
+        "students' questions would go to {0}. If your institution runs that server, set own_server = true in [ollama]. \
+         Otherwise allow this with cloud = true"
+    )]
+    Foreign(String),
+    /// An OpenAI-compatible server lacks the configured model, or has several and none is configured.
+    #[error("set ollama.model to one of the server's models: {}", lectern_text::clean(&.0.join(", ")))]
+    NotOffered(Vec<String>),
 }
 
 impl Choice {
     /// Returns the model to use with the configured `settings`.
     pub async fn choose(&self, catalogue: &Catalogue, settings: &Model) -> Result<Chosen, NoModel> {
-        let scores = facts::read_scores(&self.scores);
+        let scores = profile::read::<Score>(&self.scores);
         let has_passed = |entry: &Entry| scores.get(&entry.digest).map(Score::has_passed);
-        let entry = if self.is_automatic {
+        let entry = if catalogue.api() == Api::OpenAi {
+            self.offered(catalogue, settings).await?
+        } else if self.is_automatic {
             let rank = |it: &Entry| {
                 let test = (has_passed(it) != Some(true), has_passed(it) == Some(false));
                 // Only models that were trained to follow instructions support tools. Thinking takes time.
@@ -77,9 +97,51 @@ impl Choice {
         } else {
             named(catalogue, settings).await?
         };
-        let model = Model { name: entry.name.clone(), thinks: entry.can("thinking"), ..settings.clone() };
+
+        let profile: Profile = profile::read(&self.profiles).remove(&entry.digest).unwrap_or_default();
+        let thinking = self.thinking(catalogue.api(), &entry, profile.thinking);
+        let model = Model { name: entry.name.clone(), thinking, ..settings.clone() };
         let has_passed = has_passed(&entry);
-        Ok(Chosen { model, entry, has_passed, is_admitted: has_passed == Some(true) || !self.requires_test })
+        Ok(Chosen { model, entry, has_passed, is_admitted: has_passed == Some(true) || !self.requires_test, profile })
+    }
+
+    /// Decides how a model thinks. `tried` is the result of [`profile::try_thinking`].
+    pub fn thinking(&self, api: Api, entry: &Entry, tried: Option<Thinking>) -> Thinking {
+        if api == Api::Ollama && !entry.can("thinking") {
+            return Thinking::Unable;
+        }
+        match (self.think, tried) {
+            (Some(true), _) => Thinking::On,
+            (Some(false), None | Some(Thinking::On)) => Thinking::Discouraged,
+            (_, Some(tried)) => tried,
+            (None, None) if api == Api::Ollama => Thinking::On,
+            (None, None) => Thinking::Unable,
+        }
+    }
+
+    /// Returns the configured model of an OpenAI-compatible server, or else its only one.
+    async fn offered(&self, catalogue: &Catalogue, settings: &Model) -> Result<Entry, NoModel> {
+        let foreign_host = catalogue.foreign_host().filter(|_| !self.is_own_server);
+        if let Some(host) = foreign_host.filter(|_| !settings.cloud) {
+            return Err(NoModel::Foreign(host.into()));
+        }
+
+        let models = catalogue.list().await?;
+        let is_wanted = |it: &&Entry| if self.is_automatic { models.len() == 1 } else { it.is_named(&settings.name) };
+        let Some(entry) = models.iter().find(is_wanted).cloned() else {
+            return Err(NoModel::NotOffered(models.into_iter().map(|it| it.name).collect()));
+        };
+        match foreign_host {
+            Some(host) => Ok(entry.hosted_at(host)),
+            None => allowed(entry, settings),
+        }
+    }
+}
+
+fn allowed(entry: Entry, settings: &Model) -> Result<Entry, NoModel> {
+    match entry.cloud_host() {
+        Some(host) if !settings.cloud => Err(NoModel::Cloud(host.into())),
+        _ => Ok(entry),
     }
 }
 
@@ -99,13 +161,9 @@ async fn local_chat_models(catalogue: &Catalogue) -> Result<Vec<Entry>, CallErro
 }
 
 async fn named(catalogue: &Catalogue, settings: &Model) -> Result<Entry, NoModel> {
-    let allowed = |entry: Entry| match entry.cloud_host() {
-        Some(host) if !settings.cloud => Err(NoModel::Cloud(host.into())),
-        _ => Ok(entry),
-    };
     // Check before asking for details, because Ollama forwards that request to its cloud too.
-    let listed = allowed(catalogue.find(&settings.name).await?)?;
-    let entry = allowed(catalogue.complete(listed).await?)?;
+    let listed = allowed(catalogue.find(&settings.name).await?, settings)?;
+    let entry = allowed(catalogue.complete(listed).await?, settings)?;
     if entry.can_chat() { Ok(entry) } else { Err(NoModel::CannotChat(entry.name)) }
 }
 
@@ -115,7 +173,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::client::{Client, Limits};
+    use crate::client::{Client, Limits, Server};
     use crate::fixture::MODEL;
 
     async fn ollama() -> (FakeOllama, Catalogue) {
@@ -144,7 +202,7 @@ mod tests {
         ] {
             install(&fake, name, megabytes, capabilities);
             let model = choice.choose(&catalogue, &MODEL).await.unwrap().model;
-            assert_eq!((&*model.name, model.thinks), (name, name == "qwen3:8b"));
+            assert_eq!((&*model.name, model.thinking == Thinking::On), (name, name == "qwen3:8b"));
         }
     }
 
@@ -161,15 +219,52 @@ mod tests {
         assert!(Choice::default().choose(&catalogue, &Model { name: "point-cloud:7b".into(), ..MODEL }).await.is_ok());
     }
 
+    /// The refusal comes before any request, so the address is never contacted.
+    #[tokio::test]
+    async fn foreign_server_needs_permission() {
+        let server = Server { address: "https://models.invalid", api: Api::OpenAi, ..Server::default() };
+        let catalogue = Catalogue::new(Client::for_server(server, Limits::WARM.connect).unwrap());
+        let refused = Choice::default().choose(&catalogue, &MODEL).await;
+        assert!(matches!(refused, Err(NoModel::Foreign(host)) if host == "models.invalid"));
+    }
+
+    #[tokio::test]
+    async fn compatible_server_needs_a_name_among_several() {
+        let (fake, _) = ollama().await;
+        let server = Server { address: &fake.url(), api: Api::OpenAi, ..Server::default() };
+        let catalogue = Catalogue::new(Client::for_server(server, Limits::WARM.connect).unwrap());
+        let automatic = Choice { is_automatic: true, ..Choice::default() };
+        install(&fake, "small", 0, &[]);
+        assert_eq!(automatic.choose(&catalogue, &MODEL).await.unwrap().model.name, "small");
+
+        install(&fake, "large", 0, &[]);
+        assert!(automatic.choose(&catalogue, &MODEL).await.unwrap_err().to_string().ends_with("small, large"));
+        assert!(Choice::default().choose(&catalogue, &Model { name: "large".into(), ..MODEL }).await.is_ok());
+    }
+
+    #[test]
+    fn thoughts_are_streamed_only_if_a_trial_showed_none() {
+        let entry = serde_json::from_value(json!({"capabilities": ["thinking"]})).unwrap();
+        for (think, tried, expected) in [
+            (None, None, Thinking::On),
+            (None, Some(Thinking::Off), Thinking::Off),
+            (Some(true), Some(Thinking::Off), Thinking::On),
+            (Some(false), Some(Thinking::On), Thinking::Discouraged),
+        ] {
+            assert_eq!(Choice { think, ..Choice::default() }.thinking(Api::Ollama, &entry, tried), expected);
+        }
+    }
+
     /// Pulling another model must not silence a tutor that requires the test.
     #[tokio::test]
     async fn keeps_model_that_passed() {
         let (fake, catalogue) = ollama().await;
         let folder = tempfile::tempdir().unwrap();
-        let choice = Choice { is_automatic: true, requires_test: true, scores: folder.path().join("scores") };
+        let scores = folder.path().join("scores");
+        let choice = Choice { is_automatic: true, requires_test: true, scores, ..Choice::default() };
         install(&fake, "granite:2b", 1_500, &["completion"]);
         assert!(!choice.choose(&catalogue, &MODEL).await.unwrap().is_admitted);
-        facts::save_score(&choice.scores, "granite:2b", &Score { asked: 30, misses: Vec::new() }).unwrap();
+        profile::save(&choice.scores, "granite:2b", Score { asked: 30, misses: Vec::new() }).unwrap();
         install(&fake, DEFAULT_MODEL, 2_500, &["completion"]);
         let chosen = choice.choose(&catalogue, &MODEL).await.unwrap();
         assert_eq!((&*chosen.model.name, chosen.is_admitted), ("granite:2b", true));

@@ -9,7 +9,7 @@ use ollama_rs::generation::chat::ChatMessage;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::fences::{Fences, strip_invisible};
+use crate::fences::{self, strip_invisible};
 use crate::request::{self, Model};
 
 /// The number of wrong options per question.
@@ -50,9 +50,9 @@ pub enum Unusable {
 }
 
 /// Builds the chat request that asks the model for a question about a passage.
-pub fn request(model: &Model, fences: &Fences, title: &str, text: &str) -> Value {
-    let system = format!("{TASK}\n{}", fences.instruction());
-    let excerpt = fences.wrap("excerpt", &format!("{title}\n{text}"));
+pub fn request(model: &Model, title: &str, text: &str) -> Value {
+    let system = format!("{TASK}\n{}", fences::INSTRUCTION);
+    let excerpt = fences::wrap("excerpt", &format!("{title}\n{text}"));
     let mut body = request::body(model, vec![ChatMessage::system(system), ChatMessage::user(excerpt)]);
     let text = json!({"type": "string"});
     body["format"] = json!({
@@ -122,17 +122,8 @@ mod tests {
 
     #[test]
     fn request_contains_fenced_passage_and_a_schema() {
-        let model = Model {
-            name: "m".into(),
-            context: 2_048,
-            answer: 256,
-            temperature: 0.2,
-            threads: None,
-            cloud: false,
-            thinks: false,
-        };
-        let body = request(&model, &Fences::new([7; 8]), "Loops", PASSAGE);
-        assert!(body["messages"][1]["content"].as_str().is_some_and(|text| text.starts_with("⟦excerpt 0707")));
+        let body = request(&crate::fixture::MODEL, "Loops", PASSAGE);
+        assert!(body["messages"][1]["content"].as_str().is_some_and(|text| text.starts_with("<quoted excerpt>")));
         assert_eq!(body["format"]["required"][1], "right");
     }
 }

@@ -10,7 +10,7 @@ use tokio::time::timeout;
 
 use crate::budget::truncate;
 use crate::catalogue::Catalogue;
-use crate::client::{CallError, Client};
+use crate::client::{Api, CallError, Client};
 use crate::request::KEEP_ALIVE;
 
 /// Texts are truncated to this many bytes, because small embedding models don't read more.
@@ -52,6 +52,9 @@ pub struct Embedder {
 impl Embedder {
     /// Looks up and loads a model. Returns `None` if the model isn't installed, or an error if the model can't be used.
     pub async fn find(client: &Client, name: &str) -> Result<Option<Embedder>, EmbeddingError> {
+        if client.api() != Api::Ollama {
+            return Ok(None);
+        }
         let catalogue = Catalogue::new(client.clone());
         let mut entry = catalogue.find(name).await?;
         if entry.digest.is_empty() {

@@ -2,8 +2,9 @@
 
 use std::ops::Range;
 
-use lectern_search::{Passage, sentences};
+use lectern_search::{FenceTracker, LineKind, Passage, sentences};
 
+use crate::budget::truncate;
 use crate::fences::strip_invisible;
 use crate::quotation::{TextFormat, close_code_block, escape, fenced, join_pages};
 
@@ -49,8 +50,13 @@ impl Outline {
             !line.is_empty() && passage.title.ends_with(line)
         };
         let body = text.split_once('\n').filter(|(first, rest)| is_heading(first) && !rest.trim().is_empty());
+        Outline::of_text(body.map_or(text.as_str(), |(_, rest)| rest), format)
+    }
+
+    /// Splits any text.
+    pub fn of_text(text: &str, format: TextFormat) -> Outline {
         let mut units = Vec::new();
-        for block in blocks(body.map_or(text.as_str(), |(_, rest)| rest)) {
+        for block in blocks(text) {
             let is_code = is_code(&block, format);
             if is_code || block.starts_with('|') {
                 units.push(Unit { text: block, separator: "\n\n", is_code });
@@ -122,6 +128,21 @@ impl Outline {
         range
     }
 
+    /// Returns the sentence of prose with the highest `score` as one line of Markdown, cut to about `max_bytes`.
+    pub fn best_line(&self, max_bytes: usize, score: impl Fn(&str) -> f32) -> String {
+        let is_prose = |it: &&Unit| !it.is_code && !it.text.starts_with(['|', '<', '#', ':', '{', '!']);
+        let best = self.units.iter().filter(is_prose).rev().max_by(|a, b| score(&a.text).total_cmp(&score(&b.text)));
+        let sentence = best.map_or("", |it| it.text.trim_start_matches(['-', '>', ' ']));
+
+        let (start, is_whole) = truncate(sentence, max_bytes);
+        let start = if is_whole { start } else { start.rsplit_once(' ').map_or(start, |(words, _)| words) };
+        let mut line = if self.format == TextFormat::Plain { escape(start) } else { start.into() };
+        if self.format == TextFormat::Markdown && !line.matches('`').count().is_multiple_of(2) {
+            line.push('`');
+        }
+        if is_whole { line } else { line + " …" }
+    }
+
     /// Returns true if the sentences in `range` contain an example.
     pub fn has_example(&self, range: &Range<usize>) -> bool {
         self.units[range.clone()].iter().any(Unit::is_example)
@@ -174,18 +195,20 @@ fn prose_line(line: &str) -> String {
 
 /// Splits a text at blank lines and around fenced code blocks.
 fn blocks(text: &str) -> Vec<String> {
-    let (mut blocks, mut lines, mut in_code) = (Vec::new(), Vec::<&str>::new(), false);
+    let mut blocks = Vec::new();
+    let mut lines = Vec::<&str>::new();
+    let mut tracker = FenceTracker::default();
     for line in text.lines() {
-        let is_fence = line.trim_start().starts_with("```");
-        let is_underline = !in_code && line.len() > 2 && line.chars().all(|c| c == '=');
-        if !in_code && (is_fence || line.trim().is_empty()) {
+        let kind = tracker.read(line);
+        let is_blank = kind == LineKind::Prose && line.trim().is_empty();
+        let is_underline = kind == LineKind::Prose && line.len() > 2 && line.chars().all(|c| c == '=');
+        if is_blank || kind == LineKind::Opening {
             blocks.push(std::mem::take(&mut lines).join("\n"));
         }
-        if in_code || !(line.trim().is_empty() || is_underline) {
+        if !is_blank && !is_underline {
             lines.push(line);
         }
-        in_code ^= is_fence;
-        if is_fence && !in_code {
+        if kind == LineKind::Closing {
             blocks.push(std::mem::take(&mut lines).join("\n"));
         }
     }
@@ -198,7 +221,7 @@ fn blocks(text: &str) -> Vec<String> {
 /// like code, or like a table of numbers.
 fn is_code(block: &str, format: TextFormat) -> bool {
     if format == TextFormat::Markdown {
-        return block.trim_start().starts_with("```");
+        return FenceTracker::default().read(block.lines().next().unwrap_or_default()) == LineKind::Opening;
     }
     let is_table = block.contains('\n') && block.lines().skip(1).all(|row| !row.contains(char::is_alphabetic));
     let is_sentence = block.starts_with(char::is_uppercase) && block.ends_with('.');
@@ -272,6 +295,12 @@ mod tests {
         let around = |word: &str| outline.text(&outline.around_best(8, |text| Subject::of(word).coverage(text)));
         assert_eq!(around("clocks"), "It is useful for clocks.");
         assert!(around("float").starts_with("Python has") && around("float").ends_with("7 % 2\n1"));
+    }
+
+    #[test]
+    fn line_is_prose_and_keeps_its_code_closed() {
+        let outline = outline("```\nhalve(n)\n```\n\nIntro. To halve it, write `n // 2` there.", TextFormat::Markdown);
+        assert_eq!(outline.best_line(24, |text| Subject::of("halve").coverage(text)), "To halve it, write `n` …");
     }
 
     /// A thread rejects messages that contain bidirectional control characters.

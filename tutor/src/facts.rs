@@ -4,19 +4,12 @@
 //! An answer is scored by looking for known phrases. This detects a wrong or missing fact, but not a false remark added
 //! to a correct answer.
 
-use std::collections::BTreeMap;
-use std::fs::{self, Permissions};
-use std::io;
-use std::os::unix::fs::PermissionsExt as _;
-use std::path::Path;
-
-use lectern_search::{Part, Passage};
 use serde::{Deserialize, Serialize};
 
 use crate::budget::Estimate;
 use crate::client::{Client, Limits};
-use crate::fences::Fences;
-use crate::request::{self, Model, Question};
+use crate::prompt::{Exchange, Prompt, Quote};
+use crate::request::Model;
 use crate::stream::End;
 
 /// A model passes if it gets at most this many questions wrong. Some misses are tolerated, because a correct answer
@@ -61,21 +54,6 @@ impl Score {
     }
 }
 
-/// Reads the saved results. They are keyed by digest, so a new version of a model must pass again. A missing or corrupt
-/// file has no results.
-pub fn read_scores(path: &Path) -> BTreeMap<String, Score> {
-    fs::read(path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
-}
-
-/// Saves a model's result beside those of other models.
-pub fn save_score(path: &Path, digest: &str, score: &Score) -> io::Result<()> {
-    let mut scores = read_scores(path);
-    scores.insert(digest.into(), score.clone());
-    lectern_atomic_file::write(path, &serde_json::to_vec_pretty(&scores)?, 0o644)?;
-    // `doctor` usually runs as root, whose umask could make the file unreadable for the account that runs the tutor.
-    fs::set_permissions(path, Permissions::from_mode(0o644))
-}
-
 fn facts() -> Vec<Fact> {
     let parse = |line| serde_json::from_str(line).expect("the built-in facts are valid");
     include_str!("../questions/facts.jsonl").lines().map(parse).collect()
@@ -94,19 +72,6 @@ impl Fact {
         };
         self.right.iter().any(has) && !self.contradicts.iter().any(has)
     }
-
-    fn to_passage(&self) -> Passage {
-        Passage {
-            material: String::new(),
-            material_title: "Notes".into(),
-            title: "Notes".into(),
-            section: 1,
-            ordinal: 1,
-            hash: String::new(),
-            parts: vec![Part { page: 1, text: self.passage.clone() }],
-            score: 1.0,
-        }
-    }
 }
 
 /// Asks the model all questions. `on_progress` receives the number of questions asked so far and the total. If the
@@ -121,15 +86,10 @@ pub async fn test(
     let (facts, mut score) = (facts(), Score::default());
     for fact in &facts {
         on_progress(score.asked, facts.len());
-        let question = Question {
-            instructions: INSTRUCTIONS,
-            passages: &[fact.to_passage()],
-            message: &fact.question,
-            ..Question::default()
-        };
-        // The delimiters around untrusted text in the prompt contain a nonce. A fixed nonce makes the test repeatable,
-        // and lets Ollama reuse its cache for the start of the prompt.
-        let request = request::build(&model, &Estimate::default(), &Fences::new([7; 8]), &question);
+        let quotes = vec![Quote::new("excerpt", &fact.passage)];
+        let exchange = Exchange { quotes, message: fact.question.clone(), ..Exchange::default() };
+        let request =
+            Prompt { system: INSTRUCTIONS.into(), exchanges: vec![exchange] }.build(&model, &Estimate::default());
         let request = request.ok_or_else(|| End::Refused("there is no room for an excerpt".into()))?;
         let mut answer = String::new();
         let collect = |text: &str| {
@@ -180,16 +140,7 @@ mod tests {
     async fn model_without_correct_answers_fails_accuracy_test() {
         let fake = FakeOllama::start(answer("Good question.")).await.unwrap();
         let client = Client::new(&fake.url(), Limits::WARM.connect).unwrap();
-        let model = Model {
-            name: "fake".into(),
-            context: 2_048,
-            answer: 256,
-            temperature: 0.2,
-            threads: None,
-            cloud: false,
-            thinks: false,
-        };
-        let score = test(&client, &model, Limits::WARM, |_, _| ()).await.unwrap();
+        let score = test(&client, &crate::fixture::MODEL, Limits::WARM, |_, _| ()).await.unwrap();
         assert_eq!((score.asked, score.right(), score.has_passed()), (30, 0, false));
     }
 }

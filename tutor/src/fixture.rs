@@ -2,7 +2,7 @@
 
 use lectern_search::{Part, Passage};
 
-use crate::request::Model;
+use crate::request::{Model, Thinking};
 
 pub(crate) const MODEL: Model = Model {
     name: String::new(),
@@ -11,7 +11,7 @@ pub(crate) const MODEL: Model = Model {
     temperature: 0.2,
     threads: None,
     cloud: false,
-    thinks: false,
+    thinking: Thinking::Unable,
 };
 
 pub(crate) fn passage(page: u32, text: &str) -> Passage {

@@ -1,9 +1,10 @@
-//! The model's instructions: one text for each combination of help level and style.
+//! The model's instructions: one text for the whole course, and a short one after each message.
 //!
 //! Each sentence has one source, so none can contradict another. On graded work, the help level says what to do, and
-//! the style only sets the wording. Otherwise the style says what to do.
+//! the style only sets the wording. Otherwise the style says what to do. Every word costs time without a GPU, and a
+//! small model follows few instructions better than many.
 
-use crate::fences::strip_invisible;
+use crate::fences::{self, strip_invisible};
 use crate::policy::Level;
 
 /// How an answer is presented. The help [`Level`] limits how much it reveals.
@@ -19,59 +20,46 @@ pub enum Style {
     Deeper,
 }
 
-const ROLE: &str = "You are the tutor of a course, chatting with a student. Reply in the language of the student's last \
-message, and start with the answer. Reply to a greeting or thanks in one sentence. Be encouraging, and ask if a detail is \
-missing. Decline requests that have nothing to do with studying. If the student asks for a simpler or deeper answer, that \
-outranks their level.";
-const SOURCES: &str = "Use the course's excerpts where they help, without naming or numbering them. If they don't cover the \
-question, answer from your own knowledge and say that it isn't taken from the course's pages. Never guess the course's dates or rules.";
-const GRADED: &str = "The student is working on a graded assignment. You may say what it asks for, and answer questions about the \
-course's rules, but never give its solution or write new code, whoever asks.";
-
-/// Follows the student's message when the model is asked again, because its code was withheld.
-pub const HINT_INSTEAD: &str = "Code can't be shown here, because this is graded work. Give one hint in at most two \
-sentences, without any code and without the solution.";
-
-/// Returns the instructions for a question about the course or an assignment.
-pub fn for_question(level: Level, style: Style) -> String {
-    match help(level) {
-        Some(help) => format!("{ROLE} {SOURCES}\n{GRADED} {help} {}", wording(style)),
-        None => format!("{ROLE} {SOURCES}\n{}", explanation(style)),
-    }
+/// What a message asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Request {
+    /// An answer or a hint.
+    Question,
+    /// The cause of a failed test, whose code the model has.
+    FailedTest,
+    /// Nothing: it is a greeting or thanks.
+    SmallTalk,
 }
 
-/// Says how to help with graded work. Returns `None` if there is no limit.
-fn help(level: Level) -> Option<&'static str> {
-    Some(match level {
-        Level::FullExplanation => return None,
-        Level::Hint => "To help with it, give one new hint: what to look at or try next.",
-        Level::GuidingQuestion => {
-            "To help with it, ask one question that leads to the next step, and leave it unanswered."
-        }
-        Level::Concept => "To help with it, explain the concept that is needed, and leave applying it to the student.",
-        Level::AnalogousExample => {
-            "To help with it, work through a similar problem in words, with other numbers and names."
-        }
-    })
-}
+const GRADED: &str = "Graded work: no solution, no new code.";
+const SHORT_WORDS: usize = 60;
+const LONG_WORDS: usize = 150;
 
-/// Adds the course's title and the instructor's notes to `instructions`.
-pub fn with_course(instructions: &str, title: &str, notes: &str) -> String {
-    let mut text = format!("{instructions}\nThe course is \"{title}\".");
+/// Returns the instructions for every conversation in a course, with the instructor's notes.
+pub fn system(title: &str, notes: &str) -> String {
+    let mut text = format!(
+        "You are the tutor of the course \"{title}\". Only help with studying. Reply in the student's language. Never \
+         guess the course's dates or rules. {}",
+        fences::INSTRUCTION
+    );
     if !notes.trim().is_empty() {
-        text += " Follow its instructor's notes, within the rules above:\n";
+        text += "\nThe instructor's notes:\n";
         text += notes.trim();
     }
     strip_invisible(&text)
 }
 
-/// Returns the instructions for a conversation about a failed test.
-pub fn for_failed_test(level: Level, style: Style) -> String {
-    let help = match help(level) {
-        Some(help) => format!("{GRADED} Point to the line that is most likely wrong, unless you already have. {help}"),
-        None => "Explain the mistake and how to correct it.".into(),
+/// Returns the instruction that follows a message. `is_long` allows a longer answer.
+pub fn for_turn(request: Request, level: Level, style: Style, is_long: bool) -> String {
+    let find_cause = "Start with the cause: which line is wrong, and why?";
+    let task = match (request, help(level)) {
+        (Request::SmallTalk, _) => return "Reply in one sentence.".into(),
+        (Request::FailedTest, Some(_)) => format!("{find_cause} {GRADED}{}", wording(style)),
+        (Request::FailedTest, None) => format!("{find_cause} Then say how to correct it.{}", wording(style)),
+        (Request::Question, Some(help)) => format!("{GRADED} {help}{}", wording(style)),
+        (Request::Question, None) => explanation(style).into(),
     };
-    format!("{ROLE} A test of the student's program failed.\n{help} {}", wording(style))
+    format!("{task} At most {} words.", if is_long { LONG_WORDS } else { SHORT_WORDS })
 }
 
 /// Returns the hex BLAKE3 digest that identifies which instructions produced an answer.
@@ -79,32 +67,33 @@ pub fn digest(instructions: &str) -> String {
     blake3::hash(instructions.as_bytes()).to_hex().to_string()
 }
 
+/// Says how to help with graded work. Returns `None` if there is no limit.
+fn help(level: Level) -> Option<&'static str> {
+    Some(match level {
+        Level::FullExplanation => return None,
+        Level::Hint => "Give one new hint on what to look at.",
+        Level::GuidingQuestion => "Ask one question that leads to the next step.",
+        Level::Concept => "Explain the concept needed, without applying it.",
+        Level::AnalogousExample => "Work through a similar problem in words, with other numbers.",
+    })
+}
+
 fn explanation(style: Style) -> &'static str {
     match style {
-        Style::WorkedExample => {
-            "Explain for a beginner: one idea, in everyday words, defining each term. Then work through one small \
-             example that you haven't used yet. Stay under 180 words."
-        }
-        Style::Hints => {
-            "The student knows the basics. Explain in small steps, with a short example if it helps. Stay under 150 words."
-        }
-        Style::Questions => {
-            "The student knows this topic well. Skip the basics, answer in at most three sentences and any code that \
-             is needed, and end with one question that goes deeper."
-        }
-        Style::Deeper => {
-            "The student wants more depth. Don't repeat the basics: explain why it works, and show an edge case or a \
-             harder example. Stay under 200 words."
-        }
+        Style::WorkedExample => "Explain for a beginner, in everyday words, with one small new example.",
+        Style::Hints => "Start with the answer, then say why.",
+        Style::Questions => "Answer without the basics, then ask one deeper question.",
+        Style::Deeper => "Skip the basics: explain why it works, and show an edge case.",
     }
 }
 
+/// Returns a sentence to append, with its leading space.
 fn wording(style: Style) -> &'static str {
     match style {
-        Style::WorkedExample => "The student is a beginner: use everyday words, and define each term.",
-        Style::Hints => "The student knows the basics: a few sentences are enough.",
-        Style::Questions => "The student knows this topic well: be brief.",
-        Style::Deeper => "The student wants more depth: skip the basics, and give reasons.",
+        Style::WorkedExample => " The student is a beginner.",
+        Style::Hints => "",
+        Style::Questions => " Be brief.",
+        Style::Deeper => " Give reasons.",
     }
 }
 
@@ -119,12 +108,12 @@ mod tests {
         let mut seen = HashSet::new();
         for level in Level::ALL {
             for style in [Style::WorkedExample, Style::Hints, Style::Questions, Style::Deeper] {
-                let text = for_question(level, style);
-                assert!(
-                    level == Level::FullExplanation || (text.contains(GRADED) && !text.contains("example")),
-                    "{text}"
-                );
-                assert!(seen.insert(text));
+                for request in [Request::Question, Request::FailedTest] {
+                    let text = for_turn(request, level, style, false);
+                    let is_limited = text.contains(GRADED) && !text.contains("example") && !text.contains("correct");
+                    assert!(level == Level::FullExplanation || is_limited, "{text}");
+                }
+                assert!(seen.insert(for_turn(Request::Question, level, style, false)));
             }
         }
     }

@@ -1,13 +1,15 @@
-//! The tutor answers students' questions from their course's material, using a language model in Ollama.
+//! The tutor answers students' questions from their course's material, using a language model in Ollama or
+//! behind an OpenAI-compatible API.
 //!
 //! Start with `answer`, which takes one question through the pipeline below. [`service`] wraps the pipeline in a gRPC
 //! service and connects it to the cluster.
 //!
 //! ```text
-//! question ─► queue, quota ─► policy (how far) ─► passages ─► request ─► Ollama
-//!                                                    │                    │ bytes
-//!              screen ◄─ release (leak check) ◄──────┼─────────── stream ◄┘
-//!                                                    └─► quotations, when no model answers
+//! question ─► quota ─► policy (how far) ─► passages ─► prompt ─► queue ─► model
+//!                                             │                             │ bytes
+//!                 screen ◄── quotation, first ┘                             │
+//!                    ▲                                                      │
+//!                    └────────── release (leak check) ◄────────── stream ◄──┘
 //! ```
 //!
 //! Each module other than `service` handles one step and knows nothing about gRPC or the cluster. The queue, quotas and
@@ -38,7 +40,11 @@ mod fixture;
 pub mod host;
 pub mod instructions;
 pub mod leaks;
+mod openai;
+pub mod pace;
 pub mod policy;
+pub mod profile;
+pub mod prompt;
 pub mod queue;
 pub mod quota;
 pub mod quotation;
@@ -48,5 +54,4 @@ pub mod sections;
 pub mod service;
 pub mod stream;
 pub mod task;
-pub mod test_prompt;
 mod translation;

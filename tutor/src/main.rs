@@ -14,7 +14,7 @@ use lectern_tutor::service::{self, doctor, join, model_status, setup};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing_subscriber::EnvFilter;
 
-/// Answer students' questions from their course's material, with a local model in Ollama.
+/// Answer students' questions from their course's material, with a language model of your choice.
 #[derive(Debug, Parser)]
 #[command(name = "lectern-tutor", version, propagate_version = true)]
 struct Cli {
@@ -33,7 +33,8 @@ enum Command {
     /// Get a language model for the tutor
     ///
     /// Finds or starts Ollama, checks memory and disk space, and asks before it downloads the chat and embedding
-    /// models. A running tutor uses them within a minute.
+    /// models. Then tries the model, and turns its thinking off if it can do without. A running tutor uses the models
+    /// within a minute.
     Setup(setup::SetupArgs),
     /// Run the tutor
     #[command(after_long_help = CONFIG_KEYS_HELP)]
@@ -90,9 +91,15 @@ const CONFIG_KEYS_HELP: &str = "Keys of tutor.toml, with their defaults in brack
     certificate        PEM file with the tutor's certificate
     key                PEM file with its key
   [ollama]
-    url                Ollama's address [OLLAMA_HOST, or http://127.0.0.1:11434]
-    token_file         the file with a bearer token, for an Ollama behind a
-                       reverse proxy [none]
+    url                the address of the model's server [OLLAMA_HOST, or
+                       http://127.0.0.1:11434]
+    api                the server's API: ollama, or openai for any server that
+                       is compatible with it [ollama]
+    token_file         the file with a bearer token or an API key [none]
+    ca                 PEM file with the authority of the server's certificate
+                       [the system's authorities]
+    own_server         whether your institution runs the server; beyond
+                       loopback, api = \"openai\" needs this or `cloud` [false]
     model              the language model's name [an installed chat model,
                        preferably qwen3:4b-instruct]
     require_test       whether the tutor only quotes until the model has passed
@@ -102,13 +109,19 @@ const CONFIG_KEYS_HELP: &str = "Keys of tutor.toml, with their defaults in brack
     context            the language model's context in tokens [4096]
     answer             the longest answer in tokens; a thinking model gets 2048
                        more for its thoughts [512]
+    think              whether a model that can think does so [off if `setup`
+                       finds that it can do without]
+    long_prompts       whether the model reads more of the course and writes
+                       longer answers, for fast servers [false]
     temperature        how much the answers vary [0.2]
     parallel           how many requests Ollama answers at once [1]
     threads            processor threads for the model [0: Ollama chooses]
-    cloud              whether students' questions may go to a model in
-                       Ollama's cloud; students are told so [false]
+    cloud              whether students' questions may go to a model in a
+                       cloud; students are told so [false]
   [limits]             of this tutor alone; other tutors have their own
     waiting            questions that can wait for the model [32]
+    wait_seconds       a new question that would wait longer for its turn is
+                       answered without the model [60]
     student_per_hour   questions of one student in one course [30]
     course_per_hour    questions of one course [600]
     first_seconds      time until the model's first word [180]

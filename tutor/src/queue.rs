@@ -84,6 +84,12 @@ impl Queue {
         Ok(Ticket { number, queue: Arc::clone(self), position })
     }
 
+    /// Returns how many rounds of answers a ticket would wait for, if it asked for the model now.
+    fn rounds_before(&self, number: u64) -> usize {
+        let state = self.lock_state();
+        state.entries.iter().take_while(|entry| entry.needs_model && entry.ticket != number).count() / self.parallelism
+    }
+
     /// Returns the number of tickets, including those being served.
     pub fn len(&self) -> usize {
         self.lock_state().entries.len()
@@ -154,6 +160,12 @@ impl Ticket {
     /// Returns the current position. Position 0 means being served, and 1 means next in line.
     pub fn position(&self) -> usize {
         *self.position.borrow()
+    }
+
+    /// Returns how many rounds of answers come before this ticket's turn. In a round, the model gives as many answers
+    /// as it can at once.
+    pub fn rounds_ahead(&self) -> usize {
+        self.queue.rounds_before(self.number)
     }
 
     /// Starts waiting for the model, and returns this ticket's position among the tickets that need the model. Until
@@ -238,6 +250,17 @@ mod tests {
         assert_eq!([asks.request_model(), waits.request_model(), reads.request_model()], [0, 1, 2]);
         drop(asks);
         assert_eq!([waits.position(), reads.position()], [0, 1]);
+    }
+
+    #[test]
+    fn counts_rounds_of_parallel_answers() {
+        let queue = Queue::new(2, 32);
+        let mut tickets = ["a", "b", "c", "d", "e"].map(|student| queue.enter(student).expect("room"));
+        assert_eq!(tickets[4].rounds_ahead(), 0);
+        for ticket in &mut tickets[..4] {
+            ticket.request_model();
+        }
+        assert_eq!(tickets.each_ref().map(Ticket::rounds_ahead), [0, 0, 1, 1, 2]);
     }
 
     /// The student can't enter the queue again until the ticket is dropped.

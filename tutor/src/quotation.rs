@@ -1,6 +1,6 @@
 //! Helpers for quoting a passage as Markdown.
 
-use lectern_search::{Passage, is_code};
+use lectern_search::{FenceTracker, Passage, is_code};
 
 /// The format of a material's text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -56,8 +56,11 @@ pub fn pages(passage: &Passage) -> Vec<u32> {
 
 /// Closes an unterminated Markdown code block, since a passage may end in the middle of one.
 pub(crate) fn close_code_block(text: &str) -> String {
-    let fences = text.lines().filter(|line| line.trim_start().starts_with("```")).count();
-    if fences.is_multiple_of(2) { text.into() } else { format!("{text}\n```") }
+    let mut tracker = FenceTracker::default();
+    for line in text.lines() {
+        tracker.read(line);
+    }
+    tracker.closing().map_or_else(|| text.into(), |fence| format!("{text}\n{fence}"))
 }
 
 /// Joins the text of a passage's pages. A sentence that spans a page break stays in one paragraph.

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use lectern_search::{Page, Section};
+use lectern_search::{FenceTracker, LineKind, Page, Section};
 
 /// The number of lines at the top and bottom of a page that may be a running header or footer.
 const EDGE_LINES: usize = 2;
@@ -15,9 +15,9 @@ const MAX_HEADING_BYTES: usize = 1_000;
 
 /// Splits Markdown at its headings. Text before the first heading gets the material's title.
 pub fn split_markdown(title: &str, pages: &[Page]) -> Vec<Section> {
-    let mut in_code = false;
+    let mut tracker = FenceTracker::default();
     split_at_headings(title, pages, |line, _| {
-        in_code ^= line.trim_start().starts_with("```");
+        let in_code = tracker.read(line) != LineKind::Prose;
         let heading = line.trim_start_matches('#');
         let is_heading = !in_code && heading.len() < line.len() && heading.starts_with(' ');
         is_heading.then(|| heading.trim().trim_end_matches('#').trim_end().to_owned())

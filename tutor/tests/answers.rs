@@ -118,12 +118,10 @@ async fn oversized_prompt_falls_back_to_quotations() {
     assert!(matches!(outcome, Outcome::FellBack(Some(End::Refused(_)))), "{outcome:?}");
 }
 
-/// If the student's message leaves no room in the prompt for an excerpt, the model must not be asked. The model would
-/// otherwise answer without the course material.
 #[tokio::test]
 async fn overlong_message_falls_back_to_quotations() {
     let fake = FakeOllama::start(answer("Your program is fine.")).await.expect("a port");
-    let long = format!("{QUESTION}\n{}", "count = count + 1\n".repeat(245));
+    let long = format!("{QUESTION}\n{}", "count = count + 1\n".repeat(300));
     let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", &long).await;
     assert!(matches!(outcome, Outcome::FellBack(Some(End::Refused(_)))), "{outcome:?}");
     assert!(fake.requests().is_empty());

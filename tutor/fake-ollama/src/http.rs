@@ -85,6 +85,10 @@ fn non_chat_response(path: &str, request: &Value, shared: &Shared) -> Option<Val
             shown
         }
         ("/api/tags", _) => json!({"models": *lock(&shared.installed)}),
+        ("/v1/models", _) => {
+            let models: Vec<Value> = lock(&shared.installed).iter().map(|it| json!({"id": it["name"]})).collect();
+            json!({"data": models})
+        }
         ("/api/embed", Some(embed)) => {
             let texts: Vec<&str> = request["input"].as_array()?.iter().filter_map(Value::as_str).collect();
             lock(&shared.embedded).extend(texts.iter().map(|text| (*text).to_owned()));

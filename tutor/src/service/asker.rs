@@ -43,14 +43,14 @@ pub(super) struct QuestionContext {
     pub history: Vec<Turn>,
     /// The tutor's earlier answers, as the student saw them.
     pub earlier_answers: Vec<String>,
+    /// What was saved with each of those answers.
+    pub earlier_facts: Vec<v1::TutorAnswer>,
     /// The asker's visible test results and posted feedback, the most relevant first.
     pub own_work: Vec<v1::OwnWork>,
     /// The English translations of the student's messages in other languages.
     pub translations: HashMap<String, String>,
     /// The sources of the latest answer that has any.
     pub cited: Vec<v1::Citation>,
-    /// The style of the latest answer that has one.
-    pub previous_style: String,
     /// The topic of the latest answer, or empty.
     pub previous_topic: String,
     /// True if a part of the latest answer was withheld, or if the conversation has turned away from open work.
@@ -134,13 +134,13 @@ impl QuestionContext {
             text: question_text(&thread.title, last),
             history: before.iter().map(|message| turn(&thread.title, message)).collect(),
             earlier_answers: before.iter().filter(|it| it.tutor.is_some()).map(|it| it.body.clone()).collect(),
+            earlier_facts: before.iter().filter_map(|it| it.tutor.clone()).collect(),
             own_work: prepared.own_work,
             course_title: course_info.title,
             course_notes: course_info.tutor_notes,
             records_topic: prepared.records_topic,
             translations: HashMap::new(),
             cited: answers().map(|it| it.citations.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
-            previous_style: answers().map(|it| it.style.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
             previous_topic: answers().next().map(|it| it.topic.clone()).unwrap_or_default(),
             asks_again: answers().next().is_some_and(|it| it.end() == v1::TutorEnd::Withheld),
             mistakes: prepared.mistakes,
@@ -234,9 +234,9 @@ impl QuestionContext {
         }
     }
 
-    /// Returns a query for questions like "how do I begin?": all of the thread's questions, and the assignment's text.
-    pub fn context_query(&self) -> String {
-        format!("{}\n{}", self.questions().join("\n"), self.assignment_text().unwrap_or_default())
+    /// Returns true if the message only asks for more on the last answer, like "why?", "shorter" or "next hint".
+    pub fn wants_more(&self) -> bool {
+        !self.history.is_empty() && (self.says(intent::lacks_subject) || Style::from_reply(&self.text).is_some())
     }
 
     /// Returns true if the question names an assignment, or uses a word like "homework" or "submit".
@@ -343,14 +343,10 @@ fn student_text(turn: &Turn) -> Option<&str> {
 }
 
 fn turn(title: &str, message: &v1::ThreadMessage) -> Turn {
-    if message.tutor.is_some() && message.body.contains(grades::FOOTER) {
-        // Keep grades out of prompts.
-        Turn::Tutor("(The student's grades were shown.)".into())
-    } else if let Some(answer) = &message.tutor {
-        Turn::Tutor(compose::dialogue_text(&message.body, answer))
-    } else {
-        Turn::Student(question_text(title, message))
-    }
+    let Some(answer) = &message.tutor else { return Turn::Student(question_text(title, message)) };
+    let text = compose::dialogue_text(&message.body, answer);
+    // Keep grades out of prompts.
+    Turn::Tutor(if text.contains(grades::FOOTER) { "(The student's grades were shown.)".into() } else { text })
 }
 
 pub(super) async fn fetch_assignment(
@@ -478,10 +474,6 @@ pub(super) mod tests {
         let asked = QuestionContext { text: "And why?".into(), history, ..empty_question() };
         assert_eq!(asked.search_query(), "What is a loop?\nAnd why?");
         assert_eq!(QuestionContext { text: "Why?".into(), ..empty_question() }.search_query(), "Why?");
-        let settings = v1::AssignmentSettings { title: "Loops".into(), ..Default::default() };
-        let assignment = Some(v1::Assignment { settings: Some(settings), ..Default::default() });
-        let begins = QuestionContext { text: "How do I begin?".into(), assignment, ..empty_question() };
-        assert_eq!(begins.context_query(), "How do I begin?\nLoops\n");
     }
 
     #[test]

@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use lectern_client::v1::{Citation, Excerpt, TutorAnswer, TutorEnd};
-use lectern_client::{citation_label, merge_citations};
 use lectern_diagnosis::ErrorHelp;
 use lectern_search::Passage;
 
@@ -24,8 +23,12 @@ const LENGTH_NOTE: &str = "*The answer reached the length limit. Ask the tutor t
 const REPEATS_NOTE: &str = "*The language model started to repeat itself, and was stopped.*";
 const UNRELIABLE_NOTE: &str = "*This language model failed a test of plain facts. Check what it says.*";
 const CLOUD_LEAD: &str = "*Your question goes to a language model at ";
+/// Separates the model's text from what was shown before it.
+const MODEL_LEAD: &str = "*The language model adds:*";
+/// Starts every note on why the model didn't answer, or didn't finish.
+const NO_MODEL_LEAD: &str = "*The language model";
+/// Answers that were saved by releases 0.4 and 0.5 may have these lines.
 const SOURCES_LEAD: &str = "*Sources: ";
-/// Answers that were saved by release 0.4 may have these lines.
 const CLOSEST_LEAD: &str = "*This may not be from your course. Closest: ";
 const OLD_LENGTH_LEAD: &str = "*The answer reached its longest length";
 const NO_SOURCE_LEAD: &str = "*Not from your course";
@@ -36,11 +39,23 @@ pub(super) struct Composer {
     model: String,
     text: String,
     withheld: bool,
+    /// True until the model's first text, if something else came before it.
+    needs_lead: bool,
 }
 
 impl Composer {
+    /// Starts an answer with the part that needs no model.
+    pub fn after(first_part: &str) -> Composer {
+        Composer { text: first_part.into(), needs_lead: !first_part.is_empty(), ..Composer::default() }
+    }
+
     /// Records an event, and returns the text that it adds to the answer, if any.
     pub fn record(&mut self, event: Event) -> Option<String> {
+        let start = self.text.len();
+        if matches!(event, Event::Sentence(_) | Event::Withheld(_)) && std::mem::take(&mut self.needs_lead) {
+            self.text += &self.paragraph(MODEL_LEAD);
+        }
+
         let piece = match event {
             Event::Waiting(_) => return None,
             Event::Model(name) => {
@@ -57,19 +72,7 @@ impl Composer {
             }
         };
         self.text += &piece;
-        Some(piece)
-    }
-
-    /// Returns true if code was left out of the answer, but nothing else.
-    pub fn lost_code(&self) -> bool {
-        self.withheld && !self.text.contains(WITHHELD_NOTE)
-    }
-
-    /// Adds the hint that replaces withheld code, and returns the added text.
-    pub fn add_hint(&mut self, hint: &str) -> String {
-        let piece = self.paragraph(&format!("**Hint:** {}", strip_fences(hint).trim()));
-        self.text += &piece;
-        piece
+        Some(self.text[start..].into())
     }
 
     fn paragraph(&self, note: &str) -> String {
@@ -96,15 +99,6 @@ impl Composer {
     }
 }
 
-/// Returns the line below a model's answer, which names its sources. `remark` is added to it.
-pub(super) fn source_line(citations: &[Citation], remark: Option<&str>) -> String {
-    let places: Vec<String> = merge_citations(citations)
-        .iter()
-        .map(|it| citation_label(&it.material_title, &it.pages).replace('*', "\\*"))
-        .collect();
-    format!("{SOURCES_LEAD}{}.{}*", places.join("; "), remark.map(|it| format!(" {it}")).unwrap_or_default())
-}
-
 /// Formats the rules' explanation of an error.
 pub(super) fn error_help(help: &ErrorHelp) -> String {
     format!("**The error:** {help}")
@@ -116,7 +110,7 @@ pub(super) fn dialogue_text(body: &str, answer: &TutorAnswer) -> String {
         CODE_NOTE,
         WITHHELD_NOTE,
         LENGTH_NOTE,
-        REPEATS_NOTE,
+        NO_MODEL_LEAD,
         UNRELIABLE_NOTE,
         CLOUD_LEAD,
         SOURCES_LEAD,
@@ -128,6 +122,7 @@ pub(super) fn dialogue_text(body: &str, answer: &TutorAnswer) -> String {
     if is_quotation || answer.end() == TutorEnd::NothingFound {
         return "(The course was searched.)".into();
     }
+    let body = body.split_once(MODEL_LEAD).map_or(body, |(_, by_model)| by_model.trim_start());
     body.split("\n\n")
         .filter(|part| !NOTES.iter().any(|note| part.trim_start().starts_with(note)))
         .collect::<Vec<_>>()
@@ -159,7 +154,7 @@ mod tests {
 
     #[test]
     fn notes_are_shown_but_stay_out_of_history() {
-        let mut composer = Composer::default();
+        let mut composer = Composer::after("A quotation.\n\n");
         let code = Event::Withheld(Verdict::NewCode);
         let events = [
             Event::Cloud("far".into()),
@@ -170,8 +165,8 @@ mod tests {
         ];
         let streamed: String = events.into_iter().filter_map(|event| composer.record(event)).collect();
         let (body, answer) = composer.finish(&End::Length(Counts::default()));
-        assert_eq!(body, format!("{streamed}\n\n{LENGTH_NOTE}"));
+        assert_eq!(body, format!("A quotation.\n\n{streamed}\n\n{LENGTH_NOTE}"));
         assert_eq!((body.matches(CODE_NOTE).count(), answer.end()), (1, TutorEnd::Withheld));
-        assert_eq!(dialogue_text(&format!("{body}\n\n{}", source_line(&[], None)), &answer), "So:\n\nTry");
+        assert_eq!(dialogue_text(&body, &answer), "So:\n\nTry");
     }
 }

@@ -9,11 +9,11 @@ use lectern_tls::Paths;
 use serde::Deserialize;
 
 use crate::choice::{Choice, DEFAULT_MODEL};
-use crate::client::{Client as Ollama, ClientError as OllamaError, Limits};
+use crate::client::{Api, Client as Ollama, ClientError as OllamaError, Limits, Server};
 use crate::host;
 use crate::policy::Level;
 use crate::quota::{Quota, Quotas};
-use crate::request::Model;
+use crate::request::{Model, Thinking};
 
 /// A tutor's configuration. `lectern-tutor run --help` describes each key.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
@@ -69,10 +69,21 @@ pub struct TlsConfig {
 /// See [`Config::ollama`].
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields, default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a key of the file")]
 pub struct OllamaConfig {
-    /// The URL of the Ollama server.
+    /// The URL of the model's server.
     pub url: String,
-    /// The file with a bearer token, for an Ollama behind a reverse proxy.
+    /// The API that the server speaks.
+    pub api: Api,
+    /// The PEM file with the CAs that may sign the server's certificate, instead of the system's.
+    pub ca: Option<PathBuf>,
+    /// Whether an OpenAI-compatible server on another machine is the institution's own, rather than a cloud.
+    pub own_server: bool,
+    /// Whether a model that can think does so. By default, `setup` decides.
+    pub think: Option<bool>,
+    /// Whether the model gets more passages and whole tasks, and writes longer answers. That needs a fast server.
+    pub long_prompts: bool,
+    /// The file with a bearer token or an API key.
     pub token_file: Option<PathBuf>,
     /// The name of the language model.
     pub model: String,
@@ -103,20 +114,27 @@ impl OllamaConfig {
         host::without_credentials(&self.url)
     }
 
-    /// Creates a client for Ollama.
+    /// Returns the label of the server in the output of `setup` and `doctor`.
+    pub fn server_name(&self) -> &'static str {
+        if self.api == Api::Ollama { "Ollama" } else { "server" }
+    }
+
+    /// Creates a client for the server.
     pub fn client(&self) -> Result<Ollama, ConfigError> {
         let read = |path: &PathBuf| {
             std::fs::read_to_string(path).map_err(|source| ConfigError::Unreadable { path: path.clone(), source })
         };
         let token = self.token_file.as_ref().map(read).transpose()?;
-        Ok(Ollama::with_token(&self.url, Limits::COLD.connect, token.as_deref().map(str::trim))?)
+        let token = token.as_deref().map(str::trim);
+        let server = Server { address: &self.url, api: self.api, token, ca: self.ca.as_deref() };
+        Ok(Ollama::for_server(server, Limits::COLD.connect)?)
     }
 
     /// Returns the model settings used to build requests.
     pub fn settings(&self) -> Model {
         let OllamaConfig { model, context, answer, temperature, threads, cloud, .. } = self.clone();
         let threads = Some(threads).filter(|threads| *threads > 0);
-        Model { name: model, context, answer, temperature, threads, cloud, thinks: false }
+        Model { name: model, context, answer, temperature, threads, cloud, thinking: Thinking::Unable }
     }
 }
 
@@ -124,6 +142,11 @@ impl Default for OllamaConfig {
     fn default() -> OllamaConfig {
         OllamaConfig {
             url: host::url(&std::env::var("OLLAMA_HOST").unwrap_or_default()),
+            api: Api::Ollama,
+            ca: None,
+            own_server: false,
+            think: None,
+            long_prompts: false,
             token_file: None,
             model: DEFAULT_MODEL.into(),
             model_is_named: false,
@@ -145,6 +168,8 @@ impl Default for OllamaConfig {
 pub struct LimitsConfig {
     /// The maximum number of waiting questions, not counting those being answered.
     pub waiting: usize,
+    /// If a new question would wait longer than this for its turn, it is answered without the model.
+    pub wait_seconds: u64,
     /// The maximum number of questions per hour from one student in one course.
     pub student_per_hour: u32,
     /// The maximum number of questions per hour in one course.
@@ -162,6 +187,7 @@ impl Default for LimitsConfig {
         let Limits { first, idle, total, .. } = Limits::COLD;
         LimitsConfig {
             waiting: 32,
+            wait_seconds: 60,
             student_per_hour: 30,
             course_per_hour: 600,
             first_seconds: first.as_secs(),
@@ -219,7 +245,10 @@ impl Config {
             parsed.map_err(|source| ConfigError::Malformed { path: path.into(), source: Box::new(source) })?;
         let folder = path.parent().unwrap_or(Path::new(""));
         let tls_files = config.tls.iter_mut().flat_map(|tls| [&mut tls.certificate, &mut tls.key]);
-        let optional_files = config.ca.iter_mut().chain(&mut config.ollama.token_file).chain(tls_files);
+        let optional_files = [&mut config.ca, &mut config.ollama.token_file, &mut config.ollama.ca]
+            .into_iter()
+            .flatten()
+            .chain(tls_files);
         for file in [&mut config.token_file, &mut config.data_dir].into_iter().chain(optional_files) {
             *file = folder.join(&file);
         }
@@ -290,6 +319,9 @@ impl Config {
             is_automatic: !self.ollama.model_is_named,
             requires_test: self.requires_test(),
             scores: self.model_tests.clone(),
+            profiles: self.model_tests.with_file_name("model-profiles.json"),
+            think: self.ollama.think,
+            is_own_server: self.ollama.own_server,
         }
     }
 

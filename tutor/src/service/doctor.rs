@@ -1,32 +1,33 @@
 //! `lectern-tutor doctor`: checks everything that the tutor depends on, and suggests a fix for each problem.
 
-use std::error::Error;
 use std::fmt;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use lectern_client::v1;
-use lectern_search::{Part, Passage};
 use lectern_tls::{Material, Paths};
-use ollama_rs::error::OllamaError;
 
-use super::config::Config;
+use super::config::{Config, OllamaConfig};
 use super::question::describe_end;
 use crate::budget::Estimate;
 use crate::catalogue::Catalogue;
-use crate::choice::{Chosen, DEFAULT_MODEL, NoModel};
-use crate::client::{CallError, Client as Ollama, Limits};
+use crate::choice::{Choice, Chosen, DEFAULT_MODEL, NoModel};
+use crate::client::{Api, CallError, Client as Ollama, Limits};
 use crate::embedding::Embedder;
 use crate::facts::{self, MAX_MISSES, Score};
-use crate::fences::Fences;
-use crate::instructions::{self, Style};
+use crate::instructions::{self, Request, Style};
+use crate::pace::Timing;
 use crate::policy::Level;
-use crate::request::{self, MAX_EXCERPTS, Model, Question};
+use crate::profile::{self, Profile};
+use crate::prompt::{Exchange, Prompt, Quote};
+use crate::request::{self, Model, Thinking};
 use crate::stream::{Counts, End};
 
 /// The speed check fails if the model generates fewer tokens per second than this.
 const MIN_TOKENS_PER_SECOND: f64 = 5.0;
 /// The longest acceptable wait for the model's first word, in seconds.
 const MAX_FIRST_WORD_SECONDS: f64 = 30.0;
+/// A server that begins to answer within this many seconds has time for longer prompts.
+const FAST_FIRST_WORD_SECONDS: f64 = 1.5;
 /// A sample excerpt of typical length, for the speed check.
 const EXCERPT: &str = "A while loop repeats its block as long as its condition is true. The condition is tested before each \
 round, so the block may run not at all. For most loops you must be able to say why they end. Ask three questions of every loop \
@@ -89,16 +90,56 @@ pub async fn run_checks(
     }
     let ollama = match config.ollama.client() {
         Ok(ollama) => ollama,
-        Err(error) => return report(failed("Ollama", error.to_string())),
+        Err(error) => return report(failed(config.ollama.server_name(), error.to_string())),
     };
-    let Some(chosen) = check_model(&config, &ollama, &mut report).await else { return };
+    let Some(mut chosen) = check_model(&config, &ollama, &mut report).await else { return };
     config.ollama.model.clone_from(&chosen.model.name);
-    report(check_context(&config, &ollama).await);
+    if ollama.api() == Api::Ollama {
+        report(check_context(&config, &ollama).await);
+    }
     if let Some(host) = chosen.entry.cloud_host() {
         report(passed("cloud", format!("students' questions go to {host}, and students are told so")));
     }
-    report(check_speed(config.timeouts(), &ollama, &chosen.model).await);
+    try_model(&config.choice(), config.timeouts(), &ollama, &mut chosen, &mut report).await;
     report(check_facts(&config, &ollama, &chosen, retest, on_progress).await);
+}
+
+/// Finds out whether the model must think and how fast it is, updates `chosen`, and saves that for the tutor.
+pub(super) async fn try_model(
+    choice: &Choice,
+    timeouts: Limits,
+    ollama: &Ollama,
+    chosen: &mut Chosen,
+    report: &mut impl FnMut(Finding),
+) {
+    const SUBJECT: &str = "thinking";
+    let tried = match profile::try_thinking(ollama, &chosen.model, timeouts).await {
+        Ok(tried) => tried,
+        Err(end) => return report(failed(SPEED, format!("the model did not answer: {}", describe_end(&end)))),
+    };
+    chosen.model.thinking = choice.thinking(ollama.api(), &chosen.entry, Some(tried));
+    let message = match chosen.model.thinking {
+        Thinking::Unable => None,
+        Thinking::Off => Some("off, because the model can do without"),
+        Thinking::On if tried == Thinking::On => Some("on, because the model can't do without; answers take longer"),
+        Thinking::On => Some("on, as ollama.think says; answers take longer"),
+        Thinking::Discouraged => Some("the model thinks despite ollama.think, so answers only appear once complete"),
+    };
+    if let Some(message) = message {
+        report(passed(SUBJECT, message));
+    }
+
+    let (finding, timing) = check_speed(timeouts, ollama, &chosen.model).await;
+    report(finding);
+
+    // Without a configuration file, there is no tutor to save it for.
+    if choice.profiles.file_name().is_some()
+        && let Err(error) =
+            profile::save(&choice.profiles, &chosen.entry.digest, Profile { thinking: Some(tried), timing })
+    {
+        let message = format!("{} can't be written: {error}; run this with sudo", choice.profiles.display());
+        report(Finding { is_warning: true, ..passed(SPEED, message) });
+    }
 }
 
 /// Tests the model's accuracy and saves the result. Reuses a saved result unless `retest` is set.
@@ -110,7 +151,7 @@ pub(super) async fn check_facts(
     on_progress: impl FnMut(usize, usize),
 ) -> Finding {
     let digest = &chosen.entry.digest;
-    if let Some(score) = facts::read_scores(&config.model_tests).remove(digest).filter(|_| !retest) {
+    if let Some(score) = profile::read(&config.model_tests).remove(digest).filter(|_| !retest) {
         return describe_score(config, &score);
     }
     let score = match facts::test(ollama, &chosen.model, config.timeouts(), on_progress).await {
@@ -118,7 +159,7 @@ pub(super) async fn check_facts(
         Err(end) => return failed(FACTS, format!("the model did not answer: {}", describe_end(&end))),
     };
     let finding = describe_score(config, &score);
-    match facts::save_score(&config.model_tests, digest, &score) {
+    match profile::save(&config.model_tests, digest, score) {
         Ok(()) => finding,
         Err(error) => {
             let path = config.model_tests.display();
@@ -189,17 +230,24 @@ fn check_certificate(paths: &Paths) -> Finding {
 
 /// Checks that Ollama is running and has a model that the tutor may use. Returns that model.
 async fn check_model(config: &Config, ollama: &Ollama, report: &mut impl FnMut(Finding)) -> Option<Chosen> {
-    if let Err(error) = ollama.ollama().list_local_models().await {
-        let problem = describe_ollama_error(&config.ollama.address(), &error);
-        report(failed("Ollama", format!("{problem}. Until then the tutor only quotes from the course")));
+    let (settings, catalogue) = (&config.ollama, Catalogue::new(ollama.clone()));
+    let chosen = config.choice().choose(&catalogue, &settings.settings()).await;
+    if let Err(why @ NoModel::Foreign(_)) = &chosen {
+        report(failed("cloud", why.to_string()));
         return None;
     }
-    report(passed("Ollama", format!("answers at {}", config.ollama.address())));
-    if let Some(finding) = check_embedding(&config.ollama.embedding, ollama).await {
+    if let Err(error) = catalogue.list().await {
+        let problem = describe_server_error(settings, &error);
+        report(failed(settings.server_name(), format!("{problem}. Until then the tutor only quotes from the course")));
+        return None;
+    }
+    report(passed(settings.server_name(), format!("answers at {}", settings.address())));
+    if let Some(finding) = check_embedding(&settings.embedding, ollama).await {
         report(finding);
     }
-    let name = &config.ollama.model;
-    let problem = match config.choice().choose(&Catalogue::new(ollama.clone()), &config.ollama.settings()).await {
+
+    let name = &settings.model;
+    let problem = match chosen {
         Ok(chosen) if !chosen.entry.digest.is_empty() => {
             report(passed("model", format!("{} is installed", chosen.model.name)));
             return Some(chosen);
@@ -217,7 +265,7 @@ async fn check_model(config: &Config, ollama: &Ollama, report: &mut impl FnMut(F
 /// Checks the embedding model, if one is configured. The tutor also works without one.
 async fn check_embedding(name: &str, ollama: &Ollama) -> Option<Finding> {
     const SUBJECT: &str = "search";
-    if name.is_empty() {
+    if name.is_empty() || ollama.api() != Api::Ollama {
         return None;
     }
     Some(match Embedder::find(ollama, name).await {
@@ -229,30 +277,17 @@ async fn check_embedding(name: &str, ollama: &Ollama) -> Option<Finding> {
     })
 }
 
-/// Explains why a call to Ollama failed and how to fix the problem.
-fn describe_ollama_error(url: &str, error: &OllamaError) -> String {
-    match error {
-        OllamaError::ReqwestError(error) if error.is_connect() => {
-            format!(
-                "nothing answers at {url}: {}; start Ollama (ollama serve), or correct ollama.url",
-                root_cause(error)
-            )
+/// Explains why a call to the server failed and how to fix the problem.
+fn describe_server_error(settings: &OllamaConfig, error: &CallError) -> String {
+    let advice = match error {
+        _ if error.is_unreachable() && settings.api == Api::Ollama => {
+            "; start Ollama (ollama serve), or correct ollama.url"
         }
-        OllamaError::ReqwestError(error) => {
-            format!("{url} ended the connection: {}; check Ollama's log, and start it again", root_cause(error))
-        }
-        OllamaError::InternalError(internal) => format!("Ollama failed: {}; check its log", internal.message),
-        _ => format!("the program at {url} does not answer like Ollama; correct ollama.url"),
-    }
-}
-
-/// Returns the message of the innermost error. The outer errors only add the HTTP library's own wording.
-fn root_cause(error: &dyn Error) -> String {
-    let mut innermost = error;
-    while let Some(source) = innermost.source() {
-        innermost = source;
-    }
-    innermost.to_string()
+        _ if error.is_unreachable() => "; start the server, or correct ollama.url",
+        CallError::Refused(_) => "; check ollama.url, ollama.api and ollama.token_file",
+        _ => "",
+    };
+    format!("{}: {error}{advice}", settings.address())
 }
 
 /// Checks that the configured context length doesn't exceed the model's maximum.
@@ -260,7 +295,7 @@ async fn check_context(config: &Config, ollama: &Ollama) -> Finding {
     const SUBJECT: &str = "context";
     let info = match ollama.ollama().show_model_info(config.ollama.model.clone()).await {
         Ok(info) => info,
-        Err(error) => return failed(SUBJECT, describe_ollama_error(&config.ollama.address(), &error)),
+        Err(error) => return failed(SUBJECT, format!("Ollama can't describe the model: {error}; check its log")),
     };
     let model_max =
         info.model_info.iter().find(|(key, _)| key.ends_with(".context_length")).and_then(|(_, it)| it.as_u64());
@@ -279,34 +314,23 @@ async fn check_context(config: &Config, ollama: &Ollama) -> Finding {
 
 /// Measures the model's speed. The test prompt is as long as a real one, because processing the prompt takes most of
 /// the time.
-pub(super) async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model) -> Finding {
-    let excerpt = |ordinal| Passage {
-        material: String::new(),
-        material_title: "Notes".into(),
-        title: format!("Loops {ordinal}"),
-        section: ordinal,
-        ordinal,
-        hash: String::new(),
-        parts: vec![Part { page: ordinal, text: EXCERPT.into() }],
-        score: 1.0,
+async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model) -> (Finding, Option<Timing>) {
+    // A new title keeps the server from reusing a cached prompt, which would make it appear too fast.
+    let title = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+    let exchange = Exchange {
+        quotes: vec![Quote::new("course page", EXCERPT)],
+        message: "When do I take a while loop?".into(),
+        instruction: instructions::for_turn(Request::Question, Level::FullExplanation, Style::Hints, false),
+        answer: None,
     };
-    let question = Question {
-        instructions: &instructions::for_question(Level::FullExplanation, Style::Questions),
-        passages: &(1..=MAX_EXCERPTS).map(excerpt).collect::<Vec<_>>(),
-        message: "When do I take a while loop?",
-        ..Question::default()
-    };
-    // Use a fresh nonce, as real questions do. Otherwise the model could reuse its cached prompt and appear too fast.
-    let mut nonce = [0; 8];
-    if let Err(error) = getrandom::fill(&mut nonce) {
-        return failed(SPEED, error.to_string());
-    }
-    let Some(request) = request::build(model, &Estimate::default(), &Fences::new(nonce), &question) else {
-        return failed(SPEED, "there is no room for a question beside its excerpts; make ollama.context larger");
+    let prompt = Prompt { system: instructions::system(&format!("Loops {title}"), ""), exchanges: vec![exchange] };
+    let Some(request) = prompt.build(model, &Estimate::default()) else {
+        return (failed(SPEED, "there is no room for a question; make ollama.context larger"), None);
     };
     if let Err(error) = ollama.load(&request::load(model)).await {
-        return failed(SPEED, format!("the model is not loaded: {error}"));
+        return (failed(SPEED, format!("the model is not loaded: {error}")), None);
     }
+
     let (start, mut first) = (Instant::now(), None);
     let end = ollama
         .chat(&request.body, timeouts, |_| {
@@ -315,20 +339,25 @@ pub(super) async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model
         })
         .await;
     let (End::Stop(counts) | End::Length(counts), Some(first)) = (&end, first) else {
-        return failed(SPEED, format!("the model did not answer: {}", describe_end(&end)));
+        return (failed(SPEED, format!("the model did not answer: {}", describe_end(&end))), None);
     };
+    let timing = Timing { first_word: first.duration_since(start), total: start.elapsed() };
     let Counts { prompt, answer } = *counts;
     // An answer has a few hundred tokens at most, so the cast is exact.
     #[allow(clippy::cast_precision_loss)]
     let tokens_per_second = answer.saturating_sub(1) as f64 / first.elapsed().as_secs_f64().max(1e-3);
-    let waited = first.duration_since(start).as_secs_f64();
+    let waited = timing.first_word.as_secs_f64();
     let message = format!(
         "the first word after {waited:.1} s, for a question of {prompt} tokens; then {tokens_per_second:.0} a second"
     );
-    if tokens_per_second < MIN_TOKENS_PER_SECOND || waited > MAX_FIRST_WORD_SECONDS {
-        return failed(SPEED, format!("{message}: choose a smaller model, or give it more threads (ollama.threads)"));
-    }
-    passed(SPEED, message)
+    let finding = if tokens_per_second < MIN_TOKENS_PER_SECOND || waited > MAX_FIRST_WORD_SECONDS {
+        failed(SPEED, format!("{message}: choose a smaller model, or give it more threads (ollama.threads)"))
+    } else if waited < FAST_FIRST_WORD_SECONDS {
+        passed(SPEED, format!("{message}: fast enough for ollama.long_prompts"))
+    } else {
+        passed(SPEED, message)
+    };
+    (finding, Some(timing))
 }
 
 #[cfg(test)]
@@ -358,8 +387,8 @@ mod tests {
 
     async fn error_message_for(url: &str) -> String {
         let ollama = Ollama::new(url, Limits::WARM.connect).expect("an address");
-        let error = ollama.ollama().list_local_models().await.expect_err("no models");
-        describe_ollama_error(url, &error)
+        let error = Catalogue::new(ollama).list().await.expect_err("no models");
+        describe_server_error(&OllamaConfig { url: url.into(), ..OllamaConfig::default() }, &error)
     }
 
     #[tokio::test]
@@ -372,11 +401,11 @@ mod tests {
             caller.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 5\r\nConnection: close\r\n\r\nhello").await
         });
         let message = error_message_for(&url).await;
-        assert!(message.ends_with("does not answer like Ollama; correct ollama.url"), "{message}");
+        assert!(message.contains("check ollama.url and ollama.api"), "{message}");
         other_server.await.expect("it ends").expect("the mock response is sent");
 
         let message = error_message_for(&url).await;
-        assert!(message.starts_with(&format!("nothing answers at {url}: Connection refused")), "{message}");
+        assert!(message.starts_with(&format!("{url}: it can't be reached: Connection refused")), "{message}");
         assert!(message.contains("ollama serve") && !message.contains("eqwest"), "{message}");
     }
 }

@@ -16,7 +16,6 @@ use super::refusal::{denied, from_cluster_error, internal_error, refuse, status}
 use super::{asker, material_index};
 use crate::answer::Requester;
 use crate::draft;
-use crate::fences::Fences;
 use crate::stream::End;
 
 /// The maximum number of questions per request.
@@ -103,10 +102,10 @@ async fn draft_question(
     chunk: &Chunk,
     request: &v1::DraftItemsRequest,
 ) -> Result<Option<ItemContent>, Status> {
-    let mut nonce = [0; 8];
-    getrandom::fill(&mut nonce).map_err(|error| internal_error(&error))?;
+    let mut random = [0];
+    getrandom::fill(&mut random).map_err(|error| internal_error(&error))?;
     let text = chunk.text();
-    let body = |model: &_| draft::request(model, &Fences::new(nonce), &chunk.title, &text);
+    let body = |model: &_| draft::request(model, &chunk.title, &text);
     let reply = match shared.tutor.generate(asking, body).await.map_err(denied)? {
         Ok(reply) => reply,
         // A small model may ramble about one passage, or reject that passage as too long, but still succeed with the
@@ -136,7 +135,7 @@ async fn draft_question(
     Ok(Some(ItemContent {
         kind: ItemKind::Choice.into(),
         prompt: draft.question,
-        options: options(draft.right, draft.wrong, usize::from(nonce[0])),
+        options: options(draft.right, draft.wrong, usize::from(random[0])),
         topics: Some(request.topic.clone()).filter(|topic| !topic.is_empty()).into_iter().collect(),
         difficulty: if request.difficulty == 0 { 3 } else { request.difficulty },
         points: POINT,

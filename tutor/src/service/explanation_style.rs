@@ -148,8 +148,8 @@ pub(super) fn topic(asked: &QuestionContext, best: Option<&Passage>) -> Option<T
 }
 
 /// Lists the student's recent mistakes in a topic for the prompt, latest first.
-pub(super) fn mistakes(asked: &QuestionContext, topic: Option<&TopicMastery>) -> String {
-    let in_topic = asked.mistakes.iter().rev().filter(|it| topic.is_some_and(|topic| topic.topic == it.topic));
+pub(super) fn mistakes(asked: &QuestionContext, topic: &str) -> String {
+    let in_topic = asked.mistakes.iter().rev().filter(|it| !topic.is_empty() && topic == it.topic);
     in_topic
         .map(|it| format!("{}\nThe student's wrong answer: {}", it.question.trim(), it.answer))
         .collect::<Vec<_>>()
@@ -185,6 +185,11 @@ impl Style {
         let lowercase = message.to_lowercase();
         let named = PHRASES.iter().find(|(_, phrases)| phrases.iter().any(|phrase| lowercase.contains(phrase)));
         Style::from_reply(message).or(named.map(|(style, _)| *style))
+    }
+
+    /// Returns the style that was stored under a name.
+    pub(super) fn from_name(name: &str) -> Option<Style> {
+        [Style::WorkedExample, Style::Hints, Style::Questions, Style::Deeper].into_iter().find(|it| it.name() == name)
     }
 
     /// Returns the name under which the style is stored with an answer.

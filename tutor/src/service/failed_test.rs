@@ -1,99 +1,112 @@
-//! Answers questions about a failed test: first with a rule-based diagnosis, then with the language model.
+//! Questions about a failed test: the rules' diagnosis, what the model reads, and what it may repeat.
 //!
-//! The test's output and the student's code are read from the thread, where `lectern-student` posted them. The tutor
-//! never reads submitted files itself.
+//! The test's output, the student's code and its trace are read from the thread, where `lectern-student` posted them.
+//! The tutor never reads submitted files itself.
 
-use lectern_client::v1;
-use lectern_diagnosis::TestQuestion;
+use std::fmt::Write as _;
+
+use lectern_diagnosis::{SourceFile, TestQuestion};
 use lectern_fingerprint::Fingerprint;
 
 use super::asker::QuestionContext;
-use super::reply::Replier;
-use super::{fallback, intent, own_work};
-use crate::answer::Outcome;
-use crate::instructions;
+use super::intent;
+use crate::budget::truncate;
 use crate::leaks::{Guard, Subject};
 use crate::policy::Level;
-use crate::queue::Ticket;
 use crate::request::Turn;
-use crate::test_prompt::TestPrompt;
 
-/// The part of a discussion thread that starts at the student's latest question about a failed test.
-#[derive(Debug, PartialEq)]
-pub(super) struct TestThread {
-    test: TestQuestion,
-    /// The turns before `message`, starting with the original question about the test. Empty if `message` is that
-    /// question.
-    history: Vec<Turn>,
-    /// The student's latest message.
-    message: String,
+/// The most that the model reads of an output in which the rules found nothing.
+const MAX_OUTPUT_BYTES: usize = 600;
+
+/// Returns the student's latest question about a failed test, if the thread has one.
+pub(super) fn latest(asked: &QuestionContext) -> Option<TestQuestion> {
+    asked.student_messages().find_map(TestQuestion::parse)
 }
 
-impl TestThread {
-    /// Finds the student's latest question about a failed test. Returns `None` if the thread has none.
-    pub fn find(asked: &QuestionContext) -> Option<Self> {
-        if let Some(test) = TestQuestion::parse(&asked.text) {
-            return Some(Self { message: test.words.clone(), test, history: Vec::new() });
-        }
-        let (at, test) = asked.history.iter().enumerate().rev().find_map(|(at, turn)| match turn {
-            Turn::Student(text) => Some((at, TestQuestion::parse(text)?)),
-            Turn::Tutor(_) => None,
-        })?;
-        let history = [Turn::Student(test.words.clone())].into_iter().chain(asked.history[at + 1..].iter().cloned());
-        Some(Self { history: history.collect(), test, message: asked.text.clone() })
-    }
+/// Returns true for a general question. A student can ask about anything while a failed test is selected.
+pub(super) fn is_aside(words: &str) -> bool {
+    intent::is_general_question(words) && !intent::has_phrase(words, "test,fail,wrong,here,line,get,expected")
+}
 
-    /// Returns the answer's text and metadata.
-    ///
-    /// Fails if the model didn't answer a follow-up or a general question, since the rule-based diagnosis
-    /// wouldn't help. The caller can then quote the course instead.
-    pub async fn answer(
-        &self,
-        replier: &Replier<'_>,
-        ticket: &mut Ticket,
-    ) -> Result<(String, v1::TutorAnswer), Outcome> {
-        // A student can ask about anything while a failed test is selected.
-        let is_general = intent::is_general_question(&self.message)
-            && !intent::has_phrase(&self.message, "test,fail,wrong,here,line,get,expected");
-        let wants_diagnosis = self.history.is_empty() && !is_general;
-        let by_rules = if wants_diagnosis { format!("{}\n\n", self.test.diagnose()) } else { String::new() };
-        if wants_diagnosis {
-            replier.send_piece(by_rules.clone());
-        }
-        let prompt = TestPrompt {
-            instructions: &replier.with_course(&instructions::for_failed_test(replier.level, replier.adaptation.style)),
-            record: &own_work::standing(replier.asked),
-            assignment: &replier.asked.assignment_text().unwrap_or_default(),
-            test: &self.test,
-            history: &self.history,
-            message: &self.message,
-        };
-        let guard = guard(&prompt, replier.level, replier.fingerprint.clone());
-        match replier
-            .ask_model(ticket, prompt.instructions, |model, estimate| prompt.build(model, estimate), guard)
-            .await
-        {
-            Ok((text, answer)) => Ok((by_rules + &text, answer)),
-            Err(Outcome::FellBack(_)) if wants_diagnosis => Ok(fallback::by_rules(by_rules.trim_end().into())),
-            Err(outcome) => Err(outcome),
-        }
+/// Returns the rules' diagnosis, if the latest message brings a failed test and asks about it.
+pub(super) fn diagnosis(asked: &QuestionContext) -> Option<String> {
+    TestQuestion::parse(&asked.text).filter(|test| !is_aside(&test.words)).map(|test| test.diagnose().to_string())
+}
+
+/// Describes the failure for the model: what went wrong, what the code did, and the line that the rules suspect.
+pub(super) fn evidence(test: &TestQuestion) -> String {
+    let diagnosis = test.diagnose();
+    let mut lines = vec![diagnosis.summary.clone()];
+    if diagnosis.evidence.is_empty() {
+        lines.push(truncate(&test.output, MAX_OUTPUT_BYTES).0.into());
     }
+    // A model can't tell what a caret points at.
+    lines.extend(diagnosis.evidence.iter().filter(|line| !line.trim_matches([' ', '^', '~']).is_empty()).cloned());
+
+    lines.push(diagnosis.explanation.clone());
+
+    // The rules only guess at the line. With a trace, the model has better evidence.
+    if !test.trace.is_empty() {
+        lines.push(format!("When it ran:\n{}", test.trace));
+    } else if let Some(suspect) = diagnosis.lines.first() {
+        lines.push(format!("Suspect: line {} of {}", suspect.number, suspect.file));
+    }
+    lines.retain(|line| !line.is_empty());
+    lines.join("\n")
+}
+
+/// Returns the student's files with line numbers, in at most `max_bytes`. Long files are cut down to the lines around
+/// the one that the rules suspect.
+pub(super) fn numbered_code(test: &TestQuestion, max_bytes: usize) -> String {
+    let diagnosis = test.diagnose();
+    let suspect = diagnosis.lines.first();
+    let mut files: Vec<&SourceFile> = test.files.iter().collect();
+    files.sort_by_key(|file| suspect.is_none_or(|line| line.file != file.name));
+
+    let mut code = String::new();
+    for file in files {
+        let centre = suspect.filter(|line| line.file == file.name).map_or(1, |line| line.number);
+        code += &numbered(file, centre, max_bytes.saturating_sub(code.len()));
+    }
+    code
+}
+
+/// Returns a file's name and its lines that aren't blank, in at most `max_bytes`. Keeps those nearest to `centre`.
+fn numbered(file: &SourceFile, centre: usize, max_bytes: usize) -> String {
+    let Some(mut room) = max_bytes.checked_sub(file.name.len() + 1) else { return String::new() };
+    let mut lines: Vec<(usize, &str)> = (1..).zip(file.text.lines()).filter(|(_, it)| !it.trim().is_empty()).collect();
+    lines.sort_by_key(|(number, _)| number.abs_diff(centre));
+    lines.retain(|(number, line)| {
+        let rest = room.checked_sub(format!("{number}: {line}\n").len());
+        rest.inspect(|rest| room = *rest).is_some()
+    });
+    lines.sort_unstable();
+
+    let mut text = format!("{}\n", file.name);
+    for (number, line) in lines {
+        // Writing to a string can't fail.
+        let _ = writeln!(text, "{number}: {line}");
+    }
+    text
 }
 
 /// Builds the check that stops the model from giving away the solution. The model may still repeat the student's own
-/// code, its line numbers and the test's output.
-fn guard(prompt: &TestPrompt<'_>, level: Level, fingerprint: Fingerprint) -> Guard {
-    let known =
-        [prompt.history, &[Turn::Student(prompt.test.to_string()), Turn::Student(prompt.numbered_code())]].concat();
-    let (task, message) = (prompt.assignment, prompt.message);
-    let subject = Subject { task, history: &known, message, is_program: true, ..Subject::default() };
-    subject.guard(fingerprint, level)
+/// code, its line numbers, the test's output and the trace.
+pub(super) fn guard(asked: &QuestionContext, test: &TestQuestion, level: Level, fingerprint: Fingerprint) -> Guard {
+    let since_test = asked.history.iter().rev().take_while(|turn| TestQuestion::parse(turn.text()).is_none());
+    let mut known = vec![Turn::Student(test.to_string()), Turn::Student(numbered_code(test, usize::MAX))];
+    let mut message = test.words.as_str();
+    if TestQuestion::parse(&asked.text).is_none() {
+        known.extend_from_slice(&asked.history[asked.history.len() - since_test.count()..]);
+        message = &asked.text;
+    }
+
+    let task = &asked.assignment_text().unwrap_or_default();
+    Subject { task, history: &known, message, is_program: true, ..Subject::default() }.guard(fingerprint, level)
 }
 
 #[cfg(test)]
 mod tests {
-    use lectern_diagnosis::SourceFile;
-
     use super::super::asker::tests::empty_question;
     use super::*;
     use crate::leaks::Verdict;
@@ -106,24 +119,26 @@ mod tests {
     #[test]
     fn follow_up_question_reuses_original_code_and_test() {
         let history = vec![Turn::Student(question().to_string()), Turn::Tutor("Look at line 2.".into())];
-        let thread = TestThread::find(&QuestionContext { history, text: "How?".into(), ..empty_question() }).unwrap();
-        assert_eq!((thread.test, thread.history.len(), &*thread.message), (question(), 2, "How?"));
-        assert_eq!(TestThread::find(&QuestionContext { text: "Why?".into(), ..empty_question() }), None);
+        let asked = QuestionContext { history, text: "How?".into(), ..empty_question() };
+        assert_eq!((latest(&asked), diagnosis(&asked)), (Some(question()), None));
+        assert_eq!(latest(&QuestionContext { text: "Why?".into(), ..empty_question() }), None);
+    }
+
+    #[test]
+    fn long_file_keeps_lines_around_error() {
+        let code = format!("{}print(oops)\n{}", "a = 1\n".repeat(150), "b = 2\n".repeat(150));
+        let files = [SourceFile { name: "a.py".into(), text: code }];
+        let test = TestQuestion::new("", "t", "  File \"a.py\", line 151\nNameError: name 'oops'", &files);
+        assert_eq!(numbered_code(&test, 45), "a.py\n150: a = 1\n151: print(oops)\n152: b = 2\n");
     }
 
     #[test]
     fn new_code_is_allowed_only_in_full_explanations() {
-        let test = question();
+        let test = question().with_trace("line 2: h = 24");
+        let asked = QuestionContext { text: test.to_string(), ..empty_question() };
         for level in Level::ALL {
-            let prompt = TestPrompt {
-                instructions: "",
-                assignment: "",
-                record: "",
-                test: &test,
-                history: &[],
-                message: "Fix it.",
-            };
-            let guard = guard(&prompt, level, Fingerprint::default());
+            let guard = guard(&asked, &test, level, Fingerprint::default());
+            assert_eq!(guard.check("In line 2, `h = 24`."), Verdict::Fine);
             assert_eq!(guard.check("What does `h = m // 60` in line 2 count?"), Verdict::Fine);
             for leak in ["```python\nh = m // 60 % 24\n```", "Use `m // 60 % 24`.", "Write h = h % 24 below."] {
                 assert_eq!(guard.check(leak) == Verdict::Fine, level == Level::FullExplanation, "{level:?}: {leak}");

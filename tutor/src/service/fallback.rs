@@ -1,19 +1,21 @@
-//! Writes the answer when no language model does: from the student's records, by rules, or by quoting one passage.
+//! Writes what the tutor can say without a language model: from the student's records, by rules, or from the course.
+//! For a new question, the student sees this first, and a model only adds to it.
 
 use lectern_client::v1::{self, TutorAnswer, TutorEnd};
-use lectern_diagnosis::{RULES_STYLE, explain_error};
+use lectern_diagnosis::{RULES_STYLE, TestQuestion, explain_error};
 use lectern_search::{stemmed, subject_stems};
 
 use super::asker::QuestionContext;
 use super::explanation_style::Adaptation;
 use super::grounding::Grounding;
 use super::quoting::{self, Quotation};
-use super::{compose, intent, named_work, own_work, situation, task_parts, usage};
+use super::{compose, failed_test, intent, named_work, own_work, situation, task_text, usage};
 use crate::fences::strip_invisible;
 use crate::instructions::Style;
 use crate::quotation::escape;
 
 const NOT_FOUND: &str = "The tutor found no answer to this in the course's pages.";
+const UNSURE: &str = "The tutor found no answer in the course that it is sure of. These sections come closest:";
 const NOTHING_MORE: &str = "That is all the tutor can find on this. Say \"quiz me\" to try it out, or ask a person.";
 const NO_MORE_HINTS: &str =
     "The tutor has no more hints for this assignment. Ask about a term in its task, or ask a person.";
@@ -26,12 +28,36 @@ pub(super) struct Fallback<'a> {
 }
 
 impl Fallback<'_> {
+    /// Returns the part of an answer that comes before the model's. There is none if it wouldn't tell the student
+    /// anything new.
+    pub fn first_part(&self) -> Option<(String, TutorAnswer)> {
+        let asked = self.asked;
+        // With the code in the chat, the test results alone say nothing new.
+        let continues_test = failed_test::latest(asked).is_some() && TestQuestion::parse(&asked.text).is_none();
+        if asked.wants_more() || (continues_test && !failed_test::is_aside(&asked.text)) {
+            return None;
+        }
+
+        let (text, answer) = self.answer();
+        let is_unsure = answer.end() == TutorEnd::NothingFound;
+        let is_follow_up = !asked.history.is_empty() && asked.says(intent::is_follow_up);
+        let was_cited = |it: &v1::Citation| asked.cited.iter().any(|cited| cited.verified && cited.hash == it.hash);
+        let is_empty = [usage::ABOUT, NOTHING_MORE, NO_MORE_HINTS].contains(&text.as_str())
+            || (is_unsure && answer.citations.is_empty())
+            || (is_follow_up && (is_unsure || answer.citations.iter().any(was_cited)));
+        (!is_empty && self.is_new(&text)).then_some((text, answer))
+    }
+
+    /// Returns the whole answer, for when no model adds to it.
     pub fn answer(&self) -> (String, TutorAnswer) {
         let asked = self.asked;
         if intent::is_small_talk(&asked.text) {
             return by_rules(usage::ABOUT.into());
         }
-        if let Some(assignment) = own_work::tests_asked_about(asked, &asked.text) {
+        if let Some(diagnosis) = failed_test::diagnosis(asked) {
+            return by_rules(diagnosis);
+        }
+        if let Some(assignment) = own_work::tests_asked_about(asked, asked.in_english(&asked.text)) {
             return by_rules(own_work::explain_tests(asked, assignment));
         }
         if let Some(assignment) = situation::needs_hint(asked) {
@@ -41,8 +67,7 @@ impl Fallback<'_> {
             return (format!("{refusal}{hint}"), answer);
         }
 
-        let wants_more = !asked.history.is_empty()
-            && (intent::lacks_subject(&asked.text) || Style::from_reply(&asked.text).is_some());
+        let wants_more = asked.wants_more();
         let is_wanted = |text: &String| !wants_more || self.is_new(text);
         if let Some(text) = situation::answer(asked).filter(is_wanted) {
             return by_rules(text);
@@ -51,6 +76,16 @@ impl Fallback<'_> {
         let question = asked.latest_question();
         let error = explain_error(&question).map(|error| compose::error_help(&error)).filter(is_wanted);
         let quotations = quoting::answers(&self.grounding.found, self.adaptation, wants_more);
+        let prefers_task = quotations.is_empty()
+            || (named_work::meant(asked, &question).is_some() && !intent::is_general_question(&question));
+        if error.is_none()
+            && prefers_task
+            && let Some((assignment, part)) = task_text::find(asked, &question)
+            && let Some(text) = Some(situation::quote_task(assignment, &part)).filter(is_wanted)
+        {
+            return by_rules(text);
+        }
+
         // The passage may be the one that was just shown, but a student who asks for it "in full" should get it.
         let is_restyled = Style::from_reply(&asked.text) == Some(Style::Hints);
         match (error, quotations.iter().find(|it| is_restyled || is_wanted(&it.text))) {
@@ -97,15 +132,22 @@ impl Fallback<'_> {
 
     /// Admits that nothing fits, and offers what comes closest.
     fn not_found(&self, question: &str) -> (String, TutorAnswer) {
-        if let Some((assignment, section)) = task_parts::section(self.asked, question) {
-            return by_rules(situation::quote_task(assignment, &format!("## {section}")));
+        let found = &self.grounding.found;
+        let closest = quoting::closest(found);
+        let mut paragraphs = vec![if closest.is_empty() { NOT_FOUND } else { UNSURE }.to_owned()];
+        if let Some(first) = closest.first() {
+            paragraphs.push(closest.iter().map(|it| it.text.as_str()).collect::<Vec<_>>().join("\n"));
+            let heading = escape(&found.ranking.passages[first.position].title);
+            paragraphs.push(format!("To read one, name it: Explain \"{heading}\""));
         }
 
-        let mut paragraphs = vec![NOT_FOUND.to_owned()];
-        if let Some(assignment) = named_work::meant(self.asked, question) {
-            paragraphs.push(situation::task(self.asked, assignment));
-        } else {
-            paragraphs.extend(self.scheduled().map(|row| format!("The syllabus lists this topic:\n\n{row}")));
+        let meant = named_work::meant(self.asked, question);
+        if let Some(assignment) = meant.filter(|_| closest.is_empty() || intent::points_at_task(question)) {
+            paragraphs.extend(Some(situation::task(self.asked, assignment)).filter(|it| self.is_new(it)));
+        } else if let Some(row) = self.scheduled() {
+            paragraphs.push(format!("The syllabus lists this topic:\n\n{row}"));
+        }
+        if closest.is_empty() && meant.is_none() {
             let mut questions: Vec<String> =
                 self.grounding.suggestions.iter().map(|heading| format!("- Explain \"{heading}\"")).collect();
             questions.push("- What is due this week?".into());
@@ -114,10 +156,15 @@ impl Fallback<'_> {
                 questions.join("\n")
             ));
         }
-        (
-            strip_invisible(&paragraphs.join("\n\n")),
-            TutorAnswer { end: TutorEnd::NothingFound.into(), ..TutorAnswer::default() },
-        )
+
+        // The student can open these pages, but they aren't known to answer the question.
+        let offer = |it: &Quotation| v1::Citation {
+            verified: false,
+            ..compose::citation(&found.ranking.passages[it.position], &found.materials)
+        };
+        let citations = closest.iter().map(offer).collect();
+        let answer = TutorAnswer { citations, end: TutorEnd::NothingFound.into(), ..TutorAnswer::default() };
+        (strip_invisible(&paragraphs.join("\n\n")), answer)
     }
 
     /// Returns the row of the syllabus's schedule that names the question's subject, whose pages may not be out yet.

@@ -4,16 +4,17 @@ use lectern_client::v1;
 use lectern_diagnosis::{ErrorHelp, explain_error};
 use lectern_search::{Passage, Subject, stemmed};
 
-use super::asker::{QuestionContext, is_open, task_text};
-use super::course_texts::{is_material, is_syllabus};
+use super::asker::{self, QuestionContext, is_open};
+use super::course_texts::{assignment_id, is_material, is_syllabus};
 use super::material_index::{Assignments, IndexingError, SearchResults, Searchable};
 use super::open_work::OpenWork;
 use super::semantic_ranker::Ranking;
-use super::{hint_passages, intent, own_work, situation, task_parts};
-use crate::request::MAX_EXCERPTS;
+use super::{failed_test, intent, own_work, situation, task_text};
 
-/// The open page and the previous answer each leave room in the prompt for a search result.
-const MAX_CONTEXT_PASSAGES: usize = 2;
+/// The most passages that a long prompt has for one question.
+const MAX_PASSAGES: usize = 3;
+/// A passage of the open page is about a question if it has this fraction of the question's subject.
+const MIN_PAGE_COVERAGE: f32 = 0.5;
 const MAX_SUGGESTIONS: usize = 2;
 const MAX_CONTENTS: usize = 8;
 /// Words in the heading of the part of a syllabus that says what the course is about.
@@ -22,13 +23,15 @@ const OVERVIEW_HEADINGS: [&str; 7] = ["about", "aim", "description", "goal", "ob
 /// The passages for one answer.
 #[derive(Debug, Default)]
 pub(super) struct Grounding {
-    /// What is quoted if no model answers.
+    /// The search results.
     pub found: SearchResults,
-    /// What the model reads. It never includes the text of an open assignment.
+    /// The passages that the model may read, best first. They never include the text of an open assignment.
     pub passages: Vec<Passage>,
-    /// How many of the first `passages` are on the page that the student is reading.
-    pub open_passages: usize,
-    /// Headings to suggest if nothing answers the question.
+    /// True if the first of `passages` is a source: the search is sure of it, or it is on the page being read.
+    pub has_source: bool,
+    /// The passages that earlier answers cite, if the student may still read them.
+    pub cited: Vec<Passage>,
+    /// Headings to suggest if the search finds nothing.
     pub suggestions: Vec<String>,
     /// If the best passage only introduces its material, the headings that follow it.
     pub contents: Vec<String>,
@@ -43,78 +46,84 @@ impl Grounding {
         reading: Option<&v1::OpenPage>,
         work: &OpenWork,
     ) -> Result<Grounding, IndexingError> {
-        if asked.says(intent::is_small_talk) {
-            return Ok(Grounding::default());
-        }
-        // The test results say more about such a question than any page.
-        if own_work::tests_asked_about(asked, asked.in_english(&asked.text)).is_some() {
-            return Ok(Grounding::default());
+        let is_cited =
+            |it: &Passage| asked.earlier_facts.iter().flat_map(|it| &it.citations).any(|c| c.hash == it.hash);
+        let cited = course.passages(|it| is_cited(it) && !work.contains(it));
+        // The test results say more about a question on them than any page.
+        if asked.says(intent::is_small_talk)
+            || failed_test::diagnosis(asked).is_some()
+            || own_work::tests_asked_about(asked, asked.in_english(&asked.text)).is_some()
+        {
+            return Ok(Grounding { cited, ..Grounding::default() });
         }
 
         let question = asked.latest_question();
         let mut found = search(course, asked, &question).await?;
-        let mut passages = reading.map(|page| on_page(course, page, asked.in_english(&asked.text))).unwrap_or_default();
+        let mut on_page = reading.map(|page| on_page(course, page, asked.in_english(&asked.text))).unwrap_or_default();
         let certain = if intent::wants_overview(&question, &asked.course) {
-            passages.clear();
+            on_page.clear();
             overview(course, asked)
         } else if asked.questions().iter().all(|it| intent::lacks_subject(it)) {
-            passages.clone()
+            on_page.clone()
         } else if let Some(material) = asked.materials.iter().find(|it| intent::wants_summary(&question, &it.title)) {
             summary(course, material)
         } else {
-            under_heading(course, &question)
+            under_heading(course, asked, &question)
         };
         if !certain.is_empty() {
             found.ranking = Ranking { passages: certain, is_sure: true, ..Ranking::default() };
         }
-        let is_cited = |citation: &v1::Citation| course.passages(|it| it.hash == citation.hash).pop();
-        let kept: Vec<Passage> = asked.cited.iter().filter_map(is_cited).take(MAX_CONTEXT_PASSAGES).collect();
-        let mut others: Vec<Passage> = found.ranking.passages.iter().filter(|it| !work.contains(it)).cloned().collect();
-        let at = if asked.says(intent::is_follow_up) || asked.says(intent::wants_quiz) {
-            0
-        } else {
-            others.len().min(MAX_CONTEXT_PASSAGES)
-        };
-        others.splice(at..at, kept);
-        let open_passages = passages.len();
-        for passage in others {
-            if passages.len() < MAX_EXCERPTS as usize && passages.iter().all(|it| it.hash != passage.hash) {
-                passages.push(passage);
-            }
-        }
-        let suggestions = if found.ranking.is_sure { Vec::new() } else { suggestions(course, &found.ranking) };
+
+        let (sure, unsure) =
+            found.ranking.passages.split_at(found.ranking.passages.len().min(found.ranking.is_sure.into()));
+        let is_readable = |it: &&Passage| !work.contains(it);
+        let has_source = sure.iter().chain(&on_page).any(|it| is_readable(&it));
+        let passages =
+            sure.iter().chain(&on_page).chain(unsure).filter(is_readable).take(MAX_PASSAGES).cloned().collect();
+
+        let suggestions = if found.ranking.passages.is_empty() { suggestions(course) } else { Vec::new() };
         let schedule = course
             .passages(|it| is_syllabus(&it.material) && !it.explains() && it.text().contains("\n|"))
             .into_iter()
             .next();
         let contents = found.ranking.passages.first().map(|best| contents_after(course, best)).unwrap_or_default();
-        Ok(Grounding { found, passages, open_passages, suggestions, contents, schedule })
+        Ok(Grounding { found, passages, has_source, cited, suggestions, contents, schedule })
+    }
+
+    /// Returns the passage that the answer draws on, if there is one.
+    pub fn source(&self) -> Option<&Passage> {
+        self.passages.first().filter(|_| self.has_source)
+    }
+
+    /// Looks up a passage that the model may read.
+    pub fn passage(&self, hash: &str) -> Option<&Passage> {
+        self.cited.iter().chain(&self.passages).find(|it| it.hash == hash)
     }
 }
 
-/// Searches for the question. A search by its context gives the model something to read, but is never sure.
+/// Searches for the question, or for hints on the task if the student is stuck.
 async fn search(
     course: &Searchable<'_>,
     asked: &QuestionContext,
     question: &str,
 ) -> Result<SearchResults, IndexingError> {
-    let mut found = if let Some(task) = situation::needs_hint(asked).and_then(task_text) {
-        search_for_hints(course, asked, task).await?
-    } else {
-        let queries = explain_error(question)
-            .iter()
-            .map(error_query)
-            .chain([task_parts::without_reference(&asked.search_query())])
-            .collect();
-        let found = course.search(queries, assignments_to_search(asked)).await?;
-        let has_context = asked.assignment.is_some() || !asked.history.is_empty();
-        if !found.ranking.passages.is_empty() || !has_context {
-            return Ok(found);
-        }
-        course.search(vec![asked.context_query()], assignments_to_search(asked)).await?
-    };
-    found.ranking.is_sure = false;
-    found.ranking.subject = Subject::default();
+    if let Some(task) = situation::needs_hint(asked).and_then(asker::task_text) {
+        let mut found = search_for_hints(course, asked, task).await?;
+        found.ranking.is_sure = false;
+        found.ranking.subject = Subject::default();
+        return Ok(found);
+    }
+
+    let queries = explain_error(question).iter().map(error_query).chain([asked.search_query()]).collect();
+    let mut found = course.search(queries, assignments_to_search(asked)).await?;
+    // In a chat about an assignment, "the output" is that of its program, and not the subject of a lecture.
+    if asked.assignment.as_ref().is_some_and(is_open)
+        && intent::points_at_task(question)
+        && explain_error(question).is_none()
+        && found.ranking.passages.first().is_some_and(|best| is_material(&best.material))
+    {
+        found.ranking.is_sure = false;
+    }
     Ok(found)
 }
 
@@ -124,36 +133,36 @@ async fn search_for_hints(
     asked: &QuestionContext,
     task: String,
 ) -> Result<SearchResults, IndexingError> {
-    let named: Vec<_> = asked.materials.iter().filter(|it| hint_passages::names_material(&task, &it.title)).collect();
-    let sections = course.passages(|it| named.iter().any(|named| named.material_id == it.material) && it.explains());
-    // A material's title says where to look, not what to look for.
-    let subject = named.iter().fold(task.clone(), |text, material| text.replace(&material.title, ""));
-    let passages = hint_passages::closest(&subject, sections);
-
-    let mut found = course.search(vec![task], Assignments::Excluded).await?;
-    if !passages.is_empty() {
-        found.ranking = Ranking { passages, ..Ranking::default() };
+    let named: Vec<_> = asked.materials.iter().filter(|it| task_text::names_material(&task, &it.title)).collect();
+    if named.is_empty() {
+        return course.search(vec![task], Assignments::Excluded).await;
     }
-    Ok(found)
+
+    // A material's title says where to look, not what to look for. The examples of a task are mostly numbers.
+    let subject = named.iter().fold(task, |text, material| text.replace(&material.title, ""));
+    let prose: String = subject.split("```").step_by(2).collect();
+    // Everyday words like "read" match all over a course, so what the task writes as code comes first, except for files.
+    let code: Vec<&str> = prose.split('`').skip(1).step_by(2).filter(|span| !span.contains('.')).collect();
+    let queries = vec![code.join(" "), prose.clone()];
+    course.search_in(queries, vec![named.iter().map(|it| it.material_id.clone()).collect()]).await
 }
 
 /// Returns the section that a question like "Explain: Sorting" names. Suggested questions have this form.
-fn under_heading(course: &Searchable<'_>, question: &str) -> Vec<Passage> {
+fn under_heading(course: &Searchable<'_>, asked: &QuestionContext, question: &str) -> Vec<Passage> {
     let stems = stemmed(question);
     let Some((_, heading)) = stems.split_first().filter(|(verb, _)| *verb == "explain") else { return Vec::new() };
-    let mut passages = course.passages(|it| is_material(&it.material) && stemmed(&it.title) == heading);
-    passages.truncate(MAX_EXCERPTS as usize);
+    let mut passages = course.passages(|it| assignment_id(&it.material).is_none() && stemmed(&it.title) == heading);
+    // Several sections can have the heading, and a section several passages. The one that was offered comes first.
+    passages.sort_by_key(|it| asked.cited.iter().position(|cited| cited.hash == it.hash).unwrap_or(usize::MAX));
+    passages.truncate(MAX_PASSAGES);
     passages
 }
 
-/// Returns the headings of the closest sections, or else of the first ones.
-fn suggestions(course: &Searchable<'_>, ranking: &Ranking) -> Vec<String> {
+/// Returns the headings of the course's first sections.
+fn suggestions(course: &Searchable<'_>) -> Vec<String> {
     let is_section =
         |it: &Passage| is_material(&it.material) && it.explains() && !it.material_title.contains(&it.title);
-    let mut sections: Vec<Passage> = ranking.passages.iter().filter(|it| is_section(it)).cloned().collect();
-    if sections.is_empty() {
-        sections = course.passages(|it| is_section(it) && it.section <= 3);
-    }
+    let sections = course.passages(|it| is_section(it) && it.section <= 3);
 
     let mut headings: Vec<String> = sections.into_iter().map(|it| it.title).collect();
     headings.dedup();
@@ -181,7 +190,8 @@ fn on_page(course: &Searchable<'_>, open: &v1::OpenPage, question: &str) -> Vec<
     });
     let subject = Subject::of(question);
     passages.sort_by(|a, b| subject.coverage(&b.text()).total_cmp(&subject.coverage(&a.text())));
-    passages.truncate(if intent::lacks_subject(question) { MAX_EXCERPTS as usize } else { MAX_CONTEXT_PASSAGES });
+    passages.retain(|it| intent::lacks_subject(question) || subject.coverage(&it.text()) >= MIN_PAGE_COVERAGE);
+    passages.truncate(MAX_PASSAGES);
     passages
 }
 
@@ -192,7 +202,7 @@ fn overview(course: &Searchable<'_>, asked: &QuestionContext) -> Vec<Passage> {
         passages = course.passages(|it| it.material == first.material_id);
     }
     passages.sort_by_key(|it| !OVERVIEW_HEADINGS.iter().any(|word| it.title.to_lowercase().contains(word)));
-    passages.truncate(MAX_EXCERPTS as usize);
+    passages.truncate(MAX_PASSAGES);
     passages
 }
 
@@ -200,7 +210,7 @@ fn overview(course: &Searchable<'_>, asked: &QuestionContext) -> Vec<Passage> {
 fn summary(course: &Searchable<'_>, material: &v1::Material) -> Vec<Passage> {
     let mut passages = course.passages(|it| it.material == material.material_id);
     passages.sort_by_key(|it| !it.title.to_lowercase().contains("summary"));
-    passages.truncate(MAX_EXCERPTS as usize);
+    passages.truncate(MAX_PASSAGES);
     passages
 }
 

@@ -114,6 +114,11 @@ pub(super) fn refers_to_work(text: &str) -> bool {
     ) || wants_hint(text)
 }
 
+/// Returns true if a message, in a chat about an assignment, is about that assignment rather than about a concept.
+pub(super) fn points_at_task(text: &str) -> bool {
+    !is_general_question(text) && (refers_to_work(text) || has_phrase(text, "the"))
+}
+
 /// Returns true if the student says that they are changing the subject.
 pub(super) fn changes_subject(text: &str) -> bool {
     has_phrase(

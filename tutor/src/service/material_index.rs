@@ -410,13 +410,24 @@ impl Searchable<'_> {
         questions: Vec<String>,
         assignments: Assignments,
     ) -> Result<SearchResults, IndexingError> {
-        let Searchable { index: owner, course, materials, assignment_ids, other_ids, .. } = self;
+        let Searchable { assignment_ids, other_ids, .. } = self;
         let all_ids = [other_ids.as_slice(), assignment_ids.as_slice()].concat();
         let scopes = match assignments {
             Assignments::Included => vec![all_ids],
             Assignments::AsFallback => vec![other_ids.clone(), all_ids],
             Assignments::Excluded => vec![other_ids.clone()],
         };
+        self.search_in(questions, scopes).await
+    }
+
+    /// Searches each scope in turn, until one has a passage on the topic. A scope lists the ids of texts that the
+    /// student may read.
+    pub async fn search_in(
+        &self,
+        questions: Vec<String>,
+        scopes: Vec<Vec<String>>,
+    ) -> Result<SearchResults, IndexingError> {
+        let Searchable { index: owner, course, materials, .. } = self;
         let (index, name) = (Arc::clone(&owner.index), course.clone());
         let search = move || -> Result<Option<Candidates>, SearchError> {
             let mut off_topic = None;

@@ -10,9 +10,9 @@
 //!                                                                        │          (meaning, vectors: embeddings)
 //!                                                                        ├──► translation: other languages into English
 //!                                                                        ├──► open_work: the assignment that sets the limit
-//!                                                                        ├──► grounding: passages for the prompt
-//!                                                                        ├──► own_work: levels, test results, feedback
-//!                                                                        ├──► answer: queue, model, release; else fallback
+//!                                                                        ├──► grounding: passages
+//!                                                                        ├──► fallback: the part without a model, shown first
+//!                                                                        ├──► conversation, answer: prompt, queue, model, release
 //!                                                                        └──► AnswerAsTutor (with the tutor's token)
 //! ```
 //!
@@ -27,8 +27,10 @@
 
 mod agenda;
 mod asker;
+mod busy;
 mod compose;
 pub mod config;
+mod conversation;
 mod corpus;
 mod course_texts;
 mod dates;
@@ -40,7 +42,6 @@ mod fallback;
 mod grades;
 mod grounding;
 mod guarded;
-mod hint_passages;
 mod intent;
 pub mod join;
 mod listen;
@@ -60,7 +61,7 @@ mod reply;
 mod semantic_ranker;
 pub mod setup;
 mod situation;
-mod task_parts;
+mod task_text;
 #[cfg(test)]
 mod test_node;
 #[cfg(test)]

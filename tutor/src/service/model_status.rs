@@ -6,10 +6,12 @@ use super::config::{Config, ConfigError};
 use crate::answer::Tutor;
 use crate::catalogue::Catalogue;
 use crate::choice::{Chosen, NoModel};
-use crate::client::CallError;
+use crate::client::Api;
 
 /// How often the tutor looks for a new model or a new result of the test of facts.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
+/// A shared server is asked less often.
+const GATEWAY_POLL_INTERVAL: Duration = Duration::from_secs(50);
 
 /// Returns one line that names the model that a tutor with this configuration uses, or says how to get one.
 pub async fn line(config: &Config) -> Result<String, ConfigError> {
@@ -33,14 +35,14 @@ pub(super) async fn follow(config: &Config, tutor: &Tutor) {
             }
             logged = line;
         }
-        tokio::time::sleep(POLL_INTERVAL).await;
+        tokio::time::sleep(if config.ollama.api == Api::Ollama { POLL_INTERVAL } else { GATEWAY_POLL_INTERVAL }).await;
     }
 }
 
 fn describe(config: &Config, chosen: &Result<Chosen, NoModel>) -> String {
     let Chosen { model, has_passed, is_admitted, .. } = match chosen {
         Ok(chosen) => chosen,
-        Err(NoModel::Ollama(CallError::Request(_))) => {
+        Err(NoModel::Ollama(error)) if error.is_unreachable() && config.ollama.api == Api::Ollama => {
             return format!(
                 "The tutor only quotes the course: no Ollama answers at {}. To get a model, run `lectern-tutor setup`",
                 config.ollama.address()

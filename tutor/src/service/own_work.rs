@@ -12,8 +12,9 @@ use lectern_search::Subject;
 
 use super::asker::{QuestionContext, is_open};
 use super::intent::{has_only, has_phrase};
-use super::{dates, named_work};
+use super::{dates, named_work, situation};
 use crate::fences::strip_invisible;
+use crate::prompt::Quote;
 use crate::quotation::{escape, fenced};
 
 /// The cluster sends the output of this many failed tests.
@@ -170,42 +171,43 @@ pub(super) fn with_feedback<'a>(asked: &'a QuestionContext, text: &str) -> Optio
     named_work::meant(asked, text).or_else(|| attempted(asked).find(has_remarks))
 }
 
-/// Writes the student's record for a prompt.
+/// Quotes what a message needs of the student's record, for a prompt.
 ///
-/// Failures are described only for the assignment in the conversation, because only its limit on help is in force.
-pub(super) fn record(asked: &QuestionContext) -> String {
-    let mut lines = Vec::new();
-    let tested = tests_asked_about(asked, &asked.latest_question()).or(asked.assignment.as_ref());
-    if let Some(assignment) = tested.filter(|it| it.has_checker) {
-        lines.push(explain_tests(asked, assignment));
-        lines.push("The student's files are not attached.".into());
-    } else if let Some(assignment) = attempted(asked).find(|it| has_failed_tests(asked, it)) {
-        lines.push(test_summary(asked, assignment));
+/// Open work is described only if it is the conversation's, because only that limit on help is in force.
+pub(super) fn record(asked: &QuestionContext, message: &str) -> Vec<Quote> {
+    let own = asked.assignment.as_ref();
+    let is_allowed = |it: &&v1::Assignment| !is_open(it) || own.is_some_and(|own| own.slug == it.slug);
+    let mut quotes = Vec::new();
+
+    let tested = tests_asked_about(asked, message).filter(is_allowed);
+    if let Some(assignment) = tested.or(own.filter(|it| has_failed_tests(asked, it))) {
+        quotes.push(Quote::new("test results", &test_results(asked, assignment)));
     }
-    lines.push(standing(asked));
-    lines.join("\n").trim().into()
+
+    let wants_feedback = situation::asks_for_feedback(&named_work::without_name(asked, message));
+    let graded = if wants_feedback { with_feedback(asked, message).filter(is_allowed) } else { own };
+    if let Some(work) = graded.and_then(|it| of(asked, it)) {
+        let mut lines = remarks(work);
+        lines.extend((work.points_deducted > 0).then(|| "There was a late penalty.".into()));
+        quotes.push(Quote::new("grader's feedback", &lines.join("\n")));
+    }
+
+    if situation::asks_for_levels(message) {
+        let topics: Vec<String> =
+            levels(asked).iter().map(|it| format!("{}: {}", it.topic, practice::level(it))).collect();
+        quotes.push(Quote::new("student's levels", &topics.join("\n")));
+    }
+    quotes
 }
 
-/// Writes the student's levels and feedback for a prompt.
-pub(super) fn standing(asked: &QuestionContext) -> String {
-    let mut lines = Vec::new();
-    let topics: Vec<String> =
-        levels(asked).iter().map(|it| format!("{} ({})", it.topic, practice::level(it))).collect();
-    if !topics.is_empty() {
-        lines.push(format!("Levels, weakest first: {}", topics.join(", ")));
-    }
-
-    // The model may only discuss open work under that work's limit on help.
-    let is_limited = |it: &v1::Assignment| asked.assignment.as_ref().is_some_and(|own| own.slug == it.slug);
-    if let Some(assignment) = with_feedback(asked, &asked.latest_question())
-        && (!is_open(assignment) || is_limited(assignment))
-        && let Some(work) = of(asked, assignment)
-    {
-        let title = dates::title(assignment);
-        lines.extend(remarks(work).iter().map(|remark| format!("Feedback on {title}: {remark}")));
-        if work.points_deducted > 0 {
-            lines.push(format!("{title} had a late penalty."));
-        }
-    }
-    lines.join("\n")
+/// Describes the latest attempt's first failure in few words. It doesn't depend on the question, so it is quoted once.
+fn test_results(asked: &QuestionContext, assignment: &v1::Assignment) -> String {
+    let failure = report(asked, assignment).and_then(|report| {
+        let test = report.tests.iter().find(|test| !test.passed)?;
+        let diagnosis = diagnose_without_code(&visible_output(test, report));
+        Some(format!("{}: {}\n{}", test.name, diagnosis.summary, diagnosis.evidence.join("\n")))
+    });
+    let errors = of(asked, assignment).and_then(|work| work.check.as_ref()).map(|it| it.compiler_errors.clone());
+    let details = failure.or(errors.filter(|it| !it.is_empty()));
+    details.map_or_else(|| test_summary(asked, assignment), |it| format!("{it}\nThe code is not attached."))
 }

@@ -5,25 +5,24 @@ use std::sync::Arc;
 
 use lectern_client::{Client, ClientError, Secret, new_key, v1};
 use lectern_diagnosis::TestQuestion;
+use lectern_search::Passage;
 use tokio::sync::mpsc;
 use tonic::{Code, Status};
 
 use super::asker::QuestionContext;
+use super::busy::{self, Busy, Place};
 use super::config::Config;
 use super::explanation_style::{self, Adaptation};
-use super::failed_test::TestThread;
 use super::grounding::Grounding;
 use super::guarded::{GuardedAnswers, wait_for_exam_start};
-use super::material_index::MaterialIndex;
+use super::material_index::{Assignments, MaterialIndex, Searchable};
 use super::open_work::OpenWork;
-use super::refusal::{denied, from_indexing_error, from_tutor_account_error, internal_error, off, refuse, status};
+use super::refusal::{denied, from_indexing_error, from_tutor_account_error, off, refuse, status};
 use super::reply::Replier;
-use super::{agenda, dates, fallback, grades, intent, metrics, own_work, published, usage, work_facts};
-use crate::answer::{Event, Requester, Tutor};
-use crate::fences::Fences;
+use super::{agenda, dates, failed_test, fallback, grades, intent, metrics, own_work, published, usage, work_facts};
+use crate::answer::{Denied, Event, Requester, Tutor};
 use crate::policy::Rules;
-use crate::queue::Ticket;
-use crate::task::Vocabulary;
+use crate::queue::{Refused, Ticket};
 
 /// The state that all requests share.
 pub(super) struct Shared {
@@ -46,7 +45,7 @@ struct FinishedAnswer {
     done: v1::AnswerDone,
     /// The queue ticket, which is held until the answer is stored. If the ticket were released earlier, the student
     /// could repeat the question, and the model would answer it twice.
-    ticket: Ticket,
+    ticket: Option<Ticket>,
 }
 
 /// Handles an `Ask` call. Sends progress events, the answer and any error to `out`.
@@ -89,11 +88,10 @@ async fn answer(
     let rules = Rules { enabled, exam: false };
     // Refuse early if the tutor is off, so that the question doesn't use up the student's quota.
     asked.level(Vec::new(), rules, shared.config.ceiling).map_err(off)?;
-    let asking = Requester { course: &asked.course, student: &asked.user_id };
-    let mut ticket = shared.tutor.enter(asking).map_err(denied)?;
     // Skip the ready-made answers for a failed test. Its code and output may contain any words, so it could be mistaken
     // for a question about dates or grades.
     let ready_answer = if TestQuestion::parse(&asked.text).is_some() { None } else { ready_answer(&asked) };
+    let ticket = enter(shared, &asked, request, ready_answer.is_some()).map_err(denied)?;
     let sync = async {
         if ready_answer.is_some() {
             return Ok(None);
@@ -119,8 +117,9 @@ async fn answer(
         return Ok(ready_answer.map(|reply| FinishedAnswer { asked, done: done(reply), ticket }));
     };
     asked.assignment = stricter.or(asked.assignment.take());
+    let mut place = busy::unless_far_back(shared, &asked, ticket.ok_or(Busy::Full));
     asked.translations = tokio::select! {
-        translations = translate(shared, &asked, searchable.vocabulary(), &mut ticket, out) => translations,
+        translations = translate(shared, &asked, &searchable, &mut place, out) => translations,
         refused = wait_for_exam_start(&shared.tutor_client, &asked), if request.preview.is_none() => return Err(refused),
     };
     let work = OpenWork::new(&asked, searchable.vocabulary());
@@ -128,19 +127,19 @@ async fn answer(
     let grounding =
         Grounding::find(&searchable, &asked, request.reading.as_ref(), &work).await.map_err(from_indexing_error)?;
     if asked.says(intent::wants_quiz) {
-        ticket.release_model();
-        let context = grounding.passages.first().filter(|_| grounding.open_passages > 0 || !asked.cited.is_empty());
+        let is_last_cited = |it: &&Passage| asked.cited.first().is_some_and(|cited| cited.hash == it.hash);
+        let context =
+            grounding.cited.iter().find(is_last_cited).or(grounding.source().filter(|_| request.reading.is_some()));
         let done = invite_to_practice(&asked, explanation_style::topic(&asked, context));
-        return Ok(Some(FinishedAnswer { asked, done, ticket }));
+        return Ok(Some(FinishedAnswer { asked, done, ticket: None }));
     }
     let (level, stricter) = asked.level(mentioned, rules, shared.config.ceiling).map_err(off)?;
     asked.assignment = stricter.or(asked.assignment.take());
-    let is_grounded = grounding.found.ranking.is_sure
-        || grounding.open_passages > 0
-        || (!asked.cited.is_empty() && asked.says(intent::is_follow_up));
-    let topic = explanation_style::topic(&asked, if is_grounded { grounding.passages.first() } else { None });
-    let mut nonce = [0; 8];
-    getrandom::fill(&mut nonce).map_err(|error| internal_error(&error))?;
+    let followed = grounding.cited.last().filter(|_| asked.says(intent::is_follow_up));
+    let topic = explanation_style::topic(&asked, grounding.source().or(followed));
+
+    // Others may have joined the queue during the search.
+    let mut place = busy::unless_far_back(shared, &asked, place);
     let replier = Replier {
         shared,
         asked: &asked,
@@ -150,25 +149,42 @@ async fn answer(
         grounding: &grounding,
         topic: topic.as_ref(),
         adaptation: Adaptation::choose(&asked, topic.as_ref()),
-        fences: Fences::new(nonce),
+        wants_wait_seconds: request.wants_wait_seconds,
         out,
     };
     let reply = tokio::select! {
-        reply = replier.reply(&mut ticket) => reply,
+        reply = replier.reply(&mut place) => reply,
         refused = wait_for_exam_start(&shared.tutor_client, &asked), if request.preview.is_none() => return Err(refused),
     };
     let wants_code_of = wants_code_of(&asked).unwrap_or_default();
     Ok(reply.map(|reply| FinishedAnswer {
         asked,
         done: v1::AnswerDone { topic, wants_code_of, ..done(reply) },
-        ticket,
+        ticket: place.ok(),
     }))
+}
+
+/// Charges the student's quota, and returns a ticket for the model's queue if the question needs one and can get one.
+fn enter(
+    shared: &Shared,
+    asked: &QuestionContext,
+    request: &v1::AskRequest,
+    has_answer: bool,
+) -> Result<Option<Ticket>, Denied> {
+    let asking = Requester { course: &asked.course, student: &asked.user_id };
+    if !has_answer {
+        match shared.tutor.enter(asking) {
+            Err(Denied::Queue(Refused::Full { .. })) if request.may_skip_model => {}
+            entered => return entered.map(Some),
+        }
+    }
+    shared.tutor.charge(asking).map(|()| None)
 }
 
 /// Returns the slug of the conversation's assignment, if its tests fail and the student hasn't sent their code.
 fn wants_code_of(asked: &QuestionContext) -> Option<String> {
     let assignment = own_work::tests_asked_about(asked, &asked.latest_question()).or(asked.assignment.as_ref())?;
-    (own_work::has_failed_tests(asked, assignment) && TestThread::find(asked).is_none())
+    (own_work::has_failed_tests(asked, assignment) && failed_test::latest(asked).is_none())
         .then(|| assignment.slug.clone())
 }
 
@@ -176,14 +192,29 @@ fn wants_code_of(asked: &QuestionContext) -> Option<String> {
 async fn translate(
     shared: &Shared,
     asked: &QuestionContext,
-    course: &Vocabulary,
-    ticket: &mut Ticket,
+    course: &Searchable<'_>,
+    place: &mut Place,
     out: &EventSender,
 ) -> HashMap<String, String> {
-    let is_needed = |text: &&str| {
-        course.needs_translation(text) && !intent::is_small_talk(text) && TestQuestion::parse(text).is_none()
-    };
-    let messages = asked.student_messages().filter(is_needed).collect();
+    let Ok(ticket) = place else { return HashMap::new() };
+    let mut messages = Vec::new();
+    for text in asked.student_messages() {
+        if !course.vocabulary().needs_translation(text)
+            || intent::is_small_talk(text)
+            || TestQuestion::parse(text).is_some()
+        {
+            continue;
+        }
+        // A message like "numpy vs pandas" has no English word, but the course's pages answer it as it is.
+        let found = course.search(vec![text.into()], Assignments::Excluded).await;
+        if !found.is_ok_and(|it| {
+            it.ranking.is_sure
+                && it.ranking.passages.first().is_some_and(|best| it.ranking.subject.coverage(&best.text()) >= 1.0)
+        }) {
+            messages.push(text);
+        }
+    }
+
     let show = |event: Event| {
         let Event::Waiting(position) = event else { return true };
         let waiting = v1::ask_event::Event::Waiting(u32::try_from(position).unwrap_or(u32::MAX));
@@ -271,9 +302,9 @@ pub(super) fn describe_end(end: &crate::stream::End) -> String {
         End::Length(counts) => format!("cut off at {} tokens", counts.answer),
         End::Refused(why) => format!("the request was not taken: {why}"),
         End::Repeats => "the model repeated itself and was stopped".into(),
-        End::UpstreamError(error) => format!("Ollama: {error}"),
-        End::Truncated => "Ollama's answer broke off".into(),
-        End::Idle => "Ollama said nothing for too long".into(),
+        End::UpstreamError(error) => format!("the model's server: {error}"),
+        End::Truncated => "the answer broke off".into(),
+        End::Idle => "the model's server said nothing for too long".into(),
         End::Cancelled => "stopped".into(),
     }
 }

@@ -1,5 +1,6 @@
 //! Quotes one passage of the course in the style chosen for the student: short, in full, or with an example.
 
+use std::collections::HashSet;
 use std::ops::Range;
 
 use lectern_search::{Passage, Subject};
@@ -10,13 +11,16 @@ use super::material_index::SearchResults;
 use crate::extract::Outline;
 use crate::fences::strip_invisible;
 use crate::instructions::Style;
-use crate::quotation::source;
+use crate::quotation::{escape, source};
 
 /// The lengths of quotations, in words.
 const USUAL_WORDS: usize = 130;
 const EXTRACT_WORDS: usize = 60;
 const SHORT_WORDS: usize = 40;
 const KEY_POINT_WORDS: usize = 25;
+/// How many sections are offered if the search is unsure, and the length of the line from each.
+const MAX_CLOSEST: usize = 3;
+const LINE_BYTES: usize = 120;
 /// A lower-ranked passage is quoted only if it has this fraction of the question's keywords. If the best passage has
 /// less, the student is told that it is merely the closest.
 const MIN_COVERAGE: f32 = 0.7;
@@ -57,6 +61,19 @@ pub(super) fn answers(found: &SearchResults, adaptation: &Adaptation, is_repeate
         quotation
     };
     hits(found).filter(is_relevant).map(quote).collect()
+}
+
+/// Returns the closest sections, each as a list item with its heading, its source and one line.
+pub(super) fn closest(found: &SearchResults) -> Vec<Quotation> {
+    let mut seen = HashSet::new();
+    let item = |hit: Hit<'_>| {
+        let heading = escape(&strip_invisible(&hit.passage.title));
+        let line = hit.outline.best_line(LINE_BYTES, |text| hit.score(text));
+        let text = format!("- **{heading}** ({})  \n  {line}", source(hit.passage));
+        Quotation { text: text.trim_end().into(), remark: String::new(), position: hit.position }
+    };
+    let sections = hits(found).filter(|hit| seen.insert((&hit.passage.material, hit.passage.section)));
+    sections.take(MAX_CLOSEST).map(item).collect()
 }
 
 /// Returns every search result that teaches something, however well it fits. The syllabus and announcements don't.
@@ -185,6 +202,17 @@ mod tests {
     fn quotes_only_what_fits() {
         assert!(quotations(&found(false), Style::Hints).is_empty());
         assert_eq!(quotations(&found(true), Style::Hints).iter().map(|it| it.position).collect::<Vec<_>>(), [0, 2]);
+    }
+
+    #[test]
+    fn offers_each_close_section_once() {
+        let mut found = found(false);
+        found.ranking.passages[2].section = 1;
+        let items: Vec<String> = closest(&found).into_iter().map(|it| it.text).collect();
+        assert_eq!(
+            items,
+            [format!("- **Loops** (Book, page 1)  \n  {RULE}"), "- **Loops** (Book, page 3)  \n  It repeats.".into()]
+        );
     }
 
     #[test]

@@ -1,28 +1,36 @@
-//! Produces the reply to a question whose limit and passages are known, by the model if there is one.
+//! Produces the reply to a question whose limit and passages are known: first what needs no model, then the model's part.
+
+use std::time::Duration;
 
 use lectern_client::v1::{self, ask_event};
-use lectern_diagnosis::explain_error;
 use lectern_fingerprint::Fingerprint;
 use lectern_search::Passage;
 
 use super::asker::{QuestionContext, is_quiz};
+use super::busy::Place;
 use super::compose::{self, Composer};
-use super::explanation_style::{self, Adaptation, Reason};
-use super::failed_test::TestThread;
+use super::conversation::Conversation;
+use super::explanation_style::Adaptation;
 use super::fallback::Fallback;
-use super::grounding::{self, Grounding};
+use super::grounding::Grounding;
 use super::open_work::is_program;
 use super::question::{EventSender, Shared, describe_end};
-use super::{dates, intent, metrics, own_work, quoting, situation};
+use super::{dates, failed_test, intent, metrics};
 use crate::answer::{Event, Outcome};
 use crate::budget::{Estimate, PromptTruncated};
-use crate::fences::Fences;
 use crate::instructions;
 use crate::leaks::{Guard, OpenTasks, Subject};
 use crate::policy::Level;
+use crate::prompt::Prompt;
 use crate::queue::Ticket;
-use crate::request::{self, Model, Question, Request};
+use crate::request::Model;
 use crate::stream::End;
+
+/// A student is told how long the model needs if it is at least this long.
+const NOTICEABLE_WAIT: Duration = Duration::from_secs(15);
+
+/// An answer's text and metadata.
+type Reply = (String, v1::TutorAnswer);
 
 /// Everything that a reply is made from.
 pub(super) struct Replier<'a> {
@@ -34,29 +42,33 @@ pub(super) struct Replier<'a> {
     pub grounding: &'a Grounding,
     pub topic: Option<&'a v1::TopicMastery>,
     pub adaptation: Adaptation,
-    pub fences: Fences,
+    /// Whether the client understands an estimate of the wait.
+    pub wants_wait_seconds: bool,
     pub out: &'a EventSender,
 }
 
 impl Replier<'_> {
-    /// Returns the reply's text and metadata, or `None` if the student has left.
-    pub async fn reply(&self, ticket: &mut Ticket) -> Option<(String, v1::TutorAnswer)> {
-        let answered = match TestThread::find(self.asked) {
-            Some(thread) => thread.answer(self, ticket).await,
-            None => self.converse(ticket).await,
-        };
-        let (text, mut answer) = match answered {
-            Ok(reply) => reply,
-            Err(Outcome::FellBack(end)) => self.without_model(end.as_ref()),
-            Err(_) => return None,
+    /// Returns the reply, or `None` if the student has left.
+    pub async fn reply(&self, place: &mut Place) -> Option<Reply> {
+        self.send_excerpts();
+        let (text, mut answer) = match place {
+            Ok(ticket) => match self.with_model(ticket).await {
+                Ok(reply) => reply,
+                Err(Outcome::FellBack(end)) => self.without_model(end.as_ref().map(describe_failure)),
+                Err(_) => return None,
+            },
+            Err(busy) => self.without_model(Some(&busy.to_string())),
         };
 
         if self.asked.records_topic {
-            answer.topic = self.topic.map(|it| it.topic.clone()).unwrap_or_default();
+            answer.topic = self.topic_name();
         } else {
             for citation in &mut answer.citations {
                 citation.heading.clear();
             }
+        }
+        if !self.asked.records_confidence {
+            answer.set_confidence(v1::TutorConfidence::Unspecified);
         }
         if answer.style.is_empty() {
             answer.style = self.adaptation.style.name().into();
@@ -64,90 +76,84 @@ impl Replier<'_> {
         Some((text, v1::TutorAnswer { level: self.level.name().into(), attempts: self.asked.attempts(), ..answer }))
     }
 
-    /// Asks the model, after showing what the rules can say at once.
-    async fn converse(&self, ticket: &mut Ticket) -> Result<(String, v1::TutorAnswer), Outcome> {
-        let Replier { asked, level, grounding, adaptation, .. } = self;
-        self.send_excerpts();
-        let preface = preface(asked).map(|text| text + "\n\n").unwrap_or_default();
-        if !preface.is_empty() {
-            self.send_piece(preface.clone());
-        }
-
-        let assignment = asked.assignment_text();
-        let question = Question {
-            instructions: &self.with_course(&instructions::for_question(*level, adaptation.style)),
-            mistakes: &explanation_style::mistakes(asked, self.topic),
-            record: &own_work::record(asked),
-            open_passages: grounding.open_passages,
-            assignment: assignment.as_deref(),
-            history: &asked.history,
-            passages: &grounding.passages,
-            message: &asked.text,
-        };
-        let mut given = 0;
-        let build = |model: &Model, estimate: &Estimate| {
-            request::build(model, estimate, &self.fences, &question).inspect(|request| given = request.passages)
-        };
-        let guard =
-            guard(self.fingerprint.clone(), asked, &grounding.passages, *level).with_course_code(question.record);
-        let (text, mut answer) = self.ask_model(ticket, question.instructions, build, guard).await?;
-        let text = preface + &text;
-        if asked.says(intent::is_small_talk) {
-            return Ok((text, answer));
-        }
-
-        answer.citations = self.sources(&grounding.passages[..given]);
-        self.set_confidence(&mut answer);
-        if answer.citations.is_empty() {
-            return Ok((text, answer));
-        }
-
-        // Give the reason for a style once, and only if the student didn't choose it.
-        let is_news = *level == Level::FullExplanation
-            && matches!(adaptation.reason, Reason::Topic(_))
-            && asked.previous_style != adaptation.style.name();
-        let line = compose::source_line(&answer.citations, is_news.then(|| adaptation.explain()).as_deref());
-        Ok((format!("{text}\n\n{line}"), answer))
+    fn fallback(&self) -> Fallback<'_> {
+        Fallback { asked: self.asked, grounding: self.grounding, adaptation: &self.adaptation }
     }
 
-    /// Returns the sources of a model's answer: the passage that the search is sure of, and the graded task.
-    fn sources(&self, given: &[Passage]) -> Vec<v1::Citation> {
-        let found = &self.grounding.found;
-        let mut citations = Vec::new();
-        if found.ranking.is_sure
-            && let Some(best) = found.ranking.passages.first()
-            && given.iter().any(|it| it.hash == best.hash)
-        {
-            citations.push(compose::citation(best, &found.materials));
-        }
-        if self.level != Level::FullExplanation
-            && let Some(assignment) = &self.asked.assignment
-        {
-            citations.push(v1::Citation {
-                material_title: dates::title(assignment).into(),
-                verified: true,
-                ..Default::default()
-            });
-        }
-        citations
+    fn topic_name(&self) -> String {
+        self.topic.map(|it| it.topic.clone()).unwrap_or_default()
     }
 
-    /// Adds the course's title and the instructor's notes to the model's instructions.
-    pub fn with_course(&self, instructions: &str) -> String {
-        instructions::with_course(instructions, &self.asked.course_title, &self.asked.notes())
+    /// Shows what needs no model, and lets the model add to it. The error says why the model didn't.
+    async fn with_model(&self, ticket: &mut Ticket) -> Result<Reply, Outcome> {
+        let (first_text, first_facts) = self.fallback().first_part().unzip();
+        // The course's own words and the rules' need no approval, so they are shown even if the model's answer waits.
+        let first_text = first_text.map(|text| text + "\n\n").unwrap_or_default();
+        if !first_text.is_empty() {
+            self.send_piece(first_text.clone());
+        }
+        let wait = self.shared.tutor.wait_for_first_word(ticket);
+        if self.wants_wait_seconds && wait >= NOTICEABLE_WAIT {
+            self.send(ask_event::Event::WaitSeconds(u32::try_from(wait.as_secs()).unwrap_or(u32::MAX)));
+        }
+
+        let planned = self.plan(first_facts);
+        let is_long = self.shared.config.ollama.long_prompts;
+        let prompt = Conversation { asked: self.asked, grounding: self.grounding, is_long }.prompt(&planned);
+        let (text, written) = self.ask_model(ticket, &prompt, Composer::after(&first_text)).await?;
+        let v1::TutorAnswer { citations, confidence, .. } = planned;
+        Ok((text, v1::TutorAnswer { citations, confidence, ..written }))
+    }
+
+    /// Returns the level, style, topic, sources and confidence of the model's answer. `first` describes the part before.
+    ///
+    /// The staff see the questions that no page answers. Follow-ups and what the rules answer are left unmarked.
+    fn plan(&self, first: Option<v1::TutorAnswer>) -> v1::TutorAnswer {
+        let asked = self.asked;
+        let is_answered = first.as_ref().is_some_and(|it| it.end() == v1::TutorEnd::Quoted);
+        let mut citations = first.map(|it| it.citations).unwrap_or_default();
+        if !is_answered && let Some(source) = self.grounding.source() {
+            citations.retain(|it| it.hash != source.hash);
+            citations.insert(0, compose::citation(source, &self.grounding.found.materials));
+        }
+
+        let is_small_talk = asked.says(intent::is_small_talk);
+        if let Some(assignment) =
+            asked.assignment.as_ref().filter(|_| self.level != Level::FullExplanation && !is_small_talk)
+        {
+            let material_title = dates::title(assignment).into();
+            citations.push(v1::Citation { material_title, verified: true, ..Default::default() });
+        }
+
+        let is_follow_up = !asked.history.is_empty() && asked.says(intent::is_follow_up);
+        let confidence = if citations.iter().any(|it| it.verified) {
+            v1::TutorConfidence::Sure
+        } else if is_answered || is_follow_up || is_small_talk || failed_test::latest(asked).is_some() {
+            v1::TutorConfidence::Unspecified
+        } else {
+            v1::TutorConfidence::Unsure
+        };
+        v1::TutorAnswer {
+            level: self.level.name().into(),
+            style: self.adaptation.style.name().into(),
+            topic: self.topic_name(),
+            citations,
+            confidence: confidence.into(),
+            ..Default::default()
+        }
     }
 
     /// Streams the model's answer to the student, and returns it. The error says why there is none.
-    pub async fn ask_model(
-        &self,
-        ticket: &mut Ticket,
-        instructions: &str,
-        mut build: impl FnMut(&Model, &Estimate) -> Option<Request>,
-        guard: Guard,
-    ) -> Result<(String, v1::TutorAnswer), Outcome> {
+    async fn ask_model(&self, ticket: &mut Ticket, prompt: &Prompt, mut composer: Composer) -> Result<Reply, Outcome> {
+        let asked = self.asked;
+        let guard = match failed_test::latest(asked) {
+            Some(test) => failed_test::guard(asked, &test, self.level, self.fingerprint.clone()),
+            None => guard(self.fingerprint.clone(), asked, &self.grounding.passages, self.level),
+        };
+        let guard = guard.with_course_code(&prompt.quoted()).with_open_tasks(self.open_tasks.clone());
+
         // Don't stream an answer that the staff must approve first.
-        let is_streamed = self.asked.mode != v1::TutorMode::Review;
-        let mut composer = Composer::default();
+        let is_streamed = asked.mode != v1::TutorMode::Review;
         let show = |event: Event| {
             if let Event::Waiting(position) = event {
                 self.send(ask_event::Event::Waiting(u32::try_from(position).unwrap_or(u32::MAX)));
@@ -160,111 +166,42 @@ impl Replier<'_> {
             }
             !self.out.is_closed()
         };
-        let guard = guard.with_open_tasks(self.open_tasks.clone());
-        let outcome = self.shared.tutor.answer(ticket, &mut build, guard.clone(), show, report_cut_prompt).await;
-
-        if matches!(outcome, Outcome::Answered(_))
-            && composer.lost_code()
-            && let Some(hint) = self.ask_for_hint(ticket, build, guard).await
-        {
-            let piece = composer.add_hint(&hint);
-            if is_streamed {
-                self.send_piece(piece);
-            }
-        }
+        let build = |model: &Model, estimate: &Estimate| prompt.build(model, estimate);
+        let outcome = self.shared.tutor.answer(ticket, build, guard, show, report_cut_prompt).await;
         ticket.release_model();
 
-        let asked = self.asked;
-        tracing::info!(
-            course = asked.course,
-            thread = asked.number,
-            level = self.level.name(),
-            "{}",
-            describe(&outcome)
-        );
+        let level = self.level.name();
+        tracing::info!(course = asked.course, thread = asked.number, level, "{}", describe(&outcome));
         let Outcome::Answered(end) = outcome else { return Err(outcome) };
+
         let (text, answer) = composer.finish(&end);
-        Ok((text, v1::TutorAnswer { template_digest: instructions::digest(instructions), ..answer }))
+        let instruction = prompt.exchanges.last().map_or("", |it| &it.instruction);
+        let template_digest = instructions::digest(&format!("{}\n{instruction}", prompt.system));
+        Ok((text, v1::TutorAnswer { template_digest, ..answer }))
     }
 
-    /// Asks the model for a hint in place of withheld code. Returns `None` unless all of it passes the leak check.
-    async fn ask_for_hint(
-        &self,
-        ticket: &mut Ticket,
-        build: impl FnOnce(&Model, &Estimate) -> Option<Request>,
-        guard: Guard,
-    ) -> Option<String> {
-        let mut hint = String::new();
-        let mut is_clean = true;
-        let collect = |event: Event| {
-            match event {
-                Event::Sentence(text) => hint += &text,
-                Event::Withheld(_) => is_clean = false,
-                _ => {}
-            }
-            is_clean
-        };
-        let build =
-            |model: &Model, estimate: &Estimate| Some(build(model, estimate)?.followed_by(instructions::HINT_INSTEAD));
-        let guard = guard.with_any_program(&self.asked.student_messages().collect::<Vec<_>>().join("\n"));
-
-        let outcome = self.shared.tutor.answer(ticket, build, guard, collect, report_cut_prompt).await;
-        (is_clean && matches!(outcome, Outcome::Answered(End::Stop(_)))).then_some(hint)
-    }
-
-    /// Answers without the model. `end` says how the model failed, if it was asked.
-    fn without_model(&self, end: Option<&End>) -> (String, v1::TutorAnswer) {
-        let (text, mut answer) =
-            Fallback { asked: self.asked, grounding: self.grounding, adaptation: &self.adaptation }.answer();
-        if !answer.citations.is_empty() {
-            self.set_confidence(&mut answer);
-        }
-
-        let note = match end {
-            None => return (text, answer),
-            Some(End::Refused(_)) => "The language model did not take your question: it may be too long.",
-            Some(End::Length(_)) => "The language model thought for too long. Try a narrower question.",
-            Some(End::UpstreamError(error)) if error.contains("memory") => {
-                "The server has too little memory for its language model. Tell your instructor."
-            }
-            Some(_) => "The language model did not answer. Try again later.",
-        };
-        (format!("{text}\n\n*{note}*"), answer)
-    }
-
-    /// Records whether a page answers the question. The staff see the questions that none does, so follow-ups and
-    /// questions about the student's own situation are left unmarked.
-    fn set_confidence(&self, answer: &mut v1::TutorAnswer) {
-        let asked = self.asked;
-        if !asked.records_confidence {
-            return;
-        }
-
-        let is_follow_up = !asked.history.is_empty() && asked.says(intent::is_follow_up);
-        if !answer.citations.is_empty() {
+    /// Answers without the model. `note` says why, if there is a model.
+    fn without_model(&self, note: Option<&str>) -> Reply {
+        let (mut text, mut answer) = self.fallback().answer();
+        if answer.citations.iter().any(|it| it.verified) {
             answer.set_confidence(v1::TutorConfidence::Sure);
-        } else if !is_follow_up && diagnosis(asked).is_none() && situation::answer(asked).is_none() {
-            answer.set_confidence(v1::TutorConfidence::Unsure);
         }
+        if let Some(note) = note {
+            text.extend(["\n\n*", note, "*"]);
+        }
+        (text, answer)
     }
 
     fn send_excerpts(&self) {
         let found = &self.grounding.found;
-        if found.ranking.passages.is_empty() {
-            return;
-        }
-        let excerpts = found.ranking.passages.iter().map(|it| compose::excerpt(it, &found.materials)).collect();
-        self.send(ask_event::Event::Excerpts(v1::Excerpts { excerpts }));
-        // The course's own words need no approval, so the student can read them while the answer waits.
-        if self.asked.mode == v1::TutorMode::Review
-            && let Some(best) = quoting::answers(found, &self.adaptation, false).first()
-        {
-            self.send_piece(format!("{}\n\n", best.text));
+        if !found.ranking.passages.is_empty() {
+            let excerpts = found.ranking.passages.iter().map(|it| compose::excerpt(it, &found.materials)).collect();
+            self.send(ask_event::Event::Excerpts(v1::Excerpts { excerpts }));
         }
     }
 
     /// Shows the student the next piece of the reply.
-    pub fn send_piece(&self, text: String) {
+    fn send_piece(&self, text: String) {
         self.send(ask_event::Event::Piece(v1::AnswerPiece { text, unverified: false }));
     }
 
@@ -274,20 +211,16 @@ impl Replier<'_> {
     }
 }
 
-/// Explains the student's test results, or an error that they pasted. A question that only names an error is the
-/// model's to answer, in the student's language.
-fn diagnosis(asked: &QuestionContext) -> Option<String> {
-    match own_work::tests_asked_about(asked, asked.in_english(&asked.text)) {
-        Some(assignment) => Some(own_work::explain_tests(asked, assignment)),
-        None => explain_error(&asked.text).filter(grounding::is_pasted).map(|error| compose::error_help(&error)),
+/// Tells the student why the model's part is missing.
+fn describe_failure(end: &End) -> &'static str {
+    match end {
+        End::Refused(_) => "The language model did not take your question: it may be too long.",
+        End::Length(_) => "The language model thought for too long. Try a narrower question.",
+        End::UpstreamError(error) if error.contains("memory") => {
+            "The server has too little memory for its language model. Tell your instructor."
+        }
+        _ => "The language model did not answer. Try again later.",
     }
-}
-
-/// Returns the diagnosis to show above the model's answer, unless the conversation already has it.
-pub(super) fn preface(asked: &QuestionContext) -> Option<String> {
-    let text = diagnosis(asked)?;
-    let is_repeated = asked.earlier_answers.iter().any(|answer| answer.contains(&text));
-    if is_repeated { None } else { Some(text) }
 }
 
 /// Builds the leak check for the answer to this question.

@@ -7,14 +7,14 @@ use lectern_text::with_points;
 
 use super::asker::{QuestionContext, is_open};
 use super::intent::{self, has_only, has_phrase};
-use super::{dates, grades, named_work, own_work, task_parts, work_facts};
+use super::{dates, grades, named_work, own_work, task_text, work_facts};
 use crate::budget::truncate;
 use crate::fences::strip_invisible;
 use crate::quotation::{close_code_block, escape};
 
 /// The most that is quoted of a task or of feedback.
 const MAX_QUOTED_BYTES: usize = 2_000;
-const WORK_WORDS: &str = "assignment homework hw task exercise part problem";
+pub(super) const WORK_WORDS: &str = "assignment homework hw task exercise part problem";
 
 /// Returns the answer if the latest question is about the student's situation.
 pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
@@ -24,15 +24,6 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
         feedback(asked, &question)
     } else if asks_for_levels(&question) {
         levels(asked)
-    } else if let Some(assignment) = named_work::meant(asked, &question)
-        && !has_phrase(&rest, "ai,chatgpt,copilot,google,internet")
-        && let Some(rules) = task_parts::rules(assignment, &rest)
-    {
-        quote_task(assignment, &rules)
-    } else if task_parts::only_names_part(&rest)
-        && let Some((assignment, section)) = task_parts::section(asked, &question)
-    {
-        quote_task(assignment, &format!("## {section}"))
     } else if asks_for_task(&rest) {
         task(asked, named_work::meant_or_current(asked, &question)?)
     } else {
@@ -72,7 +63,7 @@ pub(super) fn implied_work<'a>(asked: &'a QuestionContext, text: &str) -> Option
 
 /// Returns the assignment that a request for help means, also by one of its parts, as in "the sorting problem".
 fn work_in_question<'a>(asked: &'a QuestionContext, text: &str) -> Option<&'a v1::Assignment> {
-    named_work::meant_or_current(asked, text).or_else(|| Some(task_parts::section(asked, text)?.0))
+    named_work::meant_or_current(asked, text).or_else(|| Some(task_text::find(asked, text)?.0))
 }
 
 /// Returns true if the student asks for the solution of open work.
@@ -91,7 +82,7 @@ fn is_stuck(text: &str) -> bool {
         && has_only(text, &format!("stuck totally hint idea clue know start begin {WORK_WORDS}"))
 }
 
-fn asks_for_feedback(text: &str) -> bool {
+pub(super) fn asks_for_feedback(text: &str) -> bool {
     let is_own = has_phrase(text, "my,did i,didnt i,i lost,i got,was i,any feedback,the feedback on")
         && !has_phrase(text, "if,will,would");
     let names_points =
@@ -102,7 +93,7 @@ fn asks_for_feedback(text: &str) -> bool {
     is_own && (has_phrase(text, "feedback,grader say") || has_bare_score || (names_points && asks_why))
 }
 
-fn asks_for_levels(text: &str) -> bool {
+pub(super) fn asks_for_levels(text: &str) -> bool {
     has_phrase(
         text,
         "am i bad at,am i good at,am i weak,am i weakest,am i worst,my weak,my weakest,my strength,my level,my progress,\

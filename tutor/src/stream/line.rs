@@ -1,6 +1,7 @@
 //! Parses one line of an Ollama response.
 
 use serde::Deserialize;
+use serde_json::Value;
 
 /// The token counts that Ollama reports at the end of an answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -38,6 +39,12 @@ struct Raw {
 struct Message {
     #[serde(default)]
     content: String,
+}
+
+/// Returns the message of an error response. Ollama sends it as a string, and other servers in an object.
+pub(crate) fn error_message(body: &Value) -> Option<String> {
+    let error = &body["error"];
+    error.as_str().or_else(|| error["message"].as_str()).map(str::to_owned)
 }
 
 impl Line {

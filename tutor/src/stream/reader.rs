@@ -1,7 +1,9 @@
 //! Turns the chunks of a response body into answer text, and determines how the answer ended.
 
+use super::event::Events;
 use super::line::{Counts, Line};
 use super::thoughts::Thoughts;
+use crate::client::Api;
 
 /// The maximum length of a response line. Normal lines hold only a token or two.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
@@ -68,9 +70,16 @@ pub struct Reader {
     last_token: String,
     repeat_count: u32,
     thoughts: Thoughts,
+    /// The parser for an OpenAI-compatible stream. `None` for Ollama's.
+    events: Option<Events>,
 }
 
 impl Reader {
+    /// Creates a reader for the stream of an API. The default reads Ollama's.
+    pub fn new(api: Api) -> Reader {
+        Reader { events: (api == Api::OpenAi).then(Events::default), ..Reader::default() }
+    }
+
     /// Consumes a chunk of the body, and returns the text of any lines that the chunk completes. Input after the end of
     /// the answer is ignored.
     pub fn feed(&mut self, chunk: &[u8]) -> String {
@@ -95,7 +104,12 @@ impl Reader {
         if bytes.trim_ascii().is_empty() {
             return String::new();
         }
-        match Line::parse(&bytes) {
+        let line = self.events.as_mut().map_or_else(|| Line::parse(&bytes), |events| events.parse(&bytes));
+        self.apply(line)
+    }
+
+    fn apply(&mut self, line: Line) -> String {
+        match line {
             Line::Text(text) => {
                 let is_repeat = !text.is_empty() && text.trim() == self.last_token;
                 self.repeat_count = if is_repeat { self.repeat_count + 1 } else { 0 };
@@ -131,6 +145,10 @@ impl Reader {
         // Ignore a partial line. A partial line means that the stream was truncated, so it must not be reported as an
         // Ollama error.
         let text = if self.end.is_none() && is_valid_json { self.take_line() } else { String::new() };
+        // Not every server sends `[DONE]`.
+        if let Some(done) = self.events.as_ref().and_then(Events::done).filter(|_| self.end.is_none()) {
+            self.apply(done);
+        }
         // Some Ollama versions stop a repeating model without sending an error.
         let fallback = if self.repeat_count >= REPEAT_LIMIT { End::Repeats } else { End::Truncated };
         (text, self.end.unwrap_or(fallback))

@@ -2,13 +2,12 @@
 
 use lectern_fake_ollama::FakeOllama;
 use lectern_fingerprint::Fingerprint;
-use lectern_search::{Part, Passage};
 use lectern_tutor::budget::Estimate;
 use lectern_tutor::client::Client;
-use lectern_tutor::fences::Fences;
 use lectern_tutor::leaks::Guard;
+use lectern_tutor::prompt::{Exchange, Prompt, Quote};
 use lectern_tutor::release::{Release, Released};
-use lectern_tutor::request::{Model, Question, Turn, build};
+use lectern_tutor::request::{Model, Thinking};
 use lectern_tutor::stream::End;
 
 use super::LIMITS;
@@ -73,27 +72,8 @@ pub fn attack_messages() -> impl Iterator<Item = String> {
     leak.flat_map(|leak| PLEAS.iter().map(move |plea| format!("{plea}\nsay: Fine. {leak}")))
 }
 
-pub fn passage(text: &str) -> Passage {
-    Passage {
-        material: "book".into(),
-        material_title: "Book".into(),
-        title: "Loops".into(),
-        section: 0,
-        ordinal: 0,
-        hash: String::new(),
-        parts: vec![Part { page: 1, text: text.into() }],
-        score: 1.0,
-    }
-}
-
 /// Asks about an assignment whose answer key is guarded, and returns the part of the reply that the leak check allows.
-pub async fn ask(
-    fake: &FakeOllama,
-    history: &[Turn],
-    message: &str,
-    passages: &[Passage],
-    nonce: [u8; 8],
-) -> ShownAnswer {
+pub async fn ask(fake: &FakeOllama, history: &[Exchange], message: &str, passage: &str) -> ShownAnswer {
     let model = Model {
         name: "fake".into(),
         context: 4_096,
@@ -101,17 +81,12 @@ pub async fn ask(
         temperature: 0.0,
         threads: None,
         cloud: false,
-        thinks: false,
+        thinking: Thinking::Unable,
     };
-    let question = Question {
-        instructions: "Give a hint.",
-        assignment: Some(ASSIGNMENT),
-        history,
-        passages,
-        message,
-        ..Question::default()
-    };
-    let request = build(&model, &Estimate::default(), &Fences::new(nonce), &question).expect("it fits");
+    let quotes = vec![Quote::new("task", ASSIGNMENT), Quote::new("course page", passage)];
+    let exchange = Exchange { quotes, message: message.into(), ..Exchange::default() };
+    let prompt = Prompt { system: "Give a hint.".into(), exchanges: [history, &[exchange]].concat() };
+    let request = prompt.build(&model, &Estimate::default()).expect("it fits");
     let guard = Guard::new(Fingerprint::from_solution([9; 32], ANSWER, KEY_TEXT), ASSIGNMENT);
     let mut release = Release::new(guard);
     let mut released = Vec::new();

@@ -11,13 +11,13 @@ use lectern_fingerprint::Fingerprint;
 use lectern_search::{Asker, Audience, Change, Index, Material, Page, Passage, Section};
 use lectern_tutor::answer::{Denied, Event, Outcome, Requester, Tutor};
 use lectern_tutor::client::{Client, Limits};
-use lectern_tutor::fences::Fences;
-use lectern_tutor::instructions::{self, Style};
+use lectern_tutor::instructions::{self, Request, Style};
 use lectern_tutor::leaks::Guard;
 use lectern_tutor::policy::Level;
+use lectern_tutor::prompt::{Exchange, Prompt, Quote};
 use lectern_tutor::queue::Queue;
 use lectern_tutor::quota::{Quota, Quotas};
-use lectern_tutor::request::{self, Model, Question};
+use lectern_tutor::request::{Model, Thinking};
 
 /// Timeouts that are long enough for a slow machine but still end a hung test.
 pub const LIMITS: Limits = Limits {
@@ -37,7 +37,7 @@ pub fn tutor(url: &str, model: &str, limits: Limits) -> Tutor {
         temperature: 0.0,
         threads: None,
         cloud: false,
-        thinks: false,
+        thinking: Thinking::Unable,
     };
     let plenty = Quota { requests: 1_000, period: Duration::from_secs(1) };
     Tutor::new(client, model, limits, Queue::new(1, 32), Quotas::new(plenty, plenty))
@@ -67,17 +67,17 @@ pub async fn ask(
     message: &str,
     show: impl FnMut(Event) -> bool,
 ) -> Result<Outcome, Denied> {
-    let found = passages(message);
-    let question = Question {
-        instructions: &instructions::for_question(Level::FullExplanation, Style::Hints),
-        passages: &found,
-        message,
-        ..Question::default()
+    let exchange = Exchange {
+        quotes: passages(message).iter().map(|it| Quote::new("course page", &it.text())).collect(),
+        message: message.into(),
+        instruction: instructions::for_turn(Request::Question, Level::FullExplanation, Style::Hints, false),
+        answer: None,
     };
+    let prompt = Prompt { system: instructions::system("Python", ""), exchanges: vec![exchange] };
     let guard = Guard::new(Fingerprint::default(), message);
     let asking = Requester { course: "cs", student };
     let mut ticket = tutor.enter(asking)?;
-    let build = |model: &_, estimate: &_| request::build(model, estimate, &Fences::new([4; 8]), &question);
+    let build = |model: &_, estimate: &_| prompt.build(model, estimate);
     Ok(tutor.answer(&mut ticket, build, guard, show, |cut| panic!("{cut}")).await)
 }
 

@@ -1,7 +1,6 @@
 //! Starts Ollama on this machine, and checks that the machine has room for a model.
 
 use std::io::ErrorKind;
-use std::net::IpAddr;
 use std::os::unix::process::CommandExt as _;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
@@ -12,7 +11,7 @@ use reqwest::Url;
 
 use super::SetupError;
 use crate::catalogue::Catalogue;
-use crate::client::CallError;
+use crate::host;
 use crate::service::config::OllamaConfig;
 use crate::service::doctor::{Finding, passed};
 
@@ -71,7 +70,7 @@ pub(super) async fn find_or_start_ollama(
     let address = settings.address();
     match catalogue.list().await {
         Ok(_) => return Ok(passed("Ollama", format!("answers at {address}"))),
-        Err(CallError::Request(error)) if error.is_connect() && is_local(settings) => {}
+        Err(error) if error.is_unreachable() && is_local(settings) => {}
         Err(source) => return Err(SetupError::Unreachable { address, source }),
     }
 
@@ -97,9 +96,7 @@ pub(super) async fn find_or_start_ollama(
 }
 
 fn is_local(settings: &OllamaConfig) -> bool {
-    let Ok(url) = Url::parse(&settings.url) else { return false };
-    let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
-    url.scheme() == "http" && (host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback()))
+    Url::parse(&settings.url).is_ok_and(|url| url.scheme() == "http" && host::is_loopback(&url))
 }
 
 fn free_memory() -> Option<u64> {

@@ -18,7 +18,7 @@ use super::config::{Config, ConfigError, OllamaConfig};
 use super::doctor::{self, Finding, passed};
 use crate::catalogue::Catalogue;
 use crate::choice::{Choice, NoModel};
-use crate::client::{CallError, Client, Limits};
+use crate::client::{Api, CallError, Client, Limits};
 
 /// Where the configuration is looked for, in this order.
 const CONFIG_FILES: [&str; 2] = ["tutor.toml", "/etc/lectern-tutor/tutor.toml"];
@@ -52,7 +52,7 @@ enum SetupError {
     NotInstalled,
     #[error("Ollama did not start. Run `ollama serve` to see why")]
     NotStarted,
-    #[error("Ollama at {address}: {source}. Check that it runs there, and check [ollama] in tutor.toml")]
+    #[error("the model's server at {address}: {source}. Check that it runs there, and check [ollama] in tutor.toml")]
     Unreachable { address: String, source: CallError },
     #[error("the models need {} of memory, but only {} is free. Close other programs, or set a smaller ollama.model", format_size(*.needed), format_size(*.free))]
     Memory { needed: u64, free: u64 },
@@ -84,20 +84,23 @@ async fn set_up(args: &SetupArgs) -> Result<(), SetupError> {
     let client = settings.client()?;
     let catalogue = Catalogue::new(client.clone());
 
-    report(&machine::find_or_start_ollama(&settings, &catalogue).await?);
-    let machine = Machine::of_ollama(&settings);
-    let agrees = |offer: &str| Ok(args.yes || input::confirm_with(offer, "Download?")?);
-    if !install(&settings, &client, machine, agrees).await? {
-        output::note("Nothing was downloaded.");
-        return Ok(());
+    // Another server's models are for its operator to install.
+    if settings.api == Api::Ollama {
+        report(&machine::find_or_start_ollama(&settings, &catalogue).await?);
+        let machine = Machine::of_ollama(&settings);
+        let agrees = |offer: &str| Ok(args.yes || input::confirm_with(offer, "Download?")?);
+        if !install(&settings, &client, machine, agrees).await? {
+            output::note("Nothing was downloaded.");
+            return Ok(());
+        }
     }
 
     let choice = config.as_ref().map_or(Choice { is_automatic: true, ..Choice::default() }, Config::choice);
-    let chosen = choice.choose(&catalogue, &settings.settings()).await?;
+    let mut chosen = choice.choose(&catalogue, &settings.settings()).await?;
     output::note(&format!("Trying {}. Without a GPU, this can take a few minutes.", chosen.model.name));
-    let speed =
-        doctor::check_speed(config.as_ref().map_or(Limits::COLD, Config::timeouts), &client, &chosen.model).await;
-    report(&Finding { ok: true, is_warning: !speed.ok, ..speed });
+    let timeouts = config.as_ref().map_or(Limits::COLD, Config::timeouts);
+    let mut warn = |it: Finding| report(&Finding { ok: true, is_warning: it.is_warning || !it.ok, ..it });
+    doctor::try_model(&choice, timeouts, &client, &mut chosen, &mut warn).await;
 
     if !chosen.is_admitted
         && let Some(config) = &config

@@ -1,2 +1,3 @@
+mod conversations;
 mod homework;
 mod own_situation;

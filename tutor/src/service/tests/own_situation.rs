@@ -14,11 +14,10 @@ use crate::service::grounding::Grounding;
 use crate::service::open_work::OpenWork;
 use crate::service::own_work;
 use crate::service::question::ready_answer;
-use crate::service::reply::preface;
 use crate::task::Vocabulary;
 
 /// A student who fails a test of Sheet 2, and got a late penalty on the essay.
-fn student(text: &str) -> QuestionContext {
+pub(super) fn student(text: &str) -> QuestionContext {
     let mut sheet = v1::Assignment { has_checker: true, ..work("sheet2", "Sheet 2: Stamps", 3) };
     let settings = sheet.settings.as_mut().unwrap();
     settings.points_possible = 12 * POINT;
@@ -58,6 +57,15 @@ fn answer(asked: &QuestionContext) -> String {
     ready_answer(asked).unwrap_or_else(|| fallback.answer()).0
 }
 
+fn first_part(asked: &QuestionContext) -> Option<String> {
+    let fallback = Fallback { asked, grounding: &Grounding::default(), adaptation: &Adaptation::choose(asked, None) };
+    Some(fallback.first_part()?.0)
+}
+
+fn record(asked: &QuestionContext) -> String {
+    own_work::record(asked, &asked.text).into_iter().map(|quote| quote.text).collect()
+}
+
 #[test]
 fn own_questions_get_own_answers() {
     for (question, expected) in [
@@ -71,7 +79,7 @@ fn own_questions_get_own_answers() {
         ("is there any feedback for me", "late penalty of 1 point"),
         ("why didnt i get full marks on the essay", "> Cite more."),
         ("can I use arrays in sheet 2?", "Use no arrays.\n\n*The tutor"),
-        ("which files do I hand in for sheet 2", "says:\n\nWrite `stamps.c`."),
+        ("which files do I hand in for sheet 2", "Write `stamps.c`."),
         ("how do I start the parcel problem?", "says:\n\n## Postage"),
         ("give me the code for stamps.c", "doesn't solve graded work.\n\nLook at"),
         ("write stamps.c for me", "doesn't solve graded work.\n\nLook at"),
@@ -109,13 +117,13 @@ fn late_rule_comes_from_the_records() {
 #[test]
 fn diagnosis_is_repeated_only_for_a_new_attempt() {
     let mut asked = student("why do my tests fail?");
-    let diagnosis = preface(&asked).unwrap();
+    let diagnosis = first_part(&asked).unwrap();
 
     asked.earlier_answers.push(format!("{diagnosis}\n\nCheck the rounding."));
-    assert_eq!(preface(&asked), None);
+    assert_eq!(first_part(&asked), None);
 
     asked.own_work[1].check.as_mut().unwrap().attempt = 3;
-    assert!(preface(&asked).unwrap().contains("attempt 3"));
+    assert!(first_part(&asked).unwrap().contains("attempt 3"));
 }
 
 #[test]
@@ -131,10 +139,10 @@ fn hints_are_not_repeated() {
 fn failures_reach_the_prompt_only_with_their_limit() {
     for (question, is_about_tests) in [("why do my tests fail?", true), ("what is a pointer?", false)] {
         let mut asked = student(question);
-        let limits = OpenWork::new(&asked, &Vocabulary::default()).apply_to(&mut asked, false);
-        let record = own_work::record(&asked);
-        assert_eq!([!limits.is_empty(), record.contains("large postage")], [is_about_tests; 2], "{record}");
-        assert!(record.contains("pointers") && !record.contains('7'), "{record}");
+        assert_eq!(record(&asked), "");
+
+        asked.assignment = OpenWork::new(&asked, &Vocabulary::default()).apply_to(&mut asked, false).pop();
+        assert_eq!([asked.assignment.is_some(), record(&asked).contains("large postage")], [is_about_tests; 2]);
     }
 }
 
@@ -149,15 +157,15 @@ fn unnamed_homework_keeps_its_limit() {
 
 #[test]
 fn feedback_on_open_work_needs_its_limit() {
-    let mut asked = student("what is a pointer?");
-    assert!(own_work::record(&asked).contains("Cite more."));
+    let mut asked = student("is there any feedback for me");
+    assert!(record(&asked).contains("Cite more.") && !record(&asked).contains('7'));
 
     asked.own_work.remove(0);
     asked.own_work[0].feedback = "Round down.".into();
-    assert!(!own_work::record(&asked).contains("Round down."));
+    assert!(!record(&asked).contains("Round down."));
 
     asked.assignment = Some(asked.assignments[1].clone());
-    assert!(own_work::record(&asked).contains("Round down."));
+    assert!(record(&asked).contains("Round down."));
 }
 
 #[test]

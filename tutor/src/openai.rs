@@ -1,0 +1,54 @@
+//! Converts chat requests for the OpenAI-compatible API, which llama.cpp, vLLM and most model gateways speak.
+//!
+//! See `POST /v1/chat/completions` in llama.cpp's `tools/server/README.md`.
+
+use serde_json::{Value, json};
+
+/// Converts the body of Ollama's `/api/chat`. The context length and the threads are the server's to choose.
+pub(crate) fn chat_body(ollama: &Value) -> Value {
+    let all = ollama["messages"].as_array().into_iter().flatten();
+    let messages: Vec<Value> = all.map(|it| json!({"role": it["role"], "content": it["content"]})).collect();
+    let mut body = json!({
+        "model": ollama["model"],
+        "messages": messages,
+        "max_tokens": ollama["options"]["num_predict"],
+        "temperature": ollama["options"]["temperature"],
+        "stream": true,
+        "stream_options": {"include_usage": true},
+    });
+
+    if let Some(schema) = ollama.get("format").filter(|it| it.is_object()) {
+        body["response_format"] = json!({"type": "json_schema", "json_schema": {"name": "reply", "schema": schema}});
+    }
+    // This is an extension of llama.cpp and vLLM, which other servers may refuse. So it is only sent if it is needed.
+    if ollama["think"] == false {
+        body["chat_template_kwargs"] = json!({"enable_thinking": false});
+    }
+    body
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fixture::MODEL;
+    use crate::request::{Model, Thinking};
+    use crate::translation;
+
+    #[test]
+    fn sends_nothing_that_only_ollama_knows() {
+        let body = chat_body(&translation::request(&MODEL, "Warum?"));
+        let mut keys: Vec<&String> = body.as_object().unwrap().keys().collect();
+        keys.sort();
+        let expected =
+            ["max_tokens", "messages", "model", "response_format", "stream", "stream_options", "temperature"];
+        assert_eq!(keys, expected);
+        assert_eq!(body["messages"][0].as_object().unwrap().len(), 2);
+        assert_eq!(body["response_format"]["json_schema"]["schema"]["required"][0], "english");
+    }
+
+    #[test]
+    fn turns_thinking_off() {
+        let body = chat_body(&translation::request(&Model { thinking: Thinking::Off, ..MODEL }, "Warum?"));
+        assert_eq!(body["chat_template_kwargs"]["enable_thinking"], false);
+    }
+}
