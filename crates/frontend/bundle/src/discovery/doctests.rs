@@ -3,9 +3,9 @@
 use crate::test_files::file_name;
 
 /// A function or class whose body the current line is in.
-struct Scope<'a> {
+struct Scope {
     indent: usize,
-    name: &'a str,
+    name: String,
     is_class: bool,
 }
 
@@ -14,38 +14,29 @@ struct Scope<'a> {
 pub(super) fn names(path: &str, text: &str) -> Vec<String> {
     let mut found = Vec::new();
     let mut scopes: Vec<Scope> = Vec::new();
-    // A docstring can follow the start of the file, and the colon that ends a signature.
-    let mut expects_docstring = true;
-    let mut is_in_signature = false;
+    // A docstring is the first statement of a file, class or function.
+    let mut is_first = true;
 
-    let mut lines = text.lines();
-    while let Some(line) = lines.next() {
+    for line in logical_lines(text) {
         let code = line.trim_start();
-        if code.is_empty() || code.starts_with('#') {
-            continue;
-        }
-
-        if let Some((before, has_examples)) = read_long_string(code, &mut lines) {
-            let is_docstring = expects_docstring && matches!(before, "" | "r" | "R" | "u");
+        if let Some(docstring) = as_string(code).filter(|_| is_first) {
+            let has_examples = docstring.lines().any(|line| line.trim_start().starts_with(">>> "));
             // Python's own search doesn't look inside functions either.
             let is_reachable = scopes.iter().rev().skip(1).all(|scope| scope.is_class);
             let name = qualified_name(&scopes, path);
-            if is_docstring && has_examples && is_reachable && !found.contains(&name) {
+            if has_examples && is_reachable && !found.contains(&name) {
                 found.push(name);
             }
-            expects_docstring = false;
-            continue;
         }
 
+        is_first = false;
         if let Some((kind @ ("class" | "def"), rest)) = code.trim_start_matches("async ").split_once(' ') {
             let indent = line.len() - code.len();
             let name = rest.trim_start().split(['(', ':', ' ', '[']).next().unwrap_or_default();
             scopes.retain(|scope| scope.indent < indent);
-            scopes.push(Scope { indent, name, is_class: kind == "class" });
-            is_in_signature = true;
+            scopes.push(Scope { indent, name: name.to_owned(), is_class: kind == "class" });
+            is_first = code.trim_end().ends_with(':');
         }
-        expects_docstring = is_in_signature && code.split('#').next().unwrap_or_default().trim_end().ends_with(':');
-        is_in_signature &= !expects_docstring;
     }
     found
 }
@@ -54,21 +45,60 @@ fn qualified_name(scopes: &[Scope], path: &str) -> String {
     if scopes.is_empty() {
         return file_name(path).trim_end_matches(".py").to_owned();
     }
-    scopes.iter().map(|scope| scope.name).collect::<Vec<_>>().join(".")
+    scopes.iter().map(|scope| scope.name.as_str()).collect::<Vec<_>>().join(".")
 }
 
-/// If a string in triple quotes starts in `line`, reads it to its end. Returns the code before it, and whether it has an
-/// example.
-fn read_long_string<'a>(line: &'a str, lines: &mut impl Iterator<Item = &'a str>) -> Option<(&'a str, bool)> {
-    let (start, quotes) = ["\"\"\"", "'''"].into_iter().filter_map(|it| Some((line.find(it)?, it))).min()?;
-    let mut has_examples = false;
-    for part in std::iter::once(&line[start + quotes.len()..]).chain(lines) {
-        has_examples |= part.trim_start().starts_with(">>> ");
-        if part.contains(quotes) {
-            break;
+/// Returns the text of a statement that starts with a string.
+fn as_string(code: &str) -> Option<&str> {
+    let literal = code.trim_start_matches(['r', 'R', 'u', 'U']);
+    literal.starts_with(['"', '\'']).then(|| literal.trim_start_matches(['"', '\'']))
+}
+
+/// Splits code into statements, without comments. A string or a bracket continues a statement on the next line.
+fn logical_lines(text: &str) -> Vec<String> {
+    let mut lines = Vec::new();
+    let mut line = String::new();
+    let mut depth = 0_usize;
+    let mut rest = text;
+
+    while let Some(first) = rest.chars().next() {
+        let length = match first {
+            '#' => rest.find('\n').unwrap_or(rest.len()),
+            '"' | '\'' => string_length(rest),
+            _ => first.len_utf8(),
+        };
+        match first {
+            '(' | '[' | '{' => depth += 1,
+            ')' | ']' | '}' => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+
+        if first == '\n' && depth == 0 {
+            lines.push(std::mem::take(&mut line));
+        } else if first != '#' {
+            line.push_str(&rest[..length]);
+        }
+        rest = &rest[length..];
+    }
+
+    lines.push(line);
+    lines.retain(|line| !line.trim().is_empty());
+    lines
+}
+
+/// Returns the length of the string at the start of `code`. A short string ends with its line, even if it isn't closed.
+fn string_length(code: &str) -> usize {
+    let quotes = ["\"\"\"", "'''"].into_iter().find(|quotes| code.starts_with(quotes)).unwrap_or(&code[..1]);
+    let mut letters = code.char_indices().skip(quotes.len());
+    while let Some((at, letter)) = letters.next() {
+        match letter {
+            '\\' => drop(letters.next()),
+            '\n' if quotes.len() == 1 => return at,
+            _ if code[at..].starts_with(quotes) => return at + quotes.len(),
+            _ => {}
         }
     }
-    Some((&line[..start], has_examples))
+    code.len()
 }
 
 #[cfg(test)]
@@ -96,10 +126,16 @@ class Stack:
         """
         >>> Stack().top
         """
+def page():
+    return '''<p>
+    ''' + "'''" + '''
+    '''
+def short():
+    '>>> short()'
 def late():
     x = 1
     """>>> late()"""
 "#;
-        assert_eq!(names("pkg/lab.py", text), ["lab", "long", "Stack.top"]);
+        assert_eq!(names("pkg/lab.py", text), ["lab", "long", "Stack.top", "short"]);
     }
 }
