@@ -25,6 +25,8 @@ struct Row {
     output: &'static str,
     /// Ends a test. It captures `passed` or `skipped` unless the test failed, and may capture a `message`.
     result: &'static str,
+    /// Ends the running test after its own output, which may look like a result too. The last one counts.
+    verdict: &'static str,
     /// Ends the output of the last test.
     end: &'static str,
 }
@@ -37,6 +39,7 @@ const ROWS: [Row; 4] = [
         start: r"^\[ RUN      \] (?<name>\S+)",
         output: NEVER,
         result: r"\[ +(?:(?<passed>OK)|(?<skipped>SKIPPED)|FAILED) +\] (?<name>[^\s,]+)(?:, where .*)? \(\d+ ms\)$",
+        verdict: NEVER,
         end: r"^\[-{10}\]|^make(?:\[\d+\])?: ",
     },
     // <https://doc.rust-lang.org/rustc/tests/index.html>
@@ -46,6 +49,7 @@ const ROWS: [Row; 4] = [
         start: r"^test (?<name>\S+)(?: - should panic)? \.\.\. ",
         output: r"^---- (?<name>\S+) stdout ----$",
         result: r"^test (?<name>\S+)(?: - should panic)? \.\.\. (?:(?<passed>ok)|(?<skipped>ignored.*)|FAILED)$",
+        verdict: r"(?:(?<passed>ok)|FAILED)$",
         end: r"^(?:failures:$|test result: |error: )",
     },
     // <https://pkg.go.dev/cmd/test2json>
@@ -55,6 +59,7 @@ const ROWS: [Row; 4] = [
         start: r"=== RUN +(?<name>\S+)$",
         output: r"=== (?:CONT|NAME|PAUSE) +(?<name>\S+)$",
         result: r"--- (?:(?<passed>PASS)|(?<skipped>SKIP)|FAIL): (?<name>\S+) \([\d.]+s\)$",
+        verdict: NEVER,
         end: r"^(?:PASS$|FAIL\b|ok\s|exit status )",
     },
     // <https://github.com/ThrowTheSwitch/Unity/blob/master/docs/UnityGettingStartedGuide.md>
@@ -64,13 +69,14 @@ const ROWS: [Row; 4] = [
         start: NEVER,
         output: NEVER,
         result: r"(?<place>[^\s:]+:\d+):(?<name>\w+):(?:(?<passed>PASS)|(?<skipped>IGNORE)|FAIL)(?:: *(?<message>.*))?$",
+        verdict: NEVER,
         end: "",
     },
 ];
 
-static COMPILED: LazyLock<[[Regex; 5]; 4]> = LazyLock::new(|| {
+static COMPILED: LazyLock<[[Regex; 6]; 4]> = LazyLock::new(|| {
     let compile = |pattern| Regex::new(pattern).expect("the regex is valid");
-    ROWS.map(|row| [row.suite, row.start, row.output, row.result, row.end].map(compile))
+    ROWS.map(|row| [row.suite, row.start, row.output, row.result, row.verdict, row.end].map(compile))
 });
 
 /// Reads `output` in each format.
@@ -134,16 +140,19 @@ fn name_in<'a>(regex: &Regex, line: &'a str) -> Option<&'a str> {
 }
 
 fn read(index: usize, output: &str) -> Reading {
-    let [suite, start, heading, result, end] = &COMPILED[index];
+    let [suite, start, heading, result, verdict, end] = &COMPILED[index];
     let mut progress = Progress::default();
+    let mut running = None;
 
     for line in output.lines() {
         let searched = if line.len() > MAX_LINE_BYTES { "" } else { line };
 
         if let Ok(Some(result)) = result.captures(searched) {
             progress.finish(&result);
+            running = None;
         } else if let Some(name) = name_in(start, searched) {
             progress.current = Some(progress.start(name));
+            running = progress.current;
         } else if let Some(name) = name_in(heading, searched) {
             progress.current = progress.latest.get(name).copied();
         } else if let Some(name) = name_in(suite, searched) {
@@ -151,8 +160,16 @@ fn read(index: usize, output: &str) -> Reading {
             progress.current = None;
         } else if end.is_match(searched).unwrap_or_default() {
             progress.current = None;
+            running = None;
         } else if let Some(current) = progress.current {
             progress.tests[current].0.output.extend([line, "\n"]);
+        }
+
+        if let (Some(index), Ok(Some(verdict))) = (running, verdict.captures(searched)) {
+            let (test, has_result) = &mut progress.tests[index];
+            let status = status(verdict.name("passed").is_some());
+            *test = Test { suite: test.suite.clone(), ..Test::new(&*test.name, POINT, status, "") };
+            *has_result = true;
         }
     }
 

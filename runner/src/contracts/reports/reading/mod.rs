@@ -62,8 +62,7 @@ impl Reading {
     /// any tests.
     pub(crate) fn of(run: &Run, expected: Option<&ExpectedTests>) -> Self {
         let names: BTreeSet<&str> = expected.iter().flat_map(|list| &list.0).map(|test| test.name.as_str()).collect();
-        let mut verdicts = verdicts::read(run.output);
-        verdicts::rename_failures(&mut verdicts.tests, |name| names.contains(name));
+        let verdicts = verdicts::read(run.output, &names);
         let by_exit_code = read_exit_code(run, &verdicts);
 
         let printed_xml = run.output.find("<testsuite").map(|start| read_xml(&run.output[start..]));
@@ -71,7 +70,11 @@ impl Reading {
         readings.extend(printed_xml);
         readings.push(ctest::read(run.output));
         readings.extend(lines::read_all(run.output));
-        readings.extend([read_tap(run.output, Format::Named), verdicts]);
+        readings.push(read_tap(run.output, Format::Named));
+        // Failures alone may be the program's own log, so they define no tests.
+        if expected.is_some() || verdicts.tests.iter().any(|test| test.status == Status::Passed) {
+            readings.push(verdicts);
+        }
         readings.retain(|reading| !reading.is_empty());
         readings.push(by_exit_code);
 
@@ -201,7 +204,9 @@ fn is_node_file(test: &Test) -> bool {
 
 /// Takes the whole command as one test. A program that prints a failure may still exit with 0.
 fn read_exit_code(run: &Run, verdicts: &Reading) -> Reading {
-    let has_failed_verdict = verdicts.tests.iter().any(|test| test.status == Status::Failed);
+    // A line such as `connection failed` may be the program's own log.
+    let is_failed_test = |test: &Test| test.status == Status::Failed && test.name.to_lowercase().contains("test");
+    let has_failed_verdict = verdicts.tests.iter().any(is_failed_test);
     let prints_failure = has_failed_verdict || run.output.lines().any(reports_failure);
     let is_passed = run.failure.is_none() && !prints_failure;
 

@@ -47,6 +47,13 @@ fn reads_each_tools_lines() {
             &["push+", "pop+", "Test 3+", "peek+"],
         ),
         ("cc a.c\nAll tests passed.\nok", &["make test+"]),
+        ("config loaded OK\nERROR: no cache\nconnection failed", &["make test+"]),
+        ("PASS: all negative\nPASS: total\nx=2PASS: two\nfail: 0 errors", &["all negative+", "total+", "two+"]),
+        ("test a ... look\nFAILED\ntest b ... hi\nthereok\n\nfailures:\n---- a stdout ----\nok", &["a-ok", "b+"]),
+        (
+            "/queue/Create it   [ OK    ] [ 0.0001 / 0.0002 CPU ]\n/queue/Fill   [ ERROR ]",
+            &["/queue/Create it+", "/queue/Fill-/queue/Fill   [ ERROR ]"],
+        ),
         ("FAILED", &["make test-FAILED"]),
     ] {
         assert_eq!(summary(&read(output, &[])), expected);
@@ -55,9 +62,9 @@ fn reads_each_tools_lines() {
 
 #[test]
 fn printed_noise_does_not_change_the_format() {
-    let output = format!("[ RUN      ] A.one\nPASS: push\nFAIL: pop: got 3\n  at a.c:4\nmake: done");
+    let output = "[ RUN      ] A.one\nPASS: push\nFAIL: pop: got 3\n  at a.c:4\nmake: done";
 
-    assert_eq!(summary(&read(&output, &["push", "pop"])), ["push+", "pop-FAIL: pop: got 3\nat a.c:4"]);
+    assert_eq!(summary(&read(output, &["push", "pop"])), ["push+", "pop-FAIL: pop: got 3\nat a.c:4"]);
     assert!(read("it crashed", &["push"]).is_empty());
 }
 
