@@ -67,7 +67,7 @@ pub use history::History;
 pub use image::{DEFAULT_IMAGE, Image, ImageRef, Images, Mirrors};
 pub use limits::{LimitReached, Limits, MAX_WALL_TIME};
 pub use machine::{Finding, MIN_BUBBLEWRAP_VERSION, Machine, check_requirements};
-pub use requirements::INSTALL_REQUIREMENTS;
+pub use requirements::{INSTALL_REQUIREMENTS, Sample};
 pub use results::{Origin, Outcome, Report, Status, Test, Visibility, describe_difference, parse_points};
 pub use state::{ScratchDir, StateDir};
 pub use system::System;

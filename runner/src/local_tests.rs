@@ -6,7 +6,7 @@ use lectern_bundle::Choices;
 use lectern_bundle::plan::{PLAN_FILE, is_guarded};
 use lectern_features::checks::runner::ProjectArgs;
 use lectern_runner::contracts::Contract;
-use lectern_runner::{Bundle, Environment, INSTALL_REQUIREMENTS, ImageRef, Limits, Outcome, Runner, Work};
+use lectern_runner::{Bundle, Environment, INSTALL_REQUIREMENTS, ImageRef, Limits, Outcome, Runner, Sample, Work};
 use lectern_session::{Error, Result, input, output};
 
 use crate::verify;
@@ -29,7 +29,7 @@ impl LocalTests<'_> {
     pub fn open_with_solution(self, solution: &Path, starter: Option<&Path>) -> Result<(Bundle, Environment)> {
         let adapted = self.adapt(Some(solution), starter)?;
         self.note(adapted.iter().flat_map(lectern_bundle::Bundle::file_notes));
-        self.open(adapted.as_ref(), Some(solution))
+        self.open(adapted.as_ref(), Some(Sample::Solution(solution)))
     }
 
     /// Opens the tests for `try`. The first of the samples that passes them is the solution, and defines them.
@@ -38,7 +38,7 @@ impl LocalTests<'_> {
         for solution in self.samples {
             let starter = self.samples.iter().find(|other| *other != solution);
             let Some(adapted) = self.adapt(Some(solution), starter.map(PathBuf::as_path))? else { continue };
-            let (mut bundle, environment) = self.open(Some(&adapted), Some(solution))?;
+            let (mut bundle, environment) = self.open(Some(&adapted), Some(Sample::Starter(solution)))?;
 
             match self.accept(&mut bundle, &environment, solution, limits) {
                 Ok(()) => return Ok((bundle, environment)),
@@ -51,7 +51,7 @@ impl LocalTests<'_> {
         }
 
         let (mut bundle, environment) =
-            self.open(self.adapt(None, None)?.as_ref(), self.samples.first().map(PathBuf::as_path))?;
+            self.open(self.adapt(None, None)?.as_ref(), self.samples.first().map(|it| Sample::Starter(it)))?;
         self.runner.define_project(&mut bundle, &environment, None, limits)?;
         if bundle.contract == Contract::Gradescope {
             self.define_script(&mut bundle, &environment, limits)?;
@@ -110,7 +110,7 @@ impl LocalTests<'_> {
     }
 
     /// Loads the tests and opens their environment. Asks for approval first if that needs the network.
-    fn open(self, adapted: Option<&lectern_bundle::Bundle>, sample: Option<&Path>) -> Result<(Bundle, Environment)> {
+    fn open(self, adapted: Option<&lectern_bundle::Bundle>, sample: Option<Sample>) -> Result<(Bundle, Environment)> {
         let Self { runner, samples, .. } = self;
         let mut bundle = Bundle::read(adapted.map_or(self.path, lectern_bundle::Bundle::upload_path), runner.state())?;
         self.note(bundle.contract.notes());

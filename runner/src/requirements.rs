@@ -16,15 +16,24 @@ use crate::{Bundle, Limits, Runner, StateDir, System, Work};
 /// The command that installs the packages.
 pub const INSTALL_REQUIREMENTS: &str = "cd /autograder/source && python3 -m pip install --requirement requirements.txt";
 
+/// A folder with the instructor's own code.
+#[derive(Clone, Copy, Debug)]
+pub enum Sample<'a> {
+    /// It has every module that students write.
+    Solution(&'a Path),
+    /// It may lack those modules.
+    Starter(&'a Path),
+}
+
 impl Runner {
     /// Runs the tests on `sample` or on no files, and returns true if they miss a package that `requirements.txt` may
     /// name.
-    pub fn lacks_requirements(&self, bundle: &Bundle, system: &System, sample: Option<&Path>) -> Result<bool> {
+    pub fn lacks_requirements(&self, bundle: &Bundle, system: &System, sample: Option<Sample>) -> Result<bool> {
         if !bundle.may_need_requirements {
             return Ok(false);
         }
         let empty = self.state().create_scratch()?;
-        let folder = sample.unwrap_or(empty.path());
+        let folder = sample.map_or(empty.path(), |(Sample::Solution(folder) | Sample::Starter(folder))| folder);
         let outcome = self.check(bundle, &self.environment(bundle, system)?, &Work::of(folder), &Limits::default())?;
 
         let open = |path: &Path| Folder::open(path).map_err(|error| Error::io(path, error));
@@ -37,10 +46,11 @@ impl Runner {
             let is_own = |path: &str| {
                 file_name(path).strip_suffix(".py") == Some(module) || path.split('/').any(|part| part == module)
             };
-            // Without a sample, any other module may be the one that students write.
+            // Without the solution, any other module may be the one that students write.
             let is_listed =
                 listed.split(|it: char| !it.is_alphanumeric() && it != '_').any(|it| it == module.to_lowercase());
-            let is_package = sample.is_some() || is_listed || PYTHON_PACKAGES.contains(&module.as_str());
+            let is_package =
+                matches!(sample, Some(Sample::Solution(_))) || is_listed || PYTHON_PACKAGES.contains(&module.as_str());
             is_package && !paths().any(is_own)
         }))
     }

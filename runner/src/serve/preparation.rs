@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use lectern_bundle::REQUIREMENTS_FILE;
 use lectern_bundle::test_files::name_some;
 use lectern_client::v1;
-use lectern_runner::{Bundle, Correction, Environment, ImageRef, Limits, Runner, ScratchDir, unpack};
+use lectern_runner::{Bundle, Correction, Environment, ImageRef, Limits, Runner, Sample, ScratchDir, unpack};
 use lectern_session::Error;
 
 use super::worker::{Verdict, limits};
@@ -66,8 +66,9 @@ pub fn prepare(
     let image = (!image.is_empty()).then(|| ImageRef::name(image)).transpose().map_err(failed)?;
     let system = runner.system_for(&bundle, image.as_ref()).map_err(failed)?;
 
-    let sample = sample_folders(&samples).into_iter().next();
-    if runner.lacks_requirements(&bundle, &system, sample.as_deref()).map_err(failed)? {
+    let [solution, starter] = SAMPLES.map(|name| Some(samples.path().join(name)).filter(|folder| folder.is_dir()));
+    let sample = solution.as_deref().map(Sample::Solution).or(starter.as_deref().map(Sample::Starter));
+    if runner.lacks_requirements(&bundle, &system, sample).map_err(failed)? {
         bundle.install_requirements(runner.state()).map_err(failed)?;
     }
 
@@ -116,7 +117,6 @@ pub fn prepare(
         runner.prepare(&bundle, &system, &sample_folders(&samples)).map_err(failed)?
     };
 
-    let solution = Some(samples.path().join(SAMPLES[0])).filter(|folder| folder.is_dir());
     let limits = limits(settings.limits.unwrap_or_default());
     let has_own_list = bundle.expected_tests().is_none();
     runner.define_project(&mut bundle, &environment, solution.as_deref(), &limits).map_err(failed)?;
