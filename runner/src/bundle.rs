@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use lectern_bundle::discovery::UnitTests;
 use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
+use lectern_bundle::project::names::is_source;
 use lectern_bundle::protection::{Protection, WITHHELD_FILES};
 use lectern_bundle::route::{Route, explain_no_tests};
 use lectern_bundle::test_files::{Layout, TestFiles};
@@ -197,6 +198,17 @@ impl Bundle {
     /// Returns true if tests that pass with an empty submission are refused. Release 0.5's kinds only get a note.
     pub fn needs_work(&self) -> bool {
         self.contract.project().is_some() || !self.doctests.is_empty()
+    }
+
+    /// Returns true if a source file that stands in for a missing one is the same as in the `solution`.
+    pub fn holds_file_of(&self, solution: &Path) -> bool {
+        let layout = if self.unit_tests.is_empty() { Layout::Repository } else { Layout::UnitTests };
+        let tests = self.files.replacing(layout);
+        let is_same = |path: &str| {
+            fs::read(solution.join(path)).is_ok_and(|own| fs::read(self.folder.join(path)).is_ok_and(|it| it == own))
+        };
+        !self.contract.is_script()
+            && self.files.paths().any(|path| is_source(path) && !tests.contains(&path) && is_same(path))
     }
 
     /// Returns true if the tests can't start before their libraries were downloaded, which needs an approval.

@@ -96,13 +96,16 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
         fs::write(path, lectern_grading::points::format(max_score)).map_err(|error| Error::io(path, error))?;
     }
     let mut steps = vec![verify::check_solution(&first)];
+    if let Some(tests) = bundle.expected_tests().filter(|_| steps[0].is_met && bundle.contract.project().is_some()) {
+        steps[0].detail = verify::name_tests(tests);
+    }
     if bundle.needs_work() && !steps[0].is_met {
         verify::show(&steps, cli.json);
         return Ok(ExitCode::FAILURE);
     }
 
     steps.push(verify::check_agreement(&first, &check(&args.solution)?));
-    if bundle.needs_work() {
+    if bundle.needs_work() || bundle.holds_file_of(&args.solution) {
         steps.push(verify::check_unsolved(runner.unsolved_problem(&bundle, &environment, &limits)?.as_deref()));
     }
     steps.extend(args.expect_test.iter().map(|name| verify::check_test_exists(&first, name)));

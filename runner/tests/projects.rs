@@ -51,6 +51,40 @@ fn edits_to_the_instructors_files_gain_nothing() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
+fn added_files_neither_earn_points_nor_skip_the_tests() {
+    let makefile = "test:\n\t@for file in test_*.sh; do sh $$file || exit; done\n";
+    let fixture =
+        Fixture::new().bundle("Makefile", makefile).bundle("test_a.sh", "grep -q 9 answer").bundle("answer", "");
+    let fixture = fixture.solution("answer", "9").submission("test/notes.txt", "").submission("test_mine.sh", "false");
+    assert_eq!(fixture.check_with_solution(&[]).score(), "0");
+
+    assert_eq!(fixture.submission("answer", "9").check_with_solution(&[]).score(), "1");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn renamed_file_does_not_bring_its_starter_back() {
+    let makefile = MAKEFILE.replace("check.c square.c\n\t/", "*.c\n\t/").replace("test: check.c square.c", "test:");
+    let fixture = make_project().bundle("Makefile", &makefile).submission("Makefile", &makefile);
+
+    assert_eq!(fixture.submission("mine.c", &square("return n * n;")).check_with_solution(&[]).score(), "3");
+}
+
+/// The repository's files stand in for those that a submission lacks.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn solved_classroom_repository_is_refused() {
+    let tests = r#"{"tests": [{"name": "a", "run": "sh a.sh", "points": 1}]}"#;
+    let fixture = Fixture::new().bundle(".github/classroom/autograding.json", tests).bundle("a.sh", "true");
+    let mut verify = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
+    let output =
+        verify.args(["--state", "state", "verify", "bundle", "bundle"]).current_dir(fixture.path("")).output().unwrap();
+
+    assert!(String::from_utf8_lossy(&output.stdout).contains("✗ an empty submission gets full points"), "{output:?}");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
 fn students_may_extend_a_header_that_the_list_gives_them() {
     let code = format!("#include \"square.h\"\n{}", square("return TIMES(n, n);"));
     let fixture = make_project().submission("square.c", &code);

@@ -175,7 +175,7 @@ pub fn move_sources(workspace: &Workspace, given: &BTreeSet<&str>, language: Lan
         remove(&submission.join(to)).map_err(io_error)?;
         match language {
             Language::Compiled | Language::Any => {
-                fs::rename(submission.join(from), submission.join(to)).map_err(io_error)?
+                fs::rename(submission.join(from), submission.join(to)).map_err(io_error)?;
             }
             // The student's other files may import it from where it was submitted, so it stays there too.
             Language::Python => fs::hard_link(submission.join(from), submission.join(to)).map_err(io_error)?,

@@ -116,7 +116,9 @@ impl Runner {
         // The files beside unit tests stand in for those that a submission lacks, even if they solve the task.
         if findings.problems.is_empty() && bundle.needs_work() {
             findings.problems.extend(self.unsolved_problem(bundle, environment, limits)?);
-        } else if findings.problems.is_empty() && solution.is_some() && !bundle.unit_tests.is_empty() {
+        } else if findings.problems.is_empty()
+            && solution.is_some_and(|it| !bundle.unit_tests.is_empty() || bundle.holds_file_of(it))
+        {
             let unsolved = self.check(bundle, environment, &Work::of(empty.path()), limits)?;
             if is_full(&unsolved, 0) {
                 findings.notes.push(ALREADY_SOLVED.into());

@@ -49,8 +49,8 @@ pub(super) async fn verify(
             status => status?,
         };
         if !status.success() {
-            if opened.is_adapted() {
-                opened.file_notes().iter().for_each(|note| output::note(&format!("note: {note}")));
+            for note in opened.file_notes() {
+                output::note(&format!("note: {note}"));
             }
             return Err(not_verified(status.code()));
         }

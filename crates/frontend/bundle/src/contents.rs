@@ -124,6 +124,15 @@ impl Contents {
         Route::find(&self.files, plan, self.entry_point().is_some())
     }
 
+    /// Returns how the files go beside the submission, unless the tests are a script or a project.
+    pub fn layout(&self, route: Option<&Route>) -> Option<Layout> {
+        match (route, self.entry_point()) {
+            (Some(Route::UnitTests { .. }), _) => Some(Layout::UnitTests),
+            (None, Some(FIRST_COMMAND_LIST..)) => Some(self.classroom().0),
+            _ => None,
+        }
+    }
+
     /// Returns the text of `run_autograder`.
     pub fn script(&self) -> Option<&str> {
         self.texts.get(ENTRY_POINTS[0]).map(String::as_str)

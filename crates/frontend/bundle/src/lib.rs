@@ -19,6 +19,7 @@ mod tests;
 mod total;
 mod warnings;
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
@@ -117,19 +118,34 @@ impl Bundle {
         let route = contents.route(&plan)?;
         let project = route.as_ref().and_then(Route::project);
 
+        let layout = contents.layout(route.as_ref());
+        let restored: Option<BTreeSet<&str>> = match (project, layout) {
+            (Some(project), _) => Some(project.restored.iter().map(String::as_str).collect()),
+            (None, Some(layout @ (Layout::UnitTests | Layout::Repository))) => {
+                Some(contents.files.replacing(layout).into_iter().collect())
+            }
+            (None, _) => None,
+        };
+
         let mut comparison = Comparison::default();
-        if let Some(solution) = choices.solution.as_deref().filter(|_| route.is_some()) {
+        if let (Some(solution), Some(restored)) = (choices.solution.as_deref(), &restored) {
             let folders = Folders { bundle: path, solution, starter: choices.starter.as_deref() };
-            comparison = solution::compare(&zip.path, &contents, project, folders)?;
+            comparison = solution::compare(&zip.path, &contents, project, restored, folders)?;
         }
 
         let mut edits = std::mem::take(&mut comparison.edits);
-        if project.is_some() && choices.solution.is_some() {
+        if project.is_some() && choices.solution.is_none() {
+            edits = solution::without_solutions(&contents);
+            comparison.left_out = edits.keys().cloned().collect();
+        } else if project.is_some() {
             plan.helpers.clone_from(&comparison.helpers);
             plan.solved.clone_from(&comparison.solved);
-        } else if !comparison.helpers.is_empty() && !contents.files.is_listed() {
-            // Older runners run unit tests too, and they know this file.
-            let list = contents.files.list_with(&comparison.helpers);
+        } else if let Some(restored) =
+            restored.filter(|_| !comparison.helpers.is_empty() && !contents.files.is_listed())
+        {
+            // Older runners run these tests too, and they know this file.
+            let list =
+                contents.files.list_of(restored.into_iter().chain(comparison.helpers.iter().map(String::as_str)));
             edits.insert(LIST_FILE.into(), Some(list.into()));
         }
         if plan != contents.plan {
@@ -149,18 +165,16 @@ impl Bundle {
         let route = contents.route(plan)?;
         let listed_total = plan.tests.as_ref().map(ExpectedTests::total);
 
-        let (judge, layout, declared_total) = match (&route, contents.entry_point()) {
+        let layout = contents.layout(route.as_ref());
+        let (judge, declared_total) = match (&route, contents.entry_point()) {
             (Some(Route::UnitTests { tests, doctests, .. }), _) => {
                 let total = tests.values().chain(doctests.values()).flatten().map(|_| POINT).sum();
-                (Judge::Sandbox, Some(Layout::UnitTests), Some(total))
+                (Judge::Sandbox, Some(total))
             }
             (Some(Route::Project(_)), _) | (None, Some(..FIRST_COMMAND_LIST)) => {
-                (Judge::Sandbox, None, listed_total.filter(|total| *total > 0))
+                (Judge::Sandbox, listed_total.filter(|total| *total > 0))
             }
-            (None, Some(_)) => {
-                let (layout, total) = contents.classroom();
-                (Judge::Runner, Some(layout), total)
-            }
+            (None, Some(_)) => (Judge::Runner, contents.classroom().1),
             (None, None) => {
                 return Err(Error::local_file(format!(
                     "{} {}",
@@ -216,7 +230,12 @@ impl Bundle {
 
     /// Returns true if a runner must get [`Bundle::upload_path`] to run the tests as the cluster will.
     pub fn is_adapted(&self) -> bool {
-        self.route.is_some() && (self.is_guarded || !self.comparison.helpers.is_empty())
+        (self.route.is_some() && self.is_guarded) || !self.comparison.helpers.is_empty()
+    }
+
+    /// Returns the files in a project's folders of solutions, which were taken out although no solution was given.
+    pub fn left_out(&self) -> &[String] {
+        &self.comparison.left_out
     }
 
     /// Returns the bundle's plan.

@@ -71,7 +71,9 @@ impl TestPlan {
                 "solved" => plan.solved = paths()?,
                 "tests" => plan.tests = Some(ExpectedTests::from_json(value).map_err(|it| invalid(it.to_string()))?),
                 _ => {
-                    return Err(invalid(format!("has the field `{field}`, which this version of Lectern doesn't know")));
+                    return Err(invalid(format!(
+                        "has the field `{field}`, which this version of Lectern doesn't know"
+                    )));
                 }
             }
         }

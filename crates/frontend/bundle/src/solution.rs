@@ -14,7 +14,7 @@ use zip::ZipArchive;
 use crate::archive::{Built, Edits, Listing, list_files};
 use crate::contents::Contents;
 use crate::project::{Project, inline_tests, names};
-use crate::test_files::{Layout, file_name};
+use crate::test_files::file_name;
 
 /// What the solution says about a bundle's files.
 #[derive(Clone, Debug, Default)]
@@ -25,6 +25,8 @@ pub(crate) struct Comparison {
     pub solved: Vec<String>,
     /// The changes that take the solution out of the bundle.
     pub edits: Edits,
+    /// The files that the bundle loses only because of their folder's name.
+    pub left_out: Vec<String>,
     /// The restored files of which the solution has another version.
     pub changed_tests: Vec<String>,
 }
@@ -109,18 +111,15 @@ pub(crate) struct Folders<'a> {
     pub starter: Option<&'a Path>,
 }
 
-/// Compares the bundle in `zip` with the samples. Without a `project`, it is a folder of unit tests.
+/// Compares the bundle in `zip` with the samples. `restored` has the files that replace a student's copies in any case.
 pub(crate) fn compare(
     zip: &Path,
     contents: &Contents,
     project: Option<&Project>,
+    restored: &BTreeSet<&str>,
     folders: Folders,
 ) -> Result<Comparison> {
     let given: BTreeSet<&str> = contents.files.paths().collect();
-    let restored: BTreeSet<&str> = match project {
-        Some(project) => project.restored.iter().map(String::as_str).collect(),
-        None => contents.files.replacing(Layout::UnitTests).into_iter().collect(),
-    };
     let solution = Sample::open(folders.solution, &given)?;
     let starter = folders.starter.map(|folder| Sample::open(folder, &given)).transpose()?;
     let versions = compare_files(zip, &given, &solution, starter.as_ref())?;
@@ -141,7 +140,10 @@ pub(crate) fn compare(
         // In a solved project, only the starter code can show that a file isn't a part of the solution.
         let is_solved = version.is_as_solution == Some(true) && !is_starter && version.is_as_starter != Some(true);
 
-        if project.is_some() && !is_changed && (is_beside || (is_solved && version.is_compiled)) {
+        // Notes and caches may hold the solution too.
+        let is_derived = version.is_compiled || (names::is_documentation(name) && !restored.contains(name.as_str()));
+
+        if project.is_some() && !is_changed && (is_beside || (is_solved && is_derived)) {
             comparison.edits.insert(name.clone(), None);
         } else if restored.contains(name.as_str()) {
             if is_changed && !version.is_compiled && !name.contains("lock") {
@@ -174,6 +176,12 @@ impl Comparison {
         }
         self.edits.insert(name.to_owned(), content);
     }
+}
+
+/// Returns the edits that take the folders of solutions out of a project, if no solution shows that students write them.
+pub(crate) fn without_solutions(contents: &Contents) -> Edits {
+    let paths = contents.files.paths().filter(|path| names::is_in_solutions(path) && !contents.files.is_students(path));
+    paths.map(|path| (path.to_owned(), None)).collect()
 }
 
 /// Returns the path of `inner` in the folder `outer`, with a slash at its end.

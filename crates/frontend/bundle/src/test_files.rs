@@ -78,12 +78,11 @@ impl TestFiles {
         self.listed = (!listed.is_empty() || self.students.is_empty()).then_some(listed);
     }
 
-    /// Returns the text of a [`LIST_FILE`] that names the guessed files of unit tests, and also `helpers`.
-    pub(crate) fn list_with(&self, helpers: &BTreeSet<String>) -> String {
+    /// Returns the text of a [`LIST_FILE`] that names these files, and keeps the students' ones.
+    pub(crate) fn list_of<'a>(&self, paths: impl Iterator<Item = &'a str>) -> String {
         let mut lines =
             vec!["# The tests, and the files that are equal in the solution and the starter code.".to_owned()];
-        lines.extend(self.replacing(Layout::UnitTests).into_iter().map(str::to_owned));
-        lines.extend(helpers.iter().cloned());
+        lines.extend(paths.map(str::to_owned));
         lines.extend(self.students.iter().map(|path| format!("!{path}")));
         lines.join("\n") + "\n"
     }

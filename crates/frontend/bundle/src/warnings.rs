@@ -8,7 +8,7 @@ use crate::discovery::{Framework, UnitTests, test_name};
 use crate::plan::TestPlan;
 use crate::project::{Project, inline_tests};
 use crate::route::Route;
-use crate::test_files::{LIST_FILE, file_name, name_some};
+use crate::test_files::{LIST_FILE, Layout, file_name, name_some};
 use crate::{Bundle, SETUP};
 
 impl Bundle {
@@ -106,27 +106,39 @@ impl Bundle {
         notes
     }
 
-    /// Says how to use the project's own command, if unit tests take precedence over it.
+    /// Says how to use the project's own command, if other tests take precedence over it.
     fn unused_command_note(&self) -> Option<String> {
-        let Some(Route::UnitTests { framework, tests, .. }) = &self.route else { return None };
-        let project = Project::find(&self.contents.files, &TestPlan::default()).ok().flatten();
-        let advice = match project.as_ref().map(Project::short_command) {
-            Some(command) => format!("To use the project's own command instead, add --run '{command}'."),
-            None if *framework == Framework::C && !self.contents.files.manifests.is_empty() => {
-                "To use your build files instead, give the test command with --run.".into()
+        let used = match &self.route {
+            Some(Route::UnitTests { framework: Framework::Pytest | Framework::C, tests, .. }) if !tests.is_empty() => {
+                let names: Vec<String> = tests.values().flatten().map(|id| test_name(id)).collect();
+                format!("Lectern runs these unit tests itself: {}.", name_some(&names))
             }
-            None => return None,
+            None if self.layout == Some(Layout::Repository) && !self.is_unchanged => {
+                "Lectern runs the tests that this repository has for GitHub Classroom.".into()
+            }
+            _ => return None,
         };
 
-        let names: Vec<String> = tests.values().flatten().map(|id| test_name(id)).collect();
-        let is_relevant = *framework != Framework::Junit && !names.is_empty();
-        is_relevant.then(|| format!("Lectern runs these unit tests itself: {}. {advice}", name_some(&names)))
+        let is_in_c = matches!(self.route, Some(Route::UnitTests { framework: Framework::C, .. }));
+        let project = Project::find(&self.contents.files, &TestPlan::default()).ok().flatten();
+        match project.as_ref().map(Project::short_command) {
+            Some(command) => Some(format!("{used} To use the project's own command instead, add --run '{command}'.")),
+            None if is_in_c && !self.contents.files.manifests.is_empty() => {
+                Some(format!("{used} To use your build files instead, give the test command with --run."))
+            }
+            None => None,
+        }
     }
 
     fn describe_project(&self, project: &Project) -> Vec<String> {
         let mut notes = vec![project.describe()];
         let restored: Vec<&str> = project.restored.iter().map(String::as_str).collect();
-        notes.push(format!("These files replace a student's copies: {}.", name_some(&restored)));
+        if !restored.is_empty() {
+            notes.push(format!("These files replace a student's copies: {}.", name_some(&restored)));
+        }
+        if !self.left_out().is_empty() {
+            notes.push(format!("Left out, because they seem to be solutions: {}.", name_some(self.left_out())));
+        }
 
         let given = self.contents.files.paths().filter(|path| !project.restored.contains(*path));
         let mut students: Vec<&str> = given.chain(project.solved.iter().map(String::as_str)).collect();
@@ -135,6 +147,13 @@ impl Bundle {
         notes.push(format!(
             "Taken from students: {taken}. To let them edit another file, write its path after a `!` in {LIST_FILE}."
         ));
+
+        if !project.solved.is_empty() {
+            notes.push(format!(
+                "If your tests need one of those files, a student could pass by editing it. Then add --starter, or list \
+                 all your files in {LIST_FILE}."
+            ));
+        }
 
         let shared = self.contents.with_inline_tests.iter().filter(|(path, _)| !project.restored.contains(*path));
         let with = |has: fn(&str) -> bool| shared.clone().filter(|it| has(it.1)).map(|it| it.0).collect::<Vec<_>>();

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 use std::fs::File;
-use std::io::Read as _;
+use std::io::{self, Read as _};
 use std::path::Path;
 use std::time::{Duration, SystemTime};
 
 use lectern_bundle::project::{Project, inline_tests, names};
 use lectern_bundle::protection::WITHHELD_FILES;
 use lectern_session::{Error, Result};
+use rustix::fs::FileType;
 
 use crate::check::Workspace;
 use crate::contracts::read_text;
@@ -49,17 +50,20 @@ pub(crate) fn prepare(workspace: &Workspace, project: &Project) -> Result<()> {
     let submission = Folder::open(&path).map_err(io_error)?;
     let ignored: BTreeSet<String> = ignored_files(&submission, bundle, project).into_iter().collect();
     let given = Folder::open(bundle.folder()).map_err(io_error)?;
-    for name in submission.file_paths().map_err(io_error)? {
-        if project.restored.contains(&name) || ignored.contains(&name) || is_compiled(&submission, &name) {
-            remove(&path.join(&name)).map_err(io_error)?;
+    let submitted = submission.file_paths().map_err(io_error)?;
+    for name in &submitted {
+        if project.restored.contains(name) || ignored.contains(name) || is_compiled(&submission, name) {
+            remove(&path.join(name)).map_err(io_error)?;
             continue;
         }
 
-        if let Some(code) = with_given_tests(&name, &submission, &given, bundle) {
-            workspace.state().write(&path.join(&name), code.as_bytes(), false)?;
+        if let Some(code) = with_given_tests(name, &submission, &given, bundle) {
+            workspace.state().write(&path.join(name), code.as_bytes(), false)?;
         }
-        set_age(&path.join(&name), SUBMITTED_AGE)?;
+        set_age(&path.join(name), SUBMITTED_AGE)?;
     }
+
+    remove_ignored_entries(&submission, &path, bundle, project).map_err(io_error)?;
 
     for name in &project.restored {
         // This replaces any submitted symlink on the way, which could lead out of the submission.
@@ -67,12 +71,48 @@ pub(crate) fn prepare(workspace: &Workspace, project: &Project) -> Result<()> {
         overlay::create_folders(&path, folder, workspace.state().users()).map_err(io_error)?;
         remove(&path.join(name)).map_err(io_error)?;
     }
-    workspace.state().copy(bundle.folder(), &path, false, &[&WITHHELD_FILES[..], &["setup.sh"]].concat())?;
+    let exclude = [&WITHHELD_FILES[..], &["setup.sh"], &moved_sources(&submitted, &ignored, bundle, project)].concat();
+    workspace.state().copy(bundle.folder(), &path, false, &exclude)?;
 
     for name in bundle.files.paths().filter(|name| is_compiled(&submission, name)) {
         set_age(&path.join(name), COMPILED_AGE)?;
     }
     Ok(())
+}
+
+/// Removes the added folders and symlinks that would change the tests. make takes a folder `test` as its finished target.
+fn remove_ignored_entries(submission: &Folder, path: &Path, bundle: &Bundle, project: &Project) -> io::Result<()> {
+    let Ok(top) = submission.open_folder(format!("./{}", project.folder).as_ref()) else { return Ok(()) };
+    for entry in top.entries()?.into_iter().filter(|entry| entry.kind != FileType::RegularFile) {
+        let name = format!("{}{}", project.folder, entry.name.to_string_lossy());
+        let is_given = students_files(bundle, project).iter().any(|file| Path::new(file).starts_with(&name));
+        if project.ignores(&name) && !is_given && !bundle.files.is_students(&name) {
+            remove(&path.join(&project.folder).join(&entry.name))?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the starter files that a student has renamed or split up. Beside their successors, they wouldn't compile.
+/// Only a whole project, with its manifest and a new source file, can show that.
+fn moved_sources<'a>(
+    submitted: &[String],
+    ignored: &BTreeSet<String>,
+    bundle: &'a Bundle,
+    project: &'a Project,
+) -> Vec<&'a str> {
+    let own = students_files(bundle, project);
+    let is_new = |path: &String| {
+        names::is_source(path)
+            && !own.contains(path.as_str())
+            && !project.restored.contains(path)
+            && !ignored.contains(path)
+    };
+    let is_whole = submitted.iter().any(|path| project.is_manifest(path) && project.restored.contains(path));
+    if !is_whole || !submitted.iter().any(is_new) {
+        return Vec::new();
+    }
+    own.iter().copied().filter(|path| names::is_source(path)).collect()
 }
 
 /// Returns a submitted Rust file with the instructor's tests in place of its own.

@@ -109,6 +109,12 @@ impl Files {
         // The temporary path would mean nothing to the user.
         let shown = path.display().to_string();
         let bundle = bundles::open(path, &Choices::default());
-        bundle.map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))
+        let bundle = bundle.map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))?;
+
+        // The server's copy must stay equal to the directory, so nothing can be left out.
+        match bundle.left_out().first() {
+            Some(name) => Err(Error::local_file(format!("{name} seems to be a solution. Move it out of the tests"))),
+            None => Ok(bundle),
+        }
     }
 }

@@ -33,6 +33,8 @@ pub struct Project {
     pub solved: Vec<String>,
     /// The text of the project's makefiles.
     makefiles: String,
+    /// The names of the project's source files, without their extensions.
+    stems: BTreeSet<String>,
 }
 
 impl Project {
@@ -68,6 +70,7 @@ impl Project {
             run,
             downloads: recipe.is_some_and(|it| own_manifests.into_iter().any(|(_, text)| (it.downloads)(text))),
             restored: BTreeSet::new(),
+            stems: names::source_stems(files.paths().chain(plan.solved.iter().map(String::as_str))),
             solved: plan.solved.clone(),
             makefiles: makefiles.map(|(_, text)| text.as_str()).collect::<Vec<_>>().join("\n"),
         };
@@ -76,10 +79,15 @@ impl Project {
     }
 
     fn choose_restored(&self, files: &TestFiles, plan: &TestPlan) -> BTreeSet<String> {
-        let stems = names::source_stems(files.paths().chain(plan.solved.iter().map(String::as_str)));
+        let commands = plan.run.iter().chain(&plan.build).chain(files.manifests.values());
+        let words =
+            commands.flat_map(|text| text.split(|letter: char| letter.is_whitespace() || "/\"';".contains(letter)));
+        let mentioned: BTreeSet<&str> = words.collect();
+
         let is_guessed = |path: &str| {
-            let is_test = files.looks_like_test(path) || names::is_test_program(path, &stems);
-            is_test || self.is_found_by_tool(path) || plan.helpers.contains(path)
+            let is_test = files.looks_like_test(path) || names::is_test_program(path, &self.stems);
+            let is_started = names::is_test_script(path) && mentioned.contains(file_name(path));
+            is_test || is_started || self.is_found_by_tool(path) || plan.helpers.contains(path)
         };
 
         let is_restored = |path: &&str| {
@@ -104,8 +112,10 @@ impl Project {
     /// Returns true if a file that a student has added could change which tests run, or how.
     pub fn ignores(&self, path: &str) -> bool {
         // make would take such a file as the finished target, and skip its commands.
-        let is_target = !file_name(path).contains('.') && recipes::has_target(&self.makefiles, path);
-        is_target || self.is_found_by_tool(path)
+        let is_target = !file_name(path).contains('.') && recipes::has_target(&self.makefiles, file_name(path));
+        // Rust's modules must stay, because the student's code declares them. Their tests are taken out instead.
+        let is_test = names::is_test_program(path, &self.stems) && !inline_tests::is_rust(path);
+        is_target || is_test || self.is_found_by_tool(path)
     }
 
     /// Returns the command that builds the project. It may be empty.

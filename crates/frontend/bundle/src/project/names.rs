@@ -13,7 +13,7 @@ const SOURCE_EXTENSIONS: [&str; 22] = [
 ];
 const MAKEFILES: [&str; 3] = ["GNUmakefile", "makefile", "Makefile"];
 /// The build files of the tools that have no recipe, and of those that projects combine with others.
-const BUILD_FILES: [&str; 24] = [
+const BUILD_FILES: [&str; 28] = [
     "CMakeLists.txt",
     "*.mk",
     "meson.build",
@@ -38,9 +38,13 @@ const BUILD_FILES: [&str; 24] = [
     "mix.exs",
     "conftest.py",
     "pytest.ini",
+    ".pytest.ini",
+    "tox.ini",
+    "setup.cfg",
+    "pyproject.toml",
 ];
 /// The folders of tests, and the test libraries that projects keep a copy of.
-const TEST_PLACES: [&str; 11] = [
+const TEST_PLACES: [&str; 13] = [
     "test/",
     "tests/",
     "__tests__/",
@@ -52,6 +56,26 @@ const TEST_PLACES: [&str; 11] = [
     "catch.hpp",
     "catch_amalgamated.*",
     "doctest.h",
+    "assert.h",
+    "cassert",
+];
+
+/// The files that are only for people, or for their editors and repositories.
+const DOCUMENTATION: [&str; 14] = [
+    "*.md",
+    "*.pdf",
+    "README*",
+    "LICENSE*",
+    ".git*",
+    ".github/",
+    ".editorconfig",
+    ".DS_Store",
+    ".devcontainer/",
+    ".idea/",
+    ".vscode/",
+    "__pycache__/",
+    ".pytest_cache/",
+    ".mypy_cache/",
 ];
 
 /// Returns true if a path has a file or folder that matches one of the patterns. A folder's pattern ends with a slash.
@@ -85,10 +109,18 @@ pub fn is_source(path: &str) -> bool {
     path.rsplit_once('.').is_some_and(|(_, extension)| SOURCE_EXTENSIONS.contains(&extension))
 }
 
-/// Returns true for a file that is only for people or for their editors.
 pub(crate) fn is_documentation(path: &str) -> bool {
-    let is_hidden = path.split('/').any(|part| part.starts_with('.') || part == "__pycache__");
-    is_hidden || matches_any(&["*.md", "*.pdf", "README*", "LICENSE*"], path)
+    matches_any(&DOCUMENTATION, path)
+}
+
+/// Returns true for names such as `check.sh` and `run_tests.py`. A command that starts such a file runs tests.
+pub(super) fn is_test_script(path: &str) -> bool {
+    let name = file_name(path).to_lowercase();
+    let words: Vec<&str> = name.split(['_', '-', '.']).collect();
+    matches!(
+        words[..],
+        ["check" | "checker" | "grade" | "grader" | "driver" | "runtests", ..] | ["run", "test" | "tests", ..]
+    )
 }
 
 /// Returns true if a file is in a folder where courses keep their solutions.
@@ -112,13 +144,13 @@ fn stem(path: &str) -> &str {
 }
 
 /// Returns the names of the source files among `paths`, without their folders and extensions.
-pub fn source_stems<'a>(paths: impl Iterator<Item = &'a str>) -> BTreeSet<&'a str> {
-    paths.filter(|path| is_source(path)).map(stem).collect()
+pub fn source_stems<'a>(paths: impl Iterator<Item = &'a str>) -> BTreeSet<String> {
+    paths.filter(|path| is_source(path)).map(|path| stem(path).to_owned()).collect()
 }
 
 /// Returns true for names such as `test_half.c` and `tests/half.c`. `half_test.c` needs `half` among the
 /// [`source_stems`], because `primality_test.c` may be the task.
-pub fn is_test_program(path: &str, stems: &BTreeSet<&str>) -> bool {
+pub fn is_test_program(path: &str, stems: &BTreeSet<String>) -> bool {
     let is_test = |word: &str| matches!(word, "test" | "tests" | "Test" | "Tests");
     let own = stem(path);
     let is_camel_case = own.strip_prefix("Test").is_some_and(|rest| rest.starts_with(char::is_uppercase));

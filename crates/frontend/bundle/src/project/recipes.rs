@@ -114,7 +114,8 @@ const NPM: Recipe = Recipe {
         "package-lock.json",
         "npm-shrinkwrap.json",
         ".npmrc",
-        "*.config.*",
+        "babel.config.*",
+        "vite.config.*",
         "jest.*",
         "vitest.*",
         ".babelrc*",
@@ -172,7 +173,9 @@ const MOCHA: Recipe = Recipe {
 const NODE: Recipe = Recipe {
     applies: |manifest| test_script(manifest).contains(" --test") && !test_script(manifest).contains("--test-reporter"),
     test: "NODE_OPTIONS=--test-reporter=tap npm test",
-    single: r#"node --test --test-reporter=tap --test-name-pattern="^${PATTERN##*::}\$""#,
+    single: r#"script=$(node -p 'require("./package.json").scripts.test')
+        PATH=node_modules/.bin:$PATH NODE_OPTIONS=--test-reporter=tap \
+            sh -c "${script/ --test/ --test --test-name-pattern=\"\$0\"}" "^${PATTERN##*::}\$""#,
     ..NPM
 };
 
@@ -188,7 +191,7 @@ const CMAKE: Recipe = Recipe {
     // firewall can use the system's copy of GoogleTest.
     fetch: r#"is_fetched() { cmake -S . -B build "$@" || [ -e build/CMakeFiles/TargetDirectories.txt ]; }
         is_fetched || { [ -d /usr/src/googletest ] && rm -rf build &&
-            is_fetched -DFETCHCONTENT_SOURCE_DIR_GOOGLETEST=/usr/src/googletest; }"#,
+            is_fetched -DFETCHCONTENT_SOURCE_DIR_{GOOGLETEST,GTEST}=/usr/src/googletest >/dev/null 2>&1; }"#,
     precompile: r#"[ -f build/CMakeCache.txt ] || exit
         cmake -S . -B build -DFETCHCONTENT_FULLY_DISCONNECTED=ON
         for dependency in build/_deps/*-build; do make -j2 -C "$dependency"; done

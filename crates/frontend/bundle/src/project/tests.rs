@@ -83,6 +83,9 @@ fn files_that_the_solution_leaves_alone_are_restored() {
     assert_eq!(restored(&solved(STARTER, SOLUTION, None)), ["Makefile", "check.c", "half.h"]);
     assert_eq!(restored(&solved(STARTER, &[("half.c", "secret")], None)), ["Makefile", "check.c", "half.h"]);
 
+    let hidden = [STARTER, &[(".ci/compare.sh", ""), (".gitignore", "")]].concat();
+    assert_eq!(restored(&solved(&hidden, SOLUTION, None))[..2], [".ci/compare.sh", "Makefile"]);
+
     let with_list = [STARTER, &[("test-files.txt", "\u{feff}! ./half.h\r\n")]].concat();
     assert_eq!(restored(&solved(&with_list, SOLUTION, None)), ["Makefile", "check.c"]);
     let with_list = [STARTER, &[("test-files.txt", "half.h")]].concat();
@@ -91,20 +94,22 @@ fn files_that_the_solution_leaves_alone_are_restored() {
 
 #[test]
 fn solution_is_never_uploaded_with_the_tests() {
-    let alone = solved(SOLUTION, SOLUTION, None);
-    assert_eq!(restored(&alone), ["Makefile"]);
-    assert_eq!(alone.plan().solved, ["check.c", "half.c", "half.h"]);
+    let with_notes = [SOLUTION, &[("NOTES.md", "secret"), ("__pycache__/a.pyc", "secret")]].concat();
+    let alone = solved(&with_notes, &with_notes, None);
+    assert_eq!(restored(&alone), ["Makefile", "check.c"]);
+    assert_eq!(alone.plan().solved, ["half.c", "half.h"]);
 
     let with_starter = solved(SOLUTION, SOLUTION, Some(STARTER));
     assert_eq!(restored(&with_starter), ["Makefile", "check.c", "half.h"]);
     assert!(uploaded(&with_starter).contains("stub"));
 
     let beside = solved(&[STARTER, &[("solution/half.c", "secret")]].concat(), SOLUTION, None);
+    let corrected = open(&[STARTER, &[("solution/half.c", "secret")]].concat(), &Choices::default());
     let rust = &[("Cargo.toml", ""), ("src/lib.rs", "fn secret() {} #[test] fn kept() {}"), ("target/a", "secret")];
     let rust = solved(rust, rust, None);
     assert!(uploaded(&rust).contains("fn kept"));
 
-    for bundle in [alone, with_starter, beside, rust] {
+    for bundle in [alone, with_starter, beside, corrected, rust] {
         assert!(!uploaded(&bundle).contains("secret"), "{}", uploaded(&bundle));
     }
 }
@@ -116,6 +121,16 @@ fn unit_tests_restore_helpers_through_their_list() {
 
     assert!(bundle.file_notes()[0].ends_with("copies: helper.py, test_a.py."), "{:?}", bundle.file_notes());
     assert!(!uploaded(&bundle).contains(RUNNER_GUARD));
+}
+
+/// A student could otherwise pass with `"test": "true"`.
+#[test]
+fn classroom_repository_restores_its_manifest() {
+    let package = ("package.json", r#"{"scripts": {"test": "jest"}}"#);
+    let given = &[(".github/classroom/autograding.json", "{}"), package, ("task.js", "stub")];
+    let notes = solved(given, &[package, ("task.js", "done")], None).file_notes().join("\n");
+
+    assert!(notes.contains("copies: package.json.") && notes.contains("--run 'npm test'"), "{notes}");
 }
 
 #[test]
