@@ -7,36 +7,47 @@ use lectern_proto::v1;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::days_off::{format_weekend, parse_holidays, parse_weekend};
-use super::{CourseRules, LateRules, Owner, RuleInForce, Save};
+use super::{CourseRules, LateRules, Owner, RuleInForce, Save, penalty};
 use crate::app::Job;
 use crate::ui::fields::{check_number, number, reason, split_names};
 use crate::ui::form::{FieldError, FormScreen};
+
+/// The option with the deductions, which is written in words.
+const PENALTY: &str = "steps";
+const USUAL_FIELDS: [&str; 4] = [PENALTY, "closes", "days", "allowance"];
 
 /// Builds the form for editing a late rule. Each of `late_text::OPTIONS` gets a form field with the same name.
 pub fn rule(rules: &LateRules, owner: &Owner) -> FormScreen {
     let RuleInForce { rule: before, source } = rules.in_force(owner);
     let policy = rules.policy();
     let named: Vec<&str> = policy.allowances.iter().map(|allowance| &*allowance.name).collect();
-    let mut fields: Vec<Field> =
-        late_text::options(&before).into_iter().map(|(name, value)| option_field(name, &named).value(&value)).collect();
+    let mut fields = vec![penalty_field(&before.steps)];
+    for (name, value) in late_text::options(&before).into_iter().filter(|(name, _)| *name != PENALTY) {
+        let is_empty = is_typed(name) && matches!(value.as_str(), "none" | "never");
+        fields.push(option_field(name, &named).value(if is_empty { "" } else { &value }));
+    }
     if matches!(owner, Owner::Assignment(_)) && !named.is_empty() {
         let retake = owner.retake();
         let choices = ["none"].iter().chain(&named).map(|name| (*name, *name));
         fields.push(Field::choice("retake", "Retake uses", choices).value(retake.map_or("none", |it| &it.allowance)));
         let units = retake.map_or(1, |it| it.units).to_string();
-        fields.push(Field::text("retake-units", "… units").value(&units).check(check_number));
+        fields.push(Field::text("retake-units", "Units for a retake").value(&units).check(check_number));
     }
     fields.push(reason());
+    let form = Form::with_more(fields, &open_fields(&before, owner));
+
     let (read, name, has_retakes) = (CourseRules { course: rules.course.clone() }, owner.name(), !named.is_empty());
     let note = if source == *owner {
-        "Only the latest step reached applies.".to_owned()
+        "If the penalty has several steps, only the last one that the work reaches applies.".to_owned()
     } else {
         format!("This is the rule of {}. If you change it here, {name} gets its own.", source.name())
     };
     let (rules, owner) = (rules.clone(), owner.clone());
-    FormScreen::new(format!("Late rule of {name}"), "the changed rule", Form::new(fields), move |form| {
-        let mut rule = before.clone();
-        for field in late_text::OPTIONS {
+    FormScreen::new(format!("Late rule of {name}"), "the changed rule", form, move |form| {
+        let steps =
+            penalty::parse(&form.text(PENALTY)).map_err(|error| FieldError { field: PENALTY, message: error.0 })?;
+        let mut rule = v1::LateRule { steps, ..before.clone() };
+        for field in late_text::OPTIONS.into_iter().filter(|name| *name != PENALTY) {
             let value = if is_typed(field) { form.text(field) } else { form.choice(field).to_owned() };
             late_text::set_option(&mut rule, field, &value).map_err(|message| FieldError { field, message })?;
         }
@@ -56,36 +67,54 @@ pub fn rule(rules: &LateRules, owner: &Owner) -> FormScreen {
     .note(note)
 }
 
+/// Returns the fields that the form opens with: the usual ones, and those that are set.
+fn open_fields(rule: &v1::LateRule, owner: &Owner) -> Vec<&'static str> {
+    let set = late_text::changed_options(rule).into_iter().map(|(name, _)| name);
+    let retake = owner.retake().map(|_| ["retake", "retake-units"]).into_iter().flatten();
+    let mut names = USUAL_FIELDS.to_vec();
+    names.extend(set.chain(retake).filter(|name| !USUAL_FIELDS.contains(name)));
+    names
+}
+
+fn penalty_field(steps: &[v1::LateStep]) -> Field {
+    Field::text(PENALTY, "Penalty")
+        .value(&penalty::format(steps))
+        .hint("such as: 10% per day; after 3 days, no credit")
+        .check(|typed| penalty::parse(typed).map(drop).map_err(|error| error.0))
+        .explain(|typed, _| penalty::parse(typed).ok().filter(|steps| !steps.is_empty()).map(penalty::example))
+}
+
 /// Returns true if the option is edited in a text field, and false if it is picked from a list of choices.
 fn is_typed(option: &str) -> bool {
-    matches!(option, "steps" | "closes" | "unit" | "max-units" | "auto-extend")
+    matches!(option, "closes" | "unit" | "max-units" | "auto-extend")
 }
 
 fn option_field(name: &'static str, allowances: &[&str]) -> Field {
     let typed = |label: &str, hint: &str| {
         let check = move |typed: &str| late_text::set_option(&mut v1::LateRule::default(), name, typed);
-        Field::list(name, label).hint(hint).check(check)
+        Field::text(name, label).hint(hint).check(check)
     };
     let allowance = |label: &str| {
-        Field::choice(name, label, ["none", LATE_DAYS].iter().chain(allowances).map(|name| (*name, *name)))
+        let own = allowances.iter().map(|name| (*name, *name));
+        Field::choice(name, label, [("none", "nothing"), (LATE_DAYS, "late days")].into_iter().chain(own))
     };
     let either = |label: &str, choices: [(&str, &str); 2]| Field::choice(name, label, choices);
     let yes_or_no = |label: &str| either(label, [("false", "no"), ("true", "yes")]);
+
     match name {
-        "steps" => typed("Steps", "such as deduct=10,every=1d,floor=50; after=3d,cap=0"),
-        "closes" => typed("Closes after", "from the due date: 0, 48h, 5wd (working days) or never"),
-        "days" => either("Days", [("calendar", "all days"), ("working", "working days")]),
-        "allowance" => allowance("Allowance"),
-        "unit" => typed("… unit covers", "such as 1d or 1h"),
-        "max-units" => typed("… at most", "units for one assignment; none: no limit"),
-        "when-empty" => either("… when empty", [("deduct", "deduct"), ("refuse", "refuse the work")]),
-        "team" => either("… in teams", [("each", "each pays alone"), ("all", "all must pay")]),
-        "paid-on-time" => yes_or_no("… is on time").hint("paid work counts as on time in calculated columns"),
+        "closes" => typed("Closes after", "such as 0, 48h or 5wd (working days); empty: never"),
+        "days" => either("Count", [("calendar", "all days"), ("working", "working days")]),
+        "allowance" => allowance("Students first spend").hint("the penalty starts once these are used up"),
+        "unit" => typed("One unit covers", "such as 1d or 1h"),
+        "max-units" => typed("Units at most", "for one assignment; empty: no limit"),
+        "when-empty" => either("Without units", [("deduct", "apply the penalty"), ("refuse", "refuse the work")]),
+        "team" => either("In a team", [("each", "each pays alone"), ("all", "all must pay")]),
+        "paid-on-time" => yes_or_no("Paid work is on time").hint("in calculated columns"),
         "latest-counts" => yes_or_no("Latest counts").hint("a late attempt replaces one that was on time"),
         "requests" => yes_or_no("Students can ask").hint("for an extension, before the due date"),
-        "auto-extend" => typed("… grant at once", "up to this much for each assignment, such as 24h, or none"),
-        "auto-allowance" => allowance("… paid by"),
-        _ => either("… a unit for", [("extension", "each extension"), ("day", "each day")]),
+        "auto-extend" => typed("Grant at once", "up to this much for each assignment, such as 24h"),
+        "auto-allowance" => allowance("An extension costs"),
+        _ => either("One unit buys", [("extension", "an extension"), ("day", "a day")]),
     }
 }
 

@@ -6,6 +6,7 @@ pub mod command;
 mod days_off;
 mod form;
 pub mod keys;
+mod penalty;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;

@@ -22,10 +22,11 @@ fn late_rule_can_be_set_for_assignment_group() {
     let (mut program, mut fake) = start_and_press("enter L j");
     program.assert_shows("as in the course");
     keys(&mut program, &mut fake, "enter ctrl-u");
-    program.type_text("after=2d");
+    program.type_text("after 2 days");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("takes nothing");
-    program.type_text(",cap=40");
+    program.type_text(", score at most 40%");
+    program.assert_shows("90 of 100 becomes 90 after 1 day, and 40 after 3 days");
     keys(&mut program, &mut fake, "ctrl-s");
     let Save::Group(request) = program.last() else { panic!("{:?}", program.operations()) };
     let settings = request.settings.clone().unwrap();
