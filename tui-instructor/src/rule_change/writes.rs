@@ -95,6 +95,7 @@ rule_writes! {
         UpdateGradingPolicy, UpdateGradingPolicyRequest;
     }
     keeping {
+        CreateAssignmentGroup, CreateAssignmentGroupRequest;
         DecideTimeRequest, DecideTimeRequestRequest;
         DeleteTeam, DeleteTeamRequest;
         ExtendForOutage, ExtendForOutageRequest;
@@ -114,6 +115,8 @@ pub(super) async fn may_change_rules(write: &Request, session: &Session) -> bool
                 request.state() == v1::EnrollmentState::Active || request.r#type() == v1::EnrollmentType::Student;
             returns || request.section.is_some() || !request.more_sections.is_empty()
         }
+        // The first weight takes every assignment outside a weighted group out of the course grade.
+        Request::CreateAssignmentGroup(request) => request.settings.as_ref().is_some_and(|it| it.weight > 0),
         Request::DecideTimeRequest(request) => request.grant,
         Request::SetQuiz(request) => request.base_revision > 0,
         Request::SetChecker(request) => request.settings.is_some() || request.stopped == Some(false),

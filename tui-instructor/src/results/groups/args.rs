@@ -25,6 +25,9 @@ pub enum GroupCommand {
         /// The new group's settings.
         #[command(flatten)]
         settings: Flags<v1::AssignmentGroupSettings>,
+        /// Show which grades would change, and change nothing.
+        #[arg(long, alias = "preview")]
+        dry_run: bool,
     },
     /// Edit a group.
     #[command(name = "edit", alias = "update")]

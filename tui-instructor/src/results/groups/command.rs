@@ -13,15 +13,19 @@ use serde_json::json;
 use super::args::GroupCommand;
 use super::{create, delete, format_drop_rules, update};
 use crate::results::policy::{Policy, format_weight, weight_scaling_note};
-use crate::rule_change;
+use crate::rule_change::{self, ConsentArgs};
 
 pub async fn run(command: GroupCommand, session: &Session) -> Result<()> {
     match command {
         GroupCommand::List { course } => list(&course, session).await,
-        GroupCommand::Create { group, settings } => {
+        GroupCommand::Create { group, settings, dry_run } => {
             let defaults = v1::AssignmentGroupSettings { name: group.assignment.clone(), ..Default::default() };
             let request = create(&group.course, group.assignment.clone(), settings.apply(&defaults, &TimeZone::UTC)?);
-            show(&group, &session.call(request).await?.group.unwrap_or_default(), session).await
+
+            // Scripts of earlier releases run this at terminals too, so it warns instead of asking.
+            let consent = ConsentArgs { dry_run, yes: true, lower: false };
+            let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
+            show(&group, &response.group.unwrap_or_default(), session).await
         }
         GroupCommand::Update { group, settings, reason, consent } => {
             let groups = Policy::of(&group.course).run(session).await?.groups;

@@ -25,7 +25,7 @@ pub fn create(course: &str) -> FormScreen {
     let course = course.to_owned();
     FormScreen::new("New group", "the new group", form, move |form| {
         let request = super::create(&course, form.text("slug"), fields::read(form, &defaults)?);
-        Ok(Job::save(request).saying(format!("Group {} added.", form.text("slug"))))
+        Ok(Job::save(Reviewed(request)).saying(format!("Group {} added.", form.text("slug"))))
     })
     .note("Select the group in an assignment's settings.")
 }

@@ -10,7 +10,7 @@ use crate::tests::{keys, start_and_press};
 use crate::ui::settings::flags::Flags;
 
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
-    call.accept::<v1::CreateAssignmentGroupRequest>();
+    call.accept::<Reviewed<v1::CreateAssignmentGroupRequest>>();
     call.accept::<Reviewed<v1::UpdateAssignmentGroupRequest>>();
     call.accept::<v1::DeleteAssignmentGroupRequest>();
 }
