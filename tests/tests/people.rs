@@ -275,4 +275,12 @@ fn adds_new_people_by_name_and_email() {
     // Neither a member's address nor somebody's username makes a new person.
     assert!(add(&["jo", "--name", "Jo", "--email", "jo@example.org"]).stderr.contains("already in the course"));
     assert!(add(&["ada", "--name", "Ada King", "--email", "king@example.org"]).stderr.contains("is taken"));
+
+    // Somebody from another of the instructor's courses keeps their account.
+    for (course, user) in [("second", "meg"), ("third", "meg@example.org")] {
+        class.admin.run(&["course", "create", course, "--title", "More", "--instructor", "noether"]).ok();
+        let added =
+            class.instructor.run(&["roster", "add", course, user, "--name", "Meg", "--email", "meg@example.org"]);
+        assert_eq!(added.json()["person"]["username"], "meg");
+    }
 }

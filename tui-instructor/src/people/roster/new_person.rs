@@ -33,7 +33,10 @@ impl Change for AddNewPerson {
 
         if self.has_account(session).await? {
             // An address identifies its owner, but a username may be a stranger's.
-            if !username.eq_ignore_ascii_case(&self.email) {
+            let is_known = async || {
+                Ok::<_, Error>(self.known_username(session).await?.is_some_and(|it| it.eq_ignore_ascii_case(&username)))
+            };
+            if !username.eq_ignore_ascii_case(&self.email) && !is_known().await? {
                 return Err(Error::usage(format!(
                     "the username {username} is taken; choose another, or give only the username to add that account"
                 )));
@@ -44,7 +47,10 @@ impl Change for AddNewPerson {
         let by_hand = session.supports(Release::V0_6).await?;
         let response = session.call(v1::ImportRosterRequest { by_hand, ..self.import_request() }).await?;
         if let Some(row) = response.rows.iter().find(|row| is_refused(row)) {
-            return Err(Error::usage(row.message.clone()));
+            let has_username = !username.eq_ignore_ascii_case(&self.email);
+            let known = if has_username { None } else { self.known_username(session).await? };
+            let Some(user) = known else { return Err(Error::usage(row.message.clone())) };
+            return Ok(session.call(v1::EnrollRequest { user, ..self.enroll }).await?.enrollment.unwrap_or_default());
         }
 
         if self.enroll.only_sections.is_some() {
@@ -86,6 +92,21 @@ impl AddNewPerson {
             _ => "who was in the course; give only that username to bring them back",
         };
         Err(Error::usage(format!("{} belongs to {}, {advice}", self.email, username_of(member))))
+    }
+
+    /// Returns the username of the person with this address, if they are in another course that the caller teaches.
+    async fn known_username(&self, session: &Session) -> Result<Option<String>> {
+        let courses = session.list(v1::ListCoursesRequest { all: true, ..Default::default() }).await?;
+        let taught =
+            courses.iter().filter(|it| it.my_type() == EnrollmentType::Instructor && it.slug != self.enroll.course);
+
+        for course in taught {
+            let members = Roster::of(&course.slug).run(session).await?;
+            if let Some(member) = members.iter().find(|it| it.email.eq_ignore_ascii_case(&self.email)) {
+                return Ok(Some(username_of(member).to_owned()));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns true if the username could be enrolled without creating an account.
