@@ -137,6 +137,8 @@ impl Client {
         if server.api == Api::OpenAi {
             // The operator has only agreed to this host.
             builder = builder.redirect(Policy::none());
+            // llama.cpp closes a connection after a stream without saying so, and a request on it then fails.
+            builder = builder.pool_max_idle_per_host(0);
             if url.path() == "/" {
                 url.set_path("/v1/");
             }

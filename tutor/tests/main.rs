@@ -2,5 +2,6 @@
 
 mod answers;
 mod attacks;
+mod campus;
 mod common;
 mod streams;
