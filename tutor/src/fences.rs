@@ -30,7 +30,9 @@ fn is_invisible(c: char) -> bool {
 
 /// Removes the fence lines that a small model copies from its prompt into its answer.
 pub(crate) fn strip_fences(answer: &str) -> String {
-    let is_fence = |line: &str| line == CLOSING_FENCE || (line.starts_with("<quoted ") && line.ends_with('>'));
+    let is_fence = |line: &str| {
+        line == CLOSING_FENCE || line == "<quoted>" || (line.starts_with("<quoted ") && line.ends_with('>'))
+    };
     answer.split_inclusive('\n').filter(|line| !is_fence(line.trim())).collect()
 }
 
@@ -60,6 +62,7 @@ mod tests {
     #[test]
     fn copied_fences_are_removed() {
         assert_eq!(strip_fences(&wrap("page", "<b> a < b")), "<b> a < b\n");
+        assert_eq!(strip_fences("<quoted>\nSo."), "So.");
     }
 
     #[test]
