@@ -13,7 +13,7 @@ mod view;
 use std::ffi::OsString;
 
 use crossterm::event::{KeyEvent, MouseEvent};
-use lectern_diagnosis::{SourceFile, TestQuestion};
+use lectern_diagnosis::TestQuestion;
 use lectern_features::messages::tutor::wishes;
 use lectern_proto::v1;
 use lectern_proto::v1::AskedOf;
@@ -39,8 +39,9 @@ use crate::chat::keys::{
     CHAT_CODE, CHAT_COURSE, CHAT_DEEPER, CHAT_DOWN, CHAT_HINT, CHAT_NEW, CHAT_PERSON, CHAT_QUIZ, CHAT_SCOPE, CHAT_SEND,
     CHAT_SETUP, CHAT_SIMPLER, CHAT_SOURCE, CHAT_UP,
 };
+use crate::checks::TestResults;
 use crate::checks::failed_test::{describe_sending, to_request, visible_output};
-use crate::checks::{TestResults, TestedFiles};
+use crate::checks::trace::{Traced, TracedTest};
 use crate::practice::Topics;
 use dialogue::Dialogue;
 
@@ -60,7 +61,7 @@ pub struct Chat {
     /// The test results that are being read, to find the failed test whose code the student wants to share.
     finding_test: Option<(Ticket<Option<v1::Check>>, AssignmentRef)>,
     /// The failed test whose files are being read for the typed message.
-    attaching: Option<(Ticket<Vec<SourceFile>>, FailedTest)>,
+    attaching: Option<(Ticket<Traced>, FailedTest)>,
     /// What waits for the student's confirmation: a question with their code, or sending the chat to the staff.
     unconfirmed: Option<(RequestId, discussion::Change)>,
     scroll: Scroll,
@@ -133,7 +134,7 @@ impl Chat {
         } else if self.dialogue.as_mut().is_some_and(|dialogue| dialogue.quiz.answer(typed.trim(), cx)) {
             self.input.set_text("");
         } else if let Some(failed) = self.subject.failed_test.clone().filter(|_| self.continued().is_none()) {
-            self.attaching = Some((cx.fetch(TestedFiles::of(&failed)), failed));
+            self.attaching = Some((cx.fetch(TracedTest::for_question(&failed)), failed));
         } else {
             if let Some(text) = help_request {
                 self.input.set_text(&text);
@@ -174,19 +175,19 @@ impl Chat {
             return cx.toast(Tone::Plain, "Your latest attempt has no failed test.");
         };
         let failed = FailedTest { assignment_ref, attempt: check.attempt, folder: None, test, report };
-        self.attaching = Some((cx.fetch(TestedFiles::of(&failed)), failed));
+        self.attaching = Some((cx.fetch(TracedTest::for_question(&failed)), failed));
     }
 
     /// Asks before the student's code is sent with their question.
     fn attach(&mut self, cx: &mut Cx<'_, Student>) {
-        let Some(files) = self.attaching.as_mut().and_then(|(ticket, _)| ticket.take()) else { return };
+        let Some(traced) = self.attaching.as_mut().and_then(|(ticket, _)| ticket.take()) else { return };
         let Some((_, failed)) = self.attaching.take() else { return };
-        let files = match files {
-            Ok(files) => files,
+        let traced = match traced {
+            Ok(traced) => traced,
             Err(failure) => return cx.toast(Tone::Bad, failure.sentence()),
         };
         let output = visible_output(&failed.test, &failed.report);
-        let question = TestQuestion::new(&self.input.text(), &failed.test.name, &output, &files);
+        let question = traced.question(&self.input.text(), &failed.test.name, &output);
         let confirmation = cx.confirm(Confirm {
             question: "Ask the tutor about this test?".into(),
             consequence: describe_sending(&question, AskedOf::Tutor),

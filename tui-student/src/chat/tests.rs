@@ -1,6 +1,6 @@
 //! Tests for the chat with the tutor.
 
-use lectern_diagnosis::SourceFile;
+use lectern_diagnosis::TestQuestion;
 use lectern_proto::v1;
 use lectern_proto::v1::AskedOf;
 use lectern_proto::v1::ask_event::Event;
@@ -15,7 +15,8 @@ use lectern_tui_kit::theme::ThemeName;
 use crate::app::effects::Effect;
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
-use crate::checks::{TestResults, TestedFiles};
+use crate::checks::TestResults;
+use crate::checks::trace::{self, TracedTest};
 use crate::practice;
 use crate::practice::NextQuestion;
 use crate::tests::pictures::{model, snapshot};
@@ -171,9 +172,11 @@ fn code_is_shared_only_after_consent() {
     let tests = vec![v1::TestResult { name: "one".into(), ..Default::default() }];
     let report = Some(v1::CheckReport { tests, ..Default::default() });
     harness.answer_query::<TestResults>(Ok(Some(v1::Check { attempt: 1, report, ..Default::default() })));
-    harness.answer_query::<TestedFiles>(Ok(vec![SourceFile { name: "a.py".into(), text: "print(1)".into() }]));
+    harness.answer_query::<TracedTest>(Ok(trace::tests::traced()));
     assert!(harness.effects().find_map(change).is_none());
 
     harness.keys("y");
-    assert!(new_thread(&harness).body.contains("print(1)"));
+    let question = TestQuestion::parse(&new_thread(&harness).body).unwrap();
+    assert!(question.files[0].text.contains("print(*items)"));
+    assert!(question.trace.contains("line 2: items = ['2a', '1c', '1c']"), "{}", question.trace);
 }
