@@ -178,7 +178,7 @@ fn describe_focus(trace: &Trace) -> &'static str {
     let step = &trace.steps[trace.focus];
     match trace.end {
         End::Crashed => "Your code crashed here.",
-        End::Stopped => "Your code ran too long, and was stopped here.",
+        End::Stopped => "Your code ran too long or built a huge value, and was stopped here.",
         End::Finished if step.kind == Kind::Return => "The test failed after this result.",
         End::Finished if step.output.is_empty() => "Your code ended here, without the expected result.",
         End::Finished => "The wrong output appeared here.",
