@@ -165,7 +165,7 @@ fn crash_in_pytest_is_traced() {
         .bundle("test_b.py", "import b\ndef test_loads(): pass")
         .submission("test_a.py", tests)
         .submission("a.py", "def share(n):\n    return 6 // n")
-        .submission("b.py", "size = 1\nprint(sise)");
+        .submission("b.py", "size = 1\nprint(length)");
     let tests = traced_tests(&fixture);
 
     assert!(tests[0].get("trace").is_none(), "it passed");
@@ -175,6 +175,30 @@ fn crash_in_pytest_is_traced() {
         assert_eq!((&trace.files[..], trace.end, step.kind), (&[file.to_owned()][..], End::Crashed, Kind::Error));
         assert!(step.text.starts_with(error), "{test}");
     }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn trace_shows_only_the_failed_run_of_its_own_test() {
+    if !system_can("python3 -c 'import pytest'") {
+        return skip("this machine has no pytest");
+    }
+
+    let tests = "import a
+def test_double(): assert a.double(2) == 5
+def test_first_call(): assert len(a.calls) == 0 and a.double(1) == 2
+class TestSecret:
+    def test_double(self): assert a.double(4242) == 0";
+    let fixture = Fixture::new()
+        .bundle("test_a.py", tests)
+        .bundle("visibility.toml", "'TestSecret::test_double' = 'hidden'")
+        .submission("a.py", "calls = []\ndef double(n):\n    calls.append(n)\n    return 2 * n");
+    let tests = traced_tests(&fixture);
+
+    assert_eq!(tests.len(), 2);
+    assert!(trace(&tests[0]).is_ok(), "{}", tests[0]);
+    assert!(!tests[0].to_string().contains("4242"), "{}", tests[0]);
+    assert_eq!(trace(&tests[1]), Err(NoTrace::NothingRecorded), "it passes when it runs alone");
 }
 
 #[test]

@@ -11,6 +11,7 @@ goes to `trace-N.json` there. If the whole command is one test, `LECTERN_TRACE_T
 from __future__ import annotations
 
 import atexit
+import contextlib
 import json
 import os
 import sys
@@ -26,6 +27,10 @@ TEST_VARIABLE = "LECTERN_TRACE_TEST"
 with open(os.path.join(FOLDER, "request.json"), encoding="utf-8") as request_file:
     REQUEST = json.load(request_file)
 SOURCES = Sources(REQUEST["files"])
+
+
+def trace_path(index: int) -> str:
+    return os.path.join(FOLDER, f"trace-{index}.json")
 
 
 class Recording:
@@ -49,7 +54,7 @@ class Recording:
         trace = trace or self.recorder.finish(self.error)
         for index in self.tests if trace["steps"] else []:
             # A lone surrogate, as from a file name, is not valid in JSON.
-            with open(os.path.join(FOLDER, f"trace-{index}.json"), "w", encoding="utf-8", errors="replace") as file:
+            with open(trace_path(index), "w", encoding="utf-8", errors="replace") as file:
                 json.dump(trace, file, ensure_ascii=False)
         self.tests = []
 
@@ -61,13 +66,13 @@ class Recording:
 def wanted_tests(node: Any, is_file: bool = False) -> list[int]:
     """Returns the indices of the wanted tests that are this test of pytest, or are in this file."""
     path, _, name = str(getattr(node, "lectern_id", node.nodeid)).partition("::")
-    file, names = os.path.basename(path), [name, node.name]
+    file = os.path.basename(path)
     if file in REQUEST["doctests"]:
         # The runner wrote this file, and names its tests after the module and the docstrings.
-        file, names = REQUEST["doctests"][file], [name[len(REQUEST["doctest_prefix"]) :]]
+        file, name = REQUEST["doctests"][file], name[len(REQUEST["doctest_prefix"]) :]
 
     tests = enumerate(REQUEST["tests"])
-    return [at for at, test in tests if file in (test["tags"] or [file]) and (is_file or test["name"] in names)]
+    return [at for at, test in tests if file in (test["tags"] or [file]) and (is_file or test["name"] == name)]
 
 
 def pytest_collectstart(collector: Any) -> None:
@@ -92,7 +97,10 @@ def pytest_runtestloop(session: Any) -> bool:
                 break
         else:
             for index in wanted_tests(item)[:1]:
-                passes_in_child(item, index)
+                if passes_in_child(item, index):
+                    # It fails only after other tests, so this run doesn't show the cause.
+                    with contextlib.suppress(FileNotFoundError):
+                        os.remove(trace_path(index))
     return True
 
 
