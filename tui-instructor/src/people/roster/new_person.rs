@@ -96,7 +96,7 @@ impl AddNewPerson {
 
     /// Returns the username of the person with this address, if they are in another course that the caller teaches.
     async fn known_username(&self, session: &Session) -> Result<Option<String>> {
-        let courses = session.list(v1::ListCoursesRequest { all: true, ..Default::default() }).await?;
+        let courses = session.list(v1::ListCoursesRequest::default()).await?;
         let taught =
             courses.iter().filter(|it| it.my_type() == EnrollmentType::Instructor && it.slug != self.enroll.course);
 
