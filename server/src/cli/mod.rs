@@ -580,12 +580,11 @@ mod tests {
         let calls = node.lines().chain(backup.lines()).filter_map(|line| line.strip_prefix("ExecStart=/usr/bin/"));
         let mut count = 0;
         for call in calls {
-            let args = call.split(' ').map(|word| match word {
-                "${BACKUP_KEEP}" => "30",
-                "${BACKUP_INTERVAL}" => "24h",
-                word => word,
-            });
-            Cli::try_parse_from(args).unwrap_or_else(|problem| panic!("{call}: {problem}"));
+            let mut call = call.to_owned();
+            for (name, value) in backup.lines().filter_map(|line| line.strip_prefix("Environment=")?.split_once('=')) {
+                call = call.replace(&format!("${{{name}}}"), value);
+            }
+            Cli::try_parse_from(call.split(' ')).unwrap_or_else(|problem| panic!("{call}: {problem}"));
             count += 1;
         }
         assert_eq!(count, 4);
