@@ -27,7 +27,7 @@ pub fn create(course: &str) -> FormScreen {
         let request = super::create(&course, form.text("slug"), fields::read(form, &defaults)?);
         Ok(Job::save(Reviewed(request)).saying(format!("Group {} added.", form.text("slug"))))
     })
-    .note("Select the group in an assignment's settings.")
+    .note("Select the group in an assignment's settings. Once any group has a weight, only weighted groups count.")
 }
 
 /// Builds the form that edits an assignment group. It shows those of the course's `assignments` that are never
