@@ -445,7 +445,7 @@ mod tests {
         let workers = vec![worker(WorkerKind::Runner, "r"), worker(WorkerKind::Tutor, "t")];
         Facts {
             cluster: Cluster { leader: Some(1), nodes: (1..=3).map(node).collect(), time, ..Cluster::default() },
-            workers: Ok(ListWorkersResponse { workers, checks_waiting: true }),
+            workers: Ok(ListWorkersResponse { workers, checks_waiting: true, queued_checks: None }),
             unreachable_tutors: BTreeMap::new(),
             now_ms: NOW,
         }

@@ -73,7 +73,7 @@ pub fn worker_statuses(store: &dyn Store, now_ms: i64) -> Result<ListWorkersResp
         }
     }
     let checks_waiting = store.contains_prefix(tables::CheckQueue, ())?;
-    Ok(ListWorkersResponse { workers, checks_waiting })
+    Ok(ListWorkersResponse { workers, checks_waiting, queued_checks: None })
 }
 
 fn worker_status(store: &dyn Store, record: UserRecord, now_ms: i64) -> Result<Option<WorkerStatus>> {
