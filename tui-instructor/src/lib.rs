@@ -59,11 +59,16 @@ fn run() -> ExitCode {
         Some(command) => {
             let saves_profile = matches!(&command, cli::Command::Shared(shared) if shared.saves_profile());
             let global = GlobalArgs { saves_profile, ..cli.global };
-            lectern_session::run(command, move |_| global.clone(), dispatch::run)
+            lectern_session::run(
+                command,
+                move |_| global.clone(),
+                |command, session| dispatch::run(command, session.with_reviewer(rule_change::intercept)),
+            )
         }
         None => launch(&cli.global, cli.tui, |session| {
             let model = Model { account: account::State::from_session(&session), ..Model::default() };
-            Ok(InitialState { env: Arc::new(Env::new(session)), model, first: HomeScreen::default() })
+            let env = Arc::new(Env::new(session.with_reviewer(rule_change::intercept)));
+            Ok(InitialState { env, model, first: HomeScreen::default() })
         }),
     }
 }

@@ -27,8 +27,6 @@ use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query, Result, Session};
 
-use crate::rule_change::Reviewed;
-
 /// An assignment's tests, their queue and their runners.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Checker {
@@ -188,7 +186,7 @@ impl Change for SetTests {
         };
 
         let (request, about_total, bundle) = session.once("upload", Box::pin(prepare)).await?;
-        let saved = Reviewed(request).apply(session).await?.checker.and_then(|it| it.settings).unwrap_or_default();
+        let saved = session.call(request).await?.checker.and_then(|it| it.settings).unwrap_or_default();
         Ok(about_total.into_iter().chain(bundle.iter().flat_map(|bundle| bundle.warnings(&saved))).collect())
     }
 }

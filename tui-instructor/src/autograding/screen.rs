@@ -20,7 +20,6 @@ use super::{Checker, form, request, set_stopped, summary};
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor, Job, Model, open};
 use crate::grading::rubrics::Rubric;
-use crate::rule_change::Reviewed;
 use crate::ui::keys::{ADD, DELETE, EDIT};
 
 /// Shows an assignment's automatic tests, and lets the instructor edit, stop or remove them.
@@ -47,7 +46,7 @@ impl CheckerScreen {
 
     /// Returns the job that starts stopped tests, or asks to stop running ones.
     fn toggle_stopped(&self, current: &v1::Checker) -> Job {
-        let job = Job::save(Reviewed(set_stopped(&self.hw, !current.stopped, current.version, String::new())));
+        let job = Job::save(set_stopped(&self.hw, !current.stopped, current.version, String::new()));
         if current.stopped {
             return job.saying("The tests are started.");
         }
@@ -59,7 +58,7 @@ impl CheckerScreen {
     }
 
     fn remove(&self, current: &v1::Checker) -> Job {
-        let job = Job::save(Reviewed(request(&self.hw, None, current.version, String::new())));
+        let job = Job::save(request(&self.hw, None, current.version, String::new()));
         job.saying("The tests are removed.").confirm(Confirm {
             question: format!("Remove the tests of {}?", self.hw.assignment),
             consequence: "Grades are kept. Students no longer see results.".into(),

@@ -8,7 +8,6 @@ use super::reruns::{LastRerun, RerunStatus, StartRerun};
 use super::summary::{describe, format_rerun};
 use super::verify::not_verified;
 use super::{Check, Checker, Checks, SetTests};
-use crate::rule_change::Reviewed;
 use crate::tests::fake::checks::{self, rerun};
 use crate::tests::fake::{Call, Fake, rubrics};
 use crate::tests::{keys, start_and_press};
@@ -19,7 +18,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Checks| fake.if_busy(checks::results));
     call.query(|_: &Check| fake.if_busy(|| Some(rubrics::check())));
     call.query(|_: &LastRerun| fake.if_busy(rerun));
-    call.accept::<Reviewed<v1::SetCheckerRequest>>();
+    call.accept::<v1::SetCheckerRequest>();
     call.accept::<SetTests>();
     call.accept::<StartRerun>();
     call.accept::<v1::RerunChecksRequest>();

@@ -5,11 +5,11 @@
 
 use std::io::IsTerminal as _;
 
-use lectern_client::{Call, Code, Reason};
+use lectern_client::{Call, Code, EncodedCall, Reason};
 use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
 use lectern_session::args::ScopeArg;
-use lectern_session::{Change, Error, Result, Session, input, output};
+use lectern_session::{Error, Result, Session, input, output};
 use lectern_text as text;
 use lectern_tui_kit::program::Reply;
 use serde_json::json;
@@ -17,18 +17,6 @@ use serde_json::json;
 use crate::rule_change::args::{ConsentArgs, ImportArgs};
 use crate::rule_change::{self, Consent, Impact, Plan, RuleWrite, User};
 use crate::ui::records;
-
-/// A write that can change grades, as a screen sends it. The user first sees how grades would change, and may cancel.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Reviewed<Q>(pub Q);
-
-impl<Q: Call + RuleWrite + std::fmt::Debug + PartialEq> Change for Reviewed<Q> {
-    type Output = Q::Response;
-
-    async fn apply(self, session: &Session) -> Result<Q::Response> {
-        apply(self.0, ConsentArgs::default(), session).await?.ok_or_else(cancelled)
-    }
-}
 
 /// Returns the error for a change that the user declined.
 pub fn cancelled() -> Error {
@@ -62,22 +50,33 @@ pub async fn apply_all<Q: Call + RuleWrite>(
     let mut responses = Vec::new();
     for mut request in requests {
         request.set_lower(plan.lower);
-        responses.push(session.call(request).await.map_err(|error| advise_on_scaling(error, &plan))?);
+        responses.push(send_as_is(request, session).await.map_err(|error| advise_on_scaling(error, &plan))?);
     }
+    finish(&writes, &plan, session).await?;
+    Ok(Some(responses))
+}
+
+/// Sends a write without the review that [`Session::call`] gives it. Its effect must have been shown already.
+pub async fn send_as_is<Q: Call>(request: Q, session: &Session) -> Result<Q::Response> {
+    Ok(session.call_unreviewed(&EncodedCall::new(&request)).await?.into_message::<Q>())
+}
+
+/// Scales the typed scores if the user chose that, and prints the effect of the writes, which have been sent.
+pub(super) async fn finish(writes: &[Request], plan: &Plan, session: &Session) -> Result<()> {
     if let Some(scaling) = plan.scaling.clone() {
-        session.call(scaling).await.map_err(|error| advise_on_scaling(error, &plan))?;
+        send_as_is(scaling, session).await.map_err(|error| advise_on_scaling(error, plan))?;
     }
     if !session.is_json() {
-        for note in notes(&writes, &plan) {
+        for note in notes(writes, plan) {
             session.note(&note);
         }
     }
-    Ok(Some(responses))
+    Ok(())
 }
 
 /// Tells the user how to finish an interrupted change of points. Repeating the command isn't enough: once the points
 /// have changed, it finds nothing to scale.
-fn advise_on_scaling(error: Error, plan: &Plan) -> Error {
+pub(super) fn advise_on_scaling(error: Error, plan: &Plan) -> Error {
     let Some(v1::ChangeGradesRequest { course, assignment, .. }) = &plan.scaling else { return error };
     error.with_advice(format!(
         "repeat it, then check the scores. If they were not scaled, run \
@@ -129,7 +128,12 @@ pub fn user(args: ConsentArgs, session: &Session) -> User<'_> {
 
 /// Previews how `writes` affect grades, asks for confirmation if needed, and returns the plan for sending them. After a
 /// dry run, or if the user cancels, prints the outcome and returns `None`.
-async fn confirm(writes: &[Request], args: ConsentArgs, scale: bool, session: &Session) -> Result<Option<Plan>> {
+pub(super) async fn confirm(
+    writes: &[Request],
+    args: ConsentArgs,
+    scale: bool,
+    session: &Session,
+) -> Result<Option<Plan>> {
     if session.is_json() && !args.dry_run && !scale {
         // Skip the preview, since JSON output wouldn't show it.
         return Ok(Some(Plan { lower: args.lower, ..Plan::default() }));
@@ -181,7 +185,7 @@ fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
     let course = rule_change::course(first);
     let mut notes = Vec::new();
     if !impact.is_empty() && !plan.is_confirmed {
-        notes.push(format!("Grades: {}.", impact.summary()));
+        notes.push(impact.report());
     }
     if impact.frozen > 0 {
         let frozen = text::count(impact.frozen, "grade is", "grades are");
@@ -224,7 +228,7 @@ pub async fn recalculate(
     let Some(plan) = plan else { return Ok(()) };
     let impact = plan.impact.ok_or_else(|| rule_change::old_server("recalculating"))?;
     request.lower = plan.lower;
-    session.call(request).await?;
+    send_as_is(request, session).await?;
     records::wait_for_recalculation(&lectern_session::args::CourseArg::new(&course), session).await?;
     session.show(json!({ "impact": impact.to_json() }), || match impact.frozen {
         0 => format!("Recalculated: {}.", impact.summary()),

@@ -1,11 +1,13 @@
 //! Previews and describes how a change to the grading rules would affect a course's grades.
 
+use std::collections::HashSet;
+
 use lectern_client::Reason;
 use lectern_features::json;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::{Release, v1};
 use lectern_session::{Error, Result, Session};
-use lectern_text as text;
+use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
 use super::writes;
@@ -21,6 +23,7 @@ pub struct Impact {
     pub typed_scores: u32,
     pub scores: Vec<v1::ScoreChange>,
     pub letter_changes: Vec<v1::LetterChange>,
+    pub total_changes: Vec<v1::TotalChange>,
 }
 
 impl Impact {
@@ -33,11 +36,35 @@ impl Impact {
         self.typed_scores += page.typed_scores;
         self.scores.append(&mut page.scores);
         self.letter_changes.append(&mut page.letter_changes);
+        self.total_changes.append(&mut page.total_changes);
     }
 
-    /// Returns true if any assignment score or letter grade changes.
+    /// Returns true if any assignment score changes.
+    pub fn changes_scores(&self) -> bool {
+        self.up > 0 || self.down > 0
+    }
+
+    /// Returns true if any assignment score, letter grade or current grade changes.
     pub fn changes_grades(&self) -> bool {
-        self.up > 0 || self.down > 0 || self.letters > 0
+        self.changes_scores() || self.letters > 0 || self.current_changes().next().is_some()
+    }
+
+    /// Returns true if `writes` change something that an instructor would call a grade. The final grade counts ungraded
+    /// work as 0, so it doesn't count here if it only follows the amount of work.
+    pub fn is_caused_by(&self, writes: &[Request]) -> bool {
+        if !writes.iter().all(writes::changes_workload) {
+            return self.changes_grades();
+        }
+
+        let only_final: HashSet<&str> =
+            self.total_changes.iter().filter(|it| it.is_final).map(|it| username(it.student.as_ref())).collect();
+        let changes_current_letter =
+            self.letter_changes.iter().any(|it| !only_final.contains(username(it.student.as_ref())));
+        self.changes_scores() || changes_current_letter || self.current_changes().next().is_some()
+    }
+
+    fn current_changes(&self) -> impl Iterator<Item = &v1::TotalChange> {
+        self.total_changes.iter().filter(|change| !change.is_final)
     }
 
     /// Returns true if no grade changes, and none is frozen (kept at its old score instead of being lowered).
@@ -49,26 +76,46 @@ impl Impact {
     pub fn summary(&self) -> String {
         let letters = text::count(self.letters, "letter changes", "letters change");
         let frozen = if self.frozen > 0 { format!(", {} frozen", self.frozen) } else { String::new() };
-        // Don't print "0 down" here, which would be misleading. A new formula or weight can lower every letter grade
-        // without changing any score.
-        if self.up == 0 && self.down == 0 && self.letters > 0 {
-            return format!("the scores stay, but {letters}{frozen}");
+        if self.changes_scores() || !self.changes_grades() {
+            return format!("{} up, {} down, {letters}{frozen}", self.up, self.down);
         }
-        format!("{} up, {} down, {letters}{frozen}", self.up, self.down)
+
+        // "0 down" would be misleading here. A new formula or weight can lower every course grade without changing any
+        // score.
+        let count = |is_gone: bool| {
+            let changes = self.current_changes().filter(|change| change.after.is_none() == is_gone);
+            u32::try_from(changes.count()).unwrap_or(u32::MAX)
+        };
+        let mut changes = Vec::new();
+        if self.letters > 0 {
+            changes.push(letters);
+        }
+        if count(false) > 0 {
+            changes.push(text::count(count(false), "current grade changes", "current grades change"));
+        }
+        if count(true) > 0 {
+            changes.push(text::count(
+                count(true),
+                "student loses their current grade",
+                "students lose their current grade",
+            ));
+        }
+        format!("the scores stay, but {}{frozen}", changes.join(" and "))
     }
 
-    /// Returns a table row for each changed letter grade, and then for each changed score. A row holds the student, the
-    /// assignment (or "course grade"), and the change.
+    /// Returns a table row for each changed letter grade, then for each changed score, and then for each changed
+    /// current grade. A row holds the student, the assignment or the kind of grade, and the change.
     pub fn rows(&self) -> Vec<[String; 3]> {
-        let username = |student: Option<&v1::PersonRef>| student.map(|it| it.username.clone()).unwrap_or_default();
+        let name = |student: Option<&v1::PersonRef>| username(student).to_owned();
         let letter = |letter: &str| if letter.is_empty() { "none".into() } else { text::clean(letter) };
         let letters = self.letter_changes.iter().map(|it| {
             let change = format!("{} becomes {}", letter(&it.before), letter(&it.after));
-            [username(it.student.as_ref()), "course grade".into(), change]
+            [name(it.student.as_ref()), "course grade".into(), change]
         });
-        let scores =
-            self.scores.iter().map(|it| [username(it.student.as_ref()), it.assignment_slug.clone(), describe(it)]);
-        letters.chain(scores).collect()
+        let scores = self.scores.iter().map(|it| [name(it.student.as_ref()), it.assignment_slug.clone(), describe(it)]);
+        let totals =
+            self.current_changes().map(|it| [name(it.student.as_ref()), "current grade".into(), describe_total(it)]);
+        letters.chain(scores).chain(totals).collect()
     }
 
     /// Converts the impact to JSON.
@@ -82,13 +129,36 @@ impl Impact {
             })
         };
         let letter = |it: &v1::LetterChange| json!({"student": json::person(it.student.as_ref()), "before": it.before, "after": it.after});
+        let total = |it: &v1::TotalChange| {
+            json!({
+                "student": json::person(it.student.as_ref()), "grade": if it.is_final { "final" } else { "current" },
+                "before": it.before.map(format::percent_number), "after": it.after.map(format::percent_number),
+                "before_is_score": it.before_is_calculated, "after_is_score": it.after_is_calculated,
+            })
+        };
         json!({
             "up": self.up, "down": self.down, "letters": self.letters, "posted_down": self.posted_down,
             "frozen": self.frozen, "typed_scores": self.typed_scores,
             "scores": self.scores.iter().map(score).collect::<Vec<_>>(),
             "letter_changes": self.letter_changes.iter().map(letter).collect::<Vec<_>>(),
+            "total_changes": self.total_changes.iter().map(total).collect::<Vec<_>>(),
         })
     }
+}
+
+fn username(student: Option<&v1::PersonRef>) -> &str {
+    student.map_or("", |student| &student.username)
+}
+
+fn describe_total(change: &v1::TotalChange) -> String {
+    let grade = |hundredths: Option<i64>, is_calculated: bool| match hundredths {
+        None => "no grade".to_owned(),
+        Some(value) if is_calculated => format::percent_number(value),
+        Some(_) => format::percent(hundredths),
+    };
+    let before = grade(change.before, change.before_is_calculated);
+    let after = grade(change.after, change.after_is_calculated);
+    format!("{before} becomes {after}")
 }
 
 fn describe(change: &v1::ScoreChange) -> String {
@@ -155,6 +225,48 @@ mod tests {
         impact.add(v1::PreviewRuleChangesResponse { up: 2, letters: 1, frozen: 4, ..Default::default() });
         assert_eq!(impact.summary(), "12 up, 3 down, 2 letters change, 4 frozen");
         assert_eq!(Impact { letters: 2, ..Impact::default() }.summary(), "the scores stay, but 2 letters change");
+    }
+
+    fn ada() -> v1::PersonRef {
+        v1::PersonRef { username: "ada".into(), ..Default::default() }
+    }
+
+    fn total(after: Option<i64>, is_final: bool) -> v1::TotalChange {
+        v1::TotalChange { student: Some(ada()), before: Some(8750), after, is_final, ..Default::default() }
+    }
+
+    #[test]
+    fn course_without_letters_shows_current_grades() {
+        let mut impact = Impact::default();
+        impact.add(v1::PreviewRuleChangesResponse { total_changes: vec![total(None, false)], ..Default::default() });
+        assert_eq!(impact.rows(), [["ada", "current grade", "87.5% becomes no grade"]]);
+        assert_eq!(impact.summary(), "the scores stay, but 1 student loses their current grade");
+
+        let json = &impact.to_json()["total_changes"][0];
+        assert_eq!(
+            [&json["grade"], &json["before"], &json["after"]],
+            [&json!("current"), &json!("87.5"), &Value::Null]
+        );
+
+        impact.total_changes = vec![v1::TotalChange { after_is_calculated: true, ..total(Some(350), false) }];
+        assert_eq!(impact.rows()[0][2], "87.5% becomes 3.5");
+        assert_eq!(impact.summary(), "the scores stay, but 1 current grade changes");
+    }
+
+    #[test]
+    fn more_or_less_work_ahead_is_no_change_of_grades() {
+        let deletion = [Request::DeleteAssignment(v1::DeleteAssignmentRequest::default())];
+        let policy = [Request::UpdateGradingPolicy(v1::UpdateGradingPolicyRequest::default())];
+        let mut impact = Impact { total_changes: vec![total(Some(9500), true)], ..Impact::default() };
+        assert!(impact.is_empty() && impact.rows().is_empty());
+
+        impact.letters = 1;
+        impact.letter_changes = vec![v1::LetterChange { student: Some(ada()), before: "B".into(), after: "A".into() }];
+        assert!(!impact.is_caused_by(&deletion) && impact.is_caused_by(&policy));
+
+        // An older server doesn't say which of the two grades the letter belongs to.
+        impact.total_changes.clear();
+        assert!(impact.is_caused_by(&deletion));
     }
 
     #[test]

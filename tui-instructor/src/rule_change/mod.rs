@@ -1,12 +1,14 @@
 //! Shows how a change to the grading rules affects grades. Asks the user before lowering posted grades, which students
 //! can already see.
 //!
-//! Subcommands and screens both call [`review`], and differ only in how they prompt the user (see [`User`]). To preview
-//! another type of request, add it to the list in `writes.rs`.
+//! The session passes every request to [`intercept`], which reviews the kinds that `writes.rs` lists. A subcommand with
+//! options such as `--lower` calls [`apply`] instead. Both use [`review`], where subcommands and screens differ only in
+//! how they prompt the user (see [`User`]).
 
 pub mod args;
 pub mod command;
 mod impact;
+mod intercept;
 pub mod keys;
 mod old_servers;
 mod question;
@@ -23,12 +25,11 @@ use lectern_session::{Result, Session};
 use lectern_text as text;
 
 pub use args::{ConsentArgs, ImportArgs};
-pub use command::{Reviewed, apply, apply_all, cancelled, confirm_import, user};
+pub use command::{apply, apply_all, cancelled, confirm_import, send_as_is, user};
 pub use impact::{Impact, preview};
+pub use intercept::intercept;
 pub use old_servers::{check_server, old_server, require, require_new_server};
 pub use question::{Answer, Prompt, Question, User};
-#[cfg(test)]
-pub use writes::is_unreviewed;
 pub use writes::{RuleWrite, course};
 
 /// The effects on grades that the user approved in advance, through command-line options.
@@ -89,7 +90,7 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
                 Answer::Yes => (plan.lower, impact) = (true, lowered),
             }
             plan.is_confirmed = true;
-        } else if impact.changes_grades() {
+        } else if needs_confirmation(&impact, &writes, user) {
             if user.ask(Question::save(impact.clone())).await? != Answer::Yes {
                 return Ok(None);
             }
@@ -97,6 +98,13 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
         }
     }
     Ok(Some(Plan { impact: Some(impact), ..plan }))
+}
+
+/// Returns true if `user` must confirm writes that lower no posted score.
+fn needs_confirmation(impact: &Impact, writes: &[Request], user: &User<'_>) -> bool {
+    // Scripts of earlier releases run at terminals too, and a change of percentages alone didn't stop them.
+    let counts_percentages = matches!(user, User::Screen(_));
+    impact.is_caused_by(writes) && (counts_percentages || impact.changes_scores() || impact.letters > 0)
 }
 
 /// If `writes` is a single update that changes an assignment's maximum points, and the assignment has manually entered
@@ -118,4 +126,24 @@ async fn scaling(
         ..Default::default()
     };
     Ok((from > 0 && to > 0 && from != to).then_some((request, from, to)))
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_tui_kit::program::{Feed, Reply};
+    use lectern_tui_kit::remote::RequestId;
+
+    use super::*;
+
+    #[test]
+    fn only_a_screen_asks_about_percentages_alone() {
+        let total = v1::TotalChange { before: Some(8750), ..Default::default() };
+        let impact = Impact { total_changes: vec![total], ..Impact::default() };
+        let writes = [v1::CreateAssignmentGroupRequest::default().to_request()];
+        let reply = Reply::new(None, RequestId::default(), Feed::new().0);
+
+        assert!(needs_confirmation(&impact, &writes, &User::Screen(&reply)));
+        assert!(!needs_confirmation(&impact, &writes, &User::Terminal));
+        assert!(!needs_confirmation(&Impact::default(), &writes, &User::Screen(&reply)));
+    }
 }

@@ -120,13 +120,22 @@ impl Impact {
     /// Formats up to `max_rows` changed grades as a table, followed by a summary such as
     /// `12 up, 3 down, 2 letters change`.
     pub fn describe(&self, max_rows: usize) -> String {
+        let lines = [self.table(max_rows, ", which --dry-run lists"), format!("{}.", self.summary())];
+        lines.join("\n").trim_start_matches('\n').to_owned()
+    }
+
+    /// Describes a change that was saved without a question: the summary, and then the first changed grades.
+    pub fn report(&self) -> String {
+        format!("Grades: {}.\n{}", self.summary(), self.table(MAX_LISTED, "")).trim_end().to_owned()
+    }
+
+    fn table(&self, max_rows: usize, hint: &str) -> String {
         let rows = self.rows();
         let more = rows.len().saturating_sub(max_rows);
         let head = [keep("student"), keep("grade"), cut("change")];
         let table = text::table(&head, rows.into_iter().take(max_rows).map(Vec::from), "");
-        let more = if more > 0 { format!("and {more} more, which --dry-run lists") } else { String::new() };
-        let lines = [table.trim_end().to_owned(), more, format!("{}.", self.summary())];
-        lines.into_iter().filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n")
+        let table = table.trim_end();
+        if more > 0 { format!("{table}\nand {more} more{hint}") } else { table.to_owned() }
     }
 }
 

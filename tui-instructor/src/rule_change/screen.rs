@@ -19,7 +19,7 @@ use crate::rule_change::{Answer, Prompt};
 /// Explains why a student with an A can be listed as `F becomes D`.
 const LETTERS_NOTE: &str = "If the current grade stays, a row shows the final grade, with missing work as 0.";
 
-/// The student, the assignment (or `course grade`), and the change, such as `9 becomes 7`.
+/// The student, the assignment or the kind of grade, and the change, such as `9 becomes 7`.
 type Row = [String; 3];
 
 /// Asks the user to confirm a pending change to the grading rules. Leaving the screen cancels the change.
@@ -34,7 +34,7 @@ impl ConsentScreen {
     pub fn new(prompt: Prompt) -> Self {
         let columns = vec![
             Column::new("student", Width::Fill(2), |row: &Row, _| Line::raw(row[0].clone())),
-            Column::new("grade", Width::Fixed(12), |row: &Row, _| Line::raw(row[1].clone())).drop_order(1),
+            Column::new("grade", Width::Fixed(13), |row: &Row, _| Line::raw(row[1].clone())).drop_order(1),
             Column::new("change", Width::Fill(3), |row: &Row, _| Line::raw(row[2].clone())),
         ];
         let mut table = Table::new(columns, |row: &Row| format!("{} {}", row[0], row[1]), "No row matches.");

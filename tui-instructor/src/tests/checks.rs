@@ -10,6 +10,6 @@ fn changing_time_zone_keeps_local_times() {
     program.keys(&["backspace"; 6].join(" "));
     program.type_text("Lisbon");
     keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<crate::rule_change::Reviewed<v1::UpdateCourseRequest>>().0;
+    let request = program.last::<v1::UpdateCourseRequest>();
     assert_eq!((request.time_zone.as_deref(), request.keep_times), (Some("Europe/Lisbon"), true));
 }

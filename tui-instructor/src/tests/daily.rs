@@ -14,7 +14,6 @@ use crate::app::keys::SCOPES;
 use crate::app::program::Instructor;
 use crate::assignments::assignment::{self, Several};
 use crate::home::screen::HomeScreen;
-use crate::rule_change::Reviewed;
 
 const DAY: i64 = 24 * 3_600_000;
 
@@ -45,13 +44,13 @@ fn choosing_task_on_home_screen_opens_it() {
 #[test]
 fn extension_is_given_to_all_selected_students() {
     let (program, _) = start_and_press("enter 6 l space j space o 2 d tab f l u ctrl-s");
-    let Several(sent) = program.last::<Several<Reviewed<v1::PostponeDatesRequest>>>();
-    let given: Vec<_> = sent.iter().map(|Reviewed(it)| format!("{} {}", it.user, it.seconds)).collect();
+    let Several(sent) = program.last::<Several<v1::PostponeDatesRequest>>();
+    let given: Vec<_> = sent.iter().map(|it| format!("{} {}", it.user, it.seconds)).collect();
     assert_eq!(given, ["u00 172800", "u02 172800"]);
 }
 
 fn updates(program: &Harness<Instructor>) -> Vec<v1::UpdateAssignmentRequest> {
-    program.last::<Several<Reviewed<v1::UpdateAssignmentRequest>>>().0.into_iter().map(|it| it.0).collect()
+    program.last::<Several<v1::UpdateAssignmentRequest>>().0
 }
 
 #[test]
@@ -88,7 +87,7 @@ fn extension_finds_student_by_name() {
     program.keys("end");
     program.type_text(" 2");
     keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<crate::rule_change::Reviewed<v1::PostponeDatesRequest>>().0;
+    let request = program.last::<v1::PostponeDatesRequest>();
     assert_eq!((&*request.user, request.seconds), ("blaise1", 3 * 86_400));
 }
 
@@ -130,7 +129,7 @@ fn can_excuse_work_due_before_student_joined() {
 #[test]
 fn extra_time_can_be_granted_from_student_page() {
     let (program, _) = start_and_press("enter 6 I + 5 0 ctrl-s");
-    let request = program.last::<Reviewed<v1::UpdateEnrollmentRequest>>().0;
+    let request = program.last::<v1::UpdateEnrollmentRequest>();
     assert_eq!((&*request.user, request.extra_time_percent), ("ada", Some(50)));
 }
 

@@ -13,7 +13,6 @@ use super::{at_home, keys, settled, start_and_press};
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Instructor;
 use crate::assignments::assignment;
-use crate::rule_change::Reviewed;
 
 /// Presses Tab until the field with this label has the focus.
 fn focus(program: &mut Harness<Instructor>, label: &str) {
@@ -185,7 +184,7 @@ fn forms_send_only_changed_fields() {
     let (mut program, mut fake) = start_and_press("enter S tab ctrl-u");
     program.type_text("Programming");
     keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<Reviewed<v1::UpdateCourseRequest>>().0;
+    let request = program.last::<v1::UpdateCourseRequest>();
     let title = Some("Programming".to_owned());
     let (course, base_revision) = ("cs101".into(), Some(0));
     assert_eq!(request, v1::UpdateCourseRequest { course, title, base_revision, ..Default::default() });
@@ -317,7 +316,7 @@ fn creates_edits_and_ends_extensions() {
     program.keys("space tab");
     program.type_text("2026-12-01 12:00");
     keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<crate::rule_change::Reviewed<v1::SetOverrideRequest>>().0;
+    let request = program.last::<v1::SetOverrideRequest>();
     assert_eq!((request.section.as_str(), request.user.as_str(), request.base_revision), ("Section A", "", 0));
     // The due time is noon in the course's time zone, Europe/Berlin.
     let due = Some(v1::OverriddenDate { at_ms: Some(1_796_122_800_000) });
@@ -329,14 +328,14 @@ fn creates_edits_and_ends_extensions() {
     program.keys("shift-tab ctrl-u");
     program.type_text("30m");
     keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<crate::rule_change::Reviewed<v1::SetOverrideRequest>>().0;
+    let request = program.last::<v1::SetOverrideRequest>();
     assert_eq!((request.user.as_str(), request.base_revision), ("blaise", 2));
     assert_eq!(request.settings.map(|settings| settings.extra_seconds), Some(1_800));
 
     keys(&mut program, &mut fake, "j x");
     program.assert_shows("Delete the extension for all of Section B");
     keys(&mut program, &mut fake, "y");
-    let request = program.last::<crate::rule_change::Reviewed<v1::SetOverrideRequest>>().0;
+    let request = program.last::<v1::SetOverrideRequest>();
     assert_eq!((request.section.as_str(), request.settings), ("Section B", Some(v1::OverrideSettings::default())));
 }
 

@@ -17,7 +17,6 @@ use crate::app::model::AssignmentRef;
 use crate::app::program::Instructor;
 use crate::grading::rubrics::screen::RubricScreen;
 use crate::quizzes::quiz::screen::QuizScreen;
-use crate::rule_change::Reviewed;
 
 /// Opens `screen` and answers all of its requests.
 fn open(screen: impl Screen<Instructor> + 'static, fake: &mut Fake) -> Harness<Instructor> {
@@ -49,21 +48,21 @@ fn conflicting_quiz_edit_needs_second_save() {
     newer.quiz.revision = 4;
     program.answer_query::<crate::quizzes::quiz::Results>(Ok(newer));
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text.replace("30m", "45m"))));
-    assert_eq!(program.last::<Reviewed<v1::SetQuizRequest>>().0.base_revision, 3);
+    assert_eq!(program.last::<v1::SetQuizRequest>().base_revision, 3);
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") };
-    program.answer_change::<Reviewed<v1::SetQuizRequest>>(Err(stale));
+    program.answer_change::<v1::SetQuizRequest>(Err(stale));
     program.assert_shows("somebody else changed it");
     let (editor, text) = open_editor(&mut program);
     assert!(text.contains("45m"), "{text}");
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
-    assert_eq!(program.last::<Reviewed<v1::SetQuizRequest>>().0.base_revision, 4);
+    assert_eq!(program.last::<v1::SetQuizRequest>().base_revision, 4);
 }
 
 /// Saves the open form of an extension, which the fake cluster refuses as stale.
 fn save_extension_with_conflict(program: &mut Harness<Instructor>) {
     program.keys("ctrl-s");
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") };
-    program.answer_change::<Reviewed<v1::SetOverrideRequest>>(Err(stale));
+    program.answer_change::<v1::SetOverrideRequest>(Err(stale));
 }
 
 #[test]
@@ -78,7 +77,7 @@ fn edits_to_extensions_are_merged_after_conflict() {
     }
     program.answer_query::<crate::deadlines::extensions::Extensions>(Ok(theirs));
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reviewed(request) = program.last::<Reviewed<v1::SetOverrideRequest>>();
+    let request = program.last::<v1::SetOverrideRequest>();
     let attempts = request.settings.map(|settings| settings.extra_attempts);
     assert_eq!((&*request.user, request.base_revision, attempts), ("blaise", 5, Some(2)));
 }
@@ -91,7 +90,7 @@ fn form_switches_to_editing_if_new_item_already_exists() {
     program.serve(&mut fake);
     program.assert_shows("Extension for Blaise Pascal");
     keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<Reviewed<v1::SetOverrideRequest>>().0;
+    let request = program.last::<v1::SetOverrideRequest>();
     let time = request.settings.map(|settings| settings.extra_seconds);
     assert_eq!((&*request.user, &*request.reason, request.base_revision, time), ("blaise", "ill", 2, Some(900)));
 }

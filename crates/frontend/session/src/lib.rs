@@ -34,6 +34,7 @@ mod optional_read;
 pub mod output;
 pub mod pages;
 pub mod progress;
+mod review;
 mod screen_link;
 mod session;
 pub mod waiting;
@@ -45,6 +46,7 @@ pub use command_line::{no_subcommand, parse};
 pub use lectern_client::ClientError as Error;
 pub use operation::{Change, Query};
 pub use optional_read::{OptionalRead, could_not_read};
+pub use review::{Review, Reviewer};
 pub use screen_link::{Observer, RetryMemory};
 pub use session::{Connected, EndpointTracker, Session};
 

@@ -1,5 +1,6 @@
 //! The context that subcommands run in: the server connection, the signed-in account and the output format.
 
+use std::any::Any;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -13,6 +14,7 @@ use lectern_text::{self as text, dates, format, zone};
 use serde_json::Value;
 
 use crate::args::GlobalArgs;
+use crate::review::Reviewer;
 use crate::screen_link::{Observer, RetryMemory, ScreenLink};
 use crate::{Error, Result, guest, output};
 
@@ -28,6 +30,7 @@ pub struct Session {
     run_state: Mutex<RunState>,
     /// Set while this session runs an operation for a screen.
     screen: Option<ScreenLink>,
+    reviewer: Option<Reviewer>,
 }
 
 /// State collected during the current run, for resuming commands whose response was lost.
@@ -109,7 +112,14 @@ impl Session {
 
     /// Creates a session around an existing client.
     pub fn new(client: Client, profiles: Profiles, identity: Identity, as_json: bool) -> Self {
-        Self { client, profiles, identity, as_json, timeout: None, run_state: Mutex::default(), screen: None }
+        let run_state = Mutex::default();
+        Self { client, profiles, identity, as_json, timeout: None, run_state, screen: None, reviewer: None }
+    }
+
+    /// Offers the request of every [call](Self::call) to `reviewer` first, also in the sessions of screens.
+    #[must_use]
+    pub fn with_reviewer(self, reviewer: Reviewer) -> Self {
+        Self { reviewer: Some(reviewer), ..self }
     }
 
     /// Returns a session for one try of an operation that a screen started. It shows no prompts or progress bars, and
@@ -117,7 +127,8 @@ impl Session {
     #[must_use]
     pub fn for_screen(&self, observer: Arc<dyn Observer>, memory: RetryMemory) -> Self {
         let copy = Self::new(self.client.clone(), self.profiles.clone(), self.identity.clone(), false);
-        Self { timeout: self.timeout, screen: Some(ScreenLink::new(observer, memory)), ..copy }
+        let screen = Some(ScreenLink::new(observer, memory));
+        Self { timeout: self.timeout, screen, reviewer: self.reviewer, ..copy }
     }
 
     /// Returns the screen that started this operation, or `None` in a subcommand.
@@ -156,10 +167,18 @@ impl Session {
     /// Calls the server. If the response to a write is lost, running the same command again resumes that write instead
     /// of repeating it.
     pub async fn call<Q: Call>(&self, request: Q) -> Result<Q::Response> {
-        Ok(self.call_encoded(&EncodedCall::new(&request)).await?.into_message::<Q>())
+        Ok(self.call_reviewed(&request, &EncodedCall::new(&request)).await?.into_message::<Q>())
     }
 
-    async fn call_encoded(&self, call: &EncodedCall) -> Result<AnyResponse> {
+    async fn call_reviewed(&self, request: &(dyn Any + Sync), call: &EncodedCall) -> Result<AnyResponse> {
+        match self.reviewer.and_then(|reviewer| reviewer(request, self)) {
+            Some(review) => review.await,
+            None => self.call_unreviewed(call).await,
+        }
+    }
+
+    /// Like [`Self::call`], but skips the [`Reviewer`]. The reviewer itself sends requests this way.
+    pub async fn call_unreviewed(&self, call: &EncodedCall) -> Result<AnyResponse> {
         if call.method.kind != Kind::Keyed {
             return self.client.call_encoded(None, call).await.map_err(|error| self.explain_error(error));
         }
@@ -495,6 +514,29 @@ mod tests {
     use jiff::tz::TimeZone;
 
     use super::*;
+
+    #[tokio::test]
+    async fn reviewer_takes_over_the_calls_of_subcommands_and_screens() {
+        struct Screen;
+        impl Observer for Screen {
+            fn progress(&self, _progress: lectern_client::Progress) {}
+        }
+
+        let dir = tempfile::tempdir().unwrap();
+        let profiles = Profiles::new(Dirs { config: dir.path().join("config"), state: dir.path().join("state") });
+        let identity = profiles.resolve(&Overrides::default()).unwrap();
+        let client = Client::connect(ClientOptions::new(["127.0.0.1:1"])).unwrap();
+        let subcommand = Session::new(client, profiles, identity, false).with_reviewer(|request, _| {
+            let team = request.downcast_ref::<v1::DeleteTeamRequest>()?.team.clone();
+            Some(Box::pin(async move { Err(Error::usage(format!("keep {team}"))) }))
+        });
+        let screen = subcommand.for_screen(Arc::new(Screen), RetryMemory::default());
+
+        for session in [subcommand, screen] {
+            let request = v1::DeleteTeamRequest { team: "red".into(), ..Default::default() };
+            assert_eq!(session.call(request).await.unwrap_err().to_string(), "keep red");
+        }
+    }
 
     #[test]
     fn timeout_applies_to_calls_and_transfers() {

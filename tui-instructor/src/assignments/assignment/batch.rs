@@ -15,7 +15,6 @@ use super::duplicate::{self, Copies};
 use super::{Excuse, Several, due_at_ms, update};
 use crate::app::model::AssignmentRef;
 use crate::app::{Job, Model};
-use crate::rule_change::Reviewed;
 use crate::ui::course_fields::{check_slug, zone_of};
 use crate::ui::fields::{check_number, number, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
@@ -102,7 +101,7 @@ pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model)
                 }
             })
         };
-        Ok(several(assignments.iter().map(shift).map(Reviewed), format!("Moved the dates of {names}.")))
+        Ok(several(assignments.iter().map(shift), format!("Moved the dates of {names}.")))
     })
     .zone(course_zone)
     .note("Moves the due and closing dates. Students with an extension keep their own dates.")
@@ -126,15 +125,13 @@ pub fn more_time(course: &str, slugs: Vec<String>, students: Vec<v1::PersonRef>)
     let course = course.to_owned();
     FormScreen::new(title, "this", form, move |form| {
         let seconds = parse_length(&form.text("by")).map_err(|message| FieldError { field: "by", message })?;
-        let postpone = |student: &v1::PersonRef| {
-            Reviewed(v1::PostponeDatesRequest {
-                course: course.clone(),
-                assignments: slugs.clone(),
-                user: student.user_id.clone(),
-                seconds,
-                reason: form.text("reason"),
-                ..Default::default()
-            })
+        let postpone = |student: &v1::PersonRef| v1::PostponeDatesRequest {
+            course: course.clone(),
+            assignments: slugs.clone(),
+            user: student.user_id.clone(),
+            seconds,
+            reason: form.text("reason"),
+            ..Default::default()
         };
         Ok(several(students.iter().map(postpone), "Extensions saved."))
     })
@@ -174,7 +171,7 @@ pub fn extra_time(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
             reason: form.text("reason"),
             ..Default::default()
         };
-        Ok(Job::save(Reviewed(request)).saying("Extra time saved."))
+        Ok(Job::save(request).saying("Extra time saved."))
     })
     .note("Applies to all quizzes of the course, including a running attempt.")
 }

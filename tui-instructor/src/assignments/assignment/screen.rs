@@ -22,7 +22,6 @@ use crate::grading::marking::queue::QueueScreen;
 use crate::quizzes::bank::screen::BankScreen;
 use crate::quizzes::quiz::screen::QuizScreen;
 use crate::results::policy;
-use crate::rule_change::Reviewed;
 use crate::ui::fields::{name_confirmation, reason};
 use crate::ui::form::FormScreen;
 use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
@@ -42,8 +41,8 @@ impl Assignments {
     }
 }
 
-fn publish(assignment: &v1::Assignment, published: bool) -> Reviewed<v1::UpdateAssignmentRequest> {
-    Reviewed(update(assignment, String::new(), |settings| settings.published = published))
+fn publish(assignment: &v1::Assignment, published: bool) -> v1::UpdateAssignmentRequest {
+    update(assignment, String::new(), |settings| settings.published = published)
 }
 
 /// Returns the job that asks to publish several assignments, or to hide them if all are published.

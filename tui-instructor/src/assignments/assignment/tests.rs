@@ -8,7 +8,6 @@ use super::duplicate::Copies;
 use super::{Assignment, Create, Excuse, Several, Update, default_settings};
 use crate::app::Instructor;
 use crate::courses::course::Course;
-use crate::rule_change::Reviewed;
 use crate::tests::fake::data::{assignments, stale};
 use crate::tests::fake::{Call, Fake, NOW, data, event};
 use crate::tests::{keys, start_and_press};
@@ -16,13 +15,12 @@ use crate::tests::{keys, start_and_press};
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
     call.change(|_: &Create| assignments().pop().unwrap());
     call.accept::<Update>();
-    call.accept::<Reviewed<v1::UpdateAssignmentRequest>>();
+    call.accept::<v1::UpdateAssignmentRequest>();
     call.accept::<v1::DeleteAssignmentRequest>();
     call.change(|copies: &Copies| vec![v1::Assignment { slug: copies.slug.clone(), ..Default::default() }]);
-    call.accept::<Several<Reviewed<v1::UpdateAssignmentRequest>>>();
-    call.accept::<Several<Reviewed<v1::PostponeDatesRequest>>>();
+    call.accept::<Several<v1::UpdateAssignmentRequest>>();
+    call.accept::<Several<v1::PostponeDatesRequest>>();
     call.accept::<Several<Excuse>>();
-    call.accept::<Reviewed<v1::UpdateEnrollmentRequest>>();
 }
 
 fn with_flags(flags: &[&str]) -> v1::AssignmentSettings {

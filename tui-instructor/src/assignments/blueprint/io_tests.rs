@@ -15,7 +15,6 @@ use serde_json::{Map, Value, json};
 use super::Blueprint;
 use crate::autograding;
 use crate::autograding::bundles;
-use crate::rule_change::Reviewed;
 
 const FILE: &str = "autograding.json";
 /// Larger bundles aren't downloaded, since they hold more than a list of tests.
@@ -167,7 +166,7 @@ impl Change for WriteTests {
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
         let request = session.once("upload the tests", self.upload(session)).await?;
-        Reviewed(request).apply(session).await
+        session.call(request).await
     }
 }
 

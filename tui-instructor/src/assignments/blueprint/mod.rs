@@ -13,7 +13,6 @@ use crate::grading::rubrics;
 use crate::grading::rubrics::Rubric;
 use crate::quizzes::bank::{Questions, Shelf};
 use crate::quizzes::quiz::settings_of;
-use crate::rule_change::Reviewed;
 
 pub use io_tests::{IoTest, WriteTests};
 
@@ -95,11 +94,11 @@ impl Blueprint {
     }
 
     /// Returns the change that saves the quiz after `edit`.
-    pub fn change_quiz(&self, edit: impl FnOnce(&mut v1::QuizSettings)) -> Reviewed<v1::SetQuizRequest> {
+    pub fn change_quiz(&self, edit: impl FnOnce(&mut v1::QuizSettings)) -> v1::SetQuizRequest {
         let mut settings = self.quiz_settings();
         edit(&mut settings);
         let revision = self.quiz.as_ref().map_or(0, |quiz| quiz.revision);
-        Reviewed(crate::quizzes::quiz::set(&self.hw(), settings, revision, String::new()))
+        crate::quizzes::quiz::set(&self.hw(), settings, revision, String::new())
     }
 
     /// Returns the request that saves the rubric after `edit`.

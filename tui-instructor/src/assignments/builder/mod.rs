@@ -22,7 +22,6 @@ use lectern_tui_kit::remote::Failure;
 use crate::assignments::blueprint::{Blueprint, Load};
 use crate::quizzes;
 use crate::quizzes::bank;
-use crate::rule_change::Reviewed;
 
 pub use outline::Part;
 pub use screen::BuilderScreen;
@@ -72,7 +71,7 @@ impl Change for AddQuestion {
 #[derive(Clone, Debug, PartialEq)]
 struct SaveQuestion {
     content: Option<bank::Update>,
-    points: Option<Reviewed<v1::SetQuizRequest>>,
+    points: Option<v1::SetQuizRequest>,
 }
 
 impl Change for SaveQuestion {

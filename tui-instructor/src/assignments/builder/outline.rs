@@ -9,7 +9,6 @@ use super::{criterion, quiz, test_form};
 use crate::app::Job;
 use crate::assignments::assignment;
 use crate::assignments::blueprint::{Blueprint, IoTest, Load};
-use crate::rule_change::Reviewed;
 use crate::ui::form::FormScreen;
 use crate::ui::labels::first_line;
 
@@ -177,7 +176,7 @@ impl Part {
         }
         let from = self.index(blueprint)?;
         Some(match self {
-            Self::Criterion(_) => Job::save(Reviewed(blueprint.change_rubric(|criteria| apply(criteria, from, to)))),
+            Self::Criterion(_) => Job::save(blueprint.change_rubric(|criteria| apply(criteria, from, to))),
             Self::Test(_) => Job::save(blueprint.change_tests(|tests| apply(tests, from, to))),
             _ => Job::save(blueprint.change_quiz(|settings| apply(&mut settings.entries, from, to))),
         })

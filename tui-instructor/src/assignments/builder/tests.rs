@@ -7,7 +7,6 @@ use lectern_tui_kit::testkit::Harness;
 use super::{AddQuestion, BuilderScreen, Part, QuizAndBank, SaveQuestion, half_done};
 use crate::app::Instructor;
 use crate::assignments::blueprint::{Blueprint, Load, WriteTests};
-use crate::rule_change::Reviewed;
 use crate::tests::fake::{Call, Fake, NOW, Scenario, data, quizzes, rubric};
 use crate::tests::{fill, keys, signed_in};
 
@@ -20,7 +19,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     });
     call.accept::<AddQuestion>();
     call.accept::<SaveQuestion>();
-    call.accept::<Reviewed<v1::UpdateAssignmentRequest>>();
 }
 
 fn blueprint(hw: &AssignmentRef, fake: &Fake) -> Blueprint {
@@ -51,7 +49,7 @@ fn open(slug: &str, part: Part, pressed: &str) -> (Harness<Instructor>, Fake) {
 }
 
 fn saved_rubric(program: &Harness<Instructor>) -> v1::SetRubricRequest {
-    program.last::<Reviewed<_>>().0
+    program.last()
 }
 
 #[test]
@@ -85,7 +83,7 @@ fn new_criterion_joins_a_colleagues_change() {
     fake.rubric.rubric.criteria.pop();
     fake.rubric.rubric.revision = 2;
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("changed") };
-    program.answer_change::<Reviewed<v1::SetRubricRequest>>(Err(stale));
+    program.answer_change::<v1::SetRubricRequest>(Err(stale));
     program.serve(&mut fake);
     keys(&mut program, &mut fake, "ctrl-s");
     let saved = saved_rubric(&program);
@@ -99,10 +97,7 @@ fn new_criterion_joins_a_colleagues_change() {
 #[test]
 fn moves_at_once_but_asks_before_deleting() {
     let (mut program, mut fake) = open("hw1", Part::Criterion("right".into()), "K J x");
-    assert_eq!(
-        (program.sent::<Reviewed<v1::SetRubricRequest>>().len(), &*saved_rubric(&program).criteria[1].key),
-        (1, "right")
-    );
+    assert_eq!((program.sent::<v1::SetRubricRequest>().len(), &*saved_rubric(&program).criteria[1].key), (1, "right"));
     keys(&mut program, &mut fake, "y");
     assert_eq!(saved_rubric(&program).criteria, rubric().criteria[1..]);
 }
@@ -143,7 +138,7 @@ fn changing_the_kind_leaves_out_other_answers() {
 fn points_change_only_in_this_quiz() {
     let (mut program, mut fake) = open("quiz1", Part::Question(2), "e shift-tab shift-tab");
     keys(&mut program, &mut fake, "5 ctrl-s");
-    let [SaveQuestion { content: None, points: Some(Reviewed(request)) }] = &program.sent()[..] else {
+    let [SaveQuestion { content: None, points: Some(request) }] = &program.sent()[..] else {
         panic!("{:?}", program.operations())
     };
     assert_eq!(request.settings.as_ref().unwrap().entries[1].points, 5 * POINT);

@@ -12,7 +12,6 @@ use super::{Course, Create, SetState, time_zone};
 use crate::app::{Cx, Job, open};
 use crate::courses::folder::{CopyOptions, PreviewCopy};
 use crate::results::final_grades::screen::FinalGradesScreen;
-use crate::rule_change::Reviewed;
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::{Choice, choice, chosen, name_confirmation};
 use crate::ui::form::FormScreen;
@@ -118,7 +117,7 @@ pub fn edit(course: &v1::Course) -> FormScreen {
             ..update_course_request(fields::read(form, &before)?, &edited)
         };
         let completes = request.state() == v1::CourseState::Completed;
-        Ok(Job::change(Reviewed(request), move |saved, cx| {
+        Ok(Job::change(request, move |saved, cx| {
             let Some(course) = saved.course else { return };
             let moved = (saved.moved_dates > 0).then(|| format!(" {}", time_zone::moved_message(saved.moved_dates)));
             cx.toast(Tone::Good, format!("The settings of {} are saved.{}", course.slug, moved.unwrap_or_default()));

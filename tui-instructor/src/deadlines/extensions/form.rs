@@ -18,7 +18,6 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::started::{self, NewDates};
 use super::{Extensions, Target};
 use crate::app::{Cx, Job, Model};
-use crate::rule_change::Reviewed;
 use crate::ui::course_fields::zone_of;
 use crate::ui::fields::{check_number, earlier_date, number, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
@@ -85,18 +84,18 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
             let request =
                 target.clone().postpone(&hw.course, vec![hw.assignment.clone()], seconds, form.text("reason"));
             if has_clock {
-                return Ok(save_new_dates(Reviewed(request), &hw, target));
+                return Ok(save_new_dates(request, &hw, target));
             }
-            return Ok(Job::save(Reviewed(request)).saying("Extension saved."));
+            return Ok(Job::save(request).saying("Extension saved."));
         }
         if settings == own && own == v1::OverrideSettings::default() {
             return Err(FieldError { field: "by", message: "Type how much more time, such as 2 days.".into() });
         }
         let request = target.clone().set(&hw, settings, extension.revision, form.text("reason"));
         if has_clock && (settings.unlock, settings.lock) != (own.unlock, own.lock) {
-            return Ok(save_new_dates(Reviewed(request), &hw, target));
+            return Ok(save_new_dates(request, &hw, target));
         }
-        Ok(Job::change(Reviewed(request), |set, cx| {
+        Ok(Job::change(request, |set, cx| {
             cx.toast(Tone::Good, describe_saved(&set.r#override.unwrap_or_default()));
         }))
     })

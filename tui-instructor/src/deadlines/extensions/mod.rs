@@ -164,7 +164,8 @@ pub async fn excuse(hw: &AssignmentRef, users: &[&str], reason: &str, session: &
         let target = Target { user: (*user).to_owned(), ..Target::default() };
         let current = target.find(&all).cloned().unwrap_or_default();
         let settings = v1::OverrideSettings { excused: true, ..current.settings.unwrap_or_default() };
-        session.call(target.set(hw, settings, current.revision, reason.to_owned())).await?;
+        // An excuse is typed like a score, so it needs no question either.
+        crate::rule_change::send_as_is(target.set(hw, settings, current.revision, reason.to_owned()), session).await?;
     }
     Ok(())
 }

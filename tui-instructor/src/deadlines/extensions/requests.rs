@@ -17,7 +17,6 @@ use ratatui::text::Line;
 use super::keys::{DECLINE_TIME, GRANT_TIME, TIME_REQUESTS_SCOPE};
 use super::{ExtensionRequests, decide, is_pending};
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::rule_change::Reviewed;
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::keys::PENDING_ONLY;
 use crate::ui::labels;
@@ -102,7 +101,7 @@ fn decision_form(request: &v1::TimeRequest, grant: bool) -> FormScreen {
         let hw = AssignmentRef::new(&request.course_slug, &request.assignment_slug);
         let mut decision = decide(hw, labels::username(request.student.as_ref()), seconds, form.text("answer"));
         decision.requested_at_ms = Some(request.requested_at_ms);
-        Ok(Job::change(Reviewed(decision), |decided, cx| {
+        Ok(Job::change(decision, |decided, cx| {
             cx.toast(Tone::Good, describe(&decided.request.unwrap_or_default()));
         }))
     })

@@ -16,7 +16,6 @@ use super::form::target_label;
 use super::keys::EXTENSIONS_SCOPE;
 use super::{Extensions, Target, form};
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::rule_change::Reviewed;
 use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::names;
 use crate::ui::section_filter::SectionFilter;
@@ -76,7 +75,7 @@ impl Listing<Instructor> for List {
                     extension.revision,
                     String::new(),
                 );
-                cx.start(Job::save(Reviewed(request)).confirm(question).saying("Extension deleted."));
+                cx.start(Job::save(request).confirm(question).saying("Extension deleted."));
             }
             _ => return self.section.act(action, rows.table_mut(), cx),
         }

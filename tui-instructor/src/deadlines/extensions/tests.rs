@@ -2,19 +2,18 @@ use lectern_proto::v1;
 
 use super::started::NewDates;
 use super::{ExtensionRequests, Target};
-use crate::rule_change::Reviewed;
 use crate::tests::fake::{Call, Fake, data, dates};
 use crate::tests::{keys, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
     call.query(|_: &ExtensionRequests| vec![data::time_request()]);
-    call.change(|Reviewed(request): &Reviewed<v1::SetOverrideRequest>| v1::SetOverrideResponse {
+    call.change(|request: &v1::SetOverrideRequest| v1::SetOverrideResponse {
         r#override: Some(v1::Override { settings: request.settings, ..Default::default() }),
     });
-    call.accept::<Reviewed<v1::PostponeDatesRequest>>();
-    call.accept::<NewDates<Reviewed<v1::PostponeDatesRequest>>>();
-    call.accept::<NewDates<Reviewed<v1::SetOverrideRequest>>>();
-    call.accept::<Reviewed<v1::DecideTimeRequestRequest>>();
+    call.accept::<v1::PostponeDatesRequest>();
+    call.accept::<NewDates<v1::PostponeDatesRequest>>();
+    call.accept::<NewDates<v1::SetOverrideRequest>>();
+    call.accept::<v1::DecideTimeRequestRequest>();
 }
 
 #[test]
@@ -24,7 +23,7 @@ fn instructor_can_grant_shorter_extension_than_requested() {
     program.keys("ctrl-u");
     program.type_text("1d");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reviewed(request) = program.last::<Reviewed<v1::DecideTimeRequestRequest>>();
+    let request = program.last::<v1::DecideTimeRequestRequest>();
     assert_eq!((request.grant, request.seconds), (true, 86_400));
 }
 
@@ -35,7 +34,7 @@ fn extension_form_accepts_duration_in_words() {
     program.assert_shows("Type how much more time");
     program.type_text("a week");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reviewed(request) = program.last::<Reviewed<v1::PostponeDatesRequest>>();
+    let request = program.last::<v1::PostponeDatesRequest>();
     assert_eq!((request.seconds, &*request.reason), (604_800, "ill"));
 }
 

@@ -14,7 +14,6 @@ use ratatui::text::Line;
 use super::keys::{BALANCES_SCOPE, GIVE_UNITS};
 use super::{Allowances, given_message};
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::rule_change::Reviewed;
 use crate::ui::fields::reason;
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::section_filter::SectionFilter;
@@ -92,7 +91,7 @@ fn form(course: &str, student: v1::PersonRef, names: &[String]) -> FormScreen {
             units: units.map_err(|_| FieldError { field: "units", message: "Type a whole number.".into() })?,
             reason: form.text("reason"),
         };
-        Ok(Job::change(Reviewed(request), |given, cx| {
+        Ok(Job::change(request, |given, cx| {
             cx.toast(Tone::Good, given_message(&given.student.unwrap_or_default()));
         }))
     })

@@ -2,7 +2,6 @@ use lectern_grading::late_rule;
 use lectern_proto::v1;
 
 use super::{Allowances, CourseRules, LateRules, Owner, Save};
-use crate::rule_change::Reviewed;
 use crate::tests::fake::{Call, Fake, data};
 use crate::tests::{keys, start_and_press};
 
@@ -14,7 +13,7 @@ pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
     });
     call.query(|_: &Allowances| (Vec::new(), vec![data::allowances()]));
     call.accept::<Save>();
-    call.accept::<Reviewed<v1::GiveUnitsRequest>>();
+    call.accept::<v1::GiveUnitsRequest>();
 }
 
 #[test]
@@ -50,7 +49,7 @@ fn instructor_can_give_student_more_late_days() {
     let (mut program, mut fake) = start_and_press("enter L w");
     program.assert_shows("1 of 3 late days");
     keys(&mut program, &mut fake, "a 2 ctrl-s");
-    let Reviewed(request) = program.last::<Reviewed<v1::GiveUnitsRequest>>();
+    let request = program.last::<v1::GiveUnitsRequest>();
     assert_eq!((&*request.allowance, request.units), ("late-days", 2));
 }
 

@@ -64,7 +64,7 @@ async fn extend(
             return Err(Error::usage("nothing was changed"));
         }
     }
-    let moved = session.call(request).await?.moved;
+    let moved = rule_change::send_as_is(request, session).await?.moved;
     show(&outage, &moved, true, session)
 }
 

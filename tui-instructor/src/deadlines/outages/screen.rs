@@ -20,7 +20,6 @@ use super::{
     HOUR, MAX_EXTRA_SECONDS, NOTHING_MOVES, Outages, Plan, default_extension_seconds, extend, length_seconds, whose,
 };
 use crate::app::{Cx, Instructor, Job, Model, Rows};
-use crate::rule_change::Reviewed;
 use crate::ui::labels;
 
 /// The extension also covers dates that fall shortly after the outage. Each key press lengthens or shortens that period
@@ -123,7 +122,7 @@ impl ExtendScreen {
             consequence: format!("{} as shown. Students see it immediately.", describe_moved(plan.moved.len())),
             yes: "extend".into(),
         };
-        let job = Job::change(Reviewed(extend(&self.extension, plan, String::new())), |done, cx| {
+        let job = Job::change(extend(&self.extension, plan, String::new()), |done, cx| {
             cx.toast(Tone::Good, format!("{}; the audit log says which.", describe_moved(done.moved.len())));
         });
         self.change = cx.start(job.confirm(question).closing());

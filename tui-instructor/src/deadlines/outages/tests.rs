@@ -4,16 +4,13 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::keys::{EXTEND, MORE_TIME};
 use super::{HOUR, Outages, Plan, default_extension_seconds};
-use crate::rule_change::Reviewed;
 use crate::tests::fake::{Call, Fake, NOW, Scenario, dates};
 use crate::tests::{keys, signed_in};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Outages| fake.if_busy(dates::outages));
     call.query(|_: &Plan| fake.if_busy(dates::outage_plan));
-    call.change(|_: &Reviewed<v1::ExtendForOutageRequest>| v1::ExtendForOutageResponse {
-        moved: dates::outage_plan().moved,
-    });
+    call.change(|_: &v1::ExtendForOutageRequest| v1::ExtendForOutageResponse { moved: dates::outage_plan().moved });
 }
 
 #[test]
@@ -33,11 +30,11 @@ fn extends_by_the_shown_plan_and_plans_again_after_a_conflict() {
     program.serve(&mut fake);
     keys(&mut program, &mut fake, &format!("enter {} {}", MORE_TIME.keys[0], EXTEND.keys[0]));
     program.keys("y");
-    let Reviewed(request) = program.last::<Reviewed<v1::ExtendForOutageRequest>>();
+    let request = program.last::<v1::ExtendForOutageRequest>();
     assert_eq!((request.extension.unwrap().extra_seconds, &*request.digest), (5 * HOUR, "d"));
 
     let plans = program.sent::<Plan>().len();
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("changed") };
-    program.answer_change::<Reviewed<v1::ExtendForOutageRequest>>(Err(stale));
+    program.answer_change::<v1::ExtendForOutageRequest>(Err(stale));
     assert_eq!(program.sent::<Plan>().len(), plans + 1);
 }

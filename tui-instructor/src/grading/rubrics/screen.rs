@@ -19,7 +19,6 @@ use ratatui::layout::Rect;
 use super::keys::RUBRIC_SCOPE;
 use super::{Rubric, describe_change, to_toml};
 use crate::app::{Cx, Instructor, Job, Model, open};
-use crate::rule_change::Reviewed;
 use crate::ui::keys::{DELETE, EDIT, EDIT_TOML};
 use crate::ui::writing::ExternalEdit;
 
@@ -71,7 +70,7 @@ impl RubricScreen {
 
 /// Returns the job that saves a rubric, and says what that changed.
 pub fn save(request: v1::SetRubricRequest) -> Job {
-    Job::change(Reviewed(request), |set, cx| cx.toast(Tone::Good, describe_change(&set)))
+    Job::change(request, |set, cx| cx.toast(Tone::Good, describe_change(&set)))
 }
 
 impl Screen<Instructor> for RubricScreen {

@@ -8,16 +8,11 @@ use lectern_tui_kit::testkit::Harness;
 use super::screen::RubricScreen;
 use super::to_toml;
 use crate::app::Instructor;
-use crate::rule_change::Reviewed;
 use crate::tests::fake::{Call, Fake, NOW, Scenario, rubric};
 use crate::tests::signed_in;
 
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
-    call.change(|_: &Reviewed<v1::SetRubricRequest>| v1::SetRubricResponse {
-        rubric: Some(rubric()),
-        changed: 2,
-        more: false,
-    });
+    call.change(|_: &v1::SetRubricRequest| v1::SetRubricResponse { rubric: Some(rubric()), changed: 2, more: false });
 }
 
 #[test]
@@ -36,7 +31,7 @@ fn edited_text_is_unsaved_until_the_server_has_it() {
         text
     };
     edit(&mut program);
-    program.answer_change::<Reviewed<v1::SetRubricRequest>>(Err(Failure::local("no")));
+    program.answer_change::<v1::SetRubricRequest>(Err(Failure::local("no")));
     assert_eq!(edit(&mut program), edited);
     program.serve(&mut fake);
     program.assert_shows("2 grades have a new score");

@@ -10,7 +10,6 @@ use super::registrar::RosterImportOptions;
 use super::{state_label, update};
 use crate::admin::codes;
 use crate::app::{Cx, Job};
-use crate::rule_change::Reviewed;
 use crate::ui::fields::{Choice, choice, chosen, reason, split_commas};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
@@ -144,7 +143,7 @@ pub(super) fn edit(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
             only_sections: Some(section_limit(form)).filter(|limit| limit.sections != before.only_sections),
             ..update(&course, &labels::username(before.person.as_ref()), form.text("reason"))
         };
-        Ok(Job::change(Reviewed(request), |updated, cx| {
+        Ok(Job::change(request, |updated, cx| {
             let enrollment = updated.enrollment.unwrap_or_default();
             let name = labels::name(enrollment.person.as_ref());
             cx.toast(
@@ -167,7 +166,7 @@ pub(super) fn remove(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
     FormScreen::new(title, "this change", Form::new([reason().required()]), move |form| {
         let state = Some(v1::EnrollmentState::Deleted.into());
         let request = v1::UpdateEnrollmentRequest { state, ..update(&course, &username, form.text("reason")) };
-        Ok(Job::save(Reviewed(request)).saying(format!("Removed {name} from {course}.")))
+        Ok(Job::save(request).saying(format!("Removed {name} from {course}.")))
     })
     .verb("remove")
     .note(note)

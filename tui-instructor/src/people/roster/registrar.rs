@@ -178,7 +178,8 @@ pub fn clear_removal_line_numbers(response: &mut ImportRosterResponse, last_line
 pub async fn import(rosters: Vec<ImportRosterRequest>, session: &Session) -> Result<ImportRosterResponse> {
     let mut responses = Vec::with_capacity(rosters.len());
     for roster in rosters {
-        responses.push(session.call(roster).await.map_err(|error| error.with_advice(RESUME_ADVICE))?);
+        let response = rule_change::send_as_is(roster, session).await;
+        responses.push(response.map_err(|error| error.with_advice(RESUME_ADVICE))?);
     }
     Ok(merge_responses(responses))
 }

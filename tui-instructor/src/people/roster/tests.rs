@@ -6,7 +6,6 @@ use lectern_tui_kit::testkit::Harness;
 use super::Roster;
 use super::import::{ImportRosters, PreviewImport};
 use super::new_person::AddNewPerson;
-use crate::rule_change::Reviewed;
 use crate::tests::fake::data::people;
 use crate::tests::fake::{Call, Fake, NOW, person};
 use crate::tests::{keys, signed_in, start_and_press};
@@ -14,9 +13,7 @@ use crate::ui::import::{Preview, PreviewScreen};
 
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
     call.change(|_: &v1::EnrollRequest| v1::EnrollResponse { enrollment: people(1).pop() });
-    call.change(|_: &Reviewed<v1::UpdateEnrollmentRequest>| v1::UpdateEnrollmentResponse {
-        enrollment: people(1).pop(),
-    });
+    call.change(|_: &v1::UpdateEnrollmentRequest| v1::UpdateEnrollmentResponse { enrollment: people(1).pop() });
     call.accept::<AddNewPerson>();
     call.query(|_: &PreviewImport| preview());
     call.change(|_: &ImportRosters| v1::ImportRosterResponse {
@@ -79,7 +76,7 @@ fn role_change_requires_reason() {
     program.assert_shows("This is required.");
     program.type_text("helps with grading");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reviewed(request) = program.last::<Reviewed<v1::UpdateEnrollmentRequest>>();
+    let request = program.last::<v1::UpdateEnrollmentRequest>();
     assert_eq!(request.r#type, Some(v1::EnrollmentType::Ta.into()));
     assert_eq!((request.state, request.reason.as_str()), (None, "helps with grading"));
 }
@@ -139,7 +136,7 @@ fn removal_names_the_person_and_requires_reason() {
     program.type_text("dropped the course");
     keys(&mut program, &mut fake, "ctrl-s");
 
-    let Reviewed(request) = program.last::<Reviewed<v1::UpdateEnrollmentRequest>>();
+    let request = program.last::<v1::UpdateEnrollmentRequest>();
     let removed = people(2).remove(1).person.unwrap();
     assert_eq!(request.user, removed.username);
     assert_eq!(request.state, Some(v1::EnrollmentState::Deleted.into()));

@@ -8,7 +8,6 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::Teams;
 use super::import::PreviewImport;
 use crate::app::Job;
-use crate::rule_change::Reviewed;
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::{check_number, number, split_names, toggle};
 use crate::ui::form::FormScreen;
@@ -144,5 +143,5 @@ pub(super) fn import(teams: &Teams) -> FormScreen {
 
 /// Replaces a team's members, unless the team has changed since it was read.
 fn set_members(teams: &Teams, team: &v1::Team, members: Vec<String>) -> Job {
-    Job::save(Reviewed(teams.set_members(&team.name, members, Some(team.revision))))
+    Job::save(teams.set_members(&team.name, members, Some(team.revision)))
 }

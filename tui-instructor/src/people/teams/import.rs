@@ -8,7 +8,7 @@ use lectern_sis::{Course, Note, Student, read_teams};
 
 use super::Teams;
 use crate::app::Cx;
-use crate::rule_change::Reviewed;
+use crate::rule_change;
 use crate::ui::import::{Counts, Import, Preview, report};
 use crate::ui::import_rows::{bad_file, read_file, require_all, with_notes};
 use crate::ui::records::Roster;
@@ -46,9 +46,11 @@ impl TeamFile {
         &self.contents.notes
     }
 
-    /// Sends the request. The rows of the response have the file's line numbers.
+    /// Sends the request, after the user has seen its effect on grades. The rows of the response have the file's line
+    /// numbers.
     pub async fn send(&self, preview: bool, session: &Session) -> Result<v1::ImportTeamsResponse> {
-        let mut response = session.call(v1::ImportTeamsRequest { preview, ..self.request.clone() }).await?;
+        let request = v1::ImportTeamsRequest { preview, ..self.request.clone() };
+        let mut response = rule_change::send_as_is(request, session).await?;
         for row in &mut response.rows {
             row.line = self.contents.file_line(row.line);
         }
@@ -78,7 +80,7 @@ pub struct PreviewImport {
 }
 
 impl Query for PreviewImport {
-    type Output = Preview<Reviewed<v1::ImportTeamsRequest>>;
+    type Output = Preview<v1::ImportTeamsRequest>;
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
@@ -86,11 +88,11 @@ impl Query for PreviewImport {
         let response = file.send(true, session).await?;
         let counts = counts(&response);
         let rows = with_notes(response.rows, file.notes());
-        Ok(Preview { change: Reviewed(file.request), counts, rows })
+        Ok(Preview { change: file.request, counts, rows })
     }
 }
 
-impl Import for Reviewed<v1::ImportTeamsRequest> {
+impl Import for v1::ImportTeamsRequest {
     fn finished(response: v1::ImportTeamsResponse, cx: &mut Cx<'_>) {
         report(&counts(&response), cx);
     }

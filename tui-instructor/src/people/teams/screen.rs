@@ -12,7 +12,6 @@ use ratatui::text::Line;
 use super::keys::{ASSIGN_RANDOM_TEAMS, IMPORT_TEAMS, MOVE_MEMBER, TEAM_SETS_SCOPE, TEAMS_SCOPE};
 use super::{TeamSets, Teams, form};
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::rule_change::Reviewed;
 use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::section_filter::SectionFilter;
 
@@ -143,7 +142,7 @@ impl Listing<Instructor> for TeamList {
                     consequence: "Its members are then in no team.".into(),
                     yes: "delete".into(),
                 };
-                cx.start(Job::save(Reviewed(teams.delete(&team.name))).confirm(question).saying("Team deleted."));
+                cx.start(Job::save(teams.delete(&team.name)).confirm(question).saying("Team deleted."));
             }
             (MOVE_MEMBER, Some(team)) => {
                 cx.push(form::move_member(teams, team, rows.value().map(Vec::as_slice).unwrap_or_default(), None));

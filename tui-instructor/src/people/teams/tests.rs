@@ -6,7 +6,6 @@ use lectern_tui_kit::testkit::Harness;
 use super::import::PreviewImport;
 use super::{TeamSets, Teams};
 use crate::app::Instructor;
-use crate::rule_change::Reviewed;
 use crate::tests::fake::teams::{team_sets, teams};
 use crate::tests::fake::{Call, Fake, person};
 use crate::tests::{keys, start_and_press};
@@ -19,10 +18,10 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.accept::<v1::UpdateTeamSetRequest>();
     call.accept::<v1::DeleteTeamSetRequest>();
     call.accept::<SetTeam>();
-    call.accept::<Reviewed<v1::DeleteTeamRequest>>();
+    call.accept::<v1::DeleteTeamRequest>();
     call.change(|_: &v1::DrawTeamsRequest| v1::DrawTeamsResponse { teams: 5, students: 20 });
     call.query(|query: &PreviewImport| preview(&query.teams.course, &query.teams.team_set));
-    call.change(|_: &Reviewed<v1::ImportTeamsRequest>| v1::ImportTeamsResponse {
+    call.change(|_: &v1::ImportTeamsRequest| v1::ImportTeamsResponse {
         teams: 1,
         moved: 1,
         unchanged: 1,
@@ -30,10 +29,10 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     });
 }
 
-type SetTeam = Reviewed<v1::SetTeamRequest>;
+type SetTeam = v1::SetTeamRequest;
 
 /// Returns the preview of a team import in which one student moves and one is unchanged.
-fn preview(course: &str, team_set: &str) -> Preview<Reviewed<v1::ImportTeamsRequest>> {
+fn preview(course: &str, team_set: &str) -> Preview<v1::ImportTeamsRequest> {
     let row = |index: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
         line: index + 2,
         action: action.into(),
@@ -47,7 +46,7 @@ fn preview(course: &str, team_set: &str) -> Preview<Reviewed<v1::ImportTeamsRequ
         ..Default::default()
     };
     Preview {
-        change: Reviewed(request),
+        change: request,
         rows: vec![
             row(0, v1::ImportAction::Update, "moves from Team 1 to Team 2"),
             row(1, v1::ImportAction::Unchanged, "is in Team 2"),
@@ -68,12 +67,12 @@ fn moves_and_removes_team_member() {
     let (mut program, mut fake) = start_and_press("enter 2 T enter m ctrl-s");
     assert!(program.sent::<SetTeam>().is_empty(), "nobody is chosen yet");
     keys(&mut program, &mut fake, "right tab right ctrl-s");
-    let Reviewed(request) = program.last::<SetTeam>();
+    let request = program.last::<SetTeam>();
     assert_eq!((&*request.team, request.members.len()), ("Team 2", 5));
     assert_eq!(request.members.last(), Some(&person(0).username));
     // The last option in the form is "no team".
     keys(&mut program, &mut fake, "m right tab left ctrl-s");
-    let Reviewed(request) = program.last::<SetTeam>();
+    let request = program.last::<SetTeam>();
     assert_eq!((&*request.team, request.members.len()), ("Team 1", 3));
     assert!(!request.members.contains(&person(0).username));
 }
@@ -83,7 +82,7 @@ fn team_form_keeps_input_after_conflict() {
     let (mut program, _) = start_and_press("enter 2 T enter e");
     program.type_text(" zoe");
     save_with_conflict(&mut program);
-    let Reviewed(request) = program.last::<SetTeam>();
+    let request = program.last::<SetTeam>();
     assert_eq!((request.members.len(), request.base_revision), (5, Some(3)));
     program.assert_shows("NOT saved: Team 1 is not as you saw it");
     program.assert_shows("zoe");
@@ -95,7 +94,7 @@ fn imported_teams_match_their_preview() {
     program.assert_shows("moves from Team 1 to Team 2");
     assert!(!program.operations().iter().any(Operation::is_change));
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reviewed(request) = program.last::<Reviewed<v1::ImportTeamsRequest>>();
+    let request = program.last::<v1::ImportTeamsRequest>();
     assert!(!request.preview && request.team_set == "labs");
     program.assert_shows("Done: 1 moved, 1 unchanged.");
 }
@@ -116,7 +115,7 @@ fn team_forms_merge_concurrent_changes() {
         save_with_conflict(&mut program);
         program.answer_query::<Teams>(Ok(theirs.clone()));
         keys(&mut program, &mut fake, "ctrl-s");
-        let Reviewed(request) = program.last::<SetTeam>();
+        let request = program.last::<SetTeam>();
         assert_eq!((&*request.team, request.base_revision), (team, Some(4)));
         assert_eq!((request.members.len(), request.members.last().map(String::as_str)), (5, Some(username)));
     }
@@ -132,7 +131,7 @@ fn form_switches_to_editing_if_new_team_already_exists() {
     program.serve(&mut fake);
     program.assert_shows("Someone also changed Members.");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reviewed(request) = program.last::<SetTeam>();
+    let request = program.last::<SetTeam>();
     assert_eq!(
         (&*request.team, &*request.members, request.base_revision),
         ("Team 1", &["zoe".to_owned()][..], Some(3))

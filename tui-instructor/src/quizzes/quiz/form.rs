@@ -9,7 +9,6 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use crate::app::Job;
 use crate::grading::score_notes::{self, WithNote};
-use crate::rule_change::Reviewed;
 use crate::ui::fields::{Choice, choice, chosen, reason};
 use crate::ui::form::{FieldError, FormScreen};
 
@@ -67,7 +66,7 @@ pub fn regrade_topic(hw: &AssignmentRef, topic: String) -> FormScreen {
 }
 
 fn regrade_job(hw: &AssignmentRef, request: v1::RegradeItemRequest) -> Job {
-    Job::change(WithNote { change: Reviewed(request), hw: hw.clone(), user: None }, |(done, note), cx| {
+    Job::change(WithNote { change: request, hw: hw.clone(), user: None }, |(done, note), cx| {
         let more = if done.more { ", and more are being scored" } else { "" };
         cx.toast(
             Tone::Good,

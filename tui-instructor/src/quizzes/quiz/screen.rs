@@ -21,7 +21,6 @@ use super::keys::{QUIZ_SCOPE, REGRADE_ITEM, SWITCH_RESULTS};
 use super::{Attempt, QuizResults, Results, draw_row, form, format_share, format_two_decimals, row_label};
 use crate::app::{Cx, Instructor, Job, Model, open};
 use crate::quizzes::proctoring::screen::LiveQuizScreen;
-use crate::rule_change::Reviewed;
 use crate::ui::detail::DetailScreen;
 use crate::ui::keys::{EDIT, EDIT_TOML, LIVE_QUIZ, SECTION_FILTER};
 use crate::ui::labels;
@@ -215,7 +214,7 @@ impl Screen<Instructor> for QuizScreen {
                 return Ok(None);
             }
             let request = super::set(&self.hw, settings, before.revision, String::new());
-            Ok(Some(Job::change(Reviewed(request), |set, cx| {
+            Ok(Some(Job::change(request, |set, cx| {
                 cx.toast(Tone::Good, format!("The quiz is worth {}.", lectern_text::with_points(set.points_possible)));
             })))
         });

@@ -6,7 +6,6 @@ use super::screen::QuizScreen;
 use super::{Attempt, Create, Results, format_share, format_two_decimals};
 use crate::app::Instructor;
 use crate::grading::score_notes::WithNote;
-use crate::rule_change::Reviewed;
 use crate::tests::fake::{Call, Fake, NOW, Scenario, quizzes};
 use crate::tests::{keys, signed_in, start_and_press};
 
@@ -22,11 +21,11 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     });
     call.query(|attempt: &Attempt| quizzes::attempt(&attempt.user, attempt.number));
     call.change(|_: &Create| v1::SetQuizResponse { revision: 1, points_possible: 4 * POINT });
-    call.change(|Reviewed(request): &Reviewed<v1::SetQuizRequest>| v1::SetQuizResponse {
+    call.change(|request: &v1::SetQuizRequest| v1::SetQuizResponse {
         revision: request.base_revision + 1,
         points_possible: 6 * POINT,
     });
-    call.change(|_: &WithNote<Reviewed<v1::RegradeItemRequest>>| {
+    call.change(|_: &WithNote<v1::RegradeItemRequest>| {
         (v1::RegradeItemResponse { changed: 2, ..Default::default() }, None)
     });
 }
@@ -107,7 +106,7 @@ fn question_can_be_regraded_to_accept_another_answer() {
     program.keys("tab");
     program.type_text("it can be read in two ways");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reviewed(request) = program.last::<WithNote<Reviewed<v1::RegradeItemRequest>>>().change;
+    let request = program.last::<WithNote<v1::RegradeItemRequest>>().change;
     let regrade = request.regrade.clone().unwrap_or_default();
     assert_eq!((regrade.item, regrade.rule(), &*regrade.text), (2, v1::RegradeRule::AlsoRight, "3.1"));
     program.assert_shows("2 scores changed.");
@@ -128,7 +127,7 @@ fn draw_has_a_row_that_regrades_its_topic() {
     program.type_text("off by one");
     keys(&mut program, &mut fake, "ctrl-s");
 
-    let Reviewed(request) = program.last::<WithNote<Reviewed<v1::RegradeItemRequest>>>().change;
+    let request = program.last::<WithNote<v1::RegradeItemRequest>>().change;
     let regrade = request.regrade.unwrap();
     assert_eq!((&*request.topic, regrade.item, regrade.rule()), ("sums", 0, v1::RegradeRule::NewKey));
 }

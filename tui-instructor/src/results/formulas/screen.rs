@@ -22,7 +22,6 @@ use super::keys::{BEST_OF, CAP, FORMULAS_SCOPE, HURDLE, RESULT_TABLE};
 use super::{add_hurdle, parse_rows, rename_column, save, set_column};
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::results::policy::Policy;
-use crate::rule_change::Reviewed;
 use crate::ui::fields::{reason, split_names};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::keys::{ADD, DELETE, EDIT};
@@ -233,7 +232,7 @@ fn form(course: &str, response: &v1::GetGradingPolicyResponse, edit: Edit) -> Fo
     FormScreen::new(title, "the formula", Form::new(fields), move |form| {
         let mut policy = policy.clone();
         first_edit.apply(form, &mut policy)?;
-        Ok(Job::save(Reviewed(save(&slug, revision, policy, form.text("reason")))).saying("Formulas saved."))
+        Ok(Job::save(save(&slug, revision, policy, form.text("reason"))).saying("Formulas saved."))
     })
     .on_conflict(Policy::of(&course), move |latest, _, _| Some(form(&course, &latest, edit.clone())))
     .note(note)
@@ -247,7 +246,5 @@ fn delete(course: &str, response: &v1::GetGradingPolicyResponse, name: &str) -> 
         consequence: "This works only if no other formula uses it.".into(),
         yes: "delete".into(),
     };
-    Job::save(Reviewed(save(course, response.revision, policy, String::new())))
-        .confirm(question)
-        .saying("Column deleted.")
+    Job::save(save(course, response.revision, policy, String::new())).confirm(question).saying("Column deleted.")
 }

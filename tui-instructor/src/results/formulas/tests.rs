@@ -10,12 +10,11 @@ use crate::app::Instructor;
 use crate::assignments::assignment::Assignments;
 use crate::grading::grades::CourseGrade;
 use crate::results::policy::{column_lines, result_lines};
-use crate::rule_change::Reviewed;
 use crate::tests::fake::formulas::admissions;
 use crate::tests::fake::{Call, Fake, NOW, data, person};
 use crate::tests::{keys, signed_in, start_and_press};
 
-type SavePolicy = Reviewed<v1::UpdateGradingPolicyRequest>;
+type SavePolicy = v1::UpdateGradingPolicyRequest;
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Admissions| fake.if_busy(admissions));
@@ -23,7 +22,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 }
 
 fn saved_policy(program: &Harness<Instructor>) -> v1::GradingPolicy {
-    let [Reviewed(request)] = &*program.sent::<SavePolicy>() else { panic!("{:?}", program.operations()) };
+    let [request] = &*program.sent::<SavePolicy>() else { panic!("{:?}", program.operations()) };
     request.policy.clone().unwrap()
 }
 

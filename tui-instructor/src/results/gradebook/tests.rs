@@ -5,7 +5,6 @@ use lectern_tui_kit::testkit::Harness;
 use super::fill::Fill;
 use super::{GradebookCsv, SavedCell, ScoresCsv, SetCell, Statistics};
 use crate::app::Instructor;
-use crate::rule_change::Reviewed;
 use crate::tests::fake::data::{gradebook, statistics};
 use crate::tests::fake::{Call, Fake, PAGE_SIZE, Scenario, event};
 use crate::tests::{keys, settled, start_and_press};
@@ -17,7 +16,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &GradebookCsv| b"Student,ID\n".to_vec());
     call.query(|_: &ScoresCsv| b"student,score\n".to_vec());
     call.query(|query: &Statistics| fake.if_busy(|| statistics(&query.hw)));
-    call.accept::<Reviewed<v1::RecalculateGradesRequest>>();
+    call.accept::<v1::RecalculateGradesRequest>();
     call.change(|change: &SetCell| {
         let SetCell::Score(typed) = change else {
             return SavedCell { is_excuse: matches!(change, SetCell::Excuse { .. }), ..SavedCell::default() };

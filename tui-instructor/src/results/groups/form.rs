@@ -6,7 +6,6 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use crate::app::Job;
 use crate::results::policy::Policy;
-use crate::rule_change::Reviewed;
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::reason;
 use crate::ui::form::FormScreen;
@@ -25,7 +24,7 @@ pub fn create(course: &str) -> FormScreen {
     let course = course.to_owned();
     FormScreen::new("New group", "the new group", form, move |form| {
         let request = super::create(&course, form.text("slug"), fields::read(form, &defaults)?);
-        Ok(Job::save(Reviewed(request)).saying(format!("Group {} added.", form.text("slug"))))
+        Ok(Job::save(request).saying(format!("Group {} added.", form.text("slug"))))
     })
     .note("Select the group in an assignment's settings. Once any group has a weight, only weighted groups count.")
 }
@@ -52,7 +51,7 @@ pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assign
     let group = group.clone();
     FormScreen::new(format!("Group {}", group.slug), "the changed group", form, move |form| {
         let request = super::update(&slug, &group, fields::read(form, &before)?, form.text("reason"));
-        Ok(Job::save(Reviewed(request)).saying(format!("Group {} saved.", group.slug)))
+        Ok(Job::save(request).saying(format!("Group {} saved.", group.slug)))
     })
     .on_conflict(Policy::of(course), move |latest, _, _| rebuild(&latest.groups))
     .note("All grades are recalculated immediately.")

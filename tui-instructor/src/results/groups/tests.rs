@@ -3,15 +3,14 @@ use lectern_proto::v1;
 
 use super::format_drop_rules;
 use crate::results::policy::{Policy, format_weight, weight_scaling_note};
-use crate::rule_change::Reviewed;
 use crate::tests::fake::data::{policy, stale};
 use crate::tests::fake::{Call, Fake};
 use crate::tests::{keys, start_and_press};
 use crate::ui::settings::flags::Flags;
 
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
-    call.accept::<Reviewed<v1::CreateAssignmentGroupRequest>>();
-    call.accept::<Reviewed<v1::UpdateAssignmentGroupRequest>>();
+    call.accept::<v1::CreateAssignmentGroupRequest>();
+    call.accept::<v1::UpdateAssignmentGroupRequest>();
     call.accept::<v1::DeleteAssignmentGroupRequest>();
 }
 
@@ -60,7 +59,7 @@ fn omitted_options_keep_current_settings() {
 
 #[test]
 fn form_merges_concurrent_changes() {
-    type Save = Reviewed<v1::UpdateAssignmentGroupRequest>;
+    type Save = v1::UpdateAssignmentGroupRequest;
     let (mut program, mut fake) = start_and_press("enter 6 w e end !");
     program.keys("ctrl-s");
     program.answer_change::<Save>(Err(stale()));
@@ -68,6 +67,6 @@ fn form_merges_concurrent_changes() {
     theirs.groups.iter_mut().for_each(|group| group.revision = 6);
     program.answer_query::<Policy>(Ok(theirs));
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reviewed(request) = program.last::<Save>();
+    let request = program.last::<Save>();
     assert_eq!((request.revision, request.settings.unwrap_or_default().name), (6, "Homework!".into()));
 }

@@ -8,7 +8,6 @@ use lectern_tui_kit::widgets::form::Form;
 
 use super::{Policy, update};
 use crate::app::Job;
-use crate::rule_change::Reviewed;
 use crate::ui::fields::reason;
 use crate::ui::form::FormScreen;
 use crate::ui::settings::fields;
@@ -35,7 +34,7 @@ pub fn edit(course: &str, current: &v1::GetGradingPolicyResponse) -> FormScreen 
     let course = course.to_owned();
     FormScreen::new("Grading policy", "the changed policy", Form::new(fields), move |form| {
         let request = update(&slug, fields::read(form, &before)?, revision, form.text("reason"));
-        Ok(Job::save(Reviewed(request)).saying("Grading policy saved."))
+        Ok(Job::save(request).saying("Grading policy saved."))
     })
     .on_conflict(Policy::of(&course), move |latest, _, _| Some(edit(&course, &latest)))
     .note(note)

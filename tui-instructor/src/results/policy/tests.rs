@@ -4,14 +4,13 @@ use lectern_proto::v1;
 
 use super::command::penalty_lines;
 use super::{Policy, format_levels, format_scheme, parse_levels};
-use crate::rule_change::Reviewed;
 use crate::tests::fake::data::{policy, stale};
 use crate::tests::fake::{Call, Fake};
 use crate::tests::{keys, start_and_press};
 use crate::ui::settings::flags::Flags;
 
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
-    call.accept::<Reviewed<v1::UpdateGradingPolicyRequest>>();
+    call.accept::<v1::UpdateGradingPolicyRequest>();
 }
 
 fn apply(flags: &[&str], before: &v1::GradingPolicy) -> Result<v1::GradingPolicy, String> {
@@ -61,7 +60,7 @@ fn omitted_options_keep_current_policy() {
 
 #[test]
 fn form_merges_concurrent_changes() {
-    type Save = Reviewed<v1::UpdateGradingPolicyRequest>;
+    type Save = v1::UpdateGradingPolicyRequest;
     let (mut program, mut fake) = start_and_press("enter 6 w S tab tab 1 2");
     program.keys("ctrl-s");
     program.answer_change::<Save>(Err(stale()));
@@ -69,7 +68,7 @@ fn form_merges_concurrent_changes() {
     theirs.policy.get_or_insert_default().late_days = 3;
     program.answer_query::<Policy>(Ok(theirs));
     keys(&mut program, &mut fake, "ctrl-s");
-    let Reviewed(request) = program.last::<Save>();
+    let request = program.last::<Save>();
     let saved = request.policy.unwrap_or_default();
     assert_eq!((request.revision, saved.late_days, saved.late.map(|late| late.deduct)), (5, 3, Some(1_200)));
 }

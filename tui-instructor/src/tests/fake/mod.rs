@@ -133,7 +133,6 @@ fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
 
 impl lectern_tui_kit::testkit::FakeServer<crate::app::Instructor> for Fake {
     fn operation(&mut self, call: &mut Call<'_>) {
-        assert!(!crate::rule_change::is_unreviewed(call.operation), "{:?} needs `Reviewed`", call.operation);
         match self.scenario {
             Scenario::Silent => {}
             Scenario::Down => call.fail(unreachable_failure()),

@@ -134,7 +134,7 @@ fn gives_extension_from_grading_queue() {
     program.keys("shift-tab shift-tab");
     program.type_text("ill");
     keys(&mut program, &mut fake, "ctrl-s");
-    assert_eq!(program.last::<crate::rule_change::Reviewed<lectern_proto::v1::SetOverrideRequest>>().0.user, "fatima");
+    assert_eq!(program.last::<lectern_proto::v1::SetOverrideRequest>().user, "fatima");
 }
 
 /// If a student chooses an earlier attempt as the one that counts, the grader sees that attempt's rubric scores.

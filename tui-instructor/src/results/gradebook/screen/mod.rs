@@ -41,7 +41,6 @@ use crate::results::gradebook::keys::{
     GRADEBOOK_SCOPE, GROUPS, IMPORT_GRADES, RECALCULATE, REGISTRAR, STATISTICS, TYPE_SCORES,
 };
 use crate::results::groups::screen::Groups;
-use crate::rule_change::Reviewed;
 use crate::ui::detail::DetailScreen;
 use crate::ui::grid::{Grid, GridColumn, GridRow};
 use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
@@ -314,7 +313,7 @@ impl Screen<Instructor> for GradebookSection {
             }
             RECALCULATE => {
                 let request = v1::RecalculateGradesRequest { course: self.course.clone(), ..Default::default() };
-                self.recalculation = cx.start(Job::save(Reviewed(request)).saying("Grades recalculated."));
+                self.recalculation = cx.start(Job::save(request).saying("Grades recalculated."));
             }
             IMPORT_GRADES => cx.push(bulk::screen::import(&self.course)),
             EXPORT_LIKE => cx.push(form::export_like(&self.course)),

@@ -1,0 +1,72 @@
+//! Reviews every request that can change grades, whichever screen or subcommand sends it.
+
+use std::any::Any;
+
+use lectern_client::AnyResponse;
+use lectern_features::coursework::assignment;
+use lectern_proto::v1::rule_change::Request;
+use lectern_session::{Error, Result, Review, Session};
+
+use super::command::{advise_on_scaling, cancelled, confirm, finish};
+use super::{ConsentArgs, Plan, check_server, preview, writes};
+
+/// Takes over the call if `request` can change grades. This is the [reviewer](lectern_session::Reviewer) of all the
+/// program's sessions.
+pub fn intercept<'a>(request: &dyn Any, session: &'a Session) -> Option<Review<'a>> {
+    let write = writes::recognize(request)?;
+    Some(Box::pin(review_and_send(write, session)))
+}
+
+async fn review_and_send(write: Request, session: &Session) -> Result<AnyResponse> {
+    let plan = if session.screen().is_some() { ask(&write, session).await? } else { warning(&write, session).await? };
+
+    let call = writes::encode(&writes::with_lower(&write, plan.lower));
+    let response = session.call_unreviewed(&call).await.map_err(|error| advise_on_scaling(error, &plan))?;
+
+    finish(&[write], &plan, session).await?;
+    Ok(response)
+}
+
+/// Asks the user of a screen to confirm the write, if it changes grades.
+async fn ask(write: &Request, session: &Session) -> Result<Plan> {
+    check_server(write, session).await?;
+
+    let lower = writes::may_lower(write);
+    if is_for_draft(write, session).await? {
+        return Ok(Plan { lower, ..Plan::default() });
+    }
+
+    let consent = ConsentArgs { lower, ..ConsentArgs::default() };
+    confirm(std::slice::from_ref(write), consent, false, session).await?.ok_or_else(cancelled)
+}
+
+/// Finds the effect that a subcommand warns about. It doesn't ask, because it has no `--yes` for scripts.
+async fn warning(write: &Request, session: &Session) -> Result<Plan> {
+    let plan = Plan { lower: writes::may_lower(write), ..Plan::default() };
+    if session.is_json() || is_for_draft(write, session).await? {
+        return Ok(plan);
+    }
+
+    let writes = std::slice::from_ref(write);
+    match preview(writes, plan.lower, session).await {
+        Ok(impact) => Ok(Plan { impact: impact.filter(|it| it.frozen > 0 || it.is_caused_by(writes)), ..plan }),
+        Err(error @ Error::Unreachable { .. }) => Err(error),
+        // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
+        Err(_) => Ok(plan),
+    }
+}
+
+/// Returns true if the write concerns only an unpublished assignment. Copying assignments takes many such writes, and
+/// each preview would read every student's grades.
+async fn is_for_draft(write: &Request, session: &Session) -> Result<bool> {
+    let Some(target) = writes::published_only(write) else { return Ok(false) };
+    let is_draft = async {
+        match assignment::get(&target, session).await {
+            Ok(found) => Ok(found.settings.is_some_and(|settings| !settings.published)),
+            Err(error @ Error::Unreachable { .. }) => Err(error),
+            // The preview or the write reports the refusal.
+            Err(_) => Ok(false),
+        }
+    };
+    session.once(format!("is a draft {write:?}"), is_draft).await
+}
