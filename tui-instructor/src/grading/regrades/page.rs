@@ -182,7 +182,7 @@ impl Screen<Instructor> for RegradePage {
             NEXT_PART => self.work.next_file(cx.model),
             OTHER_PANEL => self.is_work_focused = !self.is_work_focused,
             REFRESH => self.work.load(cx),
-            _ if self.is_work_focused => return self.work.scroll(action),
+            _ if self.is_work_focused => return self.work.scroll(action, cx.model),
             _ => return self.scroll.act(action),
         }
         true

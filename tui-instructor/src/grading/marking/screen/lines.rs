@@ -20,57 +20,68 @@ use crate::grading::marking::work::FileText;
 const PAGE_LINES: usize = 10;
 
 impl GradingScreen {
-    /// Returns the id of the displayed file, or an empty string for the submission's text. Returns `None` if the
-    /// displayed part has no source lines to comment on.
-    fn commentable_file_id(&self, model: &Model) -> Option<String> {
+    /// Returns a part's file id and text. The id is empty for the submission's text. Returns `None` if the part has no
+    /// source lines to comment on.
+    fn commentable<'m>(&self, part: usize, model: &'m Model) -> Option<(&'m str, &'m str)> {
         let work = self.work(model)?;
-        match parts::list(work).get(self.part)? {
+        match parts::list(work).get(part)? {
             Part::Tests => None,
-            Part::Text => Some(String::new()),
+            Part::Text => Some(("", &work.submission.text)),
             Part::File(at) => {
-                let file = work.submission.files.get(*at)?;
-                let text = model.grading.file_text(&file.file_id);
-                let is_text = matches!(text, Some(FileText::Text(_) | FileText::Notebook(_)));
-                is_text.then(|| file.file_id.clone())
+                let file_id = &work.submission.files.get(*at)?.file_id;
+                match model.grading.file_text(file_id)? {
+                    FileText::Text(body) => Some((file_id, body)),
+                    FileText::Notebook(notebook) => Some((file_id, notebook.text())),
+                    _ => None,
+                }
             }
         }
     }
 
-    /// Returns true if the displayed part accepts line comments. Only the attempt that counts can be commented on.
+    /// Returns true if the current part accepts line comments. Only the attempt that counts can be commented on.
     pub(super) fn can_comment_on_lines(&self, model: &Model) -> bool {
-        self.other_attempt.is_none() && self.commentable_file_id(model).is_some()
+        self.other_attempt.is_none() && self.commentable(self.scroll.part(), model).is_some()
     }
 
-    /// Turns line selection on or off. The selection starts at the first visible line.
+    /// Turns line selection on or off. The selection starts at the first visible line of the current part.
     pub(super) fn toggle_line_selection(&mut self) {
         self.selected_line = match self.selected_line {
             Some(_) => None,
-            None => Some(self.row_cache.line_at(self.scroll.first())),
+            None => Some(self.first_line.get()),
         };
+        self.scroll_to_line.set(true);
     }
 
-    /// Moves the line selection. Returns false if no line is selected or the action isn't a movement.
-    pub(super) fn move_line(&mut self, action: &Action) -> bool {
+    /// Moves the line selection. From a part's first or last line, it goes on to the nearest part that accepts
+    /// comments. Returns false if no line is selected or the action isn't a movement.
+    pub(super) fn move_line(&mut self, action: &Action, model: &Model) -> bool {
         let Some(line) = self.selected_line else { return false };
-        let last = self.row_cache.line_count().max(1);
-        let line = match *action {
-            DOWN => line + 1,
-            UP => line - 1,
-            PAGE_DOWN | READER_PAGE_DOWN => line + PAGE_LINES,
-            PAGE_UP | READER_PAGE_UP => line.saturating_sub(PAGE_LINES),
-            TOP => 1,
-            BOTTOM => last,
+        let part = self.scroll.part();
+        let last_line = |part: usize| Some((part, parts::line_count(self.commentable(part, model)?.1)));
+        let last = last_line(part).map_or(1, |(_, last)| last);
+        let next = || (part + 1..self.parts(model).len()).find_map(last_line).map(|(next, _)| (next, 1));
+        let previous = || (0..part).rev().find_map(last_line);
+
+        let (part, line) = match *action {
+            DOWN | PAGE_DOWN | READER_PAGE_DOWN if line >= last => next().unwrap_or((part, last)),
+            UP | PAGE_UP | READER_PAGE_UP if line <= 1 => previous().unwrap_or((part, 1)),
+            DOWN => (part, line + 1),
+            UP => (part, line - 1),
+            PAGE_DOWN | READER_PAGE_DOWN => (part, last.min(line + PAGE_LINES)),
+            PAGE_UP | READER_PAGE_UP => (part, line.saturating_sub(PAGE_LINES).max(1)),
+            TOP => (part, 1),
+            BOTTOM => (part, last),
             _ => return false,
         };
-        let line = line.clamp(1, last);
+        self.scroll.select_part(part);
         self.selected_line = Some(line);
-        let (from, to) = self.row_cache.rows_of(line);
-        self.scroll.reveal(from..to);
+        self.scroll_to_line.set(true);
         true
     }
 
     fn selected_spot(&self, model: &Model) -> Option<LineRef> {
-        let (file_id, attempt) = (self.commentable_file_id(model)?, self.work(model)?.submission.attempt);
+        let file_id = self.commentable(self.scroll.part(), model)?.0.to_owned();
+        let attempt = self.work(model)?.submission.attempt;
         let (cell, line) = match notebook(&file_id, model) {
             Some(notebook) => notebook.cell_line(self.selected_line?).map(|at| (at.cell, at.line))?,
             None => (0, u32::try_from(self.selected_line?).ok()?),

@@ -14,10 +14,12 @@ mod pointer;
 mod preview;
 mod rubric;
 mod saving;
+mod sections;
 mod students;
 mod team;
 mod view;
 mod work_pane;
+mod work_scroll;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -36,7 +38,6 @@ use lectern_tui_kit::screen::{Choice, Confirm, KitWork, Screen, Tone};
 use lectern_tui_kit::shared::{self, material};
 use lectern_tui_kit::widgets::Outcome;
 use lectern_tui_kit::widgets::editor::Editor;
-use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 
 use crate::app::effects::{Effect, Message};
@@ -64,6 +65,7 @@ use parts::{Part, RowCache};
 pub use preview::Preview;
 use students::StudentsScreen;
 pub use work_pane::WorkPane;
+use work_scroll::WorkScroll;
 
 /// The number of upcoming submissions to prefetch. The previous submission is also prefetched.
 const PREFETCH_COUNT: usize = 3;
@@ -81,9 +83,12 @@ pub struct GradingScreen {
     jump: Rc<Cell<Option<usize>>>,
     /// The attempt being viewed, if it isn't the attempt that counts.
     other_attempt: Option<OtherAttempt>,
-    part: usize,
     row_cache: RowCache,
-    scroll: Scroll,
+    scroll: WorkScroll,
+    /// The first line of the current part that is on the screen. Set while drawing.
+    first_line: Cell<usize>,
+    /// True if the next draw should scroll to the selected line.
+    scroll_to_line: Cell<bool>,
     feedback: Editor,
     writing: bool,
     /// The attempt and grade revision at the time the user started writing.
@@ -97,7 +102,7 @@ pub struct GradingScreen {
     targets: RefCell<Vec<(Rect, pointer::Target)>>,
     /// True if the next draw should scroll to the student's answer for the selected quiz question.
     scroll_to_answer: Cell<bool>,
-    /// The line selected for a line comment.
+    /// The line of the current part that is selected for a line comment.
     selected_line: Option<usize>,
     /// True from pressing the key that selects a line until commenting. Enter then means the line, not the next student.
     is_choosing_line: bool,
@@ -127,9 +132,10 @@ impl GradingScreen {
             students,
             jump: Rc::default(),
             other_attempt: None,
-            part: 0,
             row_cache: RowCache::default(),
-            scroll: Scroll::default(),
+            scroll: WorkScroll::default(),
+            first_line: Cell::new(1),
+            scroll_to_line: Cell::new(false),
             feedback: Editor::new("").max_bytes(MAX_FEEDBACK_BYTES),
             writing: false,
             edit_base: GradeInput::default(),
@@ -190,9 +196,14 @@ impl GradingScreen {
 
     /// Resets the view to the top of the first part. Called when another submission or attempt is shown.
     fn reset_view(&mut self) {
-        self.part = 0;
+        self.show_part(0);
+    }
+
+    /// Scrolls to a part's heading, and makes it the current part.
+    fn show_part(&mut self, part: usize) {
         self.selected_line = None;
-        self.scroll.to_start();
+        self.first_line.set(1);
+        self.scroll.scroll_to(sections::heading_of(part));
     }
 
     fn next_ungraded(&mut self, cx: &mut Cx<'_>) {
@@ -286,14 +297,12 @@ impl GradingScreen {
 
     fn cycle_part(&mut self, step: isize, model: &Model) {
         let count = self.parts(model).len().max(1);
-        self.selected_line = None;
-        self.part = self.part.checked_add_signed(step).map_or(count - 1, |part| part % count);
-        self.scroll.to_start();
+        self.show_part(self.scroll.part().checked_add_signed(step).map_or(count - 1, |part| part % count));
     }
 
     fn current_file(&self, model: &Model) -> Option<v1::FileRef> {
         let work = self.viewed_attempt(model)?.value()?;
-        match parts::list(work).get(self.part)? {
+        match parts::list(work).get(self.scroll.part())? {
             Part::File(at) => work.submission.files.get(*at).cloned(),
             Part::Text | Part::Tests => None,
         }
@@ -483,9 +492,9 @@ impl Screen<Instructor> for GradingScreen {
             }
             _ => {
                 return self.feedback.act(action)
-                    || self.move_line(action)
+                    || self.move_line(action, cx.model)
                     || self.move_in_rubric(action, cx.model)
-                    || self.scroll.act(action);
+                    || self.scroll.act(action, self.parts(cx.model).len());
             }
         }
         true

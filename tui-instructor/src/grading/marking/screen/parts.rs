@@ -1,7 +1,8 @@
-//! Splits a submission into parts, and lays out the displayed part as rows with syntax highlighting and line comments.
+//! Splits a submission into parts, and lays out a part as rows with syntax highlighting and line comments.
 //! The rows are cached, so the text is wrapped only once per width.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use lectern_tui_kit::code::{self, Kind};
@@ -9,7 +10,7 @@ use lectern_tui_kit::text;
 
 use crate::grading::marking::work::Work;
 
-/// A part of a submission, shown as a tab.
+/// A part of a submission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     /// The submission's text.
@@ -18,6 +19,22 @@ pub enum Part {
     File(usize),
     /// The results of automatic tests.
     Tests,
+}
+
+impl Part {
+    /// Returns the name in the part's tab and heading.
+    pub fn name(self, work: &Work) -> String {
+        match self {
+            Self::Text => "text".into(),
+            Self::Tests => "tests".into(),
+            Self::File(at) => work.submission.files.get(at).map(|file| text::clean(&file.name)).unwrap_or_default(),
+        }
+    }
+}
+
+/// Returns the number of lines that a text is shown with, before wrapping.
+pub fn line_count(body: &str) -> usize {
+    text::clean_body(body).trim_end().split('\n').count()
 }
 
 /// Lists the parts of a submission: its text, its files, and the results of automatic tests.
@@ -64,46 +81,31 @@ struct CacheKey {
     notes: Vec<Note>,
 }
 
-/// Caches the wrapped rows of the displayed part.
+type Cached = (CacheKey, Rc<Vec<Row>>);
+
+/// Caches the wrapped rows of each part.
 #[derive(Debug, Default)]
 pub struct RowCache {
-    rows: RefCell<Option<(CacheKey, Rc<Vec<Row>>)>>,
+    rows: RefCell<BTreeMap<usize, Cached>>,
 }
 
 impl RowCache {
-    /// Returns the wrapped rows of `body`. The rows are rebuilt only if `name`, the length of `body`, the comments or
+    /// Returns the wrapped rows of `body`, the text of `part`. The rows are rebuilt only if `name`, the length of `body`, the comments or
     /// `width` changed.
     ///
     /// `name` identifies the text. It must end with the file name, because the file name selects the syntax
     /// highlighting.
-    pub fn rows(&self, name: &str, body: &str, notes: Vec<Note>, width: usize) -> Rc<Vec<Row>> {
+    pub fn rows(&self, part: usize, name: &str, body: &str, notes: Vec<Note>, width: usize) -> Rc<Vec<Row>> {
         let key = CacheKey { name: name.to_owned(), bytes: body.len(), width, notes };
         let mut cached = self.rows.borrow_mut();
-        match &*cached {
+        match cached.get(&part) {
             Some((cached_key, rows)) if *cached_key == key => Rc::clone(rows),
             _ => {
                 let rows = Rc::new(build_rows(name, body, &key.notes, width));
-                *cached = Some((key, Rc::clone(&rows)));
+                cached.insert(part, (key, Rc::clone(&rows)));
                 rows
             }
         }
-    }
-
-    /// Returns the number of lines in the displayed text, before wrapping.
-    pub fn line_count(&self) -> usize {
-        self.rows.borrow().as_ref().and_then(|(_, rows)| rows.last()).map_or(0, Row::line)
-    }
-
-    /// Returns the start and the exclusive end of the rows that belong to `line`.
-    pub fn rows_of(&self, line: usize) -> (usize, usize) {
-        let cached = self.rows.borrow();
-        let Some((_, rows)) = &*cached else { return (0, 0) };
-        (rows.partition_point(|row| row.line() < line), rows.partition_point(|row| row.line() <= line))
-    }
-
-    /// Returns the 1-based number of the line shown at `row`.
-    pub fn line_at(&self, row: usize) -> usize {
-        self.rows.borrow().as_ref().and_then(|(_, rows)| rows.get(row)).map_or(1, Row::line)
     }
 }
 
@@ -163,7 +165,7 @@ mod tests {
     fn wraps_lines_and_places_comments_below() {
         let cache = RowCache::default();
         let notes = || vec![Note { line: 1, text: "why".into() }];
-        let rows = cache.rows("a", "one two\nthree\n", notes(), 4);
+        let rows = cache.rows(0, "a", "one two\nthree\n", notes(), 4);
         let expected = vec![
             plain(1, true, "one"),
             plain(1, false, "two"),
@@ -172,15 +174,15 @@ mod tests {
             plain(2, false, "e"),
         ];
         assert_eq!(*rows, expected);
-        assert_eq!((cache.line_count(), cache.rows_of(1), cache.rows_of(2), cache.line_at(2)), (2, (0, 3), (3, 5), 1));
-        assert!(Rc::ptr_eq(&rows, &cache.rows("a", "one two\nthree\n", notes(), 4)));
-        assert!(!Rc::ptr_eq(&rows, &cache.rows("a", "one two\nthree\n", notes(), 5)));
-        assert!(!Rc::ptr_eq(&rows, &cache.rows("a", "one two\nthree\n", Vec::new(), 5)));
+        cache.rows(1, "b", "another part", Vec::new(), 4);
+        assert!(Rc::ptr_eq(&rows, &cache.rows(0, "a", "one two\nthree\n", notes(), 4)));
+        assert!(!Rc::ptr_eq(&rows, &cache.rows(0, "a", "one two\nthree\n", notes(), 5)));
+        assert!(!Rc::ptr_eq(&rows, &cache.rows(0, "a", "one two\nthree\n", Vec::new(), 5)));
     }
 
     #[test]
     fn highlighting_continues_across_wrapped_rows() {
-        let rows = RowCache::default().rows("a/b.py", "if 'a b'", Vec::new(), 5);
+        let rows = RowCache::default().rows(0, "a/b.py", "if 'a b'", Vec::new(), 5);
         let keyword = (Some(Kind::Keyword), "if".to_owned());
         let expected = vec![
             Row::Text(1, true, vec![keyword, (None, " ".into()), (Some(Kind::String), "'a".into())]),

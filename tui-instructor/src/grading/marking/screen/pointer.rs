@@ -15,8 +15,8 @@ use crate::grading::marking::keys::SAVE;
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Target {
     Work,
-    /// A line of the shown file or text, counted from 1.
-    Line(usize),
+    /// A row of the part with this index, and its line counted from 1, if it has one.
+    Line(usize, Option<usize>),
     File(usize),
     Score,
     /// A criterion. The adjustment comes after the last one.
@@ -58,14 +58,14 @@ impl GradingScreen {
             self.marking.end_number();
             self.selected_line = None;
         }
-        self.reads_work = matches!(target, Target::Work | Target::Line(_) | Target::File(_));
+        self.reads_work = matches!(target, Target::Work | Target::Line(..) | Target::File(_));
         match target {
             Target::Work | Target::Score => {}
-            Target::Line(line) => self.selected_line = self.can_comment_on_lines(cx.model).then_some(line),
-            Target::File(part) => {
-                self.reset_view();
-                self.part = part;
+            Target::Line(part, line) => {
+                self.scroll.select_part(part);
+                self.selected_line = line.filter(|_| self.can_comment_on_lines(cx.model));
             }
+            Target::File(part) => self.show_part(part),
             Target::Criterion(at) => {
                 let criterion = self.rubric(cx.model).and_then(|rubric| rubric.criteria.get(at));
                 self.marking.focus = criterion.map_or(Focus::Adjustment, |it| Focus::Criterion(it.key.clone()));

@@ -3,7 +3,6 @@
 use std::cell::Cell;
 
 use lectern_text::format::points;
-use lectern_tui_kit::code::Kind;
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::widgets::{markdown, preview};
@@ -11,14 +10,16 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::parts::{self, Part, Row, RowCache};
-use super::view::{submission_time_line, tabs};
+use super::parts::RowCache;
+use super::sections::{Sections, Source};
+use super::view::submission_time_line;
+use super::work_scroll::{Parts as _, Spot};
 use crate::app::effects::Effect;
 use crate::app::model::{Model, WorkRef};
 use crate::app::program::Cx;
 use crate::grading::marking::loading;
 use crate::grading::marking::sheet::Sheet;
-use crate::grading::marking::work::{FileText, Work};
+use crate::grading::marking::work::Work;
 
 /// The width that the submission list needs next to the preview.
 const MIN_LIST_WIDTH: u16 = 72;
@@ -80,48 +81,25 @@ impl Preview {
         let work = model.grading.work(work_ref).unwrap_or(&not_loaded);
         let Some(content_area) = placeholders::draw_load_state(work, "the submission", inner, canvas) else { return };
         let Some(work) = work.value() else { return };
-        let parts = parts::list(work);
-        let content_area =
-            canvas.header(content_area, [submission_time_line(work, canvas.ctx), tabs(work, &parts, 0, canvas.ctx)]);
+        let content_area = canvas.header(content_area, [submission_time_line(work, canvas.ctx)]);
         let scores = score_lines(model, work_ref, content_area.width, canvas.ctx);
         let scores_height = u16::try_from(scores.len()).unwrap_or(u16::MAX).min(content_area.height / 2);
         let body = Rect { height: content_area.height - scores_height, ..content_area };
-        self.view_body(model, work_ref, work, &parts, body, canvas);
+        self.view_body(model, work_ref, work, body, canvas);
         canvas.lines(Rect { y: body.bottom(), height: scores_height, ..content_area }, scores);
     }
 
-    fn view_body(
-        &self,
-        model: &Model,
-        work_ref: &WorkRef,
-        work: &Work,
-        parts: &[Part],
-        area: Rect,
-        canvas: &mut Canvas<'_>,
-    ) {
-        let (name, body) = match parts.first() {
-            Some(Part::Text) => ("", work.submission.text.as_str()),
-            Some(Part::File(at)) => {
-                let Some(file) = work.submission.files.get(*at) else { return };
-                match model.grading.file_text(&file.file_id) {
-                    Some(FileText::Text(body) | FileText::Pages(body)) => (file.name.as_str(), body.as_str()),
-                    Some(FileText::Notebook(notebook)) => (file.name.as_str(), notebook.text()),
-                    _ => return,
-                }
-            }
-            Some(Part::Tests) | None => return,
+    fn view_body(&self, model: &Model, work_ref: &WorkRef, work: &Work, area: Rect, canvas: &mut Canvas<'_>) {
+        let source = Source {
+            user: &work_ref.user,
+            work,
+            file_text: &|file_id| model.grading.file_text(file_id),
+            notes: &|_| Vec::new(),
+            cache: &self.row_cache,
         };
-        let name = format!("{}/{}/{name}", work_ref.user, work.submission.attempt);
-        let rows = self.row_cache.rows(&name, body, Vec::new(), area.width.max(1).into());
-        let theme = canvas.ctx.theme;
-        let span = |(kind, content): &(Option<Kind>, String)| {
-            Span::styled(content.clone(), kind.map_or(theme.text, |kind| kind.style(&theme)))
-        };
-        let line = |row: &Row| match row {
-            Row::Note(_, content) => Line::styled(content.clone(), theme.info),
-            Row::Text(_, _, parts) => parts.iter().map(span).collect(),
-        };
-        canvas.lines(area, rows.iter().take(area.height.into()).map(line));
+        let Some(sections) = Sections::new(source, area.width, canvas.ctx) else { return };
+        let rows = sections.rows_from(Spot::default(), area.height.into());
+        canvas.lines(area, rows.into_iter().map(|spot| sections.render(spot, None, None)));
     }
 }
 

@@ -2,7 +2,6 @@
 //! A narrow screen stacks the panes vertically.
 
 use lectern_client::Reason;
-use lectern_extract::is_notebook;
 use lectern_proto::v1;
 use lectern_text::format::{parse_points, points};
 use lectern_tui_kit::remote::Remote;
@@ -12,21 +11,23 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
-use super::parts::{self, Part, Row};
+use super::parts::{self, Part};
 use super::pointer::Target;
+use super::sections::{Sections, Source};
 use super::students::{self, grade_status, status_counts_line, status_style, status_symbol};
+use super::work_scroll::{Parts as _, Spot};
 use super::{GradingScreen, labels};
 use crate::app::model::{Model, WorkRef};
 use crate::grading::marking::grading_session::GradeState;
 use crate::grading::marking::save::SaveState;
-use crate::grading::marking::work::{FileText, MAX_SHOWN_FILES, Work};
+use crate::grading::marking::work::Work;
 use crate::ui::names;
 
 /// The minimum width for showing panes side by side. Narrower screens stack them.
 const MIN_SIDE_BY_SIDE_WIDTH: u16 = 70;
 /// The minimum number of rows for the score and its details in the wide layout.
 const MIN_SCORE_ROWS: u16 = 4;
-/// The number of rows of test results that are shown above the submission. The tests tab has the full results.
+/// The number of rows of test results that are shown above the submission. The last part has the full results.
 const TEST_ROWS: usize = 2;
 /// The maximum width of a row in the student list. It keeps the score close to the name.
 const MAX_STUDENT_ROW_WIDTH: u16 = 52;
@@ -104,29 +105,34 @@ impl GradingScreen {
             header.extend(check::tests(found, content_area.width, TEST_ROWS, canvas.ctx));
         }
         let parts = parts::list(work);
-        if !parts.is_empty() {
-            let tabs = tabs(work, &parts, self.part, canvas.ctx);
-            let mut tab = Rect { width: 0, ..content_area.rows().nth(header.len()).unwrap_or_default() };
-            for (at, span) in tabs.spans.iter().enumerate() {
-                tab = Rect { x: tab.right(), width: u16::try_from(span.width()).unwrap_or(0), ..tab };
-                self.clickable(tab.intersection(content_area), Target::File(at));
-            }
-            header.push(tabs);
-        }
+        let tabs_row = content_area.rows().nth(header.len()).filter(|_| !parts.is_empty());
+        header.extend(tabs_row.map(|_| Line::default()));
         header.extend(self.prompt_lines(model, content_area.width, usize::from(content_area.height / 3), canvas.ctx));
         let rows = u16::try_from(header.len()).unwrap_or(u16::MAX).min(content_area.height);
         canvas.lines(Rect { height: rows, ..content_area }, header);
         let below = Rect { y: content_area.y + rows, height: content_area.height - rows, ..content_area };
-        match parts.get(self.part) {
-            Some(Part::Text) => self.view_text(model, ("", ""), &work.submission.text, work, below, canvas),
-            Some(Part::File(at)) => self.view_file(model, work, *at, below, canvas),
-            Some(Part::Tests) => {
-                let lines = work.check.as_deref().map(|found| check::lines(found, true, below.width, canvas.ctx));
-                let lines = lines.unwrap_or_default();
-                self.scroll.view(lines.len(), |at| lines[at].clone(), below, canvas);
-            }
-            None => {}
+        self.view_parts(model, work, below, canvas);
+
+        // Drawing the parts decides which one is current.
+        if let Some(row) = tabs_row {
+            self.view_tabs(work, &parts, row, canvas);
         }
+    }
+
+    fn view_tabs(&self, work: &Work, parts: &[Part], area: Rect, canvas: &mut Canvas<'_>) {
+        let mut tabs = tabs(work, parts, self.scroll.part(), canvas.ctx).spans;
+        // Leave out the first tabs if the current one wouldn't fit.
+        let current = self.scroll.part().min(tabs.len().saturating_sub(1));
+        let fits = |first: &usize| tabs[*first..=current].iter().map(Span::width).sum::<usize>() < area.width.into();
+        let first = (0..=current).rev().take_while(fits).last().unwrap_or(current);
+        tabs.drain(..first);
+
+        let mut tab = Rect { width: 0, ..area };
+        for (at, span) in (first..).zip(&tabs) {
+            tab = Rect { x: tab.right(), width: u16::try_from(span.width()).unwrap_or(0), ..tab };
+            self.clickable(tab.intersection(area), Target::File(at));
+        }
+        canvas.line(area, Line::from(tabs));
     }
 
     /// Returns true if students submit nothing through Lectern, as in an exam on paper.
@@ -146,84 +152,37 @@ impl GradingScreen {
         self.view_student_rows(model, below, canvas);
     }
 
-    fn view_file(&self, model: &Model, work: &Work, at: usize, area: Rect, canvas: &mut Canvas<'_>) {
-        let theme = canvas.ctx.theme;
-        let Some(file) = work.submission.files.get(at) else { return };
-        match self.file_text(&file.file_id, model) {
-            Some(FileText::Text(body) | FileText::Pages(body)) => {
-                self.view_text(model, (&file.file_id, &file.name), body, work, area, canvas);
-            }
-            Some(FileText::Notebook(notebook)) => {
-                self.view_text(model, (&file.file_id, &file.name), notebook.text(), work, area, canvas);
-            }
-            Some(FileText::Refused(reason)) => draw_refusal(&file.name, reason, area, canvas),
-            Some(FileText::Failed(failure)) => placeholders::draw_failure(failure, "the file", area, canvas),
-            None if at < MAX_SHOWN_FILES => canvas.line(
-                area,
-                Line::styled(format!("Loading {} {}", text::clean(&file.name), canvas.ctx.glyphs.ellipsis), theme.dim),
-            ),
-            None => {
-                let reason = format!("only the first {MAX_SHOWN_FILES} files are loaded");
-                draw_refusal(&file.name, &reason, area, canvas);
-            }
-            Some(FileText::Other) => canvas.lines(
-                area,
-                [
-                    Line::raw(format!("{} ({}) is not shown here.", text::clean(&file.name), text::size(file.size))),
-                    Line::styled("Press o to open it in your own viewer.", theme.dim),
-                ],
-            ),
-        }
-    }
-
-    fn view_text(
-        &self,
-        model: &Model,
-        (file, file_name): (&str, &str),
-        body: &str,
-        work: &Work,
-        area: Rect,
-        canvas: &mut Canvas<'_>,
-    ) {
-        let digits = body.lines().count().max(1).to_string().len().max(2);
-        // Notebooks show cell numbers instead of line numbers.
-        let gutter = if area.width >= 44 && !is_notebook(file_name) { digits + 2 } else { 0 };
+    /// Draws the visible rows of the text, the files and the test results.
+    fn view_parts(&self, model: &Model, work: &Work, area: Rect, canvas: &mut Canvas<'_>) {
         let work_ref = self.work_ref();
-        let name = format!("{}/{file}/{}/{file_name}", work_ref.user, work.submission.attempt);
-        let notes = self.line_comments(&work_ref, file, model);
-        let rows = self.row_cache.rows(&name, body, notes, usize::from(area.width).saturating_sub(gutter).max(1));
-        if file.is_empty()
-            && let Some(line) = self.take_answer_line(body, model)
-        {
-            self.scroll.scroll_to(self.row_cache.rows_of(line).0);
-        }
-        let theme = canvas.ctx.theme;
-        let line = |at: usize| {
-            let row = &rows[at];
-            let mut spans = Vec::new();
-            let number = match row {
-                Row::Text(number, true, _) => number.to_string(),
-                _ => String::new(),
-            };
-            let is_selected = self.selected_line == Some(row.line());
-            if gutter > 0 {
-                spans.push(Span::styled(
-                    format!("{number:>digits$}  "),
-                    if is_selected { theme.selected } else { theme.dim },
-                ));
-            }
-            match row {
-                Row::Note(_, content) => spans.push(Span::styled(content.clone(), theme.info)),
-                Row::Text(_, _, parts) => spans.extend(parts.iter().map(|(kind, content)| {
-                    let style = kind.map_or(theme.text, |kind| kind.style(&theme));
-                    Span::styled(content.clone(), if is_selected { theme.selected } else { style })
-                })),
-            }
-            Line::from(spans)
+        let source = Source {
+            user: &work_ref.user,
+            work,
+            file_text: &|file_id| self.file_text(file_id, model),
+            notes: &|file_id| self.line_comments(&work_ref, file_id, model),
+            cache: &self.row_cache,
         };
-        self.scroll.view(rows.len(), line, area, canvas);
-        for (cells, row) in area.rows().zip(rows.iter().skip(self.scroll.first())) {
-            self.clickable(cells, Target::Line(row.line()));
+        let Some(sections) = Sections::new(source, area.width, canvas.ctx) else { return };
+
+        let answer_line = self.take_answer_line(&work.submission.text, model);
+        if let Some([first, _]) = answer_line.and_then(|line| sections.rows_of(0, line)) {
+            self.scroll.scroll_to(first);
+        }
+        let moved_line = self.selected_line.filter(|_| self.scroll_to_line.take());
+        let reveal = moved_line.and_then(|line| sections.rows_of(self.scroll.part(), line));
+        let window = self.scroll.window(&sections, area.height.into(), reveal, self.selected_line.is_some());
+
+        let part = self.scroll.part();
+        let first_line = window.iter().filter(|spot| spot.part == part).find_map(|spot| sections.line_at(*spot));
+        self.first_line.set(first_line.unwrap_or(1));
+
+        for (row, spot) in area.rows().zip(&window) {
+            canvas.line(row, sections.render(*spot, Some(part), self.selected_line));
+            self.clickable(row, Target::Line(spot.part, sections.line_at(*spot)));
+        }
+        if let (Some(first), Some(last)) = (window.first(), window.last()) {
+            let has_more = last.part + 1 < sections.count() || last.row + 1 < sections.height(last.part);
+            canvas.scroll_markers(area, *first != Spot::default(), has_more);
         }
     }
 
@@ -477,16 +436,10 @@ pub(super) fn submission_time_line(work: &Work, ctx: &RenderContext) -> Line<'st
 }
 
 /// Renders a tab for each part of the submission, highlighting the active one.
-pub(super) fn tabs(work: &Work, parts: &[Part], active: usize, ctx: &RenderContext) -> Line<'static> {
+fn tabs(work: &Work, parts: &[Part], active: usize, ctx: &RenderContext) -> Line<'static> {
     let mut spans = Vec::new();
     for (at, part) in parts.iter().enumerate() {
-        let name = match part {
-            Part::Text => "text".to_owned(),
-            Part::Tests => "tests".into(),
-            Part::File(file) => {
-                work.submission.files.get(*file).map(|file| text::clean(&file.name)).unwrap_or_default()
-            }
-        };
+        let name = part.name(work);
         let style = if at == active { ctx.theme.accent } else { ctx.theme.dim };
         let brackets = if at == active { ("[", "]") } else { (" ", " ") };
         spans.push(Span::styled(format!("{}{name}{}", brackets.0, brackets.1), style));
@@ -513,12 +466,4 @@ pub(super) fn state_lines(model: &Model, work_ref: &WorkRef, ctx: &RenderContext
         _ => {}
     }
     vec![Line::styled(ctx.key_hint(&label), status_style(status, ctx))]
-}
-
-/// Draws the reason why a file is not shown, and how to open it instead.
-fn draw_refusal(file_name: &str, reason: &str, area: Rect, canvas: &mut Canvas<'_>) {
-    let theme = canvas.ctx.theme;
-    let notice = text::clean(&format!("{file_name} is not shown here: {reason}."));
-    let hint = Line::styled("Press o to open it in your own viewer.", theme.dim);
-    canvas.lines(area, text::wrapped(&notice, area.width, theme.text).chain([hint]));
 }

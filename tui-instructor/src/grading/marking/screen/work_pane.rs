@@ -38,8 +38,8 @@ impl WorkPane {
     }
 
     /// Returns false if `action` doesn't scroll.
-    pub fn scroll(&mut self, action: &Action) -> bool {
-        self.0.scroll.act(action)
+    pub fn scroll(&mut self, action: &Action, model: &Model) -> bool {
+        self.0.scroll.act(action, self.0.parts(model).len())
     }
 
     pub fn mouse(&mut self, event: MouseEvent) {

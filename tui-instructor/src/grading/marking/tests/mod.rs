@@ -1,5 +1,6 @@
 mod attempts;
 mod curves;
+mod files;
 mod rubric;
 mod saving;
 mod slow;
