@@ -67,20 +67,7 @@ impl Section {
         Self::Audit,
     ];
 
-    fn short_name(self) -> &'static str {
-        match self {
-            Self::Assignments => "Work",
-            Self::People => "People",
-            Self::Materials => "Material",
-            Self::Threads => "Threads",
-            Self::Announcements => "Announce",
-            Self::Gradebook => "Grades",
-            Self::Requests => "Requests",
-            Self::Audit => "Audit",
-        }
-    }
-
-    /// Returns the section's full name. The name appears on wide tabs, and the user can type it to jump to the section.
+    /// Returns the section's name. It appears on the tab, and the user can type it to jump to the section.
     pub fn long_name(self) -> &'static str {
         match self {
             Self::Assignments => "Assignments",
@@ -166,28 +153,26 @@ impl CourseScreen {
 
     fn view_tabs(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
-        let width = |name: fn(Section) -> &'static str, gap: &str| {
-            Section::ALL.iter().map(|section| text::width(name(*section)) + 3 + gap.len()).sum::<usize>()
-        };
-        let available = usize::from(area.width);
-        let (name, gap): (fn(Section) -> &'static str, &str) = if width(Section::long_name, " ") <= available {
-            (Section::long_name, " ")
-        } else {
-            (Section::short_name, "")
-        };
+        let names: usize = Section::ALL.iter().map(|section| text::width(section.long_name())).sum();
+        let padding = usize::from(area.width).saturating_sub(names) / Section::ALL.len();
+
         let mut spans = Vec::new();
         let mut tab = Rect { width: 0, ..area };
-        let numbers_only = width(name, gap) > available;
         for (index, section) in Section::ALL.into_iter().enumerate() {
             let is_active = index == self.active_tab;
-            let style = if is_active { theme.selected } else { theme.dim };
-            let label = match (numbers_only, is_active) {
-                (true, false) => format!(" {} ", index + 1),
-                _ => format!(" {} {}{gap}", index + 1, name(section)),
+            let (number, name) = (index + 1, section.long_name());
+            // A tab never changes its name. It loses its number first.
+            let label = match padding {
+                0 if !is_active => format!(" {number} "),
+                1 if is_active => format!(" {name} "),
+                1 if index == self.active_tab + 1 => name.to_owned(),
+                1 => format!(" {name}"),
+                2 | 3 => format!(" {name} "),
+                _ => format!(" {number} {name} "),
             };
             tab = Rect { x: tab.right(), width: u16::try_from(label.len()).unwrap_or(0), ..area };
             self.tab_areas[index].set(tab);
-            spans.push(Span::styled(label, style));
+            spans.push(Span::styled(label, if is_active { theme.selected } else { theme.dim }));
         }
         canvas.line(area, Line::from(spans));
     }

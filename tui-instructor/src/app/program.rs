@@ -12,10 +12,12 @@ use lectern_tui_kit::screen::{self, Unsaved};
 use lectern_tui_kit::shared::discussion::Role;
 use lectern_tui_kit::shared::{self, SharedScreens, account};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::preview::Preview;
 
 use super::keys::SCOPES;
 use crate::app::effects::{Effect, Env, Message};
 use crate::app::model::Model;
+use crate::app::previews::{self, Pane};
 use crate::app::{effects, places};
 use crate::grading::marking;
 use crate::grading::marking::queue::QueueScreen;
@@ -107,6 +109,10 @@ impl Program for Instructor {
 
 impl SharedScreens for Instructor {
     const ROLE: Role = Role::Staff;
+
+    fn preview_assignment(assignment: &v1::Assignment, pane: &Pane<'_>) -> Option<Preview> {
+        previews::assignment(assignment, pane)
+    }
 
     fn session(env: &Arc<Env>) -> &lectern_session::Session {
         &env.session

@@ -51,7 +51,8 @@ impl Default for Overview {
                 let due = due_at_ms(it).map(|due| assignment::screen::short_distance(due, ctx));
                 Line::styled(due.unwrap_or_default(), ctx.theme.dim)
             })
-            .right(),
+            .right()
+            .sorted_by(|a, b| due_at_ms(a).cmp(&due_at_ms(b))),
             Column::new("", Width::Fixed(10), assignment::screen::submitted_bar).drop_order(2),
             Column::new("submitted", Width::Fixed(9), assignment::screen::submitted).right().drop_order(1),
         ];

@@ -195,8 +195,8 @@ fn widening_terminal_loads_submission_preview() {
 #[test]
 fn click_opens_a_tab() {
     let (mut program, _) = start_and_press("enter");
-    super::click_on(&mut program, "6 Grades");
-    program.assert_shows("Gradebook");
+    super::click_on(&mut program, "Gradebook");
+    program.assert_shows("┏ Gradebook");
 }
 
 #[test]

@@ -10,6 +10,7 @@ pub mod fake;
 mod flows;
 mod guide;
 pub mod pictures;
+mod previews;
 mod random;
 mod situations;
 mod tasks;

@@ -40,6 +40,7 @@ fn open_screen(mut fake: Fake, path: &str, mood: Scenario) -> Harness<Instructor
     program.keys(last);
     fake.scenario = mood;
     program.serve(&mut fake);
+    program.load_preview(&mut fake);
     program
 }
 

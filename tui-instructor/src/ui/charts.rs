@@ -2,7 +2,7 @@
 
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::text;
-use ratatui::layout::Rect;
+use ratatui::layout::{Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
@@ -22,14 +22,24 @@ pub fn bar(part: i64, whole: i64, width: u8, style: Style, ctx: &RenderContext) 
 /// Draws a column for each count, and labels both ends of the axis in the last row. If the area is large enough, each
 /// count is written above its column.
 pub fn columns(counts: &[u32], ends: [&str; 2], style: Style, area: Rect, canvas: &mut Canvas<'_>) {
-    let ctx = canvas.ctx;
-    if counts.is_empty() || area.height < 2 {
-        return;
+    canvas.lines(area, column_lines(counts, ends, style, area.as_size(), canvas.ctx));
+}
+
+/// Renders the chart that [`columns`] draws.
+pub fn column_lines(
+    counts: &[u32],
+    ends: [&str; 2],
+    style: Style,
+    size: Size,
+    ctx: &RenderContext,
+) -> Vec<Line<'static>> {
+    if counts.is_empty() || size.height < 2 {
+        return Vec::new();
     }
-    let step = (usize::from(area.width) / counts.len()).clamp(1, MAX_COLUMN_WIDTH);
+    let step = (usize::from(size.width) / counts.len()).clamp(1, MAX_COLUMN_WIDTH);
     let width = (step - 1).max(1);
     let highest = counts.iter().copied().max().unwrap_or(0).max(1);
-    let rows = usize::from(area.height) - 1;
+    let rows = usize::from(size.height) - 1;
     let has_numbers = rows >= 3 && step > 1 && highest.to_string().len() <= width;
     let levels = ctx.glyphs.levels;
     let steps = (rows - usize::from(has_numbers)) * levels.len();
@@ -53,7 +63,7 @@ pub fn columns(counts: &[u32], ends: [&str; 2], style: Style, area: Rect, canvas
     let axis_width = (step * counts.len() - (step - width)).max(text::width(ends[0]) + text::width(ends[1]) + 1);
     let gap = " ".repeat(axis_width - text::width(ends[0]) - text::width(ends[1]));
     lines.push(Line::styled(format!("{}{gap}{}", ends[0], ends[1]), ctx.theme.dim));
-    canvas.lines(area, lines);
+    lines
 }
 
 #[cfg(test)]

@@ -3,11 +3,9 @@
 use lectern_features::courses::section::InSection;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::list_screen::Listing;
-use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::widgets::preview::Preview;
 
 use super::section_filter::SectionFilter;
-use crate::app::{Cx, Instructor, Model, Rows};
+use crate::app::{Cx, Instructor, Rows};
 
 /// The listing `L` with a section filter. It passes on only the hooks that threads and announcements use.
 pub struct Filtered<L: Listing<Instructor>> {
@@ -51,9 +49,5 @@ impl<L: Listing<Instructor>> Listing<Instructor> for Filtered<L> {
 
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
         self.filter.answered(rows.table_mut(), cx);
-    }
-
-    fn preview(&self, row: &L::Row, model: &Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
-        self.listing.preview(row, model, width, ctx)
     }
 }

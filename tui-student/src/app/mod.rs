@@ -9,6 +9,7 @@ pub mod keys;
 pub mod model;
 pub mod open;
 pub mod places;
+pub mod previews;
 pub mod program;
 pub mod tasks;
 

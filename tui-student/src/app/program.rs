@@ -6,11 +6,13 @@ use lectern_proto::v1;
 use lectern_session::guest;
 use lectern_tui_kit::action::{Action, PALETTE, Scope};
 use lectern_tui_kit::place::{Place, Task};
+use lectern_tui_kit::previews::PreviewCx;
 use lectern_tui_kit::program::{Banner, Dockable, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
 use lectern_tui_kit::shared::discussion::Role;
 use lectern_tui_kit::shared::{SharedScreens, account};
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::{placeholders, shared};
 
 use super::keys::{NOT_FOR_GUESTS, SCOPES};
@@ -197,6 +199,10 @@ impl Program for Student {
 
 impl SharedScreens for Student {
     const ROLE: Role = Role::Student;
+
+    fn preview_assignment(assignment: &v1::Assignment, pane: &PreviewCx<'_, Self>) -> Option<Preview> {
+        super::previews::assignment(assignment, pane)
+    }
 
     fn session(env: &Env) -> &lectern_session::Session {
         env.session()

@@ -7,8 +7,6 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
-use lectern_tui_kit::widgets::markdown;
-use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
@@ -38,7 +36,6 @@ impl Listing<Student> for Assignments {
     type Query = AssignmentList;
 
     const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
-    const MIN_LIST_WIDTH: u16 = 78;
 
     fn scope(&self) -> &'static Scope {
         &ASSIGNMENTS_SCOPE
@@ -78,23 +75,6 @@ impl Listing<Student> for Assignments {
 
     fn store_in_cache(&self, list: &Vec<v1::Assignment>, model: &mut Model) {
         model.assignments.insert(self.course.clone(), list.clone());
-    }
-
-    fn preview(&self, it: &v1::Assignment, _model: &Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
-        let settings = it.settings.clone().unwrap_or_default();
-        let points = lectern_text::with_points(settings.points_possible);
-        let accepts = format!("accepts {}", labels::accepted(&settings));
-        let mut lines =
-            ctx.facts([Line::raw(points), Line::raw(accepts), labels::assignment_status(it, ctx).into()], width);
-        lines.extend(ctx.facts(labels::dates(it, ctx), width));
-        lines.push(Line::default());
-        if lectern_features::coursework::timed::awaits_start(it) {
-            lines.extend(text::wrapped("The task is shown once you start your time.", width, ctx.theme.dim));
-        } else if it.content_hidden {
-            lines.extend(text::wrapped(labels::DESCRIPTION_HIDDEN, width, ctx.theme.dim));
-        }
-        lines.extend(markdown::lines(&settings.description, width, ctx));
-        Some(Preview { title: settings.title, lines })
     }
 
     fn wakes_at(&self, rows: &Rows<Self>, now_ms: i64) -> Option<i64> {

@@ -9,6 +9,7 @@ use lectern_proto::v1;
 use lectern_text::format;
 use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
 use lectern_tui_kit::operation::LiveData;
+use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen, Tone};
 use lectern_tui_kit::text;
@@ -21,6 +22,7 @@ use ratatui::text::{Line, Span};
 
 use super::keys::{CLEAR_WHAT_IF, EXPLAIN_GRADE, GRADES_SCOPE, WHAT_IF};
 use crate::app::model::{AssignmentRef, Model};
+use crate::app::previews;
 use crate::app::program::Student;
 use crate::grades::course_grade::CourseGradeScreen;
 use crate::grades::screen::GradeScreen;
@@ -39,6 +41,7 @@ struct Row {
 pub struct GradesTab {
     course: String,
     list: LiveTable<MyGrades, Row>,
+    previews: Previews<Student>,
     /// The what-if scores, by assignment slug. `None` means that the assignment has no score.
     what_if_scores: BTreeMap<String, Option<i64>>,
     /// The assignment slug and the input field, while the user is typing a what-if score.
@@ -49,7 +52,13 @@ impl GradesTab {
     /// Creates the tab for the course with the given slug.
     pub fn new(course: &str) -> Self {
         let list = LiveTable::with_rows(MyGrades::of(course), table(), "your grades", rows);
-        Self { course: course.into(), list, what_if_scores: BTreeMap::new(), score_input: None }
+        Self {
+            course: course.into(),
+            list,
+            previews: Previews::default(),
+            what_if_scores: BTreeMap::new(),
+            score_input: None,
+        }
     }
 
     fn load(&mut self) {
@@ -136,6 +145,7 @@ impl Screen<Student> for GradesTab {
     }
 
     fn resumed(&mut self, _cx: &mut Cx<'_, Student>) {
+        self.previews.reload();
         self.load();
     }
 
@@ -186,7 +196,7 @@ impl Screen<Student> for GradesTab {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        vec![&mut self.list]
+        vec![&mut self.list, &mut self.previews]
     }
 
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
@@ -195,13 +205,26 @@ impl Screen<Student> for GradesTab {
         }
     }
 
+    fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {
+        self.previews.wakes_at()
+    }
+
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let has_ended = model.has_ended(&self.course, canvas.ctx.now_ms);
+        let summary = |grades| self.summary(grades, has_ended, area.width.saturating_sub(2), canvas.ctx).len();
+        let shape = ListShape::rows(self.list.table().rows().len() + self.list.value().map_or(0, summary));
+        let area = self.previews.view(shape, model, area, canvas, |pane| {
+            Some(previews::grade(&self.course, &self.list.selected()?.mine, pane))
+        });
+
         let area = canvas.pane(area, "Grades", true);
         let Some(area) = self.list.view_status(area, canvas) else { return };
         let Some(grades) = self.list.value() else { return };
-        let mut lines = self.summary(grades, model.has_ended(&self.course, canvas.ctx.now_ms), area.width, canvas.ctx);
-        // The summary takes at most half of the height, so that the table has enough space.
-        let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2).max(1.min(area.height));
+        let mut lines = self.summary(grades, has_ended, area.width, canvas.ctx);
+        // The summary takes half of the height, or more if the table doesn't need it.
+        let table_height = u16::try_from(grades.rows.len() + 1).unwrap_or(u16::MAX);
+        let room = (area.height / 2).max(area.height.saturating_sub(table_height));
+        let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(room).max(1.min(area.height));
         lines.drain(..lines.len().saturating_sub(rows.into()));
         let below = Rect { y: area.bottom().saturating_sub(rows), height: rows, ..area };
         let gap = u16::from(area.height > 12);

@@ -9,6 +9,7 @@ pub mod flows;
 mod more_pictures;
 mod numbers;
 pub mod pictures;
+mod previews;
 mod random;
 mod reading;
 pub mod server;

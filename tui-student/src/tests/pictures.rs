@@ -82,6 +82,7 @@ pub fn snapshot_states<S: Screen<Student> + 'static>(
             harness.serve(&mut { mode });
             interact(&mut harness);
             harness.serve(&mut { mode });
+            harness.load_preview(&mut { mode });
             harness
         });
     }

@@ -2,6 +2,7 @@
 
 use lectern_features::courses::material::{MaterialPages, Materials};
 use lectern_proto::v1;
+use lectern_tui_kit::previews::REST_MS;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::KitWork;
 use lectern_tui_kit::shared::material;
@@ -95,8 +96,10 @@ fn preview_loads_latest_selection_after_slow_response() {
     let mut harness = open(material::MaterialsScreen::new("cs101", &MATERIALS_SCOPE));
     harness.size = (120, 30);
     harness.answer_query::<Materials>(Ok(library()));
-    harness.keys("j k j");
-    for text in ["Answer 1", "Answer 2"] {
+    for (text, keys) in [("Answer 1", "j k j"), ("Answer 2", "")] {
+        harness.screen();
+        harness.advance_time(REST_MS);
+        harness.keys(keys);
         let page = v1::Page { number: 1, text: text.into(), scanned: false };
         harness.answer_query::<MaterialPages>(Ok(v1::ReadPagesResponse {
             pages: vec![page],

@@ -47,6 +47,7 @@ pub mod operation;
 pub mod painter;
 pub mod place;
 pub mod placeholders;
+pub mod previews;
 pub mod program;
 pub mod quiz;
 pub mod remote;

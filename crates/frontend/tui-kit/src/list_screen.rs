@@ -5,15 +5,16 @@ use std::collections::BTreeSet;
 
 use ratatui::layout::Rect;
 
-use crate::action::{Action, OPEN, Scope};
+use crate::action::{Action, OPEN, REFRESH, Scope};
 use crate::operation::{LiveData, Query};
+use crate::previews::{self, ListShape, PreviewCx, Previews};
 use crate::remote::RequestId;
-use crate::render_context::{Canvas, RenderContext};
+use crate::render_context::Canvas;
 use crate::screen::{Cx, Screen, Unsaved};
 use crate::shared::SharedScreens;
 use crate::widgets::Part;
 use crate::widgets::live_table::LiveTable;
-use crate::widgets::preview::{self, Preview};
+use crate::widgets::preview::Preview;
 
 /// The widget that holds a listing's loaded value and its rows.
 pub type Rows<P, L> = LiveTable<<L as Listing<P>>::Query, <L as Listing<P>>::Row>;
@@ -30,9 +31,6 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
 
     /// The actions that need a selected row.
     const ROW_ACTIONS: &'static [Action] = &[OPEN];
-    /// The width that the list needs when a preview is shown beside it. The list always gets at least half of the
-    /// screen.
-    const MIN_LIST_WIDTH: u16 = 0;
     /// The reason shown for a disabled row action when no row is selected.
     const NO_SELECTION_MESSAGE: &'static str = "Nothing is selected.";
 
@@ -99,9 +97,9 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
         false
     }
 
-    /// Returns a preview of the selected row, `width` columns wide, to show beside the list on wide screens. If this
-    /// returns `None`, the list uses the full width.
-    fn preview(&self, _row: &Self::Row, _model: &P::Model, _width: u16, _ctx: &RenderContext) -> Option<Preview> {
+    /// Builds the preview of the selected row. Assignments, threads and announcements get theirs without this. If there
+    /// is none, the table shows what it had to cut from the row.
+    fn preview(&self, _row: &Self::Row, _pane: &PreviewCx<'_, P>) -> Option<Preview> {
         None
     }
 
@@ -115,6 +113,7 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
 pub struct ListScreen<P: SharedScreens, L: Listing<P>> {
     listing: L,
     rows: Rows<P, L>,
+    previews: Previews<P>,
     /// The keys of the rows when the user began to add one. They identify the new row after the next reload.
     keys_before_add: Option<BTreeSet<String>>,
 }
@@ -123,7 +122,7 @@ impl<P: SharedScreens, L: Listing<P>> ListScreen<P, L> {
     /// Creates the screen. The list is loaded when the screen opens.
     pub fn new(listing: L) -> Self {
         let rows = listing.list();
-        Self { listing, rows, keys_before_add: None }
+        Self { listing, rows, previews: Previews::default(), keys_before_add: None }
     }
 }
 
@@ -151,10 +150,15 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
             return cx.pop();
         }
         self.listing.resumed(cx.model);
+        self.previews.reload();
         self.rows.live().reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
+        if *action == REFRESH {
+            self.previews.reload();
+        }
+
         // Each list has its own action for adding a row, but its default key is always `a`.
         let is_adding = action.keys.first() == Some(&"a");
         self.keys_before_add = is_adding.then(|| self.rows.table().keys());
@@ -171,7 +175,7 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
-        vec![&mut self.rows]
+        vec![&mut self.rows, &mut self.previews]
     }
 
     fn answered(&mut self, cx: &mut Cx<'_, P>) {
@@ -189,6 +193,7 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
     }
 
     fn saved(&mut self) {
+        self.previews.reload();
         self.rows.live().reload();
     }
 
@@ -197,19 +202,14 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
     }
 
     fn wakes_at(&self, _model: &P::Model, now_ms: i64) -> Option<i64> {
-        self.listing.wakes_at(&self.rows, now_ms)
+        self.listing.wakes_at(&self.rows, now_ms).into_iter().chain(self.previews.wakes_at()).min()
     }
 
     fn view(&self, model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let (list, preview_area) = preview::beside(area, L::MIN_LIST_WIDTH, canvas.ctx);
-        let previewed = preview_area.zip(self.rows.selected()).and_then(|(preview_area, row)| {
-            let preview = self.listing.preview(row, model, preview::content_width(preview_area), canvas.ctx)?;
-            Some((preview_area, preview))
+        let area = self.previews.view(ListShape::of(self.rows.table()), model, area, canvas, |pane| {
+            let row = self.rows.selected()?;
+            previews::of_kind(row, pane).or_else(|| self.listing.preview(row, pane))
         });
-        let area = if previewed.is_some() { list } else { area };
-        if let Some((preview_area, preview)) = previewed {
-            preview.view(preview_area, canvas);
-        }
         let heading = self.listing.heading(&self.rows);
         let inner = if heading.is_empty() { area } else { canvas.pane(area, &heading, true) };
         self.listing.view(&self.rows, inner, canvas);

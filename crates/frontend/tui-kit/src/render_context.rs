@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 
 use jiff::tz::TimeZone;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
-use ratatui::buffer::{Buffer, CellDiffOption};
+use ratatui::buffer::{Buffer, Cell, CellDiffOption};
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
@@ -100,6 +100,7 @@ impl Glyphs {
 
 /// The settings and current time that determine how content is drawn.
 #[derive(Clone, Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct RenderContext {
     /// The colours and text styles.
     pub theme: Theme,
@@ -117,6 +118,8 @@ pub struct RenderContext {
     pub zone: TimeZone,
     /// The cluster time of this frame, in Unix milliseconds. Views use this instead of reading a clock.
     pub now_ms: i64,
+    /// Whether the text is only needed to sort by. Times are then written as numbers.
+    pub is_for_sorting: bool,
 }
 
 impl RenderContext {
@@ -133,6 +136,7 @@ impl RenderContext {
             in_zellij: false,
             zone: TimeZone::UTC,
             now_ms: 0,
+            is_for_sorting: false,
         }
     }
 
@@ -143,7 +147,7 @@ impl RenderContext {
 
     /// Formats a time in the user's zone, such as `Tue 1 Dec 23:59`. Distant dates show their year.
     pub fn time(&self, ms: i64) -> String {
-        text::time(ms, self.now_ms, &self.zone)
+        if self.is_for_sorting { ms.to_string() } else { text::time(ms, self.now_ms, &self.zone) }
     }
 
     /// Formats a time followed by the name of its zone, for places where the zone could be ambiguous.
@@ -155,6 +159,7 @@ impl RenderContext {
     pub fn time_of_day(&self, ms: i64) -> String {
         let at = |ms: i64| jiff::Timestamp::from_millisecond(ms).map(|at| at.to_zoned_datetime(self.zone.clone()));
         match (at(ms), at(self.now_ms)) {
+            _ if self.is_for_sorting => ms.to_string(),
             (Ok(time), Ok(now)) if time.date() == now.date() => time.strftime("%H:%M:%S").to_string(),
             (Ok(time), _) => time.strftime("%-d %b %H:%M").to_string(),
             (Err(_), _) => self.glyphs.dash.into(),
@@ -168,7 +173,7 @@ impl RenderContext {
 
     /// Formats a time relative to now, such as `in 2 days 3 hours`.
     pub fn relative_time(&self, ms: i64) -> String {
-        lectern_text::relative_time(ms, self.now_ms)
+        if self.is_for_sorting { ms.to_string() } else { lectern_text::relative_time(ms, self.now_ms) }
     }
 
     /// Returns a progress bar of `width` cells that shows `part` out of `whole`. Partial progress is never rounded to a
@@ -225,6 +230,8 @@ pub struct Canvas<'a> {
     pub cursor: Option<Position>,
     /// Whether the screen being drawn has the keyboard. If not, none of its panes is highlighted.
     pub(crate) has_focus: bool,
+    /// Whether the screen being drawn has a preview. If not, its table shows what it cut from the selected row.
+    pub(crate) has_preview: bool,
     /// The user's key bindings. `None` stands for the default keys.
     pub(crate) keymap: Option<&'a Keymap>,
 }
@@ -232,7 +239,7 @@ pub struct Canvas<'a> {
 impl<'a> Canvas<'a> {
     /// Creates a canvas that draws into `buf`, with the cursor hidden.
     pub fn new(buf: &'a mut Buffer, ctx: &'a RenderContext) -> Self {
-        Self { buf, ctx, cursor: None, has_focus: true, keymap: None }
+        Self { buf, ctx, cursor: None, has_focus: true, has_preview: false, keymap: None }
     }
 
     /// Returns the key that triggers an action while the user is typing, or an empty string if none does.
@@ -338,6 +345,14 @@ impl<'a> Canvas<'a> {
     /// Clears an area, so that an overlay can be drawn there.
     pub fn clear(&mut self, area: Rect) {
         self.draw(ratatui::widgets::Clear, area);
+
+        // A wide character just left of the area would cover its first column.
+        let Some(x) = area.x.checked_sub(1).filter(|_| !area.is_empty()) else { return };
+        for y in area.top()..area.bottom() {
+            if let Some(cell) = self.buf.cell_mut(Position::new(x, y)).filter(|cell| is_wide(cell)) {
+                cell.set_symbol(" ").set_diff_option(CellDiffOption::None);
+            }
+        }
     }
 
     /// Draws a pane whose title starts with the key that focuses it. See [`crate::action::PANELS`].
@@ -376,5 +391,31 @@ impl<'a> Canvas<'a> {
         let inner = block.inner(area);
         self.draw(block, area);
         inner
+    }
+}
+
+/// Returns true if the cell's character also covers the next cell.
+fn is_wide(cell: &Cell) -> bool {
+    match cell.diff_option {
+        CellDiffOption::ForcedWidth(width) => width.get() > 1,
+        _ => text::width(cell.symbol()) > 1,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testkit::render;
+
+    #[test]
+    fn wide_character_does_not_cover_a_dialogs_border() {
+        let ctx = RenderContext::new(ThemeName::Mono, false);
+        let screen = render(20, 4, &ctx, |area, canvas| {
+            canvas.lines(area, vec![Line::raw("漢字漢字"); 4]);
+            let dialog = Rect { x: 3, width: 14, ..area };
+            canvas.clear(dialog);
+            canvas.pane(dialog, "", false);
+        });
+        assert!(screen.starts_with("漢 ╭"), "{screen}");
     }
 }

@@ -179,7 +179,6 @@ fn scrolls_with_wheel_and_ignores_clicks_outside_table() {
     table.mouse(mouse(MouseEventKind::ScrollDown, 5, 5));
     assert_eq!(table.position(), 3);
     let before = table.position();
-    assert!(!table.mouse(mouse(MouseEventKind::Down(MouseButton::Left), 5, 0)).was_used(), "the heading");
     assert!(!table.mouse(mouse(MouseEventKind::Down(MouseButton::Left), 60, 5)).was_used(), "outside");
     assert_eq!(table.position(), before);
 }

@@ -5,11 +5,13 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{ACCESSES, ALL_AUDIT_SCOPE, AUDIT_SCOPE};
 use super::{AuditTrail, MAX_SHOWN, accesses};
+use crate::app::previews::Pane;
 use crate::app::{Cx, Instructor, Rows};
 use crate::ui::detail::DetailScreen;
 use crate::ui::labels;
@@ -57,18 +59,26 @@ impl Listing<Instructor> for List {
         }
         true
     }
+
+    fn preview(&self, entry: &v1::AuditEntry, pane: &Pane<'_>) -> Option<Preview> {
+        let when = ("When", pane.ctx.time(entry.at_ms));
+        Some(Preview { title: "Audit entry".into(), lines: pane.fields([when].into_iter().chain(facts(entry))) })
+    }
 }
 
 fn details(entry: &v1::AuditEntry) -> impl Screen<Instructor> + use<> {
-    let facts = vec![
+    DetailScreen::new("Audit entry", facts(entry), String::new()).with_time("When", entry.at_ms)
+}
+
+fn facts(entry: &v1::AuditEntry) -> Vec<(&'static str, String)> {
+    vec![
         ("Who", labels::name(entry.actor.as_ref())),
         ("What", action_label(&entry.action)),
         ("Of", entry.subject.clone()),
         ("Before", or_dash(&entry.before)),
         ("After", or_dash(&entry.after)),
         ("Why", or_dash(&entry.reason)),
-    ];
-    DetailScreen::new("Audit entry", facts, String::new()).with_time("When", entry.at_ms)
+    ]
 }
 
 fn or_dash(text: &str) -> String {

@@ -6,11 +6,13 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::OPENINGS_SCOPE;
 use super::{NO_OPENINGS, Openings};
+use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Rows};
 use crate::ui::section_filter::SectionFilter;
 
@@ -56,6 +58,10 @@ impl Listing<Instructor> for List {
 
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
         self.filter.answered(rows.table_mut(), cx);
+    }
+
+    fn preview(&self, row: &Opening, pane: &Pane<'_>) -> Option<Preview> {
+        Some(previews::student(&self.query.course, row.student.as_ref()?, pane))
     }
 }
 

@@ -10,11 +10,13 @@ use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::shared::material::{self, ReaderScreen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{EDIT_MODULE, MATERIALS_SCOPE, NEW_MODULE, WHO_OPENED};
 use super::{delete, delete_module, form, openings};
+use crate::app::previews::Pane;
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::course_fields::zone_of;
 use crate::ui::keys::{ADD, DELETE, EDIT};
@@ -126,6 +128,14 @@ impl Listing<Instructor> for List {
             _ => return false,
         }
         true
+    }
+
+    fn preview(&self, row: &Row, pane: &Pane<'_>) -> Option<Preview> {
+        let Some(entry) = &row.entry else {
+            let lines = pane.note("This module has no materials yet. Press a to add one.");
+            return Some(Preview { title: row.module.as_ref()?.name.clone(), lines });
+        };
+        Some(material::preview(&self.course, entry, pane))
     }
 }
 

@@ -8,11 +8,13 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Screen, Tone};
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{BALANCES_SCOPE, GIVE_UNITS};
 use super::{Allowances, given_message};
+use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::fields::reason;
 use crate::ui::form::{FieldError, FormScreen};
@@ -71,6 +73,10 @@ impl Listing<Instructor> for List {
 
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
         self.section.answered(rows.table_mut(), cx);
+    }
+
+    fn preview(&self, row: &v1::StudentAllowances, pane: &Pane<'_>) -> Option<Preview> {
+        Some(previews::student(&self.course, row.student.as_ref()?, pane))
     }
 }
 

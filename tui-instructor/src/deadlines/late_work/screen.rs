@@ -8,11 +8,13 @@ use lectern_tui_kit::screen::{Screen, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{ACCEPT, DECLINE, REQUEST_SCOPE, REQUESTS_SCOPE, TIME_REQUESTS};
 use super::{AllLateWork, LateWork, accepted_message, decide};
+use crate::app::previews::Pane;
 use crate::app::{Cx, Instructor, Job, Rows, open};
 use crate::deadlines::extensions;
 use crate::ui::detail::DetailScreen;
@@ -89,11 +91,17 @@ impl Listing<Instructor> for List {
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
         self.section.answered(rows.table_mut(), cx);
     }
+
+    fn preview(&self, request: &LateWork, pane: &Pane<'_>) -> Option<Preview> {
+        let sent = ("Sent", labels::date_and_distance(request.offered_at_ms, pane.ctx));
+        let groups = [pane.fields(facts(request).into_iter().chain([sent])), pane.text(&request.text)];
+        Some(Preview { title: "Late-work request".into(), lines: pane.paragraphs(groups) })
+    }
 }
 
-fn details(request: &LateWork) -> DetailScreen {
+fn facts(request: &LateWork) -> Vec<(&'static str, String)> {
     let files = request.files.iter().map(|file| format!("{} ({})", file.name, text::size(file.size)));
-    let facts = vec![
+    let facts = [
         ("Student", labels::name(request.requester.as_ref())),
         ("Assignment", request.assignment_slug.clone()),
         ("State", state(request).to_owned()),
@@ -102,9 +110,12 @@ fn details(request: &LateWork) -> DetailScreen {
         ("Decided by", labels::name(request.decided_by.as_ref())),
         ("Reason", request.reason.clone()),
     ];
-    let facts = facts.into_iter().filter(|(_, value)| !value.is_empty()).collect();
-    let screen =
-        DetailScreen::new("Late-work request", facts, request.text.clone()).with_time("Sent", request.offered_at_ms);
+    facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
+}
+
+fn details(request: &LateWork) -> DetailScreen {
+    let screen = DetailScreen::new("Late-work request", facts(request), request.text.clone())
+        .with_time("Sent", request.offered_at_ms);
     let pending = request.clone();
     if is_pending(request) {
         screen.with_actions(&REQUEST_SCOPE, move |action| {

@@ -6,11 +6,13 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{CODES, JOIN_CODES, PEOPLE_SCOPE, REMOVE, ROLE, TEAM_SETS};
 use super::{Roster, form, has_page, section_of, state_label};
+use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Model, Rows, open};
 use crate::people::{join_codes, teams};
 use crate::ui::keys::{ADD, IMPORT};
@@ -93,6 +95,22 @@ impl Listing<Instructor> for List {
 
     fn store_in_cache(&self, people: &Vec<v1::Enrollment>, model: &mut Model) {
         model.cache.people.insert(self.course.clone(), people.clone());
+    }
+
+    fn preview(&self, who: &v1::Enrollment, pane: &Pane<'_>) -> Option<Preview> {
+        let person = who.person.as_ref()?;
+        if has_page(who) {
+            return Some(previews::student(&self.course, person, pane));
+        }
+
+        let fields = [
+            ("Role", labels::role(who.r#type()).to_owned()),
+            ("State", state_label(who).to_owned()),
+            ("Username", person.username.clone()),
+            ("Email", who.email.clone()),
+            ("Section", section_of(who)),
+        ];
+        Some(Preview { title: labels::name(Some(person)), lines: pane.fields(fields) })
     }
 }
 

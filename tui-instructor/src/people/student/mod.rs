@@ -47,8 +47,7 @@ impl Query for Student {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let course = &self.course;
-        let request = v1::GetStudentRequest { course: course.clone(), user: self.user.clone() };
-        let mut report = StudentReport::new(session.call(request).await.map_err(explain_old_server)?);
+        let mut report = StudentGrades { course: course.clone(), user: self.user.clone() }.run(session).await?;
         let user_id = report.enrollment.person.clone().unwrap_or_default().user_id;
         let request = v1::ListAllowancesRequest { course: course.clone(), user: user_id.clone(), ..Default::default() };
         report.allowances = session.call(request).await?.students.pop().unwrap_or_default().allowances;
@@ -68,6 +67,30 @@ impl Student {
     /// Creates the query for a student of the course with this slug.
     pub fn of(course: &str, user: &str) -> Self {
         Self { course: course.to_owned(), user: user.to_owned() }
+    }
+}
+
+/// The part of [`Student`] that takes a single call: the enrolment, grades and dates.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StudentGrades {
+    /// The course's slug.
+    pub course: String,
+    /// A username or id.
+    pub user: String,
+}
+
+impl Query for StudentGrades {
+    type Output = StudentReport;
+    const EVENTS: &[EventKind] =
+        &[EventKind::Assignment, EventKind::Enrollment, EventKind::Grade, EventKind::Grading, EventKind::Submission];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let request = v1::GetStudentRequest { course: self.course.clone(), user: self.user.clone() };
+        Ok(StudentReport::new(session.call(request).await.map_err(explain_old_server)?))
     }
 }
 

@@ -11,6 +11,7 @@ use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::keys::{EXCUSE_LATE_JOINER, EXTRA_TIME, STUDENT_SCOPE};
@@ -188,6 +189,16 @@ impl Screen<Instructor> for StudentScreen {
     }
 }
 
+/// Returns the style of an assignment's status.
+pub fn status_style(work: &StudentWork, ctx: &RenderContext) -> Style {
+    match work.status() {
+        "missing" => ctx.theme.bad,
+        "late" => ctx.theme.warn,
+        "to grade" => ctx.theme.accent,
+        _ => ctx.theme.dim,
+    }
+}
+
 fn work_columns() -> Vec<Column<StudentWork>> {
     vec![
         Column::new("title", Width::Fill(1), |work: &StudentWork, _| Line::raw(work.column.title.clone()))
@@ -198,13 +209,7 @@ fn work_columns() -> Vec<Column<StudentWork>> {
         .drop_order(2)
         .sorted_by(|a, b| a.dates.due_at_ms.cmp(&b.dates.due_at_ms)),
         Column::new("state", Width::Fixed(9), |work: &StudentWork, ctx| {
-            let style = match work.status() {
-                "missing" => ctx.theme.bad,
-                "late" => ctx.theme.warn,
-                "to grade" => ctx.theme.accent,
-                _ => ctx.theme.dim,
-            };
-            Line::styled(work.status(), style)
+            Line::styled(work.status(), status_style(work, ctx))
         })
         .sorted_by(|a, b| a.status().cmp(b.status())),
         Column::new("score", Width::Fixed(7), |work: &StudentWork, _| Line::raw(work.score())).right(),

@@ -1,12 +1,13 @@
 use lectern_proto::v1;
 
-use super::{Student, StudentReport};
+use super::{Student, StudentGrades, StudentReport};
 use crate::tests::fake::data::{allowances, gradebook, people, thread};
 use crate::tests::fake::{Call, Fake, NOW, event};
 use crate::tests::start_and_press;
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Student| fake.if_busy(student));
+    call.query(|_: &StudentGrades| fake.if_busy(student));
 }
 
 const DAY: i64 = 24 * 3_600_000;

@@ -5,6 +5,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
@@ -12,6 +13,7 @@ use super::course_grade::CourseGradeScreen;
 use super::is_admitted;
 use super::keys::{ADMISSIONS_SCOPE, WAIVE_PREREQUISITE};
 use crate::app::model::AssignmentRef;
+use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Rows};
 use crate::deadlines::extensions;
 use crate::ui::labels;
@@ -82,5 +84,9 @@ impl Listing<Instructor> for Admissions {
 
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
         self.section.answered(rows.table_mut(), cx);
+    }
+
+    fn preview(&self, row: &v1::StudentAdmission, pane: &Pane<'_>) -> Option<Preview> {
+        Some(previews::student(&self.hw.course, row.student.as_ref()?, pane))
     }
 }

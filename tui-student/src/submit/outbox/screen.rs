@@ -4,6 +4,7 @@
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Job;
+use lectern_tui_kit::previews::PreviewCx;
 use lectern_tui_kit::program::Program;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::RenderContext;
@@ -15,7 +16,6 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use crate::app::effects::{Effect, Message};
-use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::app::{Rows, open};
 use crate::submit::keys::{OUTBOX_SCOPE, SEND_NOW, WITHDRAW_QUEUED};
@@ -118,13 +118,14 @@ impl Listing<Student> for OutboxListing {
         Student::received(request, message, cx);
     }
 
-    fn preview(&self, row: &Queued, _model: &Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
+    fn preview(&self, row: &Queued, pane: &PreviewCx<'_, Student>) -> Option<Preview> {
+        let PreviewCx { ctx, width, .. } = *pane;
         let theme = ctx.theme;
         let mut lines: Vec<Line<'static>> =
             text::wrapped(&state_explanation(&row.state), width, style(row, ctx)).collect();
         lines.push(Line::styled(format!("queued {}", ctx.time(row.added_at_ms)), theme.dim));
         lines.push(Line::default());
-        lines.extend(row.contents.iter().flat_map(|part| text::wrapped(&text::clean_body(part), width, theme.text)));
+        lines.extend(row.contents.iter().flat_map(|part| pane.text(part)));
         Some(Preview { title: row.assignment_ref.to_string(), lines })
     }
 }

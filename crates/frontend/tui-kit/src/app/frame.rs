@@ -69,6 +69,8 @@ impl<P: Program> App<P> {
             let Some(layer) = layer.filter(|_| !area.is_empty()) else { continue };
             let cursor = canvas.cursor;
             canvas.has_focus = is_focused;
+            // A home screen explains its selection in panels of its own.
+            canvas.has_preview = layer.screen.is_home();
             layer.screen.view(&self.model, area, canvas);
             if !is_focused {
                 canvas.cursor = cursor;

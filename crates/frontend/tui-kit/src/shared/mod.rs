@@ -23,9 +23,11 @@ use lectern_session::{Change, Session};
 
 use crate::operation::Job;
 use crate::placeholders;
+use crate::previews::PreviewCx;
 use crate::program::{Incoming, Program, Reply};
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Tone};
+use crate::widgets::preview::Preview;
 
 /// A program that uses the shared screens.
 pub trait SharedScreens: Program {
@@ -59,6 +61,11 @@ pub trait SharedScreens: Program {
     }
     /// Opens an assignment. `course` and `assignment` are slugs.
     fn open_assignment(cx: &mut Cx<'_, Self>, course: &str, assignment: &str);
+
+    /// Builds the preview that every list of assignments shows.
+    fn preview_assignment(_assignment: &v1::Assignment, _pane: &PreviewCx<'_, Self>) -> Option<Preview> {
+        None
+    }
 
     /// Called when an opened thread turns out to be a regrade request. A program can replace the screen with its own.
     fn regrade_opened(_cx: &mut Cx<'_, Self>, _thread: &lectern_proto::v1::Thread) {}

@@ -9,6 +9,7 @@ mod harness;
 mod help;
 mod key_rules;
 mod picture;
+mod previews;
 mod svg;
 
 pub use cluster::cluster_status;

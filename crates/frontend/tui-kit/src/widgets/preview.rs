@@ -1,4 +1,4 @@
-//! A pane that previews a list's selected item. The pane is drawn to the right of the list.
+//! A pane that previews a list's selected item. [`crate::previews`] places and fills it for lists.
 //!
 //! ```
 //! use lectern_tui_kit::render_context::RenderContext;

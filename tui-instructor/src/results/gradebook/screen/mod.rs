@@ -10,7 +10,8 @@ use lectern_features::grading::explanation;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
 use lectern_tui_kit::list_screen::ListScreen;
-use lectern_tui_kit::operation::{Live, LiveData as _, Ticket};
+use lectern_tui_kit::operation::{Live, LiveData, Ticket};
+use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
@@ -24,6 +25,7 @@ use super::statistics::StatisticsScreen;
 use super::{GradebookCsv, ScoresCsv, form};
 use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
+use crate::app::previews;
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::assignment;
 use crate::assignments::assignment::batch;
@@ -52,6 +54,9 @@ use pages::{Pages, Reload};
 use rows::{TOTAL_COLUMNS, columns};
 use typing::Typing;
 
+/// The rows that the gradebook needs beyond those of a plain list, for its means and its legend.
+const EXTRA_ROWS: usize = 2;
+
 /// The course tab that shows the gradebook.
 pub struct GradebookSection {
     course: String,
@@ -70,6 +75,7 @@ pub struct GradebookSection {
     /// assignments without a group.
     uncounted: Vec<String>,
     typing: Typing,
+    previews: Previews<Instructor>,
 }
 
 impl GradebookSection {
@@ -87,6 +93,7 @@ impl GradebookSection {
             recalculation: Ticket::default(),
             uncounted: Vec::new(),
             typing: Typing::default(),
+            previews: Previews::default(),
         }
     }
 
@@ -423,7 +430,20 @@ impl Screen<Instructor> for GradebookSection {
         }
     }
 
-    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.previews]
+    }
+
+    fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {
+        self.previews.wakes_at()
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let shape = ListShape::rows(self.grid.rows().len() + EXTRA_ROWS).full_width();
+        let area = self.previews.view(shape, model, area, canvas, |pane| {
+            Some(previews::student(&self.course, self.grid.selected()?.student.as_ref()?, pane))
+        });
+
         let inner = canvas.pane(area, &self.heading(), true);
         let Some(content_area) = placeholders::draw_load_state(self.page.remote(), "the gradebook", inner, canvas)
         else {

@@ -20,7 +20,6 @@ use crate::shared::SharedScreens;
 use crate::text;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::markdown;
-use crate::widgets::preview::Preview;
 use crate::widgets::scroll::Scroll;
 use crate::widgets::table::{Column, Table, Width};
 
@@ -102,10 +101,6 @@ impl<P: SharedScreens> Listing<P> for Announcements {
             _ => return false,
         }
         true
-    }
-
-    fn preview(&self, it: &v1::Announcement, _model: &P::Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
-        Some(Preview { title: it.title.clone(), lines: announcement_lines(it, width, ctx) })
     }
 }
 
@@ -200,13 +195,19 @@ impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
 
 /// Formats an announcement's author, time and body.
 fn announcement_lines(announcement: &v1::Announcement, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let mut lines = head_lines(announcement, ctx);
+    lines.push(Line::default());
+    lines.extend(markdown::message(announcement.body.trim_end(), width, ctx));
+    lines
+}
+
+/// Formats an announcement's author, time and audience.
+pub(super) fn head_lines(announcement: &v1::Announcement, ctx: &RenderContext) -> Vec<Line<'static>> {
     let author_prefix =
         announcement.author.as_ref().map(|author| format!("{} {} ", text::clean(&author.name), ctx.glyphs.separator));
     let head = format!("{}{}", author_prefix.unwrap_or_default(), ctx.time(announcement.created_at_ms));
     let mut lines = vec![Line::styled(head, ctx.theme.dim)];
     lines.extend(audience_label(announcement).map(|it| Line::styled(it, ctx.theme.dim)));
     lines.extend(edited_label(announcement, |at_ms| ctx.time(at_ms)).map(|note| Line::styled(note, ctx.theme.dim)));
-    lines.push(Line::default());
-    lines.extend(markdown::message(announcement.body.trim_end(), width, ctx));
     lines
 }

@@ -33,14 +33,18 @@ pub(super) fn lines(conversation: &Conversation, role: Role, width: u16, ctx: &R
     for message in &conversation.messages {
         lines.push(Line::default());
         lines.push(message_header(message, thread, ctx));
-        let body = if message.held && message.body.is_empty() { HELD } else { message.body.trim_end() };
-        lines.extend(markdown::message(body, width, ctx));
+        lines.extend(markdown::message(body(message), width, ctx));
     }
     if let Some(advice) = tutor::key_hints(conversation, role, ctx) {
         lines.push(Line::default());
         lines.extend(text::wrapped(&advice, width, theme.dim));
     }
     lines
+}
+
+/// Returns a message's text, or a notice if it awaits the staff's approval.
+pub(super) fn body(message: &v1::ThreadMessage) -> &str {
+    if message.held && message.body.is_empty() { HELD } else { message.body.trim_end() }
 }
 
 /// Describes who can see the thread, and whether it is anonymous. Staff always see who asked.
@@ -56,7 +60,7 @@ fn visibility_label(thread: &v1::Thread) -> &'static str {
 }
 
 /// Renders a regrade request's state, scores and team. If the request is active, staff also see who has to answer it.
-fn regrade_line(regrade: &v1::Regrade, role: Role, ctx: &RenderContext) -> Line<'static> {
+pub(super) fn regrade_line(regrade: &v1::Regrade, role: Role, ctx: &RenderContext) -> Line<'static> {
     let active = regrade.state() == v1::RegradeState::Active;
     let style = if active { ctx.theme.warn } else { ctx.theme.accent };
     let mut spans = vec![Span::raw("Regrade request: "), Span::styled(regrade_state(regrade), style)];
@@ -75,7 +79,7 @@ fn regrade_line(regrade: &v1::Regrade, role: Role, ctx: &RenderContext) -> Line<
     Line::from(spans)
 }
 
-fn message_header(message: &v1::ThreadMessage, thread: &v1::Thread, ctx: &RenderContext) -> Line<'static> {
+pub(super) fn message_header(message: &v1::ThreadMessage, thread: &v1::Thread, ctx: &RenderContext) -> Line<'static> {
     let theme = ctx.theme;
     let name = match &message.author {
         Some(author) if !author.name.is_empty() => text::clean(&author.name),

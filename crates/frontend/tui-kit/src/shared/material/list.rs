@@ -1,17 +1,15 @@
 //! The screen that lists a course's materials by module.
 
-use std::marker::PhantomData;
-
 use lectern_features::courses::material::{Materials, file_to_save, path_of, without_pictures_of_pages};
 use lectern_features::courses::material_rows::{Entry, Folds};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::preview::MaterialPreview;
 use super::{Library, ReaderScreen, Saver};
 use crate::action::{Action, OPEN, REFRESH, Scope};
 use crate::operation::LiveData;
+use crate::previews::{ListShape, Previews};
 use crate::program::KitAnswer;
 use crate::remote::RequestId;
 use crate::render_context::{Canvas, RenderContext};
@@ -19,11 +17,8 @@ use crate::screen::{Cx, Screen};
 use crate::shared::SharedScreens;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
-use crate::widgets::{Outcome, Part, preview};
+use crate::widgets::{Outcome, Part};
 use crate::{shared, text};
-
-/// The width that the list needs beside the preview.
-const LIST_WIDTH: u16 = 72;
 
 /// A material or a directory, with the name of its module.
 #[derive(Clone, Debug)]
@@ -33,14 +28,13 @@ struct Row {
 }
 
 /// The list of a course's materials.
-pub struct MaterialsScreen<P> {
+pub struct MaterialsScreen<P: SharedScreens> {
     course: String,
     scope: &'static Scope,
     list: LiveTable<Materials, Row>,
     folds: Folds,
-    preview: MaterialPreview,
+    previews: Previews<P>,
     saver: Saver,
-    program: PhantomData<fn() -> P>,
 }
 
 impl<P: SharedScreens> MaterialsScreen<P> {
@@ -53,21 +47,14 @@ impl<P: SharedScreens> MaterialsScreen<P> {
                 rows(it, &Folds::default())
             }),
             folds: Folds::default(),
-            preview: MaterialPreview::default(),
+            previews: Previews::default(),
             saver: Saver::default(),
-            program: PhantomData,
         }
     }
 
     fn reload(&mut self) {
-        self.preview.forget_failure();
+        self.previews.reload();
         self.list.live().reload();
-    }
-
-    fn load_preview(&mut self, cx: &mut Cx<'_, P>) {
-        if let Some(material) = self.list.selected().and_then(|row| row.entry.material()) {
-            self.preview.load(&self.course, material, cx);
-        }
     }
 
     fn open(&mut self, cx: &mut Cx<'_, P>) {
@@ -100,11 +87,6 @@ fn rows(library: &Library, folds: &Folds) -> Vec<Row> {
     folds.entries(&materials).into_iter().map(row).collect()
 }
 
-fn directory_preview(directory: &Entry, area: Rect) -> preview::Preview {
-    let shown = directory.files().iter().take(area.height.into());
-    preview::Preview { title: directory.title(), lines: shown.map(|it| Line::raw(text::clean(path_of(it)))).collect() }
-}
-
 impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
     fn scope(&self) -> &'static Scope {
         self.scope
@@ -122,12 +104,7 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
-        vec![&mut self.list]
-    }
-
-    fn answered(&mut self, cx: &mut Cx<'_, P>) {
-        self.preview.answered();
-        self.load_preview(cx);
+        vec![&mut self.list, &mut self.previews]
     }
 
     fn resumed(&mut self, _cx: &mut Cx<'_, P>) {
@@ -139,11 +116,7 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
         match *action {
             OPEN => self.open(cx),
             REFRESH => self.reload(),
-            _ => {
-                let handled = self.saver.act_on_file(action, file.as_ref(), cx) || self.list.act(action);
-                self.load_preview(cx);
-                return handled;
-            }
+            _ => return self.saver.act_on_file(action, file.as_ref(), cx) || self.list.act(action),
         }
         true
     }
@@ -160,7 +133,6 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
         if !self.saver.on_outcome(outcome, cx) && outcome == Outcome::Chosen {
             self.try_act(&OPEN, cx);
         }
-        self.load_preview(cx);
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
@@ -177,16 +149,15 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
         self.saver.confirmed(request, cx);
     }
 
-    fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let mut area = self.saver.view(area, canvas);
-        if let (Some(row), (left, Some(right))) = (self.list.selected(), preview::beside(area, LIST_WIDTH, canvas.ctx))
-        {
-            match row.entry.material() {
-                Some(material) => self.preview.view(material, right, canvas),
-                None => directory_preview(&row.entry, right).view(right, canvas),
-            }
-            area = left;
-        }
+    fn wakes_at(&self, _model: &P::Model, _now_ms: i64) -> Option<i64> {
+        self.previews.wakes_at()
+    }
+
+    fn view(&self, model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let area = self.saver.view(area, canvas);
+        let area = self.previews.view(ListShape::of(self.list.table()), model, area, canvas, |pane| {
+            Some(super::preview(&self.course, &self.list.selected()?.entry, pane))
+        });
         let area = canvas.pane(area, "Materials", true);
         self.list.view(area, canvas);
     }

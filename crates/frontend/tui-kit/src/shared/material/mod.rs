@@ -29,6 +29,7 @@ pub use lectern_features::courses::material::Library;
 pub use links::{LINKS, LinksScreen, SHOW_LINKS};
 pub use list::{MaterialsScreen, kind};
 pub use pictures::{InlinePictures, PictureRequest};
+pub use preview::preview;
 pub use reader::{ReaderScreen, TEXT};
 pub use saver::{FILES, SAVE, Saver, VIEW};
 

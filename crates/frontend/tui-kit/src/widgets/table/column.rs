@@ -22,8 +22,10 @@ pub enum Width {
 const MIN_FILL_WIDTH: u16 = 8;
 /// A table grows beyond this width only to show truncated content, because very wide rows are hard to follow.
 const MAX_PADDED_WIDTH: u16 = 120;
+/// Up to this width, a title gets spare space before any other column.
+const MAX_FAVOURED_WIDTH: u16 = 48;
 /// The growth priority of a `Fill` column whose content already fits, so that extra width would only be padding.
-const PADDING_RANK: u8 = 3;
+const PADDING_RANK: u8 = 4;
 /// The gap between two columns.
 pub(super) const GAP: u16 = 2;
 /// The width reserved at the left for the pointer that marks the selected row.
@@ -47,6 +49,8 @@ pub struct Column<R> {
     /// The width of the widest cell drawn so far, including the title. This value never shrinks, so that columns don't
     /// jump while scrolling.
     widest: Cell<u16>,
+    /// Whether any cell drawn so far had more than a dash in it.
+    has_content: Cell<bool>,
 }
 
 impl<R> Column<R> {
@@ -68,6 +72,7 @@ impl<R> Column<R> {
             cell: Box::new(cell),
             order: None,
             widest,
+            has_content: Cell::new(false),
         }
     }
 
@@ -100,7 +105,8 @@ impl<R> Column<R> {
         self
     }
 
-    /// Makes the column sortable with the given comparison function.
+    /// Sets how the column is sorted, and adds it to those that the sort key goes through. Without this, a click on the
+    /// heading sorts by what the cells show.
     #[must_use]
     pub fn sorted_by(mut self, order: impl Fn(&R, &R) -> Ordering + 'static) -> Self {
         self.order = Some(Box::new(order));
@@ -113,7 +119,18 @@ impl<R> Column<R> {
         let clean = |span: &Span<'_>| Span::styled(text::clean(&span.content), line.style.patch(span.style));
         let line = Line::from(line.spans.iter().map(clean).collect::<Vec<_>>());
         self.widest.set(self.widest.get().max(clamp_to_u16(line.width())));
+        self.has_content.set(self.has_content.get() || !is_blank(&line, ctx));
         line
+    }
+
+    /// Returns true if the column names its rows: it is flexible, and never dropped.
+    fn is_title(&self) -> bool {
+        matches!(self.width, Width::Fill(_)) && self.drop_order == 0
+    }
+
+    /// Returns true if some cell drawn so far is wider than `cells`.
+    fn is_cut_at(&self, cells: u16) -> bool {
+        cells < self.widest.get()
     }
 
     /// Returns the width to reserve for this column. For a `Fill` column, this is `self.min_width` if `use_min_width`
@@ -129,21 +146,30 @@ impl<R> Column<R> {
     /// Returns this column's priority for growing beyond a width of `cells`, or `None` if it shouldn't grow. The lowest
     /// value wins:
     ///
-    /// 1. Truncated `Fill` columns.
-    /// 2. Truncated `Fixed` columns.
-    /// 3. Columns below their planned width.
-    /// 4. Other `Fill` columns.
+    /// 1. Truncated titles.
+    /// 2. Other truncated `Fill` columns.
+    /// 3. Truncated `Fixed` columns.
+    /// 4. Columns below their planned width.
+    /// 5. Other `Fill` columns.
     fn growth_priority(&self, cells: u16, use_min_width: bool) -> Option<(u8, u16)> {
         let planned = self.planned_width(use_min_width);
         let excess = cells.saturating_sub(planned);
-        match (self.width, cells < self.widest.get()) {
-            (Width::Fill(weight), true) => Some((0, excess / weight.max(1))),
-            (Width::Fixed(_), true) => Some((1, excess)),
-            _ if cells < planned => Some((2, cells)),
+        match (self.width, self.is_cut_at(cells)) {
+            (Width::Fill(weight), true) => {
+                let is_favoured = self.is_title() && cells < MAX_FAVOURED_WIDTH;
+                Some((u8::from(!is_favoured), excess / weight.max(1)))
+            }
+            (Width::Fixed(_), true) => Some((2, excess)),
+            _ if cells < planned => Some((3, cells)),
             (Width::Fill(weight), false) => Some((PADDING_RANK, excess / weight.max(1))),
             (Width::Fixed(_), false) => None,
         }
     }
+}
+
+/// Returns true if a cell is empty, or has only the dash that stands for a missing value.
+pub(super) fn is_blank(cell: &Line<'_>, ctx: &RenderContext) -> bool {
+    cell.spans.iter().map(|span| span.content.trim()).all(|content| content.is_empty() || content == ctx.glyphs.dash)
 }
 
 fn clamp_to_u16(width: usize) -> u16 {
@@ -155,15 +181,41 @@ fn total_width(widths: impl Iterator<Item = u16>) -> u16 {
     widths.fold(POINTER_WIDTH, |sum, cells| sum.saturating_add(cells + GAP))
 }
 
-/// Returns the indexes of the columns to show in a table of the given width.
-pub(super) fn visible_columns<R>(columns: &[Column<R>], rows: &[R], table_width: u16) -> Vec<usize> {
-    let mut visible: Vec<usize> = (0..columns.len()).filter(|at| (columns[*at].is_needed)(rows)).collect();
-    while total_width(visible.iter().map(|at| columns[*at].planned_width(true))) > table_width {
-        let droppable = visible.iter().copied().filter(|at| columns[*at].drop_order > 0);
-        let Some(dropped) = droppable.max_by_key(|at| columns[*at].drop_order) else { break };
+/// Returns the indexes of the columns that these rows need.
+pub(super) fn needed<R>(columns: &[Column<R>], rows: &[R]) -> Vec<usize> {
+    (0..columns.len()).filter(|at| (columns[*at].is_needed)(rows)).collect()
+}
+
+/// Chooses among the `needed` columns, and returns the index and width of each. Render the cells first.
+///
+/// If not everything fits, the columns without content go first, and then those with the highest drop order. A title
+/// that is still cut also displaces the next of those if it has no heading, such as a bar.
+pub(super) fn layout<R>(columns: &[Column<R>], needed: &[usize], table_width: u16) -> Vec<(usize, u16)> {
+    let mut visible = needed.to_vec();
+    loop {
+        let widths = widths(columns, &visible, table_width);
+        let is_too_wide = total_width(visible.iter().map(|at| columns[*at].planned_width(true))) > table_width;
+        let cut = || widths.iter().filter(|(at, cells)| columns[*at].is_cut_at(*cells));
+        let is_title_cut = cut().any(|(at, cells)| columns[*at].is_title() && *cells < MAX_FAVOURED_WIDTH);
+
+        let is_empty = |at: &usize| !columns[*at].has_content.get() && !columns[*at].is_title();
+        let empty = visible.iter().copied().rfind(is_empty).filter(|_| is_too_wide || cut().next().is_some());
+        let optional = visible.iter().copied().filter(|at| columns[*at].drop_order > 0);
+        let optional = optional.max_by_key(|at| columns[*at].drop_order);
+        let optional = optional.filter(|at| is_too_wide || (is_title_cut && columns[*at].title.is_empty()));
+
+        let Some(dropped) = empty.or(optional) else { return widths };
         visible.retain(|at| *at != dropped);
     }
-    visible
+}
+
+/// Returns true if a column with a heading and content is cut or dropped.
+pub(super) fn hides_content<R>(columns: &[Column<R>], needed: &[usize], widths: &[(usize, u16)]) -> bool {
+    needed.iter().any(|at| {
+        let column = &columns[*at];
+        let cells = widths.iter().find(|(shown, _)| shown == at).map_or(0, |(_, cells)| *cells);
+        !column.title.is_empty() && column.has_content.get() && column.is_cut_at(cells)
+    })
 }
 
 /// Returns the index and width of each visible column. Render the cells first, since the widths depend on their

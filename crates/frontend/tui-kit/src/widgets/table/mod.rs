@@ -15,14 +15,18 @@
 //! ```
 
 mod column;
+mod details;
+mod sort_key;
 #[cfg(test)]
 mod tests;
 mod view;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
+use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
+use crossterm::event::{KeyCode, KeyEvent, MouseButton, MouseEvent, MouseEventKind};
+use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::Line;
 
@@ -72,6 +76,10 @@ pub struct Table<R> {
     filter_texts: Vec<String>,
     /// The render context of the last frame, so that the filter sees cells as they were displayed.
     ctx: RefCell<RenderContext>,
+    /// Where the last frame drew each heading, with the index of its column.
+    headings: RefCell<Vec<(Rect, usize)>>,
+    /// Whether the last frame cut or dropped a column with content.
+    hides_content: Cell<bool>,
 }
 
 impl<R> Table<R> {
@@ -94,6 +102,8 @@ impl<R> Table<R> {
             filtering: false,
             filter_texts: Vec::new(),
             ctx: RefCell::new(RenderContext::new(ThemeName::Mono, false)),
+            headings: RefCell::default(),
+            hides_content: Cell::new(false),
         }
     }
 
@@ -232,19 +242,37 @@ impl<R> Table<R> {
         if let Some(accepts) = &self.restriction {
             shown.retain(|index| accepts(&self.rows[*index]));
         }
-        if let Some(Sorting { column, descending }) = self.sorting
-            && let Some(order) = &self.columns[column].order
-        {
-            shown.sort_by(|a, b| {
-                let order = order(&self.rows[*a], &self.rows[*b]);
-                if descending { order.reverse() } else { order }
-            });
+        if let Some(sorting) = self.sorting {
+            self.sort(&mut shown, sorting);
         }
         self.shown = shown;
         if !selected.is_some_and(|key| self.select_key(&key)) {
             // The selected row is gone, so keep the cursor's position, clamped to the remaining rows.
             self.cursor.move_by(0, self.shown.len());
         }
+    }
+
+    /// Sorts indexes of rows. Equal rows keep their order.
+    fn sort(&self, indexes: &mut [usize], sorting: Sorting) {
+        let column = &self.columns[sorting.column];
+        let directed = |order: Ordering| if sorting.descending { order.reverse() } else { order };
+        if let Some(order) = &column.order {
+            return indexes.sort_by(|a, b| directed(order(&self.rows[*a], &self.rows[*b])));
+        }
+
+        let ctx = RenderContext { is_for_sorting: true, ..self.ctx.borrow().clone() };
+        let keys: Vec<_> = self.rows.iter().map(|row| sort_key::of(&plain_text(&(column.cell)(row, &ctx)))).collect();
+        indexes.sort_by(|a, b| directed(keys[*a].cmp(&keys[*b])));
+    }
+
+    /// Sorts by a column: first ascending, then descending, and then in the original order again.
+    fn sort_by_column(&mut self, column: usize) {
+        self.sorting = match self.sorting.filter(|sorting| sorting.column == column) {
+            None => Some(Sorting { column, descending: false }),
+            Some(Sorting { descending: false, .. }) => Some(Sorting { column, descending: true }),
+            Some(_) => None,
+        };
+        self.refilter();
     }
 
     /// Caches each row's text, rendered with the last frame's context. This avoids rebuilding the text on every
@@ -331,8 +359,14 @@ impl<R> Part for Table<R> {
     }
 
     /// The wheel moves the selection while the pointer is over the rows. A click selects a row, and a click on the
-    /// selected row opens it.
+    /// selected row opens it. A click on a heading sorts by its column.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
+        let at = Position::new(event.column, event.row);
+        let heading = self.headings.get_mut().iter().find(|(area, _)| area.contains(at)).map(|(_, column)| *column);
+        if let (Some(column), MouseEventKind::Down(MouseButton::Left)) = (heading, event.kind) {
+            self.sort_by_column(column);
+            return Outcome::Changed;
+        }
         self.cursor.mouse(event, self.shown.len())
     }
 }

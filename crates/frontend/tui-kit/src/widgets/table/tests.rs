@@ -1,7 +1,8 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use crossterm::event::{KeyModifiers, MouseButton, MouseEventKind};
+use crossterm::event::KeyModifiers;
+use proptest::prelude::*;
 use ratatui::text::Line;
 
 use super::*;
@@ -43,7 +44,7 @@ fn narrow_table_drops_optional_column() {
         render_table(&table(ROWS), 40, 5),
         "  name           points  note\n▸ cleo                3  a long remark\n  ada                10  a long remark\n  bob                 7  a long remark\n---\n0: 2..29 bold\n1: 0..40 reversed\n"
     );
-    assert!(!render_table(&table(ROWS), 24, 5).contains("note"));
+    assert!(!render_table(&table(ROWS), 24, 4).contains("note"));
 }
 
 #[test]
@@ -56,7 +57,7 @@ fn spare_width_goes_to_truncated_columns() {
     let mut table = Table::new(columns, |row: &Row| row.1.to_owned(), "");
     table.set_rows(vec![(12, "marguerite"), (3, "bob")]);
     assert!(render_table(&table, 31, 3).contains("▸ marguerite  xxxxxxxxxxxx\n"));
-    assert!(render_table(&table, 28, 3).contains("▸ marguer…  xxxxxxxxxxxx\n"), "the fill column gets its width first");
+    assert!(render_table(&table, 25, 3).contains("▸ margue…  xxxxxxxxxxxx\n"), "the fill column gets its width first");
     // Column widths don't shrink when the rows change.
     table.set_rows(vec![(3, "bob")]);
     assert!(render_table(&table, 31, 3).contains("▸ bob         xxx\n"));
@@ -199,4 +200,75 @@ fn wide_table_keeps_columns_together() {
     assert!(total() < 120);
     columns[0].render_cell(&(7, &*"long ".repeat(30).leak()), &table.ctx.borrow());
     assert!(total() > 150, "a long name is not cut");
+}
+
+fn click_heading<R>(table: &mut Table<R>, title: &str) {
+    let ctx = RenderContext::new(ThemeName::Dark, false);
+    let screen = render(60, 6, &ctx, |area, canvas| table.view(area, canvas, true));
+    let column = u16::try_from(screen[..screen.find(title).unwrap()].chars().count()).unwrap();
+    let kind = MouseEventKind::Down(MouseButton::Left);
+    assert_eq!(table.mouse(MouseEvent { kind, column, row: 0, modifiers: KeyModifiers::NONE }), Outcome::Changed);
+}
+
+#[test]
+fn click_on_heading_sorts_up_down_and_back() {
+    let mut table = table(ROWS);
+    for expected in [[3, 7, 10], [10, 7, 3], [3, 10, 7]] {
+        click_heading(&mut table, "points");
+        assert_eq!(table.shown().map(|row| row.0).collect::<Vec<_>>(), expected);
+        assert_eq!(table.selected().unwrap().1, "cleo");
+    }
+}
+
+/// As text, Friday would come before Thursday.
+#[test]
+fn column_without_comparison_sorts_times_by_time() {
+    const DAY_MS: i64 = 86_400_000;
+    let columns = vec![Column::new("when", Width::Fill(1), |day: &i64, ctx| Line::raw(ctx.time(day * DAY_MS)))];
+    let mut table = Table::new(columns, i64::to_string, "");
+    table.set_rows(vec![40, 1, 0, 4]);
+    click_heading(&mut table, "when");
+    assert_eq!(table.shown().copied().collect::<Vec<_>>(), [0, 1, 4, 40]);
+}
+
+#[test]
+fn selected_row_is_shown_in_full_below_the_rows() {
+    let mut table = table(&[(1, "Marguerite Lindqvist"), (2, "Bob")]);
+    let screen = render_table(&table, 24, 9);
+    assert!(screen.contains("  name: Marguerite\n        Lindqvist\n  note: a long remark\n"), "{screen}");
+
+    table.act(&DOWN);
+    assert!(!render_table(&table, 24, 9).contains("name: Marguerite"));
+    assert!(!render_table(&table, 60, 9).contains('─'), "nothing is cut");
+}
+
+#[test]
+fn long_table_gives_rows_to_details_only_if_tall() {
+    let mut table = table(&[(1, "Bob"); 50]);
+    table.act(&BOTTOM);
+    assert!(!render_table(&table, 24, 20).contains("note"));
+
+    let screen = render_table(&table, 24, 30);
+    assert!(screen.contains('▸') && screen.contains("note: a long remark"), "{screen}");
+}
+
+proptest! {
+    #[test]
+    fn title_is_not_cut_beside_an_empty_column(
+        title_width in 1_usize..70,
+        others in proptest::collection::vec((4_u16..20, 0_u8..4, any::<bool>()), 0..6),
+        table_width in 20_u16..130,
+    ) {
+        let title = Column::new("t", Width::Fill(1), move |(): &(), _| Line::raw("t".repeat(title_width)));
+        let others = others.into_iter().map(|(width, drop_order, is_empty)| {
+            let cell = move |(): &(), ctx: &RenderContext| Line::raw(if is_empty { ctx.glyphs.dash } else { "x" });
+            Column::new("c", Width::Fixed(width), cell).drop_order(drop_order)
+        });
+        let mut table = Table::new([title].into_iter().chain(others).collect(), |()| String::new(), "");
+        table.set_rows(vec![()]);
+
+        let ctx = RenderContext::new(ThemeName::Dark, false);
+        let screen = render(table_width, 2, &ctx, |area, canvas| table.view(area, canvas, true));
+        prop_assert!(!(screen.contains("t…") && screen.contains(ctx.glyphs.dash)), "{screen}");
+    }
 }

@@ -4,8 +4,8 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use super::Table;
-use super::column::{GAP, POINTER_WIDTH, visible_columns, widths};
+use super::column::{self, GAP, POINTER_WIDTH};
+use super::{Table, details};
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 
@@ -13,6 +13,7 @@ impl<R> Table<R> {
     /// Draws the table. `focused` is true if the table has the keyboard focus.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
         self.ctx.replace(canvas.ctx.clone());
+        self.headings.borrow_mut().clear();
         let area = area.intersection(canvas.buf.area);
         let with_filter = self.filtering || !self.filter.text().is_empty();
         let filter_rows = u16::from(with_filter).min(area.height);
@@ -28,20 +29,41 @@ impl<R> Table<R> {
         }
         let body =
             Rect { y: area.y.saturating_add(1).min(area.bottom()), height: area.height.saturating_sub(1), ..area };
-        let (visible, window) =
-            (visible_columns(&self.columns, &self.rows, area.width), self.cursor.window(body, self.shown.len()));
+        let needed = column::needed(&self.columns, &self.rows);
         let render_cells = |at: usize| {
-            let row = &self.rows[self.shown[at]];
-            visible.iter().map(|column| self.columns[*column].render_cell(row, canvas.ctx)).collect::<Vec<_>>()
+            let mut cells = vec![Line::default(); self.columns.len()];
+            for column in &needed {
+                cells[*column] = self.columns[*column].render_cell(&self.rows[self.shown[at]], canvas.ctx);
+            }
+            cells
         };
-        let cells: Vec<_> = window.clone().map(render_cells).collect();
-        let widths = widths(&self.columns, &visible, area.width);
+
+        // Whether details are needed depends on the cells, so start from what the last frame found.
+        let may_have_details = focused && !canvas.has_preview && !canvas.ctx.plain;
+        let split = |hides_content: bool| {
+            if may_have_details && hides_content { details::split(body, self.shown.len()) } else { (body, Rect::ZERO) }
+        };
+        let mut window = self.cursor.window(split(self.hides_content.get()).0, self.shown.len());
+        let mut cells: Vec<_> = window.clone().map(render_cells).collect();
+        let widths = column::layout(&self.columns, &needed, area.width);
+
+        self.hides_content.set(column::hides_content(&self.columns, &needed, &widths));
+        let (body, details_area) = split(self.hides_content.get());
+        let final_window = self.cursor.window(body, self.shown.len());
+        if final_window != window {
+            window = final_window;
+            cells = window.clone().map(render_cells).collect();
+        }
+
         self.view_header(area, &widths, canvas);
         canvas.scroll_markers(body, window.start > 0, window.end < self.shown.len());
         if window.len() < self.shown.len() {
-            canvas.border_note(body, &format!("{} of {}", self.cursor.selected() + 1, self.shown.len()));
+            canvas.border_note(area, &format!("{} of {}", self.cursor.selected() + 1, self.shown.len()));
         }
         for ((row, at), cells) in body.rows().zip(window).zip(cells) {
+            if at == self.cursor.selected() && !details_area.is_empty() {
+                details::view(&self.columns, &cells, &widths, details_area, canvas);
+            }
             self.view_row(row, at, cells, &widths, canvas, focused);
         }
     }
@@ -58,9 +80,16 @@ impl<R> Table<R> {
         let ctx = canvas.ctx;
         let mut spans = vec![Span::raw(" ".repeat(usize::from(POINTER_WIDTH)))];
         let mut gap = 0;
+        let mut x = area.x.saturating_add(POINTER_WIDTH);
         for (index, width) in widths {
             spans.push(Span::raw(" ".repeat(gap)));
             let column = &self.columns[*index];
+            if !column.title.is_empty() {
+                let heading = Rect { x, width: *width, height: 1, ..area };
+                self.headings.borrow_mut().push((heading.intersection(area), *index));
+            }
+            x = x.saturating_add(width + GAP);
+
             let mark = match self.sorting {
                 Some(sorting) if sorting.column == *index && sorting.descending => ctx.glyphs.descending,
                 Some(sorting) if sorting.column == *index => ctx.glyphs.ascending,
@@ -81,7 +110,7 @@ impl<R> Table<R> {
         &self,
         area: Rect,
         at: usize,
-        cells: Vec<Line<'static>>,
+        mut cells: Vec<Line<'static>>,
         widths: &[(usize, u16)],
         canvas: &mut Canvas<'_>,
         focused: bool,
@@ -95,7 +124,8 @@ impl<R> Table<R> {
             before = text::pad(pointer, 1, "") + ctx.glyphs.unread;
         }
         let mut spans = Vec::new();
-        for ((column, width), cell) in widths.iter().zip(cells) {
+        for (column, width) in widths {
+            let cell = std::mem::take(&mut cells[*column]);
             spans.push(Span::raw(std::mem::replace(&mut before, " ".repeat(GAP.into()))));
             spans.extend(fit_cell(cell, *width, self.columns[*column].align_right, ctx));
         }

@@ -1,0 +1,101 @@
+//! Shows a preview of a list's selected row, beside or below the list.
+//!
+//! A preview is a function from a row and a [`PreviewCx`] to lines of text. It draws what the row holds, and asks
+//! [`PreviewCx::load`] for the rest. A screen that isn't a [`ListScreen`](crate::list_screen::ListScreen) keeps a
+//! [`Previews`], lists it among its queries, and passes on its [`Previews::wakes_at`].
+
+mod cache;
+mod context;
+mod layout;
+
+use std::any::Any;
+
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use ratatui::layout::Rect;
+
+use crate::operation::LiveData;
+use crate::render_context::Canvas;
+use crate::screen::Cx;
+use crate::shared::{SharedScreens, discussion};
+use crate::widgets::preview::{Preview, content_width};
+use cache::Cache;
+
+pub use cache::REST_MS;
+pub use context::PreviewCx;
+pub use layout::ListShape;
+
+/// Draws the previews of one list, and holds what they have loaded.
+pub struct Previews<P: SharedScreens> {
+    cache: Cache<P>,
+}
+
+impl<P: SharedScreens> Default for Previews<P> {
+    fn default() -> Self {
+        Self { cache: Cache::default() }
+    }
+}
+
+impl<P: SharedScreens> Previews<P> {
+    /// Draws the preview that `build` returns, and returns the area that is left for the list. If there is no room,
+    /// `build` isn't called and nothing is loaded.
+    pub fn view(
+        &self,
+        shape: ListShape,
+        model: &P::Model,
+        area: Rect,
+        canvas: &mut Canvas<'_>,
+        build: impl FnOnce(&PreviewCx<'_, P>) -> Option<Preview>,
+    ) -> Rect {
+        let ctx = canvas.ctx;
+        let placed = self.cache.frame(|| {
+            let (list, pane) = layout::split(area, shape, ctx)?;
+            let height = pane.height.saturating_sub(2);
+            let preview = build(&PreviewCx { model, ctx, width: content_width(pane), height, cache: &self.cache })?;
+            Some((list, pane, preview))
+        });
+        let Some((list, pane, preview)) = placed else { return area };
+
+        preview.view(pane, canvas);
+        canvas.has_preview = true;
+        list
+    }
+
+    /// Returns the time at which the cursor will have rested long enough to load its preview.
+    pub fn wakes_at(&self) -> Option<i64> {
+        self.cache.due_at()
+    }
+
+    /// Loads the shown preview again, and the others when the cursor returns to them.
+    pub fn reload(&mut self) {
+        self.cache.reload();
+    }
+}
+
+impl<P: SharedScreens> LiveData<P> for Previews<P> {
+    fn expire(&mut self) {
+        self.cache.expire();
+    }
+
+    fn is_concerned(&self, event: &WatchItem, model: &P::Model) -> bool {
+        self.cache.is_concerned(event, model)
+    }
+
+    fn poll(&mut self, cx: &mut Cx<'_, P>) -> bool {
+        self.cache.poll(cx);
+        // The next frame shows the answer, and the screen has nothing to do with it.
+        false
+    }
+}
+
+/// Returns the preview of a row that is an assignment, a thread or an announcement. It goes by the row's type, so that
+/// all lists of one kind show the same preview.
+pub(crate) fn of_kind<P: SharedScreens>(row: &dyn Any, pane: &PreviewCx<'_, P>) -> Option<Preview> {
+    if let Some(thread) = row.downcast_ref::<v1::Thread>() {
+        return Some(discussion::preview::thread(thread, pane));
+    }
+    if let Some(announcement) = row.downcast_ref::<v1::Announcement>() {
+        return Some(discussion::preview::announcement(announcement, pane));
+    }
+    P::preview_assignment(row.downcast_ref()?, pane)
+}

@@ -1,0 +1,47 @@
+//! The previews of a thread and of an announcement. Neither marks anything as read.
+
+use lectern_features::messages::threads::ThreadMessages;
+use lectern_proto::v1;
+use ratatui::text::{Line, Span};
+
+use super::{announcements, messages, threads};
+use crate::previews::PreviewCx;
+use crate::shared::SharedScreens;
+use crate::text;
+use crate::widgets::preview::Preview;
+
+/// Builds the preview of a thread: its state, and as many messages as fit.
+pub(crate) fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_, P>) -> Preview {
+    let ctx = pane.ctx;
+    let dim = |fact: String| Line::from(Span::styled(fact, ctx.theme.dim));
+    let mut facts = vec![threads::state(thread, ctx), dim(text::count(thread.message_count, "message"))];
+    if !thread.assignment_slug.is_empty() {
+        facts.push(dim(format!("on {}", text::clean(&thread.assignment_slug))));
+    }
+    let mut head = ctx.facts(facts, pane.width);
+    head.extend(thread.regrade.as_ref().map(|regrade| messages::regrade_line(regrade, P::ROLE, ctx)));
+
+    let mut groups = vec![head];
+    match pane.load(ThreadMessages::of(thread)) {
+        Ok(conversation) => {
+            for message in &conversation.messages {
+                if groups.iter().map(Vec::len).sum::<usize>() > pane.height.into() {
+                    break;
+                }
+                let header = messages::message_header(message, thread, ctx);
+                groups.push([vec![header], pane.message(messages::body(message))].concat());
+            }
+            if thread.updated_at_ms > conversation.thread.updated_at_ms {
+                groups.push(pane.note("This thread has changed. Press enter to read it."));
+            }
+        }
+        Err(placeholder) => groups.push(placeholder),
+    }
+    Preview { title: thread.title.clone(), lines: pane.paragraphs(groups) }
+}
+
+/// Builds the preview of an announcement, which its list has loaded in full.
+pub(crate) fn announcement<P: SharedScreens>(announcement: &v1::Announcement, pane: &PreviewCx<'_, P>) -> Preview {
+    let groups = [announcements::head_lines(announcement, pane.ctx), pane.message(&announcement.body)];
+    Preview { title: announcement.title.clone(), lines: pane.paragraphs(groups) }
+}
