@@ -5,9 +5,13 @@ use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 use crate::ui::keys::{ADD, EDIT, IMPORT};
 
 /// Creates a one-time code for the selected account.
-pub const CODE: Action =
-    Action::new("code", &["K"], "code", "Create a one-time code to activate the account or set a new password.")
-        .in_bar();
+pub const CODE: Action = Action::new(
+    "code",
+    &["K"],
+    "reset password",
+    "Create a one-time code to activate the account or reset its password.",
+)
+.in_bar();
 /// Suspends or reactivates the selected account.
 pub const SUSPEND_ACCOUNT: Action =
     Action::new("suspend-account", &["x"], "suspend", "Suspend or reactivate the account.").in_bar();
