@@ -215,14 +215,14 @@ pub fn changed_key(subject: &Subject) {
     assert_eq!(terminal.exit(), Exit::code(0));
 }
 
-/// Checks that `?` opens the help screen and Esc closes it.
+/// Checks that `?` opens the menu and Esc closes it.
 pub fn help(subject: &Subject) {
     let mut terminal = subject.start();
     terminal.resize(120, 50);
     terminal.keys("?");
-    terminal.wait_for("Find a task or a page");
+    terminal.wait_for(HELP_TITLE);
     terminal.keys("esc");
-    terminal.wait_gone("Find a task or a page");
+    terminal.wait_gone(HELP_TITLE);
     terminal.wait_for(subject.ready);
 }
 

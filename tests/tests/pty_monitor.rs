@@ -167,7 +167,7 @@ fn paste_triggers_no_shortcuts() {
     let mut terminal = subject.start();
     terminal.paste("q q q");
     terminal.keys("?");
-    terminal.wait_for("Find a task or a page");
+    terminal.wait_for("Keys of this screen");
     terminal.keys("esc /");
     terminal.paste("leader q");
     terminal.wait_for("/leader q");

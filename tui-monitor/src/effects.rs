@@ -108,6 +108,17 @@ impl Program for Monitor {
     // `lectern_tui_kit`.
     const REPORTS_CONNECTION: bool = false;
     const DEMO_TIPS: &'static [(Action, &'static str)] = screens::DEMO_TIPS;
+    const RELATED_COMMANDS: &'static [(&'static str, &'static str)] = &[
+        ("Back up the cluster, on one of its nodes", "lectern-server backup --to DIR --passphrase-file FILE"),
+        ("Check that the backups can be read", "lectern-server backup verify --from DIR --passphrase-file FILE"),
+        ("Create a new cluster from a backup", "lectern-server restore --help"),
+        ("Recover the cluster if a majority is lost for good", "lectern-server recover --help"),
+        ("Renew the certificates", "lectern-server certs --help"),
+    ];
+
+    fn command_line() -> Option<clap::Command> {
+        Some(<crate::cli::Cli as clap::CommandFactory>::command())
+    }
 
     async fn perform(env: Arc<Env>, effect: Effect, reply: Reply<Self>) {
         let session = &env.session;

@@ -13,8 +13,8 @@ use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Screen, Unsaved};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
-use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
 use lectern_tui_kit::text;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
@@ -29,9 +29,7 @@ use crate::courses::{course, materials};
 use crate::people::roster;
 use crate::results::gradebook::screen::GradebookSection;
 use crate::ui::filtered::Filtered;
-use crate::ui::keys::{
-    ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS, STUCK, THREADS_SCOPE,
-};
+use crate::ui::keys::{ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE};
 
 /// The sections of the course screen, in tab order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -187,6 +185,11 @@ impl Screen<Instructor> for CourseScreen {
         self.slug.clone()
     }
 
+    fn selection(&self, model: &Model, _opened_for: Selection) -> Selection {
+        let course = Selection::of_course(&self.slug);
+        self.section().map_or_else(|| course.clone(), |section| section.selection(model, course.clone()))
+    }
+
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         if *action == COURSE_SETTINGS && !model.cache.courses.contains_key(&self.slug) {
             return Some("The course is not loaded yet.".into());
@@ -212,9 +215,6 @@ impl Screen<Instructor> for CourseScreen {
         match *action {
             NEXT_SECTION => self.show(self.active_tab + 1, cx),
             PREVIOUS_SECTION => self.show(self.active_tab + Section::ALL.len() - 1, cx),
-            SEARCH_COURSE => cx.push(SearchScreen::new(&self.slug)),
-            STUCK => cx.push(crate::messages::tutor::screen::list(&self.slug)),
-            OUTAGES => cx.push(crate::deadlines::outages::screen::list(&self.slug)),
             COURSE_SETTINGS => {
                 if let Some(course) = cx.model.cache.courses.get(&self.slug) {
                     cx.push(course::form::edit(course));

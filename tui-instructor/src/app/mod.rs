@@ -1,5 +1,6 @@
-//! What joins the features into one program: its subcommands, keys, finder and shared state.
+//! What joins the features into one program: its subcommands, keys, catalogue and shared state.
 
+pub mod catalogue;
 pub mod cli;
 pub mod course_screen;
 pub mod dispatch;
@@ -10,7 +11,6 @@ pub mod open;
 pub mod places;
 pub mod previews;
 pub mod program;
-pub mod tasks;
 
 pub use model::Model;
 pub use program::{Cx, Instructor};

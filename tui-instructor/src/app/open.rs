@@ -2,58 +2,23 @@
 
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_tui_kit::list_screen::ListScreen;
 
 use super::course_screen::{CourseScreen, Section};
 use crate::app::Cx;
 use crate::assignments::assignment::{self, batch};
 use crate::assignments::builder::{BuilderScreen, Part};
 use crate::assignments::{attendance, builder};
-use crate::grading::regrades::screen::Regrades;
-use crate::grading::{offline, similar};
 use crate::people::student::screen::StudentScreen;
 use crate::quizzes::bank::SelectedQuestions;
-use crate::quizzes::proctoring::screen::LiveQuizScreen;
-use crate::results::formulas::admissions::Admissions;
-
-/// Opens the list of who is admitted to an assignment.
-pub fn admissions(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(ListScreen::new(Admissions::new(hw.clone())));
-}
 
 /// Opens the form for editing an assignment.
 pub fn assignment_form(assignment: &v1::Assignment, cx: &mut Cx<'_>) {
     cx.push(assignment::form::edit(assignment, cx.model));
 }
 
-/// Opens a meeting's attendance.
-pub fn attendance(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(attendance::screen::AttendanceScreen::new(hw.clone()));
-}
-
-/// Opens the proctor's view of a quiz or exam.
-pub fn live_quiz(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(LiveQuizScreen::new(hw.clone()));
-}
-
-/// Opens the builder at an assignment's task.
-pub fn builder(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(BuilderScreen::new(hw.clone(), Part::Task));
-}
-
 /// Opens the builder at a new question.
 pub fn builder_at_new_question(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     cx.push(BuilderScreen::new(hw.clone(), Part::NewQuestion));
-}
-
-/// Opens the builder at a new test.
-pub fn builder_at_new_test(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(BuilderScreen::new(hw.clone(), Part::NewTest));
-}
-
-/// Opens the builder at an assignment's rubric.
-pub fn builder_at_rubric(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(BuilderScreen::new(hw.clone(), Part::NewCriterion));
 }
 
 /// Opens the builder at a quiz's rules.
@@ -64,11 +29,6 @@ pub fn builder_at_rules(hw: &AssignmentRef, cx: &mut Cx<'_>) {
 /// Opens a course at its assignments.
 pub fn course(course: &str, cx: &mut Cx<'_>) {
     cx.push(CourseScreen::new(course, Section::Assignments));
-}
-
-/// Opens the form for saving everybody's work to a folder.
-pub fn download_form(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(offline::form::download(hw));
 }
 
 /// Opens a course at its late-work requests.
@@ -84,16 +44,6 @@ pub fn more_time_form(hw: &AssignmentRef, students: Vec<v1::PersonRef>, cx: &mut
 /// Opens the form for a new quiz.
 pub fn new_quiz(course: &str, selected: &SelectedQuestions, cx: &mut Cx<'_>) {
     builder::new_quiz::open(course, selected, cx);
-}
-
-/// Opens a course's regrade requests.
-pub fn regrades(course: &str, cx: &mut Cx<'_>) {
-    cx.push(ListScreen::new(Regrades::new(course)));
-}
-
-/// Opens the form that compares an assignment's submissions.
-pub fn similar_form(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    cx.push(similar::screen::form(hw));
 }
 
 /// Opens a student's page.

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::place::{Place, Task};
+use lectern_tui_kit::catalogue::Entry;
+use lectern_tui_kit::place::Place;
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{self, Unsaved};
@@ -41,6 +42,7 @@ impl Program for Instructor {
 
     const NAME: &'static str = "lectern-instructor";
     const SCOPES: &'static [Scope] = SCOPES;
+    const CATALOGUE: &'static [&'static [Entry<Self>]] = super::catalogue::CATALOGUE;
     const DEMO_TIPS: &'static [(Action, &'static str)] = &[(WAITING, "grade homework"), (THREADS, "answer students")];
 
     async fn perform(env: Self::Env, effect: Effect, reply: Reply<Self>) {
@@ -79,15 +81,19 @@ impl Program for Instructor {
         }
     }
 
-    fn tasks(model: &Model) -> &'static [Task<Self>] {
-        if model.account.signed_in { crate::app::tasks::TASKS } else { &[] }
+    fn is_signed_in(model: &Model) -> bool {
+        model.account.signed_in
+    }
+
+    fn command_line() -> Option<clap::Command> {
+        Some(<super::cli::Cli as clap::CommandFactory>::command())
     }
 
     fn places(model: &Model) -> Vec<Place> {
         places::all(model)
     }
 
-    fn finder_opened(cx: &mut Cx<'_>) {
+    fn menu_opened(cx: &mut Cx<'_>) {
         places::load(cx);
     }
 

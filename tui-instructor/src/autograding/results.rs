@@ -12,6 +12,7 @@ use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::check;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::scroll::Scroll;
@@ -133,6 +134,10 @@ impl Listing<Instructor> for TestResults {
 
     fn title(&self) -> String {
         "results".into()
+    }
+
+    fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {
+        Selection::of_assignment(&self.hw).with_student(row.check.student.as_ref())
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

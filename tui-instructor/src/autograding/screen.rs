@@ -4,23 +4,21 @@
 use crossterm::event::MouseEvent;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{CHECKER_SCOPE, RERUN, RESULTS, STOP_TESTS};
-use super::rerun::RerunScreen;
-use super::results::TestResults;
 use super::{Checker, form, request, set_stopped, summary};
 use crate::app::model::AssignmentRef;
-use crate::app::{Cx, Instructor, Job, Model, open};
+use crate::app::{Cx, Instructor, Job, Model};
 use crate::grading::rubrics::Rubric;
-use crate::ui::keys::{ADD, DELETE, EDIT};
+use crate::ui::keys::{DELETE, EDIT};
 
 /// Shows an assignment's automatic tests, and lets the instructor edit, stop or remove them.
 pub struct CheckerScreen {
@@ -76,6 +74,10 @@ impl Screen<Instructor> for CheckerScreen {
         "tests".into()
     }
 
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        Selection::of_assignment(&self.hw)
+    }
+
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
             EDIT | STOP_TESTS | DELETE | RESULTS | RERUN if self.checker.value().is_none() => {
@@ -108,9 +110,6 @@ impl Screen<Instructor> for CheckerScreen {
                     self.rubric.value().iter().flat_map(|it| &it.criteria).map(|it| it.key.clone()).collect();
                 cx.push(form::edit(&self.hw, current, criteria, cx.model));
             }
-            (ADD, _) => open::builder_at_new_test(&self.hw, cx),
-            (RESULTS, _) => cx.push(ListScreen::new(TestResults::new(self.hw.clone()))),
-            (RERUN, _) => cx.push(RerunScreen::new(self.hw.clone())),
             (STOP_TESTS, Some(current)) => self.saving = cx.start(self.toggle_stopped(current)),
             (DELETE, Some(current)) => self.saving = cx.start(self.remove(current)),
             _ => return self.scroll.act(action),

@@ -13,10 +13,8 @@ use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
-use lectern_tui_kit::shared::calendar::CalendarScreen;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
-use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
-use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
 use lectern_tui_kit::shared::{self, account};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -27,19 +25,13 @@ use ratatui::text::Line;
 
 use super::overview::Overview;
 use super::{Home, Me, waiting};
-use crate::admin::{accounts, audit};
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{Cache, Model};
 use crate::app::open;
 use crate::app::program::{Cx, Instructor};
-use crate::courses::course;
-use crate::courses::course::screen::Courses;
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::screen::Regrades;
-use crate::home::keys::{
-    ACCOUNTS, ALL_AUDIT, ALL_COURSES, CALENDAR, COPY_COURSE, HOME_SCOPE, NEW_COURSE, REQUESTS, SIGN_OUT, THREADS,
-    WAITING,
-};
+use crate::home::keys::{COPY_COURSE, HOME_SCOPE, REQUESTS, SIGN_OUT, THREADS, WAITING};
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
 use crate::ui::labels;
 
@@ -279,13 +271,21 @@ impl Screen<Instructor> for HomeScreen {
         "home".into()
     }
 
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        let assignment = match self.focus {
+            Panel::Courses => None,
+            Panel::Tasks => self.overview.tasks.selected().and_then(|task| task.assignment.as_ref()),
+            Panel::Assignments => self.overview.assignments.selected(),
+        };
+        match (assignment, self.overview.tasks.selected(), self.selected_course()) {
+            (Some(assignment), ..) => Selection::of_course(&assignment.course_slug).with_assignment(&assignment.slug),
+            (None, Some(task), _) if self.focus == Panel::Tasks => Selection::of_course(&task.course),
+            (None, _, course) => course.map(|course| Selection::of_course(&course.slug)).unwrap_or_default(),
+        }
+    }
+
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
-        let rights = model.rights();
         match *action {
-            ALL_COURSES | ACCOUNTS | ALL_AUDIT if !rights.admin => Some("Only administrators can open this.".into()),
-            NEW_COURSE | COPY_COURSE if !rights.admin && !rights.course_creator => {
-                Some("Your account may not create courses. Ask an administrator.".into())
-            }
             // Don't sign out while the grading session has unsaved work.
             SIGN_OUT if model.grading.typed_count() > 0 => {
                 let grades = text::count(model.grading.typed_count() as u64, "grade");
@@ -359,31 +359,11 @@ impl Screen<Instructor> for HomeScreen {
                 }
             }
             WAITING => self.open_work_to_grade(cx),
-            ALL_COURSES => cx.push(ListScreen::new(Courses)),
-            ACCOUNTS => cx.push(accounts::screen::list()),
-            ALL_AUDIT => cx.push(audit::screen::list("")),
-            NEW_COURSE => cx.push(course::form::create()),
             account::DECLINE => {
                 if let Some(invitation) = self.selected_invitation().cloned() {
                     self.invitation_reply.ask(&invitation, false, cx);
                 }
             }
-            account::TOKENS => cx.push(ListScreen::new(account::Tokens::default())),
-            NOTIFICATIONS => cx.push(ListScreen::new(NotificationList::default())),
-            SEARCH => cx.push(SearchScreen::new("")),
-            CALENDAR => cx.push(CalendarScreen::default()),
-            COPY_COURSE => {
-                if let Some(course) = self.selected_course() {
-                    cx.push(course::form::copy(&course.slug, &course.title));
-                }
-            }
-            DELETE_COURSE => {
-                if let Some(course) = self.selected_course() {
-                    cx.push(course::form::deletion(&course.slug, &course.title));
-                }
-            }
-            account::CHANGE_PASSWORD => cx.push(account::NewPassword::default()),
-            account::TIME_ZONE => cx.push(account::Zone::new(self.list.value())),
             SIGN_OUT => {
                 self.sign_out_dialog = cx.confirm(Confirm {
                     question: "Sign out?".into(),

@@ -6,6 +6,7 @@ use lectern_session::{Query, Result, Session};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
@@ -62,6 +63,10 @@ impl Listing<Instructor> for List {
 
     fn title(&self) -> String {
         "to grade".into()
+    }
+
+    fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {
+        Selection::of_course(&row.course_slug).with_assignment(&row.slug)
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -9,11 +9,11 @@ mod daily;
 pub mod fake;
 mod flows;
 mod guide;
+mod menu;
 pub mod pictures;
 mod previews;
 mod random;
 mod situations;
-mod tasks;
 mod teams;
 mod writing;
 
@@ -60,10 +60,16 @@ pub fn keys(program: &mut Harness<Instructor>, fake: &mut Fake, keys: &str) {
 
 /// Clicks the first place on the screen that shows `text`.
 pub fn click_on(program: &mut Harness<Instructor>, text: &str) {
+    let (column, row) = position_of(program, text);
+    program.click(column, row);
+}
+
+/// Returns the column and row of the first place on the screen that shows `text`.
+pub fn position_of(program: &Harness<Instructor>, text: &str) -> (u16, u16) {
     let screen = program.screen();
     let found = (0..).zip(screen.lines()).find_map(|(row, line)| Some((row, line[..line.find(text)?].chars().count())));
     let (row, column) = found.unwrap_or_else(|| panic!("`{text}` is not on the screen:\n{screen}"));
-    program.click(u16::try_from(column).unwrap(), row);
+    (u16::try_from(column).unwrap(), row)
 }
 
 /// Types each text, and presses tab after it.

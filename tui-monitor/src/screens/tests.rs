@@ -96,6 +96,21 @@ fn assert_snapshots(name: &str, monitor: &mut MonitorHarness) {
 }
 
 #[test]
+fn menu_finds_every_action_and_names_shell_commands() {
+    let mut monitor = dark();
+    let screens: Vec<_> = super::SCOPES.iter().map(|scope| scope.name).collect();
+    lectern_tui_kit::testkit::check_menu(&monitor, &screens);
+
+    for (query, command) in [("backup", "$ lectern-server backup"), ("correct time", "$ lectern-monitor correct-time")]
+    {
+        monitor.keys(":");
+        monitor.type_text(query);
+        monitor.assert_shows(command);
+        monitor.keys("esc");
+    }
+}
+
+#[test]
 fn shows_loading_before_first_response() {
     assert_snapshots("loading", &mut dark());
 }

@@ -10,9 +10,9 @@ use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen, Unsaved};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::shared::material::MaterialsScreen;
-use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::text;
 use ratatui::layout::{Position, Rect};
@@ -24,10 +24,8 @@ use crate::app::program::Student;
 use crate::assignments::keys::ASSIGNMENTS_SCOPE;
 use crate::assignments::list::Assignments;
 use crate::courses::keys::{ANNOUNCEMENTS_SCOPE, MATERIALS_SCOPE, THREADS_SCOPE};
-use crate::courses::syllabus::SyllabusScreen;
 use crate::grades::list::GradesTab;
-use crate::practice::screen::Mastery;
-use crate::ui::keys::{NEXT_TAB, PRACTISE, PREVIOUS_TAB, SYLLABUS, TAB_1, TAB_2, TAB_3, TAB_4, TAB_5};
+use crate::ui::keys::{NEXT_TAB, PREVIOUS_TAB, TAB_1, TAB_2, TAB_3, TAB_4, TAB_5};
 
 /// The tab titles, in display order.
 pub const TITLES: [&str; 5] = ["Assignments", "Materials", "Threads", "Announcements", "Grades"];
@@ -132,6 +130,11 @@ impl Screen<Student> for Course {
         self.slug.clone()
     }
 
+    fn selection(&self, model: &Model, _opened_for: Selection) -> Selection {
+        let course = Selection::of_course(&self.slug);
+        self.tab().map_or_else(|| course.clone(), |tab| tab.selection(model, course.clone()))
+    }
+
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         self.tab().and_then(|tab| tab.disabled(action, model))
     }
@@ -152,9 +155,6 @@ impl Screen<Student> for Course {
             TAB_3 => self.select_tab(2, cx),
             TAB_4 => self.select_tab(3, cx),
             TAB_5 => self.select_tab(4, cx),
-            PRACTISE => cx.push(ListScreen::new(Mastery::new(&self.slug))),
-            SYLLABUS => cx.push(SyllabusScreen::new(&self.slug)),
-            SEARCH_COURSE => cx.push(SearchScreen::new(&self.slug)),
             NEXT_TAB => self.select_tab((self.active + 1) % count, cx),
             PREVIOUS_TAB => self.select_tab((self.active + count - 1) % count, cx),
             _ => return self.with_tab(|tab| tab.act(action, cx)).unwrap_or(false),

@@ -1,4 +1,4 @@
-//! The destinations that the finder offers: assignments, materials, courses and screens.
+//! The destinations that the menu offers: assignments, materials, courses and unread items.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -7,30 +7,21 @@ use lectern_features::courses::home::deadline;
 use lectern_features::courses::material::{MaterialPages, Materials};
 use lectern_proto::v1;
 use lectern_text as text;
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::Job;
-use lectern_tui_kit::place::{COURSE, PAGE, Place};
+use lectern_tui_kit::place::{ASSIGNMENT, COURSE, PAGE, Place};
 use lectern_tui_kit::screen::Cx;
-use lectern_tui_kit::shared::calendar::CalendarScreen;
+use lectern_tui_kit::shared::material;
 use lectern_tui_kit::shared::material::ReaderScreen;
-use lectern_tui_kit::shared::notifications::NotificationList;
-use lectern_tui_kit::shared::search::SearchScreen;
-use lectern_tui_kit::shared::{account, material};
 
 use crate::app::course_screen::{Course, TITLES};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::courses;
-use crate::courses::syllabus::SyllabusScreen;
 use crate::grades::screen::GradeScreen;
 use crate::home::screen::open_unread;
-use crate::practice::screen::Mastery;
-use crate::ssh_keys::screen::Keys;
-use crate::submit::outbox::screen::OutboxListing;
 use crate::workbench::screen::Workbench;
 
-pub const ASSIGNMENT: &str = "assignment";
 const FEEDBACK: &str = "feedback";
 const TESTS: &str = "tests";
 pub const QUIZ: &str = "quiz";
@@ -38,62 +29,46 @@ pub const QUIZ: &str = "quiz";
 pub const TEAM_WORK: &str = "team assignment";
 const UNREAD: &str = "unread";
 const TAB: &str = "tab";
-const SCREEN: &str = "screen";
-/// The name, title and keywords of each course screen that isn't a tab.
-const COURSE_SCREENS: [(&str, &str, &str); 3] =
-    [("tutor", "Ask the tutor", "question help"), ("practice", "Practice", "practise"), ("syllabus", "Syllabus", "")];
-/// The name and title of each screen that doesn't belong to a course.
-const SCREENS: [(&str, &str); 9] = [
-    ("notifications", "Notifications"),
-    ("calendar", "Calendar"),
-    ("search", "Search all courses"),
-    ("outbox", "Outbox of queued work"),
-    ("join", "Join a course"),
-    ("password", "Change your password"),
-    ("time-zone", "Time zone"),
-    ("tokens", "Signed-in devices"),
-    ("ssh-keys", "SSH keys"),
-];
 
-/// The data that only the finder loads.
+/// The data that only the menu loads.
 #[derive(Debug, Default)]
-pub struct FinderCache {
+pub struct MenuCache {
     /// The materials by course.
     materials: BTreeMap<String, Vec<v1::Material>>,
     /// The text of each material's first page, keyed by the name of its `Place`. The text is empty while loading.
     first_pages: BTreeMap<String, String>,
 }
 
-/// Reloads the assignments and materials of the student's current courses. After an error, the finder keeps its old data.
+/// Reloads the assignments and materials of the student's current courses. After an error, the menu keeps its old data.
 pub fn load(cx: &mut Cx<'_, Student>) {
     for course in cx.model.current_courses().map(str::to_owned).collect::<Vec<_>>() {
         cx.start_for_model(courses::cache_assignments(&course));
         let job = Job::query(Materials::of(&course), |library, cx: &mut Cx<'_, Student>| {
-            cx.model.finder.materials.insert(course, library.materials);
+            cx.model.menu.materials.insert(course, library.materials);
         });
         cx.start_for_model(job.quiet());
     }
-    cx.model.finder.first_pages.clear();
+    cx.model.menu.first_pages.clear();
 }
 
 /// Loads the first page of a material, unless it is already loaded.
 pub fn load_preview(place: &Place, cx: &mut Cx<'_, Student>) {
-    if place.kind != PAGE || cx.model.finder.first_pages.contains_key(&place.name) {
+    if place.kind != PAGE || cx.model.menu.first_pages.contains_key(&place.name) {
         return;
     }
     let (course, slug) = place.split();
     let query = MaterialPages { course: course.into(), material: slug.into(), first: 1, count: 1 };
     let name = place.name.clone();
     let job = Job::query(query, |found, cx: &mut Cx<'_, Student>| {
-        cx.model.finder.first_pages.insert(name, found.pages.into_iter().map(|page| page.text).collect());
+        cx.model.menu.first_pages.insert(name, found.pages.into_iter().map(|page| page.text).collect());
     });
     cx.start_for_model(job.quiet());
-    cx.model.finder.first_pages.insert(place.name.clone(), String::new());
+    cx.model.menu.first_pages.insert(place.name.clone(), String::new());
 }
 
 fn material_of<'a>(place: &Place, model: &'a Model) -> Option<&'a v1::Material> {
     let (course, slug) = place.split();
-    model.finder.materials.get(course)?.iter().find(|material| material.slug == slug)
+    model.menu.materials.get(course)?.iter().find(|material| material.slug == slug)
 }
 
 /// Returns the Markdown for a place's preview.
@@ -102,7 +77,7 @@ pub fn preview(place: &Place, model: &Model) -> Option<String> {
     match place.kind {
         ASSIGNMENT => Some(model.assignment(&AssignmentRef::new(course, slug))?.settings.as_ref()?.description.clone()),
         PAGE => {
-            let page = model.finder.first_pages.get(&place.name).filter(|page| !page.is_empty())?;
+            let page = model.menu.first_pages.get(&place.name).filter(|page| !page.is_empty())?;
             let markdown = lectern_features::courses::material::page_markdown(material_of(place, model)?, page);
             Some(markdown.unwrap_or_else(|| plain_text_as_markdown(page)))
         }
@@ -129,29 +104,27 @@ fn plain_text_as_markdown(page: &str) -> String {
     markdown
 }
 
-/// Lists all destinations: assignments, materials, courses, their screens, unread items, and last the other screens.
+/// Lists all destinations: assignments, materials, courses, their tabs, and unread items.
 pub fn all(model: &Model) -> Vec<Place> {
     let empty = v1::GetHomeResponse::default();
     let home = model.home.as_ref().unwrap_or(&empty);
     let mut places = assignments(home, model);
-    for (course, materials) in &model.finder.materials {
+    for (course, materials) in &model.menu.materials {
         places.extend(materials.iter().map(|it| {
             Place::new(format!("{course}/{}", it.slug), &*it.title, PAGE).with_facts(vec![material::kind(it).into()])
         }));
     }
     for course in &home.courses {
-        let place = |name: &str, title: &str, kind| {
-            Place::new(format!("{}/{name}", course.slug), title, kind).with_facts(vec![course.title.clone()])
+        let tab = |title: &str| {
+            Place::new(format!("{}/{}", course.slug, title.to_lowercase()), title, TAB)
+                .with_facts(vec![course.title.clone()])
         };
         places.push(Place::new(&*course.slug, &*course.title, COURSE));
-        places.extend(TITLES.iter().map(|title| place(&title.to_lowercase(), title, TAB)));
-        places.extend(COURSE_SCREENS.map(|(name, title, words)| place(name, title, SCREEN).with_keywords(words)));
+        places.extend(TITLES.map(tab));
     }
     for item in &home.unread {
         places.extend(unread_name(item).map(|name| Place::new(name, &*item.title, UNREAD)));
     }
-    let screens = SCREENS.into_iter().filter(|(name, _)| *name != "outbox" || !lectern_session::guest::is_on());
-    places.extend(screens.map(|(name, title)| Place::new(name, title, SCREEN)));
     places
 }
 
@@ -211,16 +184,16 @@ fn assignments(home: &v1::GetHomeResponse, model: &Model) -> Vec<Place> {
 pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
     let (course, rest) = place.split();
     let assignment_ref = AssignmentRef::new(course, rest.split('/').next().unwrap_or(rest));
-    match (place.kind, if rest.is_empty() { course } else { rest }) {
-        (ASSIGNMENT, _) => cx.push(AssignmentScreen::new(assignment_ref)),
-        (TESTS, _) => cx.push(Workbench::new(assignment_ref)),
-        (FEEDBACK, _) => cx.push(GradeScreen::new(assignment_ref)),
-        (PAGE, _) => {
+    match place.kind {
+        ASSIGNMENT => cx.push(AssignmentScreen::new(assignment_ref)),
+        TESTS => cx.push(Workbench::new(assignment_ref)),
+        FEEDBACK => cx.push(GradeScreen::new(assignment_ref)),
+        PAGE => {
             if let Some(material) = material_of(place, cx.model).cloned() {
                 cx.push(ReaderScreen::new(course, material));
             }
         }
-        (UNREAD, _) => {
+        UNREAD => {
             let mut unread = cx.model.home.iter().flat_map(|home| &home.unread);
             let found = unread
                 .find(|item| item.title == place.title && unread_name(item).as_ref() == Some(&place.name))
@@ -229,26 +202,11 @@ pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
                 open_unread(&item, cx);
             }
         }
-        (COURSE, _) => cx.push(Course::new(course)),
-        (TAB, _) => {
+        TAB => {
             let tab = TITLES.iter().position(|title| title.to_lowercase() == rest);
             cx.push(Course::on_tab(course, tab.unwrap_or(0)));
         }
-        (_, "tutor") => {
-            cx.model.chat_course = course.into();
-            cx.focus_dock();
-        }
-        (_, "practice") => cx.push(ListScreen::new(Mastery::new(course))),
-        (_, "syllabus") => cx.push(SyllabusScreen::new(course)),
-        (_, "notifications") => cx.push(ListScreen::new(NotificationList::default())),
-        (_, "calendar") => cx.push(CalendarScreen::default()),
-        (_, "outbox") => cx.push(ListScreen::new(OutboxListing::new(&cx.model.account.username))),
-        (_, "join") => cx.push(account::Join::default()),
-        (_, "password") => cx.push(account::NewPassword::default()),
-        (_, "time-zone") => cx.push(account::Zone::new(cx.model.home.as_ref())),
-        (_, "tokens") => cx.push(ListScreen::new(account::Tokens::default())),
-        (_, "ssh-keys") => cx.push(ListScreen::new(Keys::default())),
-        _ => cx.push(SearchScreen::new("")),
+        _ => cx.push(Course::new(course)),
     }
 }
 

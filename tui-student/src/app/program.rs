@@ -5,8 +5,9 @@ use lectern_features::coursework::submission::explain_still_counts;
 use lectern_proto::v1;
 use lectern_session::guest;
 use lectern_tui_kit::action::{Action, PALETTE, Scope};
-use lectern_tui_kit::place::{Place, Task};
 use lectern_tui_kit::previews::PreviewCx;
+use lectern_tui_kit::catalogue::Entry;
+use lectern_tui_kit::place::Place;
 use lectern_tui_kit::program::{Banner, Dockable, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
@@ -45,6 +46,7 @@ impl Program for Student {
     const NAME: &'static str = "lectern-student";
     const SCOPES: &'static [Scope] = SCOPES;
     const GATHERS_CHANGES: bool = true;
+    const CATALOGUE: &'static [&'static [Entry<Self>]] = super::catalogue::CATALOGUE;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = NOT_FOR_GUESTS;
     const DEMO_TIPS: &'static [(Action, &'static str)] =
         &[(TESTS, "trace your bug"), (CHAT, "ask the tutor"), (PALETTE, "find anything")];
@@ -163,15 +165,19 @@ impl Program for Student {
         drafts::contains_text(dirs, text)
     }
 
-    fn tasks(model: &Model) -> &'static [Task<Self>] {
-        if model.account.signed_in { crate::app::tasks::TASKS } else { &[] }
+    fn is_signed_in(model: &Model) -> bool {
+        model.account.signed_in
+    }
+
+    fn command_line() -> Option<clap::Command> {
+        Some(<super::cli::Cli as clap::CommandFactory>::command())
     }
 
     fn places(model: &Model) -> Vec<Place> {
         places::all(model)
     }
 
-    fn finder_opened(cx: &mut Cx<'_, Self>) {
+    fn menu_opened(cx: &mut Cx<'_, Self>) {
         stale_home::refresh(cx);
         places::load(cx);
     }

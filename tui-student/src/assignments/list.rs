@@ -5,6 +5,7 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Cx;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -52,6 +53,10 @@ impl Listing<Student> for Assignments {
 
     fn title(&self) -> String {
         "assignments".into()
+    }
+
+    fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
+        list.with_assignment(&row.slug)
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

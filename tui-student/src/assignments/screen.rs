@@ -8,7 +8,6 @@ use lectern_features::grading::rubric;
 use lectern_features::quizzes::quiz::is_quiz;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, Scope, TOP, panel_index};
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
 use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::RequestId;
@@ -25,14 +24,13 @@ use lectern_tui_kit::{placeholders, shared, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::keys::{ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, FEEDBACK, PICK_FILES, SWITCH_FOCUS, TEAM, WITHDRAW, WRITE};
+use super::keys::{ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, FEEDBACK, SWITCH_FOCUS, TEAM, WITHDRAW};
 use crate::app::effects::Message;
 use crate::app::model::stale_home::mark_read;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::Student;
 use crate::checks::poller::CheckPoller;
 use crate::courses::{AssignmentDetails, SavedAssignment};
-use crate::drafts::screen::Draft;
 use crate::exam_questions::{self, keys::ASK_STAFF};
 use crate::exams::clock::ExamClock;
 use crate::exams::keys::FINISH_EXAM;
@@ -42,8 +40,6 @@ use crate::grades::screen::GradeScreen;
 use crate::quizzes::screen::QuizScreen;
 use crate::submissions::screen::Attempt;
 use crate::submissions::{Attempts, MyAttempts};
-use crate::submit::files::{AfterPick, FilesScreen};
-use crate::teams::screen::TeamSignUp;
 use crate::ui::keys::{MORE_TIME, START, TESTS};
 use crate::ui::layout::split_at;
 use crate::ui::{header, labels};
@@ -253,25 +249,6 @@ impl AssignmentScreen {
         cx.start(job.confirm(question).failing("No attempt was chosen"));
     }
 
-    /// If the student can't write text or pick files right now, returns the reason.
-    fn submit_disabled_reason(&self, action: &Action, model: &Model) -> Option<String> {
-        let settings = self.settings()?;
-        let takes_files = labels::accepts(settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
-        match *action {
-            WRITE => labels::text_not_accepted_message(settings),
-            PICK_FILES | TESTS if self.awaits_start() => Some(labels::START_FIRST.into()),
-            PICK_FILES if !takes_files => {
-                Some(format!("This assignment accepts {}, not files.", labels::accepted(settings)))
-            }
-            PICK_FILES if model.sending.contains(&self.assignment_ref) => Some("Still submitting.".into()),
-            PICK_FILES => {
-                let mine = self.assignment()?.mine?;
-                labels::no_attempts_left_message(mine.attempts_used, mine.allowed_attempts)
-            }
-            _ => None,
-        }
-    }
-
     /// Returns the name of the assignment's team set, or an empty string for individual work.
     fn team_set(&self) -> String {
         self.assignment().map(|assignment| assignment.team_set.clone()).unwrap_or_default()
@@ -449,7 +426,7 @@ impl Screen<Student> for AssignmentScreen {
             START => self.assignment().map_or(Some("The assignment is not loaded.".into()), labels::no_folder_message),
             _ if panel_index(action).is_some_and(|index| index > 1) => Some("There is no such panel.".into()),
             TEAM if self.team_set().is_empty() => Some("This assignment has no teams.".into()),
-            _ => self.submit_disabled_reason(action, model).or_else(|| self.saver.disabled(action, self.file())),
+            _ => self.saver.disabled(action, self.file()),
         }
     }
 
@@ -490,8 +467,6 @@ impl Screen<Student> for AssignmentScreen {
             BACK if self.start.code.is_some() => self.start.code = None,
             _ if self.starts_clock(action) => self.advance_start(cx),
             FINISH_EXAM => self.clock.finish(false, cx),
-            WRITE => cx.push(Draft::new(self.assignment_ref.clone())),
-            PICK_FILES => cx.push(FilesScreen::new(self.assignment_ref.clone(), AfterPick::Submit)),
             ASK_STAFF => exam_questions::screen::open(&self.assignment_ref, cx),
             ASK if self.clock.is_running() && self.settings().is_some_and(|it| it.exam) => {
                 exam_questions::screen::open(&self.assignment_ref, cx);
@@ -501,14 +476,11 @@ impl Screen<Student> for AssignmentScreen {
                 &self.assignment_ref.assignment,
                 Role::Student,
             )),
-            TEAM => cx.push(ListScreen::new(TeamSignUp::new(&self.assignment_ref.course, &self.team_set()))),
             MORE_TIME => {
                 if let Some(assignment) = self.assignment() {
                     MoreTimeScreen::open(assignment, cx);
                 }
             }
-            FEEDBACK => cx.push(GradeScreen::new(self.assignment_ref.clone())),
-            TESTS => cx.push(Workbench::new(self.assignment_ref.clone())),
             START => cx.push(Workbench::starting(self.assignment_ref.clone())),
             _ if panel_index(action).is_some() => self.list_focused = panel_index(action) == Some(1),
             SHOW_LINKS => {

@@ -12,6 +12,7 @@ use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen, Tone};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -20,11 +21,10 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::keys::{CLEAR_WHAT_IF, EXPLAIN_GRADE, GRADES_SCOPE, WHAT_IF};
+use super::keys::{CLEAR_WHAT_IF, GRADES_SCOPE, WHAT_IF};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::previews;
 use crate::app::program::Student;
-use crate::grades::course_grade::CourseGradeScreen;
 use crate::grades::screen::GradeScreen;
 use crate::grades::{Grades, MyGrades};
 use crate::ui::labels;
@@ -140,6 +140,11 @@ impl Screen<Student> for GradesTab {
         "grades".into()
     }
 
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        Selection::of_course(&self.course)
+            .with_assignment(self.list.selected().map_or("", |row| &row.mine.assignment_slug))
+    }
+
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
         self.list.set_cached(cx.model.grades.get(&self.course).cloned());
     }
@@ -165,7 +170,6 @@ impl Screen<Student> for GradesTab {
                 self.what_if_scores.clear();
                 self.load();
             }
-            EXPLAIN_GRADE => cx.push(CourseGradeScreen::new(&self.course)),
             OPEN => self.open(cx),
             _ => return self.list.act(action),
         }

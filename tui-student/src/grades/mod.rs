@@ -190,3 +190,15 @@ fn replaced_curves(rows: &[v1::MyGrade], scores: &what_if::Scores) -> Option<Str
     let slugs: Vec<&str> = rows.iter().filter(is_tried).filter(is_curved).map(|row| &*row.assignment_slug).collect();
     (!slugs.is_empty()).then(|| format!("The curve isn't added to the score that you try for {}.", slugs.join(", ")))
 }
+
+/// Returns the regrade request about a criterion that is undecided or has an unread answer. An empty criterion stands
+/// for the whole assignment.
+pub fn open_regrade<'t>(threads: &'t [v1::Thread], assignment: &str, criterion: &str) -> Option<&'t v1::Thread> {
+    threads.iter().find(|thread| {
+        thread.regrade.as_ref().is_some_and(|regrade| {
+            thread.assignment_slug == assignment
+                && (criterion.is_empty() || regrade.criterion.is_empty() || regrade.criterion == criterion)
+                && (thread.unread_count > 0 || regrade.state() == v1::RegradeState::Active)
+        })
+    })
+}

@@ -118,14 +118,7 @@ impl GradeScreen {
     /// Opens the regrade request that is still open or has unread messages, or else starts one.
     fn regrade(&self, cx: &mut Cx<'_, Student>) {
         let (AssignmentRef { course, assignment }, criterion) = (&self.assignment_ref, self.criterion());
-        let is_active = |thread: &&v1::Thread| {
-            thread.regrade.as_ref().is_some_and(|regrade| {
-                thread.assignment_slug == *assignment
-                    && (criterion.is_empty() || regrade.criterion.is_empty() || regrade.criterion == criterion)
-                    && (thread.unread_count > 0 || regrade.state() == v1::RegradeState::Active)
-            })
-        };
-        match self.regrade_requests.value().and_then(|threads| threads.iter().find(is_active)) {
+        match self.regrade_requests.value().and_then(|threads| super::open_regrade(threads, assignment, criterion)) {
             Some(thread) => cx.push(ThreadScreen::new(thread.clone(), Role::Student)),
             None => cx.push(WriteScreen::regrade_criterion(course, assignment, criterion)),
         }

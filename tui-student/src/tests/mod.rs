@@ -6,6 +6,7 @@ mod changes;
 mod courses;
 pub mod fixtures;
 pub mod flows;
+mod menu;
 mod more_pictures;
 mod numbers;
 pub mod pictures;

@@ -1,4 +1,4 @@
-//! Action declarations. They are the single source for key bindings, the key bar, the help, the finder and the guides.
+//! Action declarations. They are the single source for key bindings, the key bar, the menu and the guides.
 //!
 //! ```
 //! use lectern_tui_kit::action::{Action, Group, Scope};
@@ -18,7 +18,7 @@ pub struct Action {
     pub keys: &'static [&'static str],
     /// A label of one or two words for the key bar.
     pub label: &'static str,
-    /// A one-sentence description for the help, the finder and the guides.
+    /// A one-sentence description for the menu and the guides.
     pub help: &'static str,
     /// Whether the action is shown in the key bar.
     pub bar: bool,
@@ -58,7 +58,7 @@ impl Action {
 pub struct Group {
     /// The name of the table in `keys.toml` that overrides this group's keys.
     pub name: &'static str,
-    /// The heading in the help and the guides.
+    /// The heading in the menu and the guides.
     pub title: &'static str,
     /// The actions, in display order.
     pub actions: &'static [Action],
@@ -92,13 +92,18 @@ pub const BACK: Action =
     Action::new("back", &["esc"], "back", "Go back, or leave a field. Asks before discarding any text.")
         .in_bar()
         .in_text();
-/// Shows the help for the current screen.
-pub const HELP: Action =
-    Action::new("help", &["?", "f1"], "help", "Show the keys of this screen. While you type, press f1.")
-        .in_bar()
-        .in_text();
-/// Opens the finder.
-pub const PALETTE: Action = Action::new("palette", &[":", "ctrl-p"], "find", "Find a task or a page by name.").in_bar();
+/// Opens the menu, in which a listed key runs its action.
+pub const HELP: Action = Action::new(
+    "help",
+    &["?", "f1"],
+    "help",
+    "Show the menu of the selection and the screen. While you type, press f1.",
+)
+.in_bar()
+.in_text();
+/// Opens the menu's search.
+pub const PALETTE: Action =
+    Action::new("palette", &[":", "ctrl-p"], "find", "Find any action or page by name.").in_bar();
 /// Shows or hides the cluster panel.
 pub const CLUSTER: Action = Action::new("cluster", &["C"], "cluster", "Show or hide the live panel of the servers.");
 /// Reloads the screen's data from the server.
@@ -149,7 +154,7 @@ pub const PREVIOUS_MATCH: Action = Action::new("previous-match", &["N"], "previo
 pub const SORT: Action =
     Action::new("sort", &["s"], "sort", "Sort by the next column, first ascending, then descending.");
 
-/// The navigation actions. The finder lists them last, because users already know their keys.
+/// The navigation actions. The menu lists them last, because users already know their keys.
 pub const NAVIGATION_ACTIONS: [Action; 10] =
     [DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, NEXT_FIELD, PREVIOUS_FIELD];
 

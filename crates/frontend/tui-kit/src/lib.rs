@@ -3,7 +3,8 @@
 //! A program defines its model, messages, effects and screens by implementing [`program::Program`]. Start there, then
 //! read `screen` for the `Screen` trait. `app` holds the state and routes input, `runtime` runs the event loop, and
 //! `launch` starts a program. `operation` runs the queries and changes of screens, and `list_screen` turns a query into
-//! a list. `widgets` and `shared` provide reusable widgets and screens, and `testkit` runs programs in tests.
+//! a list. `catalogue` declares what can be done from any screen.
+//! `widgets` and `shared` provide reusable widgets and screens, and `testkit` runs programs in tests.
 //!
 //! A single task owns all of a program's state:
 //!
@@ -18,12 +19,13 @@
 //! - Handling an event never awaits, so an unreachable cluster can't freeze the keyboard.
 //! - A frame is drawn only after a change, at most 60 times a second. An idle program writes nothing to the terminal.
 //! - A response only updates the screen that requested it, and outdated responses are ignored ([`remote::Remote`]).
-//! - Each key binding is declared once ([`action`]), so the key bar, help, palette and guides always agree.
+//! - Each key binding is declared once ([`action`]), so the key bar, the menu and the guides always agree.
 //! - Text from the server is sanitised before it is drawn ([`text::clean`]).
 //! - The terminal is restored however the program exits ([`terminal`]).
 
 pub mod action;
 pub mod app;
+pub mod catalogue;
 pub mod chord;
 pub mod cluster;
 pub mod code;
@@ -54,6 +56,7 @@ pub mod remote;
 pub mod render_context;
 pub mod runtime;
 pub mod screen;
+pub mod selection;
 pub mod settings;
 pub mod shared;
 pub mod subject;

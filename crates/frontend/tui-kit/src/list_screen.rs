@@ -11,6 +11,7 @@ use crate::previews::{self, ListShape, PreviewCx, Previews};
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
 use crate::screen::{Cx, Screen, Unsaved};
+use crate::selection::Selection;
 use crate::shared::SharedScreens;
 use crate::widgets::Part;
 use crate::widgets::live_table::LiveTable;
@@ -47,6 +48,11 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
     /// drawn.
     fn heading(&self, _rows: &Rows<P, Self>) -> String {
         String::new()
+    }
+
+    /// Adds the assignment or person in `row` to the selection of the whole list.
+    fn selection(&self, _row: &Self::Row, list: Selection) -> Selection {
+        list
     }
 
     /// Performs a list-specific action, such as opening the selected row. Returns false if the action was not handled.
@@ -133,6 +139,17 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
 
     fn title(&self, _model: &P::Model) -> String {
         self.listing.title()
+    }
+
+    fn selection(&self, _model: &P::Model, opened_for: Selection) -> Selection {
+        let list = match self.rows.query().and_then(Query::course) {
+            Some(course) if course != opened_for.course => Selection::of_course(course),
+            _ => opened_for.with_student(None),
+        };
+        match self.rows.selected() {
+            Some(row) => self.listing.selection(row, list),
+            None => list,
+        }
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {

@@ -14,10 +14,11 @@ use lectern_session::{Observer, Session};
 use tokio::sync::mpsc;
 
 use crate::action::{Action, Scope};
+use crate::catalogue::Entry;
 use crate::demo::DemoEvent;
 use crate::files::Listing;
 use crate::operation::Answer;
-use crate::place::{Place, Task};
+use crate::place::Place;
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Screen, ScreenId, Unsaved};
 
@@ -37,6 +38,10 @@ pub trait Program: Debug + Sized + 'static {
     const NAME: &'static str;
     /// The scopes of all the program's screens. Their key bindings are validated at startup.
     const SCOPES: &'static [Scope];
+    /// Everything that can be done from any screen, in parts.
+    const CATALOGUE: &'static [&'static [Entry<Self>]] = &[];
+    /// Other programs' commands that the menu names, each after what it does.
+    const RELATED_COMMANDS: &'static [(&'static str, &'static str)] = &[];
     /// Whether this crate should report connection problems and the cluster's health. Set it to false in a program
     /// that already shows the status of every node.
     const REPORTS_CONNECTION: bool = true;
@@ -88,18 +93,23 @@ pub trait Program: Debug + Sized + 'static {
         Vec::new()
     }
 
-    /// Returns the tasks that the finder offers on every screen.
-    fn tasks(_model: &Self::Model) -> &'static [Task<Self>] {
-        &[]
+    /// Returns false while the menu must offer nothing beyond the current screen.
+    fn is_signed_in(_model: &Self::Model) -> bool {
+        true
     }
 
-    /// Called when the finder opens. The program can start loading more places into the model with [`Cx::run`].
-    fn finder_opened(_cx: &mut Cx<'_, Self>) {}
+    /// Returns the program's argument parser, whose subcommands the menu names.
+    fn command_line() -> Option<clap::Command> {
+        None
+    }
 
-    /// Called when the finder selects a place. The program can start loading its preview into the model.
+    /// Called when the menu opens. The program can start loading more places into the model with [`Cx::run`].
+    fn menu_opened(_cx: &mut Cx<'_, Self>) {}
+
+    /// Called when the menu selects a place. The program can start loading its preview into the model.
     fn place_selected(_place: &Place, _cx: &mut Cx<'_, Self>) {}
 
-    /// Returns the Markdown that the finder shows for the selected place.
+    /// Returns the Markdown that the menu shows for the selected place.
     fn preview(_model: &Self::Model, _place: &Place) -> Option<String> {
         None
     }

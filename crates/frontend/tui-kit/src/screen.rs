@@ -13,6 +13,7 @@ use crate::operation::{LiveData, Operation};
 use crate::program::{KitAnswer, Program};
 use crate::remote::RequestId;
 use crate::render_context::{Canvas, RenderContext};
+use crate::selection::Selection;
 use crate::subject::Subject;
 use crate::widgets::{Outcome, Part};
 
@@ -35,6 +36,11 @@ pub trait Screen<P: Program> {
     /// Returns what the screen is about. If it returns `None`, the subject of the screen below it applies.
     fn subject(&self) -> Option<Subject> {
         None
+    }
+
+    /// Returns what the cursor points at. `opened_for` is what was selected when the screen opened.
+    fn selection(&self, _model: &P::Model, opened_for: Selection) -> Selection {
+        self.subject().map_or(opened_for, |it| Selection::of_course(&it.course).with_assignment(&it.assignment))
     }
 
     /// Tells the docked screen what is beside it. Called after every input while the dock is shown.
@@ -75,8 +81,8 @@ pub trait Screen<P: Program> {
     /// Called when the screen above this one closes.
     fn resumed(&mut self, _cx: &mut Cx<'_, P>) {}
 
-    /// Performs an action from the screen's scope. Returns false if the screen didn't handle the action. The
-    /// framework's default behaviour then applies.
+    /// Performs an action from the screen's scope. Returns false if the screen didn't handle the action. Its entry in
+    /// the [catalogue](crate::catalogue) or the framework's default behaviour then applies.
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool;
 
     /// Returns the focused widget, which receives keys, pastes and mouse events.

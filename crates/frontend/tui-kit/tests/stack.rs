@@ -503,7 +503,7 @@ fn error_toast_stays_while_user_is_idle() {
 }
 
 #[test]
-fn disabled_action_is_hidden_but_explains_itself() {
+fn disabled_action_leaves_the_key_bar_and_explains_itself() {
     let mut app = harness();
     app.assert_hides("lock");
     app.keys("L");
@@ -512,9 +512,11 @@ fn disabled_action_is_hidden_but_explains_itself() {
     app.assert_hides("notes cannot be locked yet");
     app.size = (80, 50);
     app.keys("?");
-    app.assert_hides("Lock the notes.");
-    app.keys("x :");
-    app.assert_hides("lock");
+    app.assert_shows("L  Lock the notes");
+    app.keys(":");
+    app.type_text("lock");
+    app.assert_shows("unavailable");
+    app.assert_shows("notes cannot be locked yet");
 }
 
 #[test]

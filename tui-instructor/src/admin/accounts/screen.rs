@@ -8,9 +8,9 @@ use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::keys::{ACCOUNTS_SCOPE, CODE, ERASE, LINKS, SUSPEND_ACCOUNT};
+use super::keys::{ACCOUNTS_SCOPE, CODE, ERASE, SUSPEND_ACCOUNT};
 use super::{Accounts, form, format_rights, state_label};
-use crate::admin::{codes, links};
+use crate::admin::codes;
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, EDIT, IMPORT};
 
@@ -57,7 +57,6 @@ impl Listing<Instructor> for List {
             (CODE, Some(user)) => _ = cx.start(issue_code(user)),
             (SUSPEND_ACCOUNT, Some(user)) => cx.push(form::suspend(user)),
             (ERASE, Some(user)) => cx.push(form::erase(user)),
-            (LINKS, _) => cx.push(links::screen::list()),
             (IMPORT, _) => cx.push(form::import()),
             _ => return false,
         }

@@ -9,9 +9,9 @@ use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::keys::{ACCESSES, ALL_AUDIT_SCOPE, AUDIT_SCOPE};
-use super::{AuditTrail, MAX_SHOWN, accesses};
 use crate::app::previews::Pane;
+use super::keys::{ALL_AUDIT_SCOPE, AUDIT_SCOPE};
+use super::{AuditTrail, MAX_SHOWN};
 use crate::app::{Cx, Instructor, Rows};
 use crate::ui::detail::DetailScreen;
 use crate::ui::labels;
@@ -54,7 +54,6 @@ impl Listing<Instructor> for List {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(entry)) => cx.push(details(entry)),
-            (ACCESSES, _) => cx.push(accesses::list(&self.course)),
             _ => return false,
         }
         true

@@ -45,9 +45,9 @@ pub struct Cache {
     pub assignments: BTreeMap<String, Vec<v1::Assignment>>,
     /// Each course's enrollments.
     pub people: BTreeMap<String, Vec<v1::Enrollment>>,
-    /// Each course's materials, for the finder.
+    /// Each course's materials, for the menu.
     pub materials: BTreeMap<String, Vec<v1::Material>>,
-    /// Each course's latest threads, for the finder.
+    /// Each course's latest threads, for the menu.
     pub threads: BTreeMap<String, Vec<v1::Thread>>,
     /// For each assignment, a summary of the attempt that counts for each student.
     pub submissions: BTreeMap<AssignmentRef, Vec<v1::SubmissionSummary>>,

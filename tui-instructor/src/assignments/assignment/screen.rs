@@ -5,26 +5,22 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Confirm;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::Form;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
-use super::keys::{
-    ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, BANK, DUPLICATE, LATE_RULES, MEETING, MOVE_DATES, OVERRIDES,
-    QUIZ, TOPICS,
-};
+use super::keys::{ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, DUPLICATE, MEETING, MOVE_DATES, OVERRIDES, QUIZ};
 use super::{batch, delete, due_at_ms, form, is_on_paper, is_published, reference, update};
-use crate::app::model::{AssignmentRef, Model};
+use crate::app::model::Model;
 use crate::app::{Cx, Instructor, Job, Rows, open};
 use crate::grading::marking::queue::QueueScreen;
-use crate::quizzes::bank::screen::BankScreen;
-use crate::quizzes::quiz::screen::QuizScreen;
 use crate::results::policy;
 use crate::ui::fields::{name_confirmation, reason};
 use crate::ui::form::FormScreen;
-use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
+use crate::ui::keys::{BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{charts, labels};
 
@@ -112,6 +108,10 @@ impl Listing<Instructor> for Assignments {
         "assignments".into()
     }
 
+    fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
+        list.with_assignment(&row.slug)
+    }
+
     fn heading(&self, rows: &Rows<Self>) -> String {
         self.sections.heading(&labels::with_selected("Assignments", rows.table().marked().len()))
     }
@@ -123,10 +123,6 @@ impl Listing<Instructor> for Assignments {
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         if [DUPLICATE, DELETE, OVERRIDES].contains(action) && !rows.table().marked().is_empty() {
             return Some("This works on one assignment. Press esc to unselect the others.".into());
-        }
-        let settings = rows.selected().and_then(|it| it.settings.as_ref());
-        if *action == ADMISSIONS && settings.is_some_and(|it| it.prerequisite.is_empty()) {
-            return Some("This assignment has no prerequisite. Press e to add one.".into());
         }
         if *action == LIVE_QUIZ && rows.selected().is_some_and(|it| !lectern_features::quizzes::quiz::has_clock(it)) {
             return Some("This assignment is not a quiz, and has no time limit.".into());
@@ -140,11 +136,9 @@ impl Listing<Instructor> for Assignments {
             rows.table_mut().toggle_mark();
             return true;
         }
-        let (targets, course) = (rows.table().targets(), self.course.clone());
-        let hw = |it: &v1::Assignment| AssignmentRef { course, assignment: it.slug.clone() };
+        let targets = rows.table().targets();
         match (*action, rows.selected()) {
             (OPEN, Some(assignment)) => cx.push(QueueScreen::new(assignment.clone())),
-            (ADD, _) => cx.push(form::create(&self.course, cx.model)),
             (EDIT, Some(assignment)) => cx.push(form::edit(assignment, cx.model)),
             (DELETE, Some(assignment)) => cx.push(delete_form(assignment)),
             (DUPLICATE, Some(assignment)) => cx.push(batch::duplicate(assignment, rows.table().rows(), cx.model)),
@@ -153,23 +147,7 @@ impl Listing<Instructor> for Assignments {
             }
             (PUBLISH, _) if targets.len() == 1 => _ = cx.start(toggle_published(targets[0])),
             (PUBLISH, _) => _ = cx.start(toggle_all_published(&targets)),
-            (BUILD, Some(assignment)) => open::builder(&hw(assignment), cx),
-            (ADD_QUIZ, _) => cx.push(form::create_quiz(&self.course, cx.model)),
             (MEETING, _) => open::todays_meeting(&self.course, rows.table().rows(), cx),
-            (BANK, _) => cx.push(BankScreen::new(&self.course)),
-            (LATE_RULES, _) => cx.push(crate::deadlines::late_rules::screen::list(&self.course)),
-            (TOPICS, _) => cx.push(crate::quizzes::mastery::screen::list(&self.course)),
-            (OVERRIDES, Some(assignment)) => {
-                // The form for a new extension finds students by name.
-                crate::people::roster::load(&self.course, cx);
-                cx.push(crate::deadlines::extensions::screen::list(&hw(assignment)));
-            }
-            (ADMISSIONS, Some(assignment)) => open::admissions(&hw(assignment), cx),
-            (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
-            (LIVE_QUIZ, Some(assignment)) => {
-                cx.push(crate::quizzes::proctoring::screen::LiveQuizScreen::new(hw(assignment)));
-            }
-            (ATTENDANCE, Some(assignment)) => open::attendance(&hw(assignment), cx),
             _ => return self.sections.act(action, rows.table_mut(), cx),
         }
         true

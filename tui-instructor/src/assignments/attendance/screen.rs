@@ -11,6 +11,7 @@ use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -212,6 +213,10 @@ impl Screen<Instructor> for AttendanceScreen {
 
     fn title(&self, _model: &Model) -> String {
         format!("{} attendance", self.hw.assignment)
+    }
+
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        Selection::of_assignment(&self.hw).with_student(self.list.selected().and_then(|row| row.student.as_ref()))
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {

@@ -29,6 +29,9 @@ pub struct Blueprint {
     pub bank: Vec<v1::Item>,
 }
 
+/// Why a quiz can't be tried or published yet.
+pub const NO_QUESTIONS: &str = "Add a question first.";
+
 /// Loads the blueprint of an assignment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Load(pub AssignmentRef);
@@ -65,6 +68,11 @@ impl Query for Load {
 }
 
 impl Blueprint {
+    /// Returns true for a quiz without questions.
+    pub fn is_empty_quiz(&self) -> bool {
+        self.quiz.is_some() && self.entries().is_empty()
+    }
+
     pub fn hw(&self) -> AssignmentRef {
         AssignmentRef::new(&self.assignment.course_slug, &self.assignment.slug)
     }

@@ -7,6 +7,7 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::cursor::Cursor;
 use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::preview::{Preview, beside, content_width};
@@ -18,6 +19,7 @@ use super::keys::{BUILDER_SCOPE, MOVE_DOWN, MOVE_UP, REHEARSE};
 use super::outline::{self, Part};
 use super::picker;
 use crate::app::{Cx, Instructor, Job, Model};
+use crate::assignments::blueprint::NO_QUESTIONS;
 use crate::assignments::blueprint::{Blueprint, Load};
 use crate::assignments::rehearsal::page;
 use crate::assignments::{assignment, rehearsal};
@@ -163,18 +165,20 @@ impl Screen<Instructor> for BuilderScreen {
         self.hw.to_string()
     }
 
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        self.blueprint.query().map(|load| Selection::of_assignment(&load.0)).unwrap_or_default()
+    }
+
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         if ![OPEN, ADD, EDIT, DELETE, PUBLISH, REHEARSE, MOVE_UP, MOVE_DOWN].contains(action) {
             return None;
         }
         let Some(blueprint) = self.blueprint.value() else { return Some("The assignment is not loaded yet.".into()) };
-        let is_empty_quiz = blueprint.quiz.is_some() && blueprint.entries().is_empty();
+        let is_empty_quiz = blueprint.is_empty_quiz();
         let reason = match (*action, self.selected()) {
             _ if self.change.is_running() => "The last change is still being saved.",
-            (REHEARSE, _) if is_empty_quiz => "Add a question first.",
-            (PUBLISH, _) if is_empty_quiz && !assignment::is_published(&blueprint.assignment) => {
-                "Add a question first."
-            }
+            (REHEARSE, _) if is_empty_quiz => NO_QUESTIONS,
+            (PUBLISH, _) if is_empty_quiz && !assignment::is_published(&blueprint.assignment) => NO_QUESTIONS,
             (DELETE, part) if part.index(blueprint).is_none() => "Select a criterion, a test or a question.",
             (DELETE, Part::Criterion(key))
                 if blueprint.checker_settings().criteria.iter().any(|it| it.criterion == *key) =>

@@ -3,13 +3,13 @@
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::keys::{COURSES_SCOPE, TERMS};
+use super::keys::COURSES_SCOPE;
 use super::{AllCourses, form};
-use crate::admin::terms;
 use crate::app::{Cx, Instructor, Rows, open};
 use crate::people::roster;
 use crate::ui::keys::{DELETE_COURSE, IMPORT};
@@ -37,6 +37,10 @@ impl Listing<Instructor> for Courses {
         "all courses".into()
     }
 
+    fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {
+        Selection::of_course(&row.slug)
+    }
+
     fn heading(&self, _rows: &Rows<Self>) -> String {
         "All courses".into()
     }
@@ -44,7 +48,6 @@ impl Listing<Instructor> for Courses {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(course)) => open::course(&course.slug, cx),
-            (TERMS, _) => cx.push(terms::screen::list()),
             (IMPORT, _) => cx.push(roster::form::import("")),
             (DELETE_COURSE, Some(course)) => cx.push(form::deletion(&course.slug, &course.title)),
             _ => return false,

@@ -20,7 +20,7 @@ fn module_field(modules: &[v1::Module]) -> Field {
 }
 
 /// Builds the form for adding a material.
-pub(super) fn add(course: &str, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
+pub fn add(course: &str, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
     let form = Form::new([
         Field::paths("file", "File").required().hint("PDF, text, Markdown, or anything else"),
         Field::text("title", "Title").hint("its first heading or its name, when left empty"),
@@ -74,7 +74,7 @@ pub(super) fn edit(course: &str, material: &v1::Material, modules: &[v1::Module]
     .file_fields(&["file"])
 }
 
-pub(super) fn module(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> FormScreen {
+pub fn module(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> FormScreen {
     let name = module.map(|module| module.name.clone()).unwrap_or_default();
     let position = module.map(|module| module.position.to_string()).unwrap_or_default();
     let release = module.and_then(|module| module.release_at_ms);

@@ -2,7 +2,7 @@
 
 pub mod args;
 pub mod command;
-mod form;
+pub mod form;
 pub mod keys;
 pub mod marked_solutions;
 pub mod module_args;

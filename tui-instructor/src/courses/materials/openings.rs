@@ -4,6 +4,7 @@ use lectern_proto::v1::{self, Opening};
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -46,6 +47,10 @@ impl Listing<Instructor> for List {
 
     fn title(&self) -> String {
         "opened".into()
+    }
+
+    fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
+        list.with_student(row.student.as_ref())
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -14,7 +14,7 @@ use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::keys::{EDIT_MODULE, MATERIALS_SCOPE, NEW_MODULE, WHO_OPENED};
+use super::keys::{EDIT_MODULE, MATERIALS_SCOPE, WHO_OPENED};
 use super::{delete, delete_module, form, openings};
 use crate::app::previews::Pane;
 use crate::app::{Cx, Instructor, Job, Rows};
@@ -123,7 +123,6 @@ impl Listing<Instructor> for List {
             (WHO_OPENED, Some(material), _) => cx.push(openings::list(course, material)),
             (DELETE, Some(material), _) => _ = cx.start(material_deletion(course, material)),
             (DELETE, None, Some(module)) => _ = cx.start(module_deletion(course, module)),
-            (NEW_MODULE, ..) => cx.push(form::module(course, None, zone)),
             (EDIT_MODULE, ..) => cx.push(form::module(course, module, zone)),
             _ => return false,
         }

@@ -8,6 +8,7 @@ use lectern_text::span;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -54,6 +55,10 @@ impl Listing<Instructor> for List {
 
     fn title(&self) -> String {
         "extension requests".into()
+    }
+
+    fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
+        list.with_assignment(&row.assignment_slug).with_student(row.student.as_ref())
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

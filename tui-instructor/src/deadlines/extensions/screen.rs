@@ -7,6 +7,7 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -16,7 +17,7 @@ use super::form::target_label;
 use super::keys::EXTENSIONS_SCOPE;
 use super::{Extensions, Target, form};
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::ui::keys::{ADD, DELETE, EDIT};
+use crate::ui::keys::{DELETE, EDIT};
 use crate::ui::names;
 use crate::ui::section_filter::SectionFilter;
 
@@ -51,13 +52,16 @@ impl Listing<Instructor> for List {
         "extensions".into()
     }
 
+    fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
+        list.with_student(row.student.as_ref())
+    }
+
     fn heading(&self, _rows: &Rows<Self>) -> String {
         self.section.heading(&format!("Extensions in {}", self.hw.assignment))
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
-            (ADD, _) => cx.push(form::edit(&self.hw, &v1::Override::default(), cx.model)),
             (OPEN | EDIT, Some(extension)) => cx.push(form::edit(&self.hw, extension, cx.model)),
             (DELETE, Some(extension)) => {
                 let question = Confirm {

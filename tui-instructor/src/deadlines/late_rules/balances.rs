@@ -6,6 +6,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -59,6 +60,10 @@ impl Listing<Instructor> for List {
         "allowances".into()
     }
 
+    fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
+        list.with_student(row.student.as_ref())
+    }
+
     fn heading(&self, _rows: &Rows<Self>) -> String {
         self.section.heading(&format!("Allowances in {}", self.course))
     }
@@ -80,7 +85,7 @@ impl Listing<Instructor> for List {
     }
 }
 
-fn form(course: &str, student: v1::PersonRef, names: &[String]) -> FormScreen {
+pub fn form(course: &str, student: v1::PersonRef, names: &[String]) -> FormScreen {
     let allowances = [LATE_DAYS].into_iter().chain(names.iter().map(String::as_str));
     let form = Form::new([
         Field::text("units", "More units").required().hint("a negative number takes added units back"),

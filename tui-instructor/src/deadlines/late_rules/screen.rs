@@ -10,8 +10,8 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{BALANCES, LATE_RULES_SCOPE, LATE_SETTINGS};
-use super::{CourseRules, LateRules, Owner, balances, form};
+use super::keys::{LATE_RULES_SCOPE, LATE_SETTINGS};
+use super::{CourseRules, LateRules, Owner, form};
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::keys::{DELETE, EDIT};
 
@@ -82,7 +82,6 @@ impl Listing<Instructor> for List {
             (OPEN | EDIT, Some(rules), Some(row)) => cx.push(form::rule(rules, &row.owner)),
             (DELETE, Some(rules), Some(row)) => _ = cx.start(remove(rules, &row.owner)),
             (LATE_SETTINGS, Some(rules), _) => cx.push(form::settings(rules)),
-            (BALANCES, ..) => cx.push(balances::list(&self.course)),
             _ => return false,
         }
         true

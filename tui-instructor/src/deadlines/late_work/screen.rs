@@ -5,6 +5,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -12,14 +13,13 @@ use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::keys::{ACCEPT, DECLINE, REQUEST_SCOPE, REQUESTS_SCOPE, TIME_REQUESTS};
+use super::keys::{ACCEPT, DECLINE, REQUEST_SCOPE, REQUESTS_SCOPE};
 use super::{AllLateWork, LateWork, accepted_message, decide};
 use crate::app::previews::Pane;
-use crate::app::{Cx, Instructor, Job, Rows, open};
-use crate::deadlines::extensions;
+use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::detail::DetailScreen;
 use crate::ui::form::FormScreen;
-use crate::ui::keys::{PENDING_ONLY, REGRADES};
+use crate::ui::keys::PENDING_ONLY;
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
 
@@ -61,6 +61,10 @@ impl Listing<Instructor> for List {
         "requests".into()
     }
 
+    fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
+        list.with_assignment(&row.assignment_slug).with_student(row.requester.as_ref())
+    }
+
     fn heading(&self, _rows: &Rows<Self>) -> String {
         self.section.heading(if self.pending_only { "Late-work requests to decide" } else { "Late-work requests" })
     }
@@ -81,8 +85,6 @@ impl Listing<Instructor> for List {
                 let empty = if only { "No pending late-work requests." } else { NO_REQUESTS };
                 rows.keep_only(move |request| !only || is_pending(request), empty);
             }
-            (TIME_REQUESTS, _) => cx.push(extensions::requests::list(&self.course)),
-            (REGRADES, _) => open::regrades(&self.course, cx),
             _ => return self.section.act(action, rows.table_mut(), cx),
         }
         true

@@ -6,6 +6,7 @@ pub mod grading_session;
 pub mod keys;
 pub mod line_comments;
 mod loading;
+pub mod posting;
 pub mod queue;
 pub mod retry;
 pub mod save;

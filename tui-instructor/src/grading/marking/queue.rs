@@ -11,12 +11,12 @@ use lectern_features::coursework::timed;
 use lectern_features::quizzes::quiz::has_clock;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData, Query as _, Ticket};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -25,25 +25,22 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::keys::{
-    EDIT_ASSIGNMENT, FETCH_WORK, GRADERS, HIDE, MY_STUDENTS_ONLY, POST, POST_ONE, QUEUE_SCOPE, REMIND, RUBRIC, SIMILAR,
-    SUBMIT_FOR_STUDENT, TESTS, UNGRADED,
+    EDIT_ASSIGNMENT, FETCH_WORK, HIDE, MY_STUDENTS_ONLY, POST, POST_ONE, QUEUE_SCOPE, REMIND, SUBMIT_FOR_STUDENT,
+    UNGRADED,
 };
+use super::posting::{Posting, count_students};
 use super::screen::{GradingScreen, Preview};
 use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Cache, Model, WorkRef};
+use crate::app::open;
 use crate::app::program::{Cx, Instructor};
-use crate::app::{Job, open};
-use crate::autograding::screen::CheckerScreen;
 use crate::deadlines::extensions;
-use crate::grading::graders::screen::Graders;
-use crate::grading::grades::running_exams::StillWorking;
-use crate::grading::rubrics::screen::RubricScreen;
+use crate::grading::submissions;
 use crate::grading::submissions::Submissions;
-use crate::grading::{grades, submissions};
 use crate::messages::reminders;
 use crate::results::policy;
 use crate::ui::course_fields::zone_of;
-use crate::ui::keys::{BUILD, LIVE_QUIZ, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::keys::{LIVE_QUIZ, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, names, records};
 
@@ -161,85 +158,8 @@ impl QueueScreen {
         }
     }
 
-    fn confirm_post_all(&mut self, hide: bool, cx: &mut Cx<'_>) {
-        let rows = self.rows();
-        let grades = rows.iter().filter_map(|row| row.grade.as_ref());
-        let (posted, hidden): (Vec<&v1::Grade>, Vec<&v1::Grade>) = grades.partition(|grade| grade.posted);
-        let title = text::clean(&self.settings().title);
-        let scope = if self.section.section().is_some() { " in all sections" } else { "" };
-        let confirm = if hide {
-            Confirm {
-                question: format!("Hide the grades of {} ({title}){scope}?", self.hw.assignment),
-                consequence: format!("{} will no longer see their score and feedback.", count_students(posted.len())),
-                yes: "hide".into(),
-            }
-        } else {
-            let ungraded = rows.iter().filter(|row| labels::needs_grading(row)).count();
-            let rest =
-                if ungraded > 0 { format!(" Not graded yet: {}.", count_students(ungraded)) } else { String::new() };
-            // Warn that posting ends anonymous grading permanently, since graders then see the students' names.
-            let names = if self.names_hidden() { " Graders will then see the names." } else { "" };
-            Confirm {
-                question: format!("Post the grades of {} ({title}){scope}?", self.hw.assignment),
-                consequence: format!(
-                    "{} will see their score and feedback.{rest}{names}",
-                    count_students(hidden.len())
-                ),
-                yes: "post".into(),
-            }
-        };
-        self.confirm_post(confirm, Vec::new(), hide, cx);
-    }
-
-    /// Posts or hides the selected students' grades. Asks for confirmation first, because posting can't be undone once
-    /// the student has seen the grade. The key for posting is also easy to press by mistake, since the same key means
-    /// "previous student" on the grading screen.
-    fn confirm_post_one(&mut self, cx: &mut Cx<'_>) {
-        let mut rows = self.list.table().targets();
-        rows.retain(|row| row.grade.is_some());
-        let hide = rows.iter().all(|row| row.grade.as_ref().is_some_and(|grade| grade.posted));
-        let students: Vec<v1::PersonRef> = rows.iter().filter_map(|row| row.submitter.clone()).collect();
-        let whose = match &*students {
-            // An empty list would post everybody's grades.
-            [] => return,
-            [student] => format!("the grade of {}", labels::name(Some(student))),
-            _ => format!("the grades of {}", count_students(students.len())),
-        };
-        let subject = format!("{whose} in {}?", self.hw.assignment);
-        let confirm = if hide {
-            Confirm {
-                question: format!("Hide {subject}"),
-                consequence: "They will no longer see their score and feedback.".into(),
-                yes: "hide".into(),
-            }
-        } else {
-            Confirm {
-                question: format!("Post {subject}"),
-                consequence: "They will see their score and feedback.".into(),
-                yes: "post".into(),
-            }
-        };
-        self.confirm_post(confirm, students.into_iter().map(|student| student.username).collect(), hide, cx);
-    }
-
-    /// Asks for confirmation, then posts or hides the grades of `users`. An empty list means all students.
-    fn confirm_post(&mut self, confirm: Confirm, users: Vec<String>, hide: bool, cx: &mut Cx<'_>) {
-        let above_total =
-            if hide { None } else { grades::above_total::warning(&self.hw.assignment, self.rows(), &users) };
-        let confirm = grades::screen::with_warning(confirm, above_total);
-
-        let post = Job::change(grades::post(&self.hw, users, hide), move |response, cx| {
-            let done = if hide { "hidden" } else { "posted" };
-            cx.toast(Tone::Good, format!("{} {done}.", text::count(response.changed, "grade")));
-        });
-
-        // An assignment that is still loading may have a time limit too.
-        let settings = self.assignment.value().and_then(|it| it.settings.as_ref());
-        let needs_check = !hide && settings.is_none_or(lectern_grading::timed::is_timed);
-        let assignments = if needs_check { vec![self.hw.assignment.clone()] } else { Vec::new() };
-
-        let exams = StillWorking { course: self.hw.course.clone(), assignments };
-        self.posting = grades::screen::confirm_posting(post, confirm, exams, cx);
+    fn posting(&self) -> Posting<'_> {
+        Posting { hw: &self.hw, assignment: self.assignment.value(), rows: self.rows() }
     }
 
     /// Opens the extension form for the selected students.
@@ -325,13 +245,6 @@ impl QueueScreen {
     }
 }
 
-fn count_students(count: usize) -> String {
-    match count {
-        0 => "No students".into(),
-        _ => text::count(count as u64, "student"),
-    }
-}
-
 impl Screen<Instructor> for QueueScreen {
     fn scope(&self) -> &'static Scope {
         &QUEUE_SCOPE
@@ -341,10 +254,11 @@ impl Screen<Instructor> for QueueScreen {
         self.hw.assignment.clone()
     }
 
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        Selection::of_assignment(&self.hw).with_student(self.list.selected().and_then(|row| row.submitter.as_ref()))
+    }
+
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
-        let saves_in_flight = model.grading.saves_in_flight(&self.hw);
-        let has_grade =
-            |posted: bool| self.rows().iter().any(|row| row.grade.as_ref().is_some_and(|grade| grade.posted == posted));
         match *action {
             // If this screen was opened from a notification or a search, only the assignment's name is known at first.
             // Grading needs the assignment's points, and the edit form needs its settings.
@@ -380,13 +294,7 @@ impl Screen<Instructor> for QueueScreen {
                 Some("This student has no grade.".into())
             }
             POST | HIDE | POST_ONE if self.posting.is_running() => Some("The last change is still being saved.".into()),
-            POST if saves_in_flight > 0 => Some(format!(
-                "{} still being saved. Try again in a moment.",
-                text::count(saves_in_flight as u64, "grade")
-            )),
-            POST if !has_grade(false) && !has_grade(true) => Some("Nothing is graded yet.".into()),
-            POST if !has_grade(false) => Some("All grades are posted already.".into()),
-            HIDE if !has_grade(true) => Some("No grade is posted.".into()),
+            POST | HIDE => self.posting().obstacle(*action == HIDE, model),
             _ => None,
         }
     }
@@ -414,9 +322,10 @@ impl Screen<Instructor> for QueueScreen {
                 self.ungraded_only = !self.ungraded_only;
                 self.apply_filters(cx.model);
             }
-            POST => self.confirm_post_all(false, cx),
-            HIDE => self.confirm_post_all(true, cx),
-            POST_ONE => self.confirm_post_one(cx),
+            POST | HIDE => {
+                self.posting = self.posting().ask_about_all(*action == HIDE, self.section.section().is_some(), cx);
+            }
+            POST_ONE => self.posting = self.posting().ask_about(&self.list.table().targets(), cx),
             OVERRIDE => self.open_extension_form(cx),
             EDIT_ASSIGNMENT => {
                 if let Some(assignment) = self.assignment.value() {
@@ -427,23 +336,11 @@ impl Screen<Instructor> for QueueScreen {
                 self.list.table_mut().toggle_mark();
                 self.preview.select(self.selected_work(), cx);
             }
-            STUDENT_PAGE => {
-                if let Some(student) = self.list.selected().and_then(|row| row.submitter.as_ref()) {
-                    open::student(&self.hw.course, student, cx);
-                }
-            }
             REMIND => reminders::screen::remind(&self.hw, self.section.section().map(|it| it.name.as_str()), cx),
-            LIVE_QUIZ => open::live_quiz(&self.hw, cx),
-            BUILD => open::builder(&self.hw, cx),
-            FETCH_WORK => open::download_form(&self.hw, cx),
-            SIMILAR => open::similar_form(&self.hw, cx),
-            TESTS => cx.push(CheckerScreen::new(self.hw.clone())),
-            GRADERS => cx.push(ListScreen::new(Graders { hw: self.hw.clone() })),
             MY_STUDENTS_ONLY => {
                 self.mine_only = !self.mine_only;
                 self.apply_filters(cx.model);
             }
-            RUBRIC => cx.push(RubricScreen::new(self.hw.clone())),
             SUBMIT_FOR_STUDENT => {
                 if let Some(student) = self.list.selected().and_then(|row| row.submitter.as_ref()) {
                     cx.push(submissions::form::form(&self.hw, &self.settings(), student, cx.model));

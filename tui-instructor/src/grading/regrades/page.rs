@@ -11,6 +11,7 @@ use lectern_tui_kit::action::{Action, BACK, REFRESH, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Screen, Unsaved};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Outcome, Part, markdown};
@@ -130,6 +131,11 @@ impl Screen<Instructor> for RegradePage {
 
     fn title(&self, _model: &Model) -> String {
         format!("request {}", self.thread.number)
+    }
+
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        let assignment = Selection::of_course(&self.thread.course_slug).with_assignment(&self.thread.assignment_slug);
+        assignment.with_student(self.thread.author.as_ref())
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {

@@ -6,6 +6,7 @@ use lectern_text::format::regrade_state;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -59,6 +60,10 @@ impl Listing<Instructor> for Regrades {
 
     fn title(&self) -> String {
         "regrades".into()
+    }
+
+    fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
+        list.with_assignment(&row.assignment_slug).with_student(row.author.as_ref())
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -11,6 +11,7 @@ use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Screen, Tone, Unsaved};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::{placeholders, text};
@@ -18,8 +19,8 @@ use ratatui::layout::Rect;
 
 use super::keys::RUBRIC_SCOPE;
 use super::{Rubric, describe_change, to_toml};
-use crate::app::{Cx, Instructor, Job, Model, open};
-use crate::ui::keys::{DELETE, EDIT, EDIT_TOML};
+use crate::app::{Cx, Instructor, Job, Model};
+use crate::ui::keys::{DELETE, EDIT_TOML};
 use crate::ui::writing::ExternalEdit;
 
 /// Shows a rubric. The user can remove the rubric, or edit it in an external editor.
@@ -82,6 +83,10 @@ impl Screen<Instructor> for RubricScreen {
         "rubric".into()
     }
 
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        Selection::of_assignment(&self.hw)
+    }
+
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
             EDIT_TOML | DELETE if self.rubric.value().is_none() => Some("The rubric is not loaded yet.".into()),
@@ -107,7 +112,6 @@ impl Screen<Instructor> for RubricScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
-            EDIT => open::builder_at_rubric(&self.hw, cx),
             EDIT_TOML => self.edit(cx),
             DELETE => self.confirm_remove(cx),
             _ => return self.markdown.act(action),

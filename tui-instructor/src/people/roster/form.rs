@@ -30,7 +30,7 @@ const STATES: [Choice<v1::EnrollmentState>; 4] = [
 
 /// Builds the form that asks who should get one-time codes. The default choice doesn't replace codes that are still
 /// valid.
-pub(super) fn codes(course: &str, selected: Option<&v1::Enrollment>) -> FormScreen {
+pub fn codes(course: &str, selected: Option<&v1::Enrollment>) -> FormScreen {
     let person = selected.filter(|it| !it.activated).and_then(|it| it.person.as_ref());
     let options = [
         Some(("missing", "everyone without a working code".to_owned())),
@@ -49,7 +49,7 @@ pub(super) fn codes(course: &str, selected: Option<&v1::Enrollment>) -> FormScre
 }
 
 /// Builds the form that adds a new person by name and email, or an existing account by its username.
-pub(super) fn add(course: &str) -> FormScreen {
+pub fn add(course: &str) -> FormScreen {
     let main = vec![
         Field::text("name", "Full name"),
         Field::text("email", "Email"),
@@ -117,7 +117,7 @@ fn section_limit(form: &Form) -> v1::SectionLimit {
     v1::SectionLimit { sections: split_commas(&form.text("only")) }
 }
 
-pub(super) fn edit(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
+pub fn edit(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
     let form = Form::new([
         choice("role", "Role", &ROLES, enrollment.r#type()),
         choice("state", "State", &STATES, enrollment.state()),
@@ -156,7 +156,7 @@ pub(super) fn edit(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
 }
 
 /// Builds the form that removes a person from the course.
-pub(super) fn remove(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
+pub fn remove(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
     let name = labels::name(enrollment.person.as_ref());
     let username = labels::username(enrollment.person.as_ref());
     let title = format!("Remove {name} from {course}");

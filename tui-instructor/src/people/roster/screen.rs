@@ -5,17 +5,16 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::keys::{CODES, JOIN_CODES, PEOPLE_SCOPE, REMOVE, ROLE, TEAM_SETS};
+use super::keys::{CODES, PEOPLE_SCOPE, REMOVE, ROLE};
 use super::{Roster, form, has_page, section_of, state_label};
 use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Model, Rows, open};
-use crate::people::{join_codes, teams};
-use crate::ui::keys::{ADD, IMPORT};
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
 
@@ -55,6 +54,10 @@ impl Listing<Instructor> for List {
         "people".into()
     }
 
+    fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
+        Selection { person: row.person.clone(), is_student: has_page(row), ..list }
+    }
+
     fn heading(&self, rows: &Rows<Self>) -> String {
         match rows.value().map_or(0, Vec::len) {
             0 => self.filter.heading("People"),
@@ -70,16 +73,12 @@ impl Listing<Instructor> for List {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         let course = &self.course;
         match (*action, rows.selected()) {
-            (ADD, _) => cx.push(form::add(course)),
             (OPEN, Some(who @ v1::Enrollment { person: Some(student), .. })) if has_page(who) => {
                 open::student(course, student, cx);
             }
             (OPEN | ROLE, Some(who)) => cx.push(form::edit(course, who)),
             (REMOVE, Some(who)) => cx.push(form::remove(course, who)),
             (CODES, who) => cx.push(form::codes(course, who)),
-            (IMPORT, _) => cx.push(form::import(course)),
-            (TEAM_SETS, _) => cx.push(teams::screen::list(course)),
-            (JOIN_CODES, _) => cx.push(join_codes::screen::list(course)),
             _ => return self.filter.act(action, rows.table_mut(), cx),
         }
         true

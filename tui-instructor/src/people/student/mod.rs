@@ -21,6 +21,9 @@ use crate::assignments::assignment::activity::explain_old_server;
 /// The reason recorded in the audit trail when a student is excused from work that was due before they joined.
 pub const LATE_JOINER_REASON: &str = "joined after it was due";
 
+/// Why there is nothing to excuse for a student who joined late.
+pub const NOTHING_MISSED: &str = "The student missed no work before joining.";
+
 /// Everything about one student.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Student {

@@ -5,6 +5,7 @@ use lectern_tui_kit::action::{Action, OPEN, Scope, panel_index};
 use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
@@ -15,13 +16,12 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::keys::{EXCUSE_LATE_JOINER, EXTRA_TIME, STUDENT_SCOPE};
-use super::{LATE_JOINER_REASON, Student, StudentReport, StudentWork, thread_state};
+use super::{LATE_JOINER_REASON, NOTHING_MISSED, Student, StudentReport, StudentWork, thread_state};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::{Cx, Instructor};
 use crate::assignments::assignment::batch;
 use crate::grading::marking::screen::GradingScreen;
-use crate::results::formulas::course_grade::CourseGradeScreen;
-use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, NEXT_PANEL, OVERRIDE, SELECT_ROW};
+use crate::ui::keys::{EXCUSE, NEXT_PANEL, OVERRIDE, SELECT_ROW};
 use crate::ui::{charts, labels};
 
 /// The minimum width for showing the student's questions beside their work instead of below it.
@@ -108,13 +108,19 @@ impl Screen<Instructor> for StudentScreen {
         self.student.username.clone()
     }
 
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        let work = self.work.selected().filter(|_| !self.is_on_threads);
+        let student = Selection::of_course(&self.course).with_student(Some(&self.student));
+        student.with_assignment(work.map_or("", |work| &work.column.slug))
+    }
+
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         let work = self.work.selected().filter(|_| !self.is_on_threads);
         let reason = match *action {
             OPEN if self.is_on_threads => return self.threads.selected().is_none().then(|| "No questions.".into()),
             OPEN | OVERRIDE | EXCUSE | SELECT_ROW if work.is_none() => "No assignment is selected.",
             OPEN if work.is_some_and(|work| work.cell.hidden) => "This is graded anonymously.",
-            EXCUSE_LATE_JOINER if self.missed_slugs().is_empty() => "The student missed no work before joining.",
+            EXCUSE_LATE_JOINER if self.missed_slugs().is_empty() => NOTHING_MISSED,
             EXTRA_TIME if self.work.value().is_none() => "The student is not loaded yet.",
             _ if panel_index(action).is_some_and(|index| index > 1) => "There is no such panel.",
             _ => return None,
@@ -141,7 +147,6 @@ impl Screen<Instructor> for StudentScreen {
                     cx.push(batch::extra_time(&self.course, &report.enrollment));
                 }
             }
-            EXPLAIN_GRADE => cx.push(CourseGradeScreen::new(&self.course, &self.student)),
             SELECT_ROW => self.work.table_mut().toggle_mark(),
             NEXT_PANEL => self.is_on_threads = !self.is_on_threads,
             _ => match panel_index(action) {

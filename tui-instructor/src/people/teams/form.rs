@@ -14,7 +14,7 @@ use crate::ui::form::FormScreen;
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 use crate::ui::labels;
 
-pub(super) fn set(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
+pub fn set(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
     let existing = set.cloned().unwrap_or_default();
     let mut fields = Vec::new();
     if set.is_none() {

@@ -2,7 +2,7 @@
 
 pub mod args;
 pub mod command;
-mod form;
+pub mod form;
 mod import;
 pub mod keys;
 pub mod latecomers;

@@ -52,7 +52,6 @@ impl Listing<Instructor> for SetList {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         let course = &self.course;
         match (*action, rows.selected()) {
-            (ADD, _) => cx.push(form::set(course, None)),
             (EDIT, Some(set)) => cx.push(form::set(course, Some(set))),
             (OPEN, Some(set)) => {
                 let list = TeamList { teams: Teams::of(course, &set.name), filter: SectionFilter::new(course) };

@@ -17,13 +17,11 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{
-    ADD_TOML, APPROVE, ARCHIVE, ARCHIVED, BANK_SCOPE, DRAFTS, IMPORT_ITEMS, NEW_QUIZ, RELEASE, SELECT_QUESTION,
-};
+use super::keys::{ADD_TOML, APPROVE, ARCHIVE, ARCHIVED, BANK_SCOPE, DRAFTS, NEW_QUIZ, RELEASE, SELECT_QUESTION};
 use super::{Questions, SelectedQuestions, Shelf, form, kind_label, release};
 use crate::app::{Cx, Instructor, Job, Model, open};
 use crate::results::policy;
-use crate::ui::keys::{ADD, EDIT, EDIT_TOML};
+use crate::ui::keys::{EDIT, EDIT_TOML};
 use crate::ui::labels::first_line;
 use crate::ui::writing::ExternalEdit;
 
@@ -195,7 +193,6 @@ impl Screen<Instructor> for BankScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match (*action, self.list.selected().cloned()) {
-            (ADD, _) => cx.push(form::add(&self.course)),
             (ADD_TOML, _) => self.edit(v1::Item::default(), cx),
             (EDIT | OPEN, Some(item)) => cx.push(form::edit(&self.course, item, self.shelf)),
             (EDIT_TOML, Some(item)) => self.edit(item, cx),
@@ -204,7 +201,6 @@ impl Screen<Instructor> for BankScreen {
             (APPROVE, Some(item)) => self.confirm_approve(&item, cx),
             (SELECT_QUESTION, Some(item)) => self.toggle_selection(item.number),
             (NEW_QUIZ, _) => open::new_quiz(&self.course, &self.marked, cx),
-            (IMPORT_ITEMS, _) => cx.push(form::import(&self.course)),
             (ARCHIVED, _) => self.toggle_shelf(Shelf::Archive),
             (DRAFTS, _) => self.toggle_shelf(Shelf::Drafts),
             _ => return self.list.act(action),

@@ -7,6 +7,7 @@ use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -89,6 +90,10 @@ impl Screen<Instructor> for LiveQuizScreen {
 
     fn title(&self, _model: &Model) -> String {
         format!("{} live", self.hw.assignment)
+    }
+
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        Selection::of_assignment(&self.hw).with_student(self.list.selected().and_then(|row| row.student.as_ref()))
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {

@@ -11,6 +11,7 @@ use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Screen, Tone, Unsaved};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::{placeholders, text};
@@ -20,9 +21,8 @@ use ratatui::text::{Line, Span};
 use super::keys::{QUIZ_SCOPE, REGRADE_ITEM, SWITCH_RESULTS};
 use super::{Attempt, QuizResults, Results, draw_row, form, format_share, format_two_decimals, row_label};
 use crate::app::{Cx, Instructor, Job, Model, open};
-use crate::quizzes::proctoring::screen::LiveQuizScreen;
 use crate::ui::detail::DetailScreen;
-use crate::ui::keys::{EDIT, EDIT_TOML, LIVE_QUIZ, SECTION_FILTER};
+use crate::ui::keys::{EDIT, EDIT_TOML, SECTION_FILTER};
 use crate::ui::labels;
 use crate::ui::labels::first_line;
 use crate::ui::section_filter::SectionFilter;
@@ -142,6 +142,11 @@ impl Screen<Instructor> for QuizScreen {
         format!("quiz {}", self.hw.assignment)
     }
 
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        let attempt = self.attempts.selected().filter(|_| self.showing_attempts);
+        Selection::of_assignment(&self.hw).with_student(attempt.and_then(|attempt| attempt.student.as_ref()))
+    }
+
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
             EDIT_TOML if self.results.value().is_none() => Some("The quiz is not loaded yet.".into()),
@@ -178,7 +183,6 @@ impl Screen<Instructor> for QuizScreen {
             OPEN if self.showing_attempts => self.open(cx),
             OPEN | REGRADE_ITEM => self.regrade(cx),
             SECTION_FILTER => return self.section.act(action, &mut self.attempts, cx),
-            LIVE_QUIZ => cx.push(LiveQuizScreen::new(self.hw.clone())),
             _ => return self.table().act(action),
         }
         true

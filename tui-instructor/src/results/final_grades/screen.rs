@@ -5,6 +5,7 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -120,6 +121,10 @@ impl Screen<Instructor> for FinalGradesScreen {
 
     fn title(&self, _model: &Model) -> String {
         "final grades".into()
+    }
+
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        Selection::of_course(&self.course).with_student(self.list.selected().map(|row| &row.person))
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {

@@ -4,6 +4,7 @@ use lectern_features::grading::course_grade;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -11,11 +12,10 @@ use ratatui::text::Line;
 
 use super::course_grade::CourseGradeScreen;
 use super::is_admitted;
-use super::keys::{ADMISSIONS_SCOPE, WAIVE_PREREQUISITE};
+use super::keys::ADMISSIONS_SCOPE;
 use crate::app::model::AssignmentRef;
 use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Rows};
-use crate::deadlines::extensions;
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
 
@@ -63,6 +63,10 @@ impl Listing<Instructor> for Admissions {
         "admission".into()
     }
 
+    fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {
+        Selection::of_assignment(&self.hw).with_student(row.student.as_ref())
+    }
+
     fn heading(&self, rows: &Rows<Self>) -> String {
         let count =
             |all: &Vec<Self::Row>| format!(": {} of {}", all.iter().filter(|it| is_admitted(it)).count(), all.len());
@@ -76,7 +80,6 @@ impl Listing<Instructor> for Admissions {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected().and_then(|row| row.student.as_ref())) {
             (OPEN, Some(student)) => cx.push(CourseGradeScreen::new(&self.hw.course, student)),
-            (WAIVE_PREREQUISITE, _) => cx.push(extensions::screen::list(&self.hw)),
             _ => return self.section.act(action, rows.table_mut(), cx),
         }
         true

@@ -2,6 +2,7 @@
 
 pub mod args;
 pub mod command;
+pub mod exports;
 pub mod fill;
 pub mod form;
 pub mod keys;

@@ -15,7 +15,7 @@ use super::keys::{GROUPS_SCOPE, POLICY};
 use super::{delete, form, format_drop_rules};
 use crate::app::{Cx, Instructor, Job, Model, Rows};
 use crate::results::policy::{self, Policy, format_scheme, format_weight, weight_scaling_note};
-use crate::ui::keys::{ADD, DELETE, EDIT};
+use crate::ui::keys::{DELETE, EDIT};
 
 /// Lists the assignment groups of a course.
 pub struct Groups {
@@ -53,7 +53,6 @@ impl Listing<Instructor> for Groups {
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected(), rows.value()) {
-            (ADD, ..) => cx.push(form::create(&self.course)),
             (EDIT | OPEN, Some(group), _) => {
                 let assignments = cx.model.cache.assignments.get(&self.course).map(Vec::as_slice).unwrap_or_default();
                 cx.push(form::edit(&self.course, group, assignments));

@@ -7,7 +7,7 @@ mod view;
 
 use std::cell::{Cell, RefCell};
 
-use crossterm::event::{MouseEvent, MouseEventKind};
+use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use lectern_tui_kit::action::{self, Action, LIST, OPEN, Scope};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -80,9 +80,9 @@ impl Overview {
     }
 
     /// Selects the clicked card, or opens it if it was selected already.
-    fn click_card(&mut self, at: Position, cx: &mut Cx<'_, Monitor>) {
+    fn click_card(&mut self, at: Position, may_open: bool, cx: &mut Cx<'_, Monitor>) {
         let Some((key, _)) = self.card_areas.get_mut().iter().find(|(_, area)| area.contains(at)) else { return };
-        if self.pane == Pane::Nodes && self.nodes.selected().is_some_and(|row| row.key() == *key) {
+        if may_open && self.pane == Pane::Nodes && self.nodes.selected().is_some_and(|row| row.key() == *key) {
             cx.push(NodeScreen::new(key.clone()));
         }
         self.pane = Pane::Nodes;
@@ -212,14 +212,15 @@ impl Screen<Monitor> for Overview {
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Monitor>) {
         let at = Position::new(event.column, event.row);
         let is_click = matches!(event.kind, MouseEventKind::Down(_));
+        let may_open = event.kind == MouseEventKind::Down(MouseButton::Left);
         self.selects_leader &= !is_click;
-        if is_click && self.doctor_area.get().contains(at) {
+        if may_open && self.doctor_area.get().contains(at) {
             return cx.push(FindingsScreen::default());
         }
         let in_log = self.log_area.get().contains(at);
         if !in_log && !self.card_areas.get_mut().is_empty() {
             if is_click {
-                self.click_card(at, cx);
+                self.click_card(at, may_open, cx);
             }
             return;
         }

@@ -14,7 +14,7 @@ use lectern_tui_kit::shared::account;
 use crate::app::effects::Effect;
 use crate::app::model::sittings::Sittings;
 use crate::app::model::stale_home::StaleHome;
-use crate::app::places::FinderCache;
+use crate::app::places::MenuCache;
 use crate::grades::Grades;
 use crate::submissions::Attempts;
 
@@ -46,8 +46,8 @@ pub struct Model {
     pub opened: BTreeMap<AssignmentRef, v1::Assignment>,
     /// The running attempts at quizzes and timed assignments.
     pub sittings: Sittings,
-    /// The materials and previews that the finder has loaded.
-    pub finder: FinderCache,
+    /// The materials and previews that the menu has loaded.
+    pub menu: MenuCache,
     /// The quiz or exam in which the student last opened their questions to the staff.
     pub asked_about: Option<AssignmentRef>,
     /// The quizzes and exams with an answer from the staff that the student hasn't read.

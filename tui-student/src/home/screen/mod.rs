@@ -15,18 +15,15 @@ use lectern_client::WatchItem;
 use lectern_features::courses::home::deadline;
 use lectern_proto::{unread, v1};
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, Scope, TOP, UP, panel_index};
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::shared::calendar::{CALENDAR, CalendarScreen};
 use lectern_tui_kit::shared::courses::CourseRow;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, open_announcement};
-use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
-use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::preview::content_width;
 use lectern_tui_kit::widgets::table::Table;
@@ -42,14 +39,11 @@ use crate::assignments::screen::AssignmentScreen;
 use crate::courses;
 use crate::grades::screen::GradeScreen;
 use crate::home::HomeData;
-use crate::home::keys::{ATTEND, HOME_SCOPE, NEXT_SECTION, OUTBOX, PREVIOUS_SECTION, SIGN_OUT, SSH_KEYS};
+use crate::home::keys::{HOME_SCOPE, NEXT_SECTION, PREVIOUS_SECTION, SIGN_OUT};
 use crate::quizzes::QuizOverview;
 use crate::quizzes::screen::sheet;
 use crate::quizzes::screen::view::timer_changes_at;
-use crate::ssh_keys::screen::Keys;
-use crate::submit::outbox::screen::OutboxListing;
 use crate::ui::keys::TESTS;
-use crate::workbench::screen::Workbench;
 use tables::{CourseEntry, courses_table, grades_table, unread_table};
 use task::Task;
 
@@ -455,6 +449,17 @@ impl Screen<Student> for Home {
         "home".into()
     }
 
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        let of = |course: &str, assignment: &str| Selection::of_course(course).with_assignment(assignment);
+        let selection = match self.focus {
+            Section::Due => self.due.selected().map(|task| Selection::of_assignment(&task.assignment_ref())),
+            Section::Courses => self.courses.selected().and_then(|it| it.row.course()).map(|it| of(&it.slug, "")),
+            Section::Unread => self.unread.selected().map(|item| of(&item.course_slug, "")),
+            Section::Grades => self.grades.selected().map(|grade| of(&grade.course_slug, &grade.assignment_slug)),
+        };
+        selection.unwrap_or_default()
+    }
+
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         let reason = match *action {
             account::DECLINE if self.selected_invitation().is_none() => "No invitation is selected.",
@@ -503,27 +508,12 @@ impl Screen<Student> for Home {
                 self.move_selection(action);
                 self.load_preview_data(cx);
             }
-            account::JOIN => cx.push(account::Join::default()),
             account::DECLINE => {
                 if let Some(invitation) = self.selected_invitation().cloned() {
                     self.invitation_reply.ask(&invitation, false, cx);
                 }
             }
-            account::TOKENS => cx.push(ListScreen::new(account::Tokens::default())),
-            SSH_KEYS => cx.push(ListScreen::new(Keys::default())),
-            NOTIFICATIONS => cx.push(ListScreen::new(NotificationList::default())),
-            SEARCH => cx.push(SearchScreen::new("")),
-            CALENDAR => cx.push(CalendarScreen::default()),
-            ATTEND => cx.push(crate::attendance::screen::AttendScreen::default()),
-            OUTBOX => cx.push(ListScreen::new(OutboxListing::new(&cx.model.account.username))),
-            account::CHANGE_PASSWORD => cx.push(account::NewPassword::default()),
-            account::TIME_ZONE => cx.push(account::Zone::new(cx.model.home.as_ref())),
             SIGN_OUT => self.ask_to_sign_out(cx),
-            TESTS => {
-                if let Some(task) = self.tested_task() {
-                    cx.push(Workbench::new(task.assignment_ref()));
-                }
-            }
             _ => match panel_index(action).and_then(|at| Section::ALL.get(at).copied()) {
                 Some(section) => self.focus = section,
                 None => return self.focused_table().act(action),

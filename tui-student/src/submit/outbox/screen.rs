@@ -9,6 +9,7 @@ use lectern_tui_kit::program::Program;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::{Confirm, Cx, Tone};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -56,6 +57,10 @@ impl Listing<Student> for OutboxListing {
 
     fn title(&self) -> String {
         "outbox".into()
+    }
+
+    fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {
+        Selection::of_assignment(&row.assignment_ref)
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

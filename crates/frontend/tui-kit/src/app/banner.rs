@@ -2,7 +2,7 @@
 
 use ratatui::layout::Rect;
 
-use super::{App, Backlog, Layer};
+use super::{App, Layer};
 use crate::action::Action;
 use crate::chord::Chord;
 use crate::program::Program;
@@ -23,7 +23,7 @@ impl<P: Program> App<P> {
         {
             let id = ScreenId(self.next_screen);
             self.next_screen += 1;
-            self.banner = Some(Layer { id, screen: (banner.create)(), missed: Backlog::default() });
+            self.banner = Some(Layer::new(id, (banner.create)()));
         }
         if let Some(scope) = self.layers.last().map(|layer| layer.screen.scope()) {
             self.with_banner(|screen, cx| screen.set_above(scope, cx));

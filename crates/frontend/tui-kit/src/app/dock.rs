@@ -2,7 +2,7 @@
 
 use ratatui::layout::Rect;
 
-use super::{App, Backlog, Layer};
+use super::{App, Layer};
 use crate::action::Action;
 use crate::chord::Chord;
 use crate::program::Program;
@@ -57,7 +57,7 @@ impl<P: Program> App<P> {
         if self.dock.is_none() {
             let id = ScreenId(self.next_screen);
             self.next_screen += 1;
-            self.dock = Some(Layer { id, screen: (dockable.create)(), missed: Backlog::default() });
+            self.dock = Some(Layer::new(id, (dockable.create)()));
             self.with_screen(id, |screen, cx| screen.opened(cx));
         }
     }

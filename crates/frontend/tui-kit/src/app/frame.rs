@@ -37,10 +37,7 @@ impl<P: Program> App<P> {
         let (screen, dock) = if self.is_panel_open() { with_panel } else { (body, Rect::ZERO) };
 
         self.view_title(title, &mut canvas);
-        // The help covers the whole screen, so drawing the screen first would be wasted.
-        if !matches!(self.overlay, Some(Overlay::Help(_))) {
-            self.view_screens(screen, &mut canvas);
-        }
+        self.view_screens(screen, &mut canvas);
         if self.toast.is_none() {
             self.view_demo(message, &mut canvas);
         }
@@ -85,8 +82,7 @@ impl<P: Program> App<P> {
         }
         match &self.overlay {
             None => {}
-            Some(Overlay::Help(help)) => self.view_help(help, body, canvas),
-            Some(Overlay::Finder(finder)) => self.view_finder(finder, body, canvas),
+            Some(Overlay::Menu(menu)) => self.view_menu(menu, body, canvas),
             Some(Overlay::Confirm(question)) => question.view(body, canvas),
             Some(Overlay::Quitting { .. }) => self.view_quitting(body, canvas),
         }
@@ -128,7 +124,23 @@ impl<P: Program> App<P> {
         let fits = |first: &usize| from(*first).width() <= usize::from(left.width);
         let first = (0..titles.len()).find(fits).unwrap_or(titles.len().saturating_sub(1));
         canvas.line(left, from(first));
+        self.note_breadcrumbs(&from(first), left);
         canvas.line(right, Line::styled(headline, ctx.theme.dim));
+    }
+
+    /// Records where the titles of the screens below the top one are, so that a click can return to them.
+    fn note_breadcrumbs(&self, line: &Line<'_>, area: Rect) {
+        let mut titles = Vec::new();
+        let mut x = area.x;
+        for (at, span) in line.spans.iter().enumerate() {
+            let width = u16::try_from(span.width()).unwrap_or(u16::MAX);
+            // Every second span is a separator.
+            titles.extend((at % 2 == 0).then_some(Rect { x, width, ..area }));
+            x = x.saturating_add(width);
+        }
+
+        let depths = (0..self.layers.len()).rev();
+        self.breadcrumbs.replace(titles.into_iter().rev().zip(depths).skip(1).collect());
     }
 
     /// Draws the cluster's health at the right end of the title line, and returns the rest of the line. Uses the short
@@ -170,6 +182,10 @@ impl<P: Program> App<P> {
             canvas.clear(area);
             canvas
                 .line(area, Line::styled(format!("{} {}", canvas.ctx.glyphs.failed, text::clean(warning)), theme.warn));
+        }
+        if let Some(title) = self.loading_errand().filter(|_| link_warning.is_none()) {
+            canvas.clear(area);
+            canvas.line(area, Line::styled(format!("{title}: loading{}", canvas.ctx.glyphs.ellipsis), theme.dim));
         }
         let Some(toast) = &self.toast else { return };
         // The toast may wrap over several rows, but never covers the line with the cursor. If there is a free row above
@@ -277,8 +293,10 @@ fn entries_that_fit(entries: Vec<Entry>, width: u16) -> Vec<Entry> {
 fn overlay_keys(overlay: &Overlay) -> Vec<(&str, &str)> {
     match overlay {
         Overlay::Confirm(question) => question.keys(),
-        Overlay::Help(_) => vec![("j k", "scroll"), ("esc", "close")],
-        Overlay::Finder(_) => vec![("enter", "open"), ("up down", "select"), ("esc", "close")],
+        Overlay::Menu(menu) if menu.takes_keys() => {
+            vec![("enter", "run"), ("up down", "select"), (":", "search everything"), ("esc", "close")]
+        }
+        Overlay::Menu(_) => vec![("enter", "open"), ("up down", "select"), ("esc", "close")],
         Overlay::Quitting { .. } => vec![("esc", "stay"), ("q", "quit now")],
     }
 }

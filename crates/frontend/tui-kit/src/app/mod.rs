@@ -8,18 +8,17 @@ mod changes;
 mod confirm;
 mod demo;
 mod dock;
-mod finder;
+mod errand;
 mod frame;
-mod help;
 mod link;
+mod menu;
 mod operations;
 mod option_key;
 mod overlay;
-mod start_task;
 
 use std::collections::{BTreeSet, VecDeque};
 
-use crossterm::event::{KeyEvent, KeyEventKind, MouseEvent, MouseEventKind};
+use crossterm::event::{KeyEvent, KeyEventKind, MouseButton, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
 use lectern_client::{Link, WatchItem};
 use ratatui::layout::{Position, Rect};
@@ -36,13 +35,14 @@ use crate::program::{Incoming, Program};
 use crate::remote::RequestId;
 use crate::render_context::RenderContext;
 use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, UpdateOutput};
+use crate::selection::Selection;
 use crate::theme::Theme;
 use changes::{Backlog, Gathering};
 use confirm::{ConfirmDialog, OnConfirm};
 use dock::DockState;
-use finder::Finder;
-use help::Help;
+use errand::Errand;
 use link::LinkStatus;
+use menu::{Mode, ShellCommand};
 pub(crate) use operations::Operations;
 use overlay::Overlay;
 
@@ -88,6 +88,18 @@ struct Layer<P: Program> {
     screen: Box<dyn Screen<P>>,
     /// The changes on the server since the screen was hidden.
     missed: Backlog,
+    /// What was selected when the screen opened.
+    opened_for: Selection,
+}
+
+impl<P: Program> Layer<P> {
+    fn new(id: ScreenId, screen: Box<dyn Screen<P>>) -> Self {
+        Self { id, screen, missed: Backlog::default(), opened_for: Selection::default() }
+    }
+
+    fn selection(&self, model: &P::Model) -> Selection {
+        self.screen.selection(model, self.opened_for.clone())
+    }
 }
 
 struct Toast {
@@ -120,7 +132,9 @@ pub struct App<P: Program> {
     toast: Option<Toast>,
     /// The characters that have already caused a hint about the Option key.
     hinted_characters: BTreeSet<char>,
-    queued_action: Option<start_task::QueuedAction>,
+    errand: Errand,
+    /// The subcommands that the menu names, once it has been opened.
+    commands: std::cell::OnceCell<Vec<ShellCommand>>,
     /// Whether the input being handled came from the user (a key, a paste or the mouse).
     is_user_input: bool,
     link: LinkStatus,
@@ -141,6 +155,8 @@ pub struct App<P: Program> {
     terminal_request: TerminalRequest,
     ended: bool,
     click_targets: std::cell::RefCell<Vec<ClickTarget>>,
+    /// Where the breadcrumbs were last drawn, each with the depth of its screen.
+    breadcrumbs: std::cell::RefCell<Vec<(Rect, usize)>>,
 }
 
 impl<P: Program> App<P> {
@@ -163,7 +179,8 @@ impl<P: Program> App<P> {
             questions: VecDeque::new(),
             toast: None,
             hinted_characters: BTreeSet::new(),
-            queued_action: None,
+            errand: Errand::default(),
+            commands: std::cell::OnceCell::new(),
             is_user_input: false,
             link: LinkStatus::default(),
             gathering: Gathering::default(),
@@ -181,6 +198,7 @@ impl<P: Program> App<P> {
             terminal_request: TerminalRequest::default(),
             ended: false,
             click_targets: std::cell::RefCell::default(),
+            breadcrumbs: std::cell::RefCell::default(),
         };
         app.out.moves.push((None, Navigation::Push(Box::new(first))));
         let issued = app.process_output();
@@ -263,7 +281,7 @@ impl<P: Program> App<P> {
             Input::Paste(text) => self.paste(&text),
             Input::Mouse(event) if is_click_or_wheel(event.kind) => self.mouse(event),
             Input::Incoming(incoming) => self.incoming(incoming),
-            Input::Done(request) => self.done(request),
+            Input::Done(request) => _ = self.pending_writes.remove(&request),
             // Ignore pointer movement and button releases.
             Input::Mouse(_) => {}
             Input::Wake => {
@@ -275,7 +293,7 @@ impl<P: Program> App<P> {
                 self.show_toast(Tone::Bad, "Too long for the terminal's clipboard. Nothing was copied.".into());
             }
         }
-        self.sync_finder(brings_data);
+        self.sync_menu(brings_data);
         let issued = self.process_output();
         // Drop a screen's toast when a different screen is now on top. Otherwise the toast would seem to come from the
         // new screen.
@@ -305,7 +323,8 @@ impl<P: Program> App<P> {
         self.local_ms + self.offset_ms
     }
 
-    fn scope(&self) -> Option<&'static Scope> {
+    /// Returns the scope of the screen that has the keyboard.
+    pub fn scope(&self) -> Option<&'static Scope> {
         self.focused().map(|layer| layer.screen.scope())
     }
 
@@ -346,7 +365,7 @@ impl<P: Program> App<P> {
     }
 
     fn key(&mut self, key: KeyEvent) {
-        self.queued_action = None;
+        self.end_errand();
         if self.overlay.is_some() {
             return self.overlay_key(key);
         }
@@ -384,30 +403,39 @@ impl<P: Program> App<P> {
 
     fn paste(&mut self, text: &str) {
         match &mut self.overlay {
-            Some(Overlay::Finder(finder)) => finder.paste(text),
+            Some(Overlay::Menu(menu)) => menu.paste(text),
             Some(_) => {}
             None => self.with_focused(|screen, cx| screen.paste(text, cx)),
         }
     }
 
     fn mouse(&mut self, event: MouseEvent) {
-        self.queued_action = None;
+        self.end_errand();
         if self.overlay.is_some() {
-            return self.overlay_mouse(event);
+            return self.menu_mouse(event);
         }
         let at = Position::new(event.column, event.row);
         let dock = self.shown_dock().map(|layer| layer.id).filter(|_| self.dock_area.get().contains(at));
-        if matches!(event.kind, MouseEventKind::Down(_)) {
+        if event.kind == MouseEventKind::Down(MouseButton::Left) {
             let hit = self.click_targets.borrow().iter().find(|(area, _)| area.contains(at)).map(|(_, action)| *action);
             if let Some(action) = hit {
                 return self.act(action);
             }
-            if self.shown_dock().is_some() {
-                self.dock_state = if dock.is_some() { DockState::Focused } else { DockState::Shown };
+            let depth = self.breadcrumbs.borrow().iter().find(|(area, _)| area.contains(at)).map(|(_, depth)| *depth);
+            if let Some(depth) = depth {
+                return self.go_back_to(depth);
             }
         }
+        if matches!(event.kind, MouseEventKind::Down(_)) && self.shown_dock().is_some() {
+            self.dock_state = if dock.is_some() { DockState::Focused } else { DockState::Shown };
+        }
+
+        // A right click first selects the row under the pointer.
         if let Some(id) = dock.or(self.top()) {
             self.with_screen(id, |screen, cx| screen.mouse(event, cx));
+        }
+        if event.kind == MouseEventKind::Down(MouseButton::Right) {
+            self.open_menu(Mode::Keys(Some(at)));
         }
     }
 
@@ -420,7 +448,8 @@ impl<P: Program> App<P> {
             return banner.disabled(action, &self.model);
         }
         let by_screen = || self.focused()?.screen.disabled(action, &self.model);
-        guest::disabled_reason::<P>(action).map(str::to_owned).or_else(by_screen)
+        let by_catalogue = || self.unavailable(self.entry_for(action)?, &self.selection());
+        guest::disabled_reason::<P>(action).map(str::to_owned).or_else(by_screen).or_else(by_catalogue)
     }
 
     /// Performs an action. If the action is disabled, shows the reason in a toast instead.
@@ -433,11 +462,8 @@ impl<P: Program> App<P> {
         }
         match *action {
             QUIT => self.quit(None),
-            HELP => self.overlay = Some(Overlay::Help(Help::default())),
-            PALETTE => {
-                self.with_model(|cx| P::finder_opened(cx));
-                self.overlay = Some(Overlay::Finder(Finder::new(self.finder_items())));
-            }
+            HELP => self.open_menu(Mode::Keys(None)),
+            PALETTE => self.open_menu(Mode::Search),
             CLUSTER => self.toggle_panel(),
             REDRAW => self.terminal_request.redraw = true,
             SUSPEND => self.terminal_request.suspend = true,
@@ -453,7 +479,7 @@ impl<P: Program> App<P> {
             }
             _ if self.banner_for(action).is_some() => self.with_banner(|screen, cx| _ = screen.act(action, cx)),
             _ if P::dock(&self.model).is_some_and(|dock| dock.toggle == action) => self.toggle_dock(),
-            _ => self.with_focused(|screen, cx| _ = screen.act(action, cx)),
+            _ => self.act_on_screen(action),
         }
     }
 
@@ -569,11 +595,6 @@ impl<P: Program> App<P> {
         self.layers.iter().chain(&self.dock).chain(&self.banner).any(|layer| layer.id == id)
     }
 
-    fn done(&mut self, request: RequestId) {
-        self.pending_writes.remove(&request);
-        self.run_queued_action(request);
-    }
-
     /// Applies the navigation, toasts and confirmations that screens have queued. Returns the work that the screens
     /// requested.
     fn process_output(&mut self) -> Vec<Issued<P>> {
@@ -626,8 +647,11 @@ impl<P: Program> App<P> {
             None => Some(top),
             Some(id) => self.layers.iter().position(|layer| layer.id == id),
         };
+        let of_source = || Some(self.layers.get(at?)?.selection(&self.model));
+        let selection = self.errand.selection.clone().or_else(of_source).unwrap_or_default();
+
         match (step, at) {
-            (Navigation::Push(screen), at) => self.open(at.map_or(self.layers.len(), |at| at + 1), screen),
+            (Navigation::Push(screen), at) => self.open(at.map_or(self.layers.len(), |at| at + 1), screen, selection),
             (Navigation::Pop, Some(at)) if self.layers.len() > 1 => {
                 self.close(at);
                 if at == top {
@@ -638,25 +662,25 @@ impl<P: Program> App<P> {
             (Navigation::Pop, _) => {}
             (Navigation::Replace(screen), Some(at)) => {
                 self.close(at);
-                self.open(at, screen);
+                self.open(at, screen, selection);
             }
-            (Navigation::Replace(screen), None) => self.open(self.layers.len(), screen),
+            (Navigation::Replace(screen), None) => self.open(self.layers.len(), screen, selection),
             (Navigation::Reset(screen), _) => {
                 for layer in self.layers.drain(..).chain(self.dock.take()).chain(self.banner.take()) {
                     self.out.operations.close(layer.id);
                     self.closed.push(layer.id);
                 }
-                self.open(0, screen);
+                self.open(0, screen, Selection::default());
             }
             (Navigation::FocusDock, _) => self.focus_dock(),
             (Navigation::Quit, _) => self.begin_quit(false),
         }
     }
 
-    fn open(&mut self, at: usize, screen: Box<dyn Screen<P>>) {
+    fn open(&mut self, at: usize, screen: Box<dyn Screen<P>>, opened_for: Selection) {
         let id = ScreenId(self.next_screen);
         self.next_screen += 1;
-        self.layers.insert(at.min(self.layers.len()), Layer { id, screen, missed: Backlog::default() });
+        self.layers.insert(at.min(self.layers.len()), Layer { opened_for, ..Layer::new(id, screen) });
         self.with_screen(id, |screen, cx| screen.opened(cx));
     }
 

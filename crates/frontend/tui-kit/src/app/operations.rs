@@ -38,6 +38,13 @@ impl<P: Program> Operations<P> {
         self.held.insert(dialog, started);
     }
 
+    /// Ignores the answer to a read.
+    pub(super) fn forget(&mut self, request: RequestId) {
+        if let Some(started) = self.running.remove(&request) {
+            started.status.is_running.set(false);
+        }
+    }
+
     /// Forgets everything of a closed screen, except its running changes.
     pub(super) fn close(&mut self, screen: ScreenId) {
         self.running.retain(|_, started| started.screen != Some(screen) || started.operation.is_change());
@@ -95,7 +102,9 @@ impl<P: Program> App<P> {
             }
         }
         let now_ms = self.now_ms();
-        finish(answer, &mut Cx { model: &mut self.model, now_ms, screen, out: &mut self.out });
+        self.continue_errand(request, |app| {
+            finish(answer, &mut Cx { model: &mut app.model, now_ms, screen, out: &mut app.out })
+        });
         match screen.filter(|id| self.is_open(*id)) {
             Some(id) => self.with_screen(id, |screen, cx| {
                 if is_saved {

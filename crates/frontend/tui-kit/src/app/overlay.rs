@@ -1,12 +1,11 @@
-//! The overlays: the help, the finder, confirmations and the quit dialog. An overlay covers the current screen and
+//! The overlays: the menu, confirmations and the quit dialog. An overlay covers the current screen and
 //! captures the keyboard.
 
-use crossterm::event::{KeyCode, KeyEvent, MouseEvent, MouseEventKind};
+use crossterm::event::{KeyCode, KeyEvent};
 
 use super::App;
 use super::confirm::{ConfirmDialog, OnConfirm, Reply};
-use super::finder::{Choice, Finder, KeyOutcome};
-use super::help::Help;
+use super::menu::Menu;
 use crate::action::BACK;
 use crate::chord::Chord;
 use crate::keyboard_layout;
@@ -19,8 +18,7 @@ const MAX_ESC_PRESSES: usize = 3;
 
 /// A dialog that captures the keyboard while it is open.
 pub(super) enum Overlay {
-    Help(Help),
-    Finder(Finder),
+    Menu(Box<Menu>),
     Confirm(ConfirmDialog),
     /// The program is waiting for pending writes before it exits.
     Quitting {
@@ -33,14 +31,7 @@ impl<P: Program> App<P> {
     pub(super) fn overlay_key(&mut self, key: KeyEvent) {
         let chord = Chord::of(&keyboard_layout::to_latin(key)).to_string();
         match &mut self.overlay {
-            Some(Overlay::Help(help)) => {
-                let closes = help.key(&chord);
-                self.overlay = self.overlay.take().filter(|_| !closes);
-            }
-            Some(Overlay::Finder(finder)) => {
-                let outcome = finder.key(key, &chord);
-                self.finish_finding(outcome);
-            }
+            Some(Overlay::Menu(_)) => self.menu_key(key),
             // This letter is on the Y key, but it also starts the Russian and Ukrainian words for "no".
             Some(Overlay::Confirm(_)) if matches!(key.code, KeyCode::Char('н' | 'Н')) => {
                 self.show_toast(Tone::Plain, "Choose your answer with the arrow keys, and press enter.".into());
@@ -59,47 +50,15 @@ impl<P: Program> App<P> {
         }
     }
 
-    pub(super) fn overlay_mouse(&mut self, event: MouseEvent) {
-        match (&mut self.overlay, event.kind) {
-            (Some(Overlay::Help(help)), MouseEventKind::ScrollDown) => help.scroll(3),
-            (Some(Overlay::Help(help)), MouseEventKind::ScrollUp) => help.scroll(-3),
-            (Some(Overlay::Finder(finder)), _) => {
-                let outcome = finder.mouse(event);
-                self.finish_finding(outcome);
-            }
-            _ => {}
-        }
-    }
-
-    fn finish_finding(&mut self, outcome: KeyOutcome) {
-        match outcome {
-            KeyOutcome::Stay => {}
-            KeyOutcome::Close => self.overlay = None,
-            KeyOutcome::Choose(choice) => {
-                let Some(Overlay::Finder(finder)) = self.overlay.take() else { return };
-                match choice {
-                    Choice::Action(action) => self.act(action),
-                    Choice::Home => self.go_home(),
-                    Choice::Task(index) => self.choose_task(index, &finder),
-                    Choice::Target(index, place) => self.start_task(index, &place),
-                    Choice::Place(place) => {
-                        self.go_home();
-                        self.with_top(|_, cx| P::visit(&place, cx));
-                    }
-                }
-            }
-        }
-    }
-
-    /// Returns to the first screen by simulating Esc presses. Stops at a screen that would ask for confirmation before
+    /// Returns to the screen at `depth` by simulating Esc presses. Stops at a screen that would ask for confirmation before
     /// closing.
-    pub(super) fn go_home(&mut self) {
+    pub(super) fn go_back_to(&mut self, depth: usize) {
         let mut presses = 0;
         while presses < MAX_ESC_PRESSES
-            && let [_, .., top] = &*self.layers
+            && let Some([.., top]) = self.layers.get(depth + 1..)
             && matches!(top.screen.unsaved(&self.model), None | Some(Unsaved::SavedLocally(_)))
         {
-            let depth = self.layers.len();
+            let count = self.layers.len();
             if self.with_top(|screen, cx| screen.act(&BACK, cx)) == Some(false) {
                 self.out.moves.push((None, Navigation::Pop));
             }
@@ -107,7 +66,7 @@ impl<P: Program> App<P> {
                 return;
             }
             self.apply_moves();
-            presses = if self.layers.len() < depth { 0 } else { presses + 1 };
+            presses = if self.layers.len() < count { 0 } else { presses + 1 };
         }
     }
 

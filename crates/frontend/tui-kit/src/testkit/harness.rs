@@ -92,7 +92,16 @@ impl<P: Program> Harness<P> {
 
     /// Clicks the left mouse button on the given cell.
     pub fn click(&mut self, column: u16, row: u16) {
-        let kind = MouseEventKind::Down(MouseButton::Left);
+        self.press_button(MouseButton::Left, column, row);
+    }
+
+    /// Clicks the right mouse button on the given cell.
+    pub fn right_click(&mut self, column: u16, row: u16) {
+        self.press_button(MouseButton::Right, column, row);
+    }
+
+    fn press_button(&mut self, button: MouseButton, column: u16, row: u16) {
+        let kind = MouseEventKind::Down(button);
         self.input(Input::Mouse(MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE }));
     }
 
@@ -267,6 +276,11 @@ impl<P: Program> Harness<P> {
     /// Returns the app under test.
     pub fn app(&self) -> &App<P> {
         &self.app
+    }
+
+    /// Returns the titles of all items that the open menu lists, from the top.
+    pub fn menu_titles(&self) -> Vec<String> {
+        self.app.menu_titles()
     }
 
     fn draw(&self) -> (Buffer, Option<Position>) {

@@ -1,6 +1,7 @@
 //! Helpers for testing screens. A harness drives a program without a terminal, clock or network. The program's output
 //! can be captured as text or SVG snapshots.
 
+mod catalogue;
 mod cluster;
 mod fake_server;
 mod features;
@@ -12,6 +13,7 @@ mod picture;
 mod previews;
 mod svg;
 
+pub use catalogue::{check_catalogue, check_menu};
 pub use cluster::cluster_status;
 pub use fake_server::{FakeCall, FakeServer};
 pub use features::check_features;

@@ -54,7 +54,7 @@ impl Cursor {
     }
 
     /// Handles a mouse event over the rows. The wheel moves the selection, and a click selects a row. Clicking the
-    /// selected row returns `Outcome::Chosen`.
+    /// selected row with the left button returns `Outcome::Chosen`.
     pub fn mouse(&mut self, event: MouseEvent, count: usize) -> Outcome {
         let area = self.drawn.get();
         if !area.contains(Position::new(event.column, event.row)) {
@@ -63,12 +63,12 @@ impl Cursor {
         match event.kind {
             MouseEventKind::ScrollDown => self.move_by(WHEEL_ROWS, count),
             MouseEventKind::ScrollUp => self.move_by(-WHEEL_ROWS, count),
-            MouseEventKind::Down(MouseButton::Left) => {
+            MouseEventKind::Down(button @ (MouseButton::Left | MouseButton::Right)) => {
                 let row = self.first.get() + usize::from(event.row - area.y);
                 if row >= count {
                     return Outcome::Ignored;
                 }
-                if std::mem::replace(&mut self.selected, row) == row {
+                if std::mem::replace(&mut self.selected, row) == row && button == MouseButton::Left {
                     return Outcome::Chosen;
                 }
             }
@@ -84,6 +84,14 @@ impl Cursor {
         let rows = self.on_screen(count);
         self.first.set(rows.start);
         rows
+    }
+
+    /// Like [`Cursor::window`], but also shows the first row while the second is selected, because it may be a heading.
+    pub fn window_with_row_above(&self, area: Rect, count: usize) -> Range<usize> {
+        if self.selected == 1 {
+            self.first.set(0);
+        }
+        self.window(area, count)
     }
 
     /// Returns the range of rows that the next frame will draw, assuming that the height is unchanged.

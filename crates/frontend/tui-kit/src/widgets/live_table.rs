@@ -73,6 +73,11 @@ impl<Q: Query, T> LiveTable<Q, T> {
         &mut self.live
     }
 
+    /// Returns the query.
+    pub fn query(&self) -> Option<&Q> {
+        self.live.query()
+    }
+
     /// Returns the whole result, whatever the filters.
     pub fn value(&self) -> Option<&Q::Output> {
         self.live.value()

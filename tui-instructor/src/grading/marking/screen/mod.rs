@@ -35,6 +35,7 @@ use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Choice, Confirm, KitWork, Screen, Tone};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::{self, material};
 use lectern_tui_kit::widgets::Outcome;
 use lectern_tui_kit::widgets::editor::Editor;
@@ -341,6 +342,10 @@ impl Screen<Instructor> for GradingScreen {
 
     fn title(&self, _model: &Model) -> String {
         format!("{}/grading", self.hw.assignment)
+    }
+
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        Selection::of_assignment(&self.hw).with_student(self.students.get(self.student_index))
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {

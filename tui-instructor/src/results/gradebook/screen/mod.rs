@@ -9,20 +9,20 @@ use lectern_client::WatchItem;
 use lectern_features::grading::explanation;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Screen, Unsaved};
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
+use super::exports;
 use super::statistics::StatisticsScreen;
-use super::{GradebookCsv, ScoresCsv, form};
 use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::previews;
@@ -35,20 +35,14 @@ use crate::grading::grades::Scores;
 use crate::grading::marking::screen::GradingScreen;
 use crate::people::student::screen::StudentScreen;
 use crate::results::final_grades;
-use crate::results::final_grades::screen::FinalGradesScreen;
-use crate::results::formulas::course_grade::CourseGradeScreen;
-use crate::results::formulas::screen::Formulas;
 use crate::results::gradebook::keys::{
-    CHANGES, CURVE, EXPLAIN_SCORES, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, FORMULAS,
-    GRADEBOOK_SCOPE, GROUPS, IMPORT_GRADES, RECALCULATE, REGISTRAR, STATISTICS, TYPE_SCORES,
+    CURVE, EXPLAIN_SCORES, EXPORT, EXPORT_SCORES, FINAL_GRADE, GRADEBOOK_SCOPE, RECALCULATE, REGISTRAR, STATISTICS,
+    TYPE_SCORES,
 };
-use crate::results::groups::screen::Groups;
 use crate::ui::detail::DetailScreen;
 use crate::ui::grid::{Grid, GridColumn, GridRow};
 use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
-use crate::ui::private_files::save_as;
 use crate::ui::records::GradebookPage;
-use crate::ui::table_file::Export;
 use crate::ui::{labels, names};
 use pages::{Pages, Reload};
 use rows::{TOTAL_COLUMNS, columns};
@@ -226,26 +220,10 @@ impl GradebookSection {
         let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
         cx.push(GradingScreen::new(hw, column.points_possible, students, index));
     }
-
-    /// Returns the job that fetches the gradebook's file, and opens the form for saving it.
-    fn export(&self) -> Job {
-        let name = format!("gradebook-{}.csv", self.course);
-        let warning = "Final Score and Final Grade count future work as 0. Use Current Score.";
-        let warning = self.grid.rows().iter().any(|row| !row.is_final).then(|| warning.into());
-        Job::query(GradebookCsv { course: self.course.clone() }, move |csv, cx| {
-            cx.push(save_as("Save the gradebook", &name, Export::Gradebook, csv, warning));
-        })
-    }
 }
 
-fn export_scores(hw: AssignmentRef) -> Job {
-    Job::query(ScoresCsv { hw: hw.clone() }, move |csv, cx| {
-        let name = format!("{}-{}.csv", hw.course, hw.assignment);
-        cx.push(save_as(&format!("Save the scores of {}", hw.assignment), &name, Export::Scores, csv, None));
-    })
-}
-
-fn explain_scores(course: &str, user: &str) -> Job {
+/// Returns the job that shows how each of a student's scores is calculated.
+pub fn explain_scores(course: &str, user: &str) -> Job {
     let title = format!("Scores of {user}");
     Job::query(Scores { course: course.into(), assignment: String::new(), user: user.into() }, move |scores, cx| {
         let body = if scores.is_empty() { "No scores yet.".into() } else { explanation::describe_all(&scores) };
@@ -260,6 +238,12 @@ impl Screen<Instructor> for GradebookSection {
 
     fn title(&self, _model: &Model) -> String {
         "gradebook".into()
+    }
+
+    fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
+        let student = self.grid.selected().and_then(|row| row.student.as_ref());
+        let assignment = self.selected_assignment().map_or("", |column| &column.slug);
+        Selection::of_course(&self.course).with_assignment(assignment).with_student(student)
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -304,44 +288,21 @@ impl Screen<Instructor> for GradebookSection {
             OPEN => self.open_grading(cx),
             TYPE_SCORES => self.start_typing(),
             BACK if self.typing.is_active() => self.stop_typing(),
-            STUDENT_PAGE => self.open_student(cx),
             EXCUSE => {
                 if let Some(column) = self.selected_assignment() {
                     cx.push(batch::excuse(&self.course, vec![column.slug.clone()], &self.selected_students(), ""));
                 }
             }
-            EXPORT => self.exporting = cx.start(self.export()),
+            EXPORT => self.exporting = cx.start(exports::gradebook(&self.course, self.grid.rows())),
             REGISTRAR => self.exporting = final_grades::screen::export(&self.course, cx),
-            FINAL_GRADES => cx.push(FinalGradesScreen::new(&self.course)),
-            EXPLAIN_SCORES => {
-                if let Some(row) = self.grid.selected() {
-                    cx.start(explain_scores(&self.course, row.key()));
-                }
-            }
             RECALCULATE => {
                 let request = v1::RecalculateGradesRequest { course: self.course.clone(), ..Default::default() };
                 self.recalculation = cx.start(Job::save(request).saying("Grades recalculated."));
             }
-            IMPORT_GRADES => cx.push(bulk::screen::import(&self.course)),
-            EXPORT_LIKE => cx.push(form::export_like(&self.course)),
-            EXPORT_SCORES => {
-                if let Some(column) = self.selected_assignment() {
-                    let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
-                    cx.start(export_scores(hw));
-                }
-            }
-            CHANGES => cx.push(bulk::screen::changes(&self.course)),
             CURVE => {
                 if let Some(column) = self.selected_assignment() {
                     let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
                     cx.push(bulk::screen::curve(&hw, column.points_possible));
-                }
-            }
-            GROUPS => cx.push(ListScreen::new(Groups { course: self.course.clone() })),
-            FORMULAS => cx.push(ListScreen::new(Formulas::new(&self.course))),
-            EXPLAIN_GRADE => {
-                if let Some(student) = self.grid.selected().and_then(|row| row.student.as_ref()) {
-                    cx.push(CourseGradeScreen::new(&self.course, student));
                 }
             }
             STATISTICS => self.open_statistics(cx),

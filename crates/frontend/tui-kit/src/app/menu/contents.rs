@@ -1,0 +1,249 @@
+//! Collects what the menu offers on the current screen.
+
+use std::collections::BTreeSet;
+
+use super::item::{Choice, Item, label};
+use super::{Contents, Question, commands};
+use crate::action::{Action, GLOBAL, Group, NAVIGATION_ACTIONS, Scope};
+use crate::app::App;
+use crate::catalogue::{self, Entry, Needs};
+use crate::place::{ASSIGNMENT, COURSE, Place, SCREEN};
+use crate::program::Program;
+use crate::selection::Selection;
+use crate::{guest, text};
+
+/// The current screen, as the menu sees it.
+pub(super) struct Situation {
+    pub(super) scope: &'static Scope,
+    pub(super) selection: Selection,
+    /// The program's places. Those of the selected course come first, because several courses can have an `hw1`.
+    places: Vec<Place>,
+}
+
+impl Situation {
+    pub(super) fn satisfies(&self, needs: Needs) -> bool {
+        needs.missing(&self.selection, &self.places).is_none()
+    }
+
+    /// Names the part of the selection that `needs` takes, such as `Ada Lovelace in Essay`.
+    pub(super) fn describe(&self, needs: Needs) -> String {
+        let title = |kind: &str, slug: &str| {
+            let place = self.places.iter().find(|place| place.is(kind) && self.selection.contains(place));
+            place.map(|place| &*place.title).filter(|title| !title.is_empty()).unwrap_or(slug).to_owned()
+        };
+        let who = self.selection.who();
+        let person = if who.name.is_empty() { who.username } else { who.name };
+
+        let description = match (needs.person, needs.assignment) {
+            (Some(_), Some(_)) => format!("{person} in {}", title(ASSIGNMENT, &self.selection.assignment)),
+            (Some(_), None) => person,
+            (None, Some(_)) => title(ASSIGNMENT, &self.selection.assignment),
+            (None, None) if needs.course => self.selection.course.clone(),
+            (None, None) => String::new(),
+        };
+        text::clean(&description)
+    }
+}
+
+/// Returns the entry that leads to the screen `scope`, with its index. One that opens it directly comes first.
+pub(in crate::app) fn way_to<P: Program>(scope: &Scope) -> Option<(usize, &'static Entry<P>)> {
+    let depth = |entry: &Entry<P>| entry.screens.iter().position(|it| it.name == scope.name);
+    let ways = catalogue::entries::<P>().enumerate().filter(|(_, entry)| depth(entry).is_some());
+    ways.min_by_key(|(_, entry)| depth(entry))
+}
+
+impl<P: Program> App<P> {
+    pub(super) fn situation(&self) -> Option<Situation> {
+        let selection = self.selection();
+        let places = self.nearest_places(&selection);
+        Some(Situation { scope: self.scope()?, selection, places })
+    }
+
+    fn nearest_places(&self, selection: &Selection) -> Vec<Place> {
+        let mut places = P::places(&self.model);
+        places.sort_by_key(|place| place.split().0 != selection.course);
+        places
+    }
+
+    /// Returns the actions that the menu lists. With `is_search`, adds everything else that it can find.
+    ///
+    /// Among equal matches, the screen's own actions come first. Movements come late, because users know those keys.
+    pub(super) fn menu_contents(&self, is_search: bool) -> Contents {
+        let Some(situation) = self.situation() else { return Contents::default() };
+        let is_move = |item: &Item| matches!(item.choice, Choice::Action(it) if NAVIGATION_ACTIONS.contains(it));
+        let (moves, mut items): (Vec<_>, Vec<_>) = self.action_items(&situation).into_iter().partition(is_move);
+        let is_signed_in = P::is_signed_in(&self.model);
+
+        if is_search && is_signed_in {
+            let home = Item { choice: Choice::Home, ..Item::place(&Place::new("home", "Home", SCREEN)) };
+            items.extend((self.layers.len() > 1).then_some(home));
+            items.extend(situation.places.iter().map(Item::place));
+            items.extend(self.page_items(&situation));
+        }
+        if is_signed_in {
+            items.extend(catalogue::entries::<P>().enumerate().map(|(at, it)| self.entry_item(at, it, &situation)));
+        }
+        items.extend(moves);
+        if is_search && is_signed_in {
+            items.extend(self.items_elsewhere(situation.scope));
+            items.extend(self.commands.get_or_init(commands::all::<P>).iter().map(Item::command));
+        }
+
+        let sections = self.menu_sections(&items, &situation);
+        Contents { items, sections, is_partial: !is_search }
+    }
+
+    /// Returns the groups of actions whose keys work now, each with the scope that binds them.
+    pub(super) fn active_groups(&self, scope: &'static Scope) -> Vec<(&'static Scope, &'static Group)> {
+        // The dock's key works on every screen, but only the dock's scope is sure to list it.
+        let dock = P::dock(&self.model).filter(|dock| scope.actions().all(|action| action != dock.toggle));
+        let dock_group = dock
+            .and_then(|dock| Some((dock.scope, dock.scope.all_groups().find(|it| it.actions.contains(dock.toggle))?)));
+        scope.all_groups().map(|group| (scope, group)).chain(dock_group).collect()
+    }
+
+    /// Returns the actions of the screen and of the demo, except those for which an entry is listed.
+    fn action_items(&self, situation: &Situation) -> Vec<Item> {
+        let is_entry = |action: &Action| {
+            catalogue::run_by::<P>(situation.scope, action).is_some_and(|(_, it)| situation.satisfies(it.needs))
+        };
+
+        let mut items = Vec::new();
+        for (scope, group) in self.active_groups(situation.scope) {
+            for action in group.actions.iter().filter(|action| !is_entry(action)) {
+                let reason = self.disabled_in_menu(action);
+                items.push(Item { reason, ..Item::action(action, self.key_in_menu(scope, action)) });
+            }
+        }
+        items.extend(self.demo_bindings().into_iter().map(|(key, action)| Item::action(action, key.into())));
+        items
+    }
+
+    fn key_in_menu(&self, scope: &Scope, action: &Action) -> String {
+        if self.is_shadowed(action) {
+            String::new()
+        } else if self.text_focus() {
+            self.keymap.display_key_in_text(scope, action)
+        } else {
+            self.keymap.display_key(scope, action)
+        }
+    }
+
+    /// Returns true if `action` can't run because a text field has the keyboard.
+    pub(super) fn is_blocked_by_typing(&self, action: &Action) -> bool {
+        self.text_focus() && !action.in_text && !GLOBAL.actions.contains(action)
+    }
+
+    fn disabled_in_menu(&self, action: &Action) -> Option<String> {
+        let typing = || self.is_blocked_by_typing(action).then(|| "You are typing. Press esc first.".into());
+        self.disabled(action).or_else(typing)
+    }
+
+    /// Returns the current screen's action that runs `entry` for the selection, if it has one.
+    pub(super) fn own_action(&self, entry: &Entry<P>, situation: &Situation) -> Option<&'static Action> {
+        let action = situation.scope.actions().find(|action| entry.is_run_by(situation.scope, action))?;
+        (situation.satisfies(entry.needs) && !self.is_blocked_by_typing(action)).then_some(action)
+    }
+
+    fn entry_item(&self, index: usize, entry: &Entry<P>, situation: &Situation) -> Item {
+        let command = entry.command_name();
+        let detail = if command.is_empty() { String::new() } else { format!("$ {command}") };
+        let mut item = Item::new(Choice::Entry(index), entry.title, &detail, [entry.title, &command, entry.words]);
+
+        item.kind = "task".into();
+        item.labels = entry.actions().map(|action| text::folded(label(action))).collect();
+        if situation.satisfies(entry.needs) {
+            item.target = situation.describe(entry.needs);
+        }
+        item.reason = match self.own_action(entry, situation) {
+            Some(action) => {
+                item.key = self.key_in_menu(situation.scope, action);
+                self.disabled(action)
+            }
+            None if situation.satisfies(entry.needs) => self.unavailable(entry, &situation.selection),
+            None => self.unavailable(entry, &Selection::default()),
+        };
+        item
+    }
+
+    /// Returns the places that entries open, such as each course's teams.
+    fn page_items(&self, situation: &Situation) -> Vec<Item> {
+        let courses: Vec<&Place> = situation.places.iter().filter(|place| place.is(COURSE)).collect();
+        let mut items = Vec::new();
+        for (index, entry) in catalogue::entries::<P>().enumerate() {
+            let is_available = || self.unavailable(entry, &Selection::default()).is_none();
+            let Some((name, title)) = entry.page.filter(|_| is_available()) else { continue };
+
+            let in_course = |course: &&Place| {
+                Place::new(format!("{}/{name}", course.name), title, SCREEN).with_facts(vec![course.title.clone()])
+            };
+            let places = if entry.needs.course {
+                courses.iter().map(in_course).collect()
+            } else {
+                vec![Place::new(name, title, SCREEN)]
+            };
+            items.extend(places.iter().map(|it| Item { choice: Choice::Page(index, it.clone()), ..Item::place(it) }));
+        }
+        items
+    }
+
+    /// Returns the actions that only other screens have, each once.
+    fn items_elsewhere(&self, here: &'static Scope) -> Vec<Item> {
+        let mut seen = BTreeSet::new();
+        for (_, group) in self.active_groups(here) {
+            seen.extend(group.actions.iter().map(|action| (group.name, action.name, action.label)));
+        }
+
+        // A group that several screens share is found on one that the menu can open.
+        let mut scopes: Vec<_> = P::SCOPES.iter().map(|scope| (scope, self.out_of_reach(scope))).collect();
+        scopes.sort_by_key(|(_, reason)| reason.is_some());
+
+        let mut items = Vec::new();
+        for (scope, reason) in scopes {
+            for (group, action) in scope.groups.iter().flat_map(|it| it.actions.iter().map(move |action| (it, action)))
+            {
+                let is_new = seen.insert((group.name, action.name, action.label));
+                if !is_new || catalogue::run_by::<P>(scope, action).is_some() {
+                    continue;
+                }
+                let reason = guest::disabled_reason::<P>(action).map(str::to_owned).or_else(|| reason.clone());
+                items.push(Item { reason, ..Item::elsewhere(scope, group, action) });
+            }
+        }
+        items
+    }
+
+    /// Returns the reason why the menu can't open the screen `scope`.
+    fn out_of_reach(&self, scope: &Scope) -> Option<String> {
+        if self.layers.first().is_some_and(|home| home.screen.scope().name == scope.name) {
+            return None;
+        }
+        match way_to::<P>(scope) {
+            Some((_, entry)) => self.unavailable(entry, &Selection::default()),
+            None => Some(format!("This works only on the screen \"{}\".", scope.title)),
+        }
+    }
+
+    /// Returns the places of one kind that could complete `selection`. A selected one comes first.
+    pub(super) fn targets(&self, kind: &str, selection: &Selection) -> Vec<Item> {
+        let mut places = self.nearest_places(selection);
+        places.retain(|place| place.is(kind));
+        places.sort_by_key(|place| !selection.contains(place));
+        places.iter().map(Item::place).collect()
+    }
+
+    pub(super) fn question_contents(&self, question: &Question) -> Contents {
+        let Question { intent, kind } = question;
+        let mut items = self.targets(kind, &intent.selection);
+
+        // A student and an assignment must be in the same course.
+        let needs = catalogue::entries::<P>().nth(intent.entry).map_or(Needs::NOTHING, |entry| entry.needs);
+        let has_other_part =
+            if needs.person == Some(kind) { needs.assignment.is_some() } else { intent.selection.person.is_some() };
+        if has_other_part {
+            let is_in_course = |place: &Place| place.split().0 == intent.selection.course;
+            items.retain(|item| matches!(&item.choice, Choice::Place(place) if is_in_course(place)));
+        }
+        Contents { items, ..Contents::default() }
+    }
+}

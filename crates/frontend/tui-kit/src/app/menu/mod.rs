@@ -1,0 +1,277 @@
+//! The menu. It lists the actions of the selection and of the screen, and searches every action, place and subcommand.
+//! It also asks which place an entry of the catalogue is for.
+
+mod choose;
+mod commands;
+mod contents;
+mod inspect;
+mod item;
+mod search;
+mod sections;
+mod view;
+
+use std::cell::Cell;
+
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
+use ratatui::layout::{Position, Rect};
+
+use crate::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, TOP, UP};
+use crate::place::Place;
+use crate::selection::Selection;
+use crate::text;
+use crate::widgets::cursor::Cursor;
+pub(super) use commands::ShellCommand;
+use item::Item;
+
+/// The menu's state.
+pub(super) struct Menu {
+    mode: Mode,
+    query: String,
+    contents: Contents,
+    rows: Vec<Row>,
+    cursor: Cursor,
+    /// Whether the user has moved the cursor since the query last changed.
+    has_moved: bool,
+    /// The last argument passed to `Program::place_selected`. Prevents reporting the same selection twice.
+    announced: Option<Place>,
+    /// Where the menu was last drawn.
+    window: Cell<Rect>,
+}
+
+/// What the user's keys do in the menu.
+pub(super) enum Mode {
+    /// A listed key runs its action. After a right click, the menu opens at the pointer.
+    Keys(Option<Position>),
+    /// Keys type a query.
+    Search,
+    /// Keys type the name of a place, which an entry needs.
+    Ask(Question),
+}
+
+/// An entry that waits for a place.
+#[derive(Clone)]
+pub(super) struct Question {
+    pub(super) intent: Intent,
+    /// The kind of place.
+    pub(super) kind: &'static str,
+}
+
+/// An entry that the user has chosen, with all that is known so far.
+#[derive(Clone)]
+pub(super) struct Intent {
+    pub(super) entry: usize,
+    pub(super) selection: Selection,
+    /// The words that the user has typed for each kind of place. They override the selection.
+    pub(super) names: Vec<(&'static str, String)>,
+    /// What to tell the user once the entry has started.
+    pub(super) advice: Option<String>,
+}
+
+/// Everything that the menu can list.
+#[derive(Default)]
+pub(super) struct Contents {
+    items: Vec<Item>,
+    /// What it lists while the query is empty. If there are none, it lists all items.
+    sections: Vec<Section>,
+    /// Whether it lacks what only a search can find. Leaving that out keeps `?` instant.
+    is_partial: bool,
+}
+
+struct Section {
+    heading: String,
+    /// Indexes of `Contents::items`.
+    items: Vec<usize>,
+}
+
+#[derive(Clone, Copy)]
+enum Row {
+    /// The heading of the section with this index.
+    Heading(usize),
+    Item(usize),
+}
+
+/// The result of an input to the menu.
+pub(super) enum Outcome {
+    Stay,
+    Close,
+    /// The user chose the selected item.
+    Choose,
+}
+
+impl Menu {
+    pub(super) fn new(mode: Mode, contents: Contents) -> Self {
+        let mut menu = Self {
+            mode,
+            query: String::new(),
+            contents,
+            rows: Vec::new(),
+            cursor: Cursor::default(),
+            has_moved: false,
+            announced: None,
+            window: Cell::default(),
+        };
+        menu.list_rows();
+        menu
+    }
+
+    pub(super) fn takes_keys(&self) -> bool {
+        matches!(self.mode, Mode::Keys(_))
+    }
+
+    /// Returns true if the menu lists sections rather than search results.
+    fn shows_sections(&self) -> bool {
+        self.query.trim().is_empty() && !self.contents.sections.is_empty()
+    }
+
+    /// Returns the listed items, from the top.
+    fn listed(&self) -> impl Iterator<Item = &Item> {
+        self.rows.iter().filter_map(|row| self.item_in(*row))
+    }
+
+    fn item_in(&self, row: Row) -> Option<&Item> {
+        if let Row::Item(at) = row { self.contents.items.get(at) } else { None }
+    }
+
+    fn selected(&self) -> Option<&Item> {
+        self.item_in(*self.rows.get(self.cursor.selected())?)
+    }
+
+    fn list_rows(&mut self) {
+        self.rows.clear();
+        if self.shows_sections() {
+            for (at, section) in self.contents.sections.iter().enumerate() {
+                self.rows.push(Row::Heading(at));
+                self.rows.extend(section.items.iter().copied().map(Row::Item));
+            }
+        } else {
+            self.rows.extend(search::search(&self.query, &self.contents.items).into_iter().map(Row::Item));
+        }
+
+        self.cursor.select(0, self.rows.len());
+        self.leave_heading(1);
+    }
+
+    /// Moves the cursor off a heading, in the direction of `step` if it can.
+    fn leave_heading(&mut self, step: isize) {
+        if self.selected().is_none() {
+            let step = if self.cursor.selected() == 0 { 1 } else { step };
+            self.cursor.move_by(step, self.rows.len());
+        }
+    }
+
+    /// Moves the cursor. Returns false if `action` is no movement.
+    fn move_cursor(&mut self, action: &Action) -> bool {
+        let before = self.cursor.selected();
+        if !self.cursor.act(action, self.rows.len()) {
+            return false;
+        }
+
+        self.has_moved = true;
+        self.leave_heading(if self.cursor.selected() < before { -1 } else { 1 });
+        true
+    }
+
+    fn edit_query(&mut self, edit: impl FnOnce(&mut String)) {
+        if self.takes_keys() {
+            self.mode = Mode::Search;
+        }
+        edit(&mut self.query);
+        self.has_moved = false;
+        self.list_rows();
+    }
+
+    /// Replaces the contents. If the user has moved the cursor, it stays on its item.
+    fn set_contents(&mut self, contents: Contents) {
+        let identity = |item: &Item| (item.title.clone(), item.detail.clone(), item.kind.clone());
+        let selected = self.selected().filter(|_| self.has_moved).map(identity);
+        self.contents = contents;
+        self.list_rows();
+
+        let is_selected = |row: &Row| selected.is_some() && self.item_in(*row).map(identity) == selected;
+        if let Some(row) = self.rows.iter().position(is_selected) {
+            self.cursor.select(row, self.rows.len());
+        }
+    }
+
+    /// Handles a key that runs no action.
+    fn key(&mut self, key: KeyEvent, chord: &str) -> Outcome {
+        let takes_keys = self.takes_keys();
+        match (key.code, chord) {
+            (_, "esc" | "ctrl-c") => return Outcome::Close,
+            (_, "enter") if self.selected().is_some() => return Outcome::Choose,
+            (_, "down" | "ctrl-n" | "tab") => _ = self.move_cursor(&DOWN),
+            (_, "up" | "ctrl-p" | "shift-tab") => _ = self.move_cursor(&UP),
+            (_, "pagedown") => _ = self.move_cursor(&PAGE_DOWN),
+            (_, "pageup") => _ = self.move_cursor(&PAGE_UP),
+            (_, "home") => _ = self.move_cursor(&TOP),
+            (_, "end") => _ = self.move_cursor(&BOTTOM),
+            (_, "j") if takes_keys => _ = self.move_cursor(&DOWN),
+            (_, "k") if takes_keys => _ = self.move_cursor(&UP),
+            (_, ":" | "/") if takes_keys => self.edit_query(String::clear),
+            (_, "ctrl-u") => self.edit_query(String::clear),
+            (_, "ctrl-w") => {
+                self.edit_query(|query| query.truncate(query.trim_end().rfind(' ').map_or(0, |at| at + 1)));
+            }
+            (KeyCode::Backspace, _) | (_, "ctrl-h") => self.edit_query(|query| _ = query.pop()),
+            (KeyCode::Char(letter), _) if !key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) => {
+                self.edit_query(|query| query.push(letter));
+            }
+            _ => {}
+        }
+        Outcome::Stay
+    }
+
+    pub(super) fn paste(&mut self, pasted: &str) {
+        self.edit_query(|query| query.push_str(&text::clean(pasted)));
+    }
+
+    /// A click on a row chooses it, and a click beside the menu closes it.
+    fn mouse(&mut self, event: MouseEvent) -> Outcome {
+        let is_click = matches!(event.kind, MouseEventKind::Down(_));
+        if is_click && !self.window.get().contains(Position::new(event.column, event.row)) {
+            return Outcome::Close;
+        }
+
+        if !self.cursor.mouse(event, self.rows.len()).was_used() {
+            return Outcome::Stay;
+        }
+        let is_chosen = is_click && self.selected().is_some();
+        self.has_moved = true;
+        self.leave_heading(1);
+        if is_chosen { Outcome::Choose } else { Outcome::Stay }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn contents(titles: &[&str]) -> Contents {
+        let items = titles.iter().map(|title| Item::place(&Place::new(*title, *title, "page"))).collect();
+        Contents { items, ..Contents::default() }
+    }
+
+    fn selected(menu: &Menu) -> &str {
+        &menu.selected().unwrap().title
+    }
+
+    #[test]
+    fn selected_item_stays_selected_when_items_are_added() {
+        let mut menu = Menu::new(Mode::Search, contents(&["b", "c"]));
+        menu.move_cursor(&DOWN);
+        menu.set_contents(contents(&["a", "b", "c"]));
+        assert_eq!(selected(&menu), "c");
+    }
+
+    #[test]
+    fn cursor_skips_headings() {
+        let sections = [0, 1].map(|at| Section { heading: String::new(), items: vec![at] }).into();
+        let mut menu = Menu::new(Mode::Keys(None), Contents { sections, ..contents(&["a", "b"]) });
+        assert_eq!(selected(&menu), "a");
+
+        for (action, expected) in [(DOWN, "b"), (DOWN, "b"), (UP, "a"), (UP, "a"), (BOTTOM, "b"), (TOP, "a")] {
+            menu.move_cursor(&action);
+            assert_eq!(selected(&menu), expected);
+        }
+    }
+}

@@ -1,0 +1,298 @@
+//! Draws the menu as a popup over the screen.
+
+use ratatui::layout::{Position, Rect};
+use ratatui::style::{Modifier, Style};
+use ratatui::text::{Line, Span};
+
+use super::item::{Choice, Item};
+use super::{Menu, Mode, Row};
+use crate::app::App;
+use crate::app::frame::centred;
+use crate::catalogue;
+use crate::program::Program;
+use crate::render_context::{Canvas, RenderContext};
+use crate::selection::Selection;
+use crate::text;
+use crate::widgets::markdown;
+use crate::widgets::preview::{MIN_SPLIT_WIDTH, Preview, content_width};
+
+/// The largest size of the list of keys, and of the search with its preview.
+const MAX_KEYS_SIZE: (u16, u16) = (72, 32);
+const MAX_SEARCH_SIZE: (u16, u16) = (150, 34);
+/// The rows below the list of keys: a rule, and what the selected action does.
+const FOOTER_ROWS: u16 = 3;
+/// A lower menu has no room for a footer, or for a preview below the results.
+const MIN_STACKED_HEIGHT: u16 = 15;
+/// Only this many lines of a preview's Markdown are laid out, so that a long page doesn't slow down typing.
+const MAX_PREVIEW_LINES: usize = 60;
+
+impl<P: Program> App<P> {
+    pub(in crate::app) fn view_menu(&self, menu: &Menu, area: Rect, canvas: &mut Canvas<'_>) {
+        let window = menu.place_in(area, canvas.ctx.plain);
+        menu.window.set(window);
+        canvas.style(area, Style::new().add_modifier(Modifier::DIM));
+        canvas.clear(window);
+
+        if menu.takes_keys() {
+            self.view_keys(menu, window, canvas);
+        } else {
+            self.view_search(menu, window, canvas);
+        }
+    }
+
+    fn view_keys(&self, menu: &Menu, window: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(window, "Keys of this screen", true);
+        let footer_rows = if window.height >= MIN_STACKED_HEIGHT { FOOTER_ROWS } else { 0 };
+        let list = Rect { height: inner.height.saturating_sub(footer_rows), ..inner };
+        menu.view_rows(list, canvas);
+
+        let Some(item) = menu.selected().filter(|_| footer_rows > 0) else { return };
+        let footer =
+            Rect { x: inner.x + 1, y: list.bottom(), width: inner.width.saturating_sub(2), height: footer_rows };
+        let rule = if canvas.ctx.plain { String::new() } else { "─".repeat(footer.width.into()) };
+        let lines = self.explain(item, menu, footer.width, canvas.ctx);
+        canvas.lines(footer, std::iter::once(Line::styled(rule, canvas.ctx.theme.border)).chain(lines));
+    }
+
+    fn view_search(&self, menu: &Menu, window: Rect, canvas: &mut Canvas<'_>) {
+        let (results, preview) = split_search(window, canvas.ctx.plain);
+        let title = match &menu.mode {
+            Mode::Ask(question) => {
+                let entry = catalogue::entries::<P>().nth(question.intent.entry);
+                format!("{}: which {}?", entry.map_or("", |entry| entry.title), question.kind)
+            }
+            _ => "Search pages and commands".into(),
+        };
+        let inner = canvas.pane(results, &title, true);
+        menu.view_prompt(inner, canvas);
+        menu.view_rows(Rect { y: inner.y.saturating_add(1), height: inner.height.saturating_sub(1), ..inner }, canvas);
+
+        let Some(area) = preview else { return };
+        let preview = menu.selected().map(|item| Preview {
+            title: item.title.clone(),
+            lines: self.explain(item, menu, content_width(area), canvas.ctx),
+        });
+        preview.unwrap_or_default().view(area, canvas);
+    }
+
+    /// Returns why an item is unavailable, what it does, and how to do the same in a shell.
+    fn explain(&self, item: &Item, menu: &Menu, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let mut lines = Vec::new();
+        let mut say = |sentence: &str, style: Style| lines.extend(text::wrapped(&text::clean(sentence), width, style));
+        if let Some(reason) = item.reason.as_ref().filter(|_| menu.is_for_selection(item)) {
+            say(&ctx.key_hint(reason), ctx.theme.warn);
+        }
+
+        match &item.choice {
+            Choice::Action(action) => {
+                say(action.help, ctx.theme.text);
+                let keys = self.scope().map(|scope| self.keymap.keys(scope, action)).unwrap_or_default();
+                let keys: Vec<String> = keys.iter().map(ToString::to_string).collect();
+                if keys.len() > 1 {
+                    say(&format!("Keys: {}", keys.join(" ")), ctx.theme.dim);
+                }
+            }
+            Choice::Elsewhere(scope, action) => {
+                say(action.help, ctx.theme.text);
+                let key = self.keymap.display_key(scope, action);
+                say(&format!("Its key is {key} on the screen \"{}\".", scope.title), ctx.theme.dim);
+            }
+            Choice::Entry(index) => {
+                let is_selected = !item.target.is_empty() && menu.is_for_selection(item);
+                if is_selected && !menu.takes_keys() {
+                    say(&format!("For {}. To choose another, type its name too.", item.target), ctx.theme.text);
+                }
+                let selection = if is_selected { self.selection() } else { Selection::default() };
+                lines.extend(command_lines::<P>(*index, &selection, width, ctx));
+            }
+            Choice::Command(command) => {
+                say(&format!("{}.", item.title.trim_end_matches('.')), ctx.theme.text);
+                lines.extend(shell_lines(&command.line, width, ctx));
+            }
+            Choice::Home => say("Go to the home screen.", ctx.theme.text),
+            Choice::Place(place) | Choice::Page(_, place) => {
+                let facts = std::iter::once(&place.name).chain(&place.facts);
+                lines = ctx.facts(facts.map(|fact| Span::styled(text::clean(fact), ctx.theme.dim)), width);
+                if let Mode::Ask(question) = &menu.mode {
+                    let selection = question.intent.selection.clone().with_place(place);
+                    lines.extend(command_lines::<P>(question.intent.entry, &selection, width, ctx));
+                } else if let Some(source) = P::preview(&self.model, place) {
+                    let start: String = source.split_inclusive('\n').take(MAX_PREVIEW_LINES).collect();
+                    lines.push(Line::default());
+                    lines.extend(markdown::lines(&start, width, ctx));
+                }
+            }
+        }
+        lines
+    }
+}
+
+fn command_lines<P: Program>(
+    index: usize,
+    selection: &Selection,
+    width: u16,
+    ctx: &RenderContext,
+) -> Vec<Line<'static>> {
+    let command = catalogue::entries::<P>().nth(index).and_then(|entry| entry.command_line(selection));
+    command.map(|command| shell_lines(&command, width, ctx)).unwrap_or_default()
+}
+
+fn shell_lines(command: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    text::wrapped(&text::clean(&format!("$ {command}")), width, ctx.theme.key).collect()
+}
+
+/// Returns the areas of the results and of the preview, which goes beside or below them if there is room.
+fn split_search(window: Rect, is_plain: bool) -> (Rect, Option<Rect>) {
+    if window.width >= MIN_SPLIT_WIDTH && !is_plain {
+        let results = Rect { width: window.width * 11 / 20, ..window };
+        (results, Some(Rect { x: results.right(), width: window.width - results.width, ..window }))
+    } else if window.height >= MIN_STACKED_HEIGHT {
+        let results = Rect { height: window.height - window.height / 3, ..window };
+        (results, Some(Rect { y: results.bottom(), height: window.height / 3, ..window }))
+    } else {
+        (window, None)
+    }
+}
+
+impl Menu {
+    /// Returns the popup's area. In plain mode it fills `area`, because screen readers read whole rows.
+    fn place_in(&self, area: Rect, is_plain: bool) -> Rect {
+        if is_plain {
+            return area;
+        }
+        let Mode::Keys(pointer) = self.mode else {
+            let margin = if area.width > MIN_SPLIT_WIDTH + 8 { 8 } else { 0 };
+            return centred(area, MAX_SEARCH_SIZE.0.min(area.width - margin), MAX_SEARCH_SIZE.1);
+        };
+
+        let rows = u16::try_from(self.rows.len()).unwrap_or(u16::MAX).saturating_add(2 + FOOTER_ROWS);
+        let window = centred(area, MAX_KEYS_SIZE.0, rows.clamp(MIN_STACKED_HEIGHT, MAX_KEYS_SIZE.1));
+        pointer.map_or(window, |at| Rect { x: at.x, y: at.y, ..window }.clamp(area))
+    }
+
+    /// Returns false if the end of the query names another place for an entry.
+    fn is_for_selection(&self, item: &Item) -> bool {
+        !item.is_entry() || super::search::name_after(&self.query, item, &[]).is_empty()
+    }
+
+    fn view_prompt(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let theme = canvas.ctx.theme;
+        let count = format!("{}/{}", self.listed().count(), self.contents.items.len());
+        let prompt = right_aligned(area, &count, theme.dim, canvas);
+        canvas.line(prompt, Line::from(vec![Span::styled(": ", theme.key), Span::raw(self.query.clone())]));
+
+        let typed = u16::try_from(text::width(&self.query)).unwrap_or(u16::MAX);
+        let column = area.x.saturating_add(2).saturating_add(typed);
+        if area.height > 0 {
+            canvas.cursor = Some(Position::new(column.min(area.right().saturating_sub(1)), area.y));
+        }
+    }
+
+    fn view_rows(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let theme = canvas.ctx.theme;
+        if self.rows.is_empty() {
+            self.cursor.hide();
+            return canvas.line(area, Line::styled("No results.", theme.dim));
+        }
+
+        let window = self.cursor.window_with_row_above(area, self.rows.len());
+        canvas.scroll_markers(area, window.start > 0, window.end < self.rows.len());
+        let shown = self.rows[window.clone()].iter().filter_map(|row| self.item_in(*row));
+        let key_width = shown.map(|item| text::width(&item.key)).max().unwrap_or(0).max(1);
+
+        for (line, at) in area.rows().zip(window) {
+            let is_selected = at == self.cursor.selected();
+            let marker = Span::raw(format!("{} ", if is_selected { canvas.ctx.glyphs.pointer } else { " " }));
+            match self.rows[at] {
+                Row::Heading(section) => {
+                    canvas
+                        .line(line, Line::styled(format!(" {}", self.contents.sections[section].heading), theme.title));
+                }
+                Row::Item(item) if self.shows_sections() => {
+                    let mut spans = vec![marker];
+                    spans.extend(action_spans(&self.contents.items[item], key_width, canvas.ctx));
+                    canvas.line(line, Line::from(spans));
+                }
+                Row::Item(item) => self.view_result(&self.contents.items[item], marker, line, canvas),
+            }
+            if is_selected {
+                canvas.style(line, theme.selected);
+            }
+        }
+    }
+
+    fn view_result(&self, item: &Item, marker: Span<'static>, area: Rect, canvas: &mut Canvas<'_>) {
+        let theme = canvas.ctx.theme;
+        let is_for_selection = self.is_for_selection(item);
+        let is_unavailable = item.reason.is_some() && is_for_selection;
+        let (hint, hint_style) = match &*item.key {
+            _ if is_unavailable => ("unavailable", theme.dim),
+            key if !key.is_empty() && is_for_selection => (key, theme.key),
+            _ => (&*item.kind, theme.info),
+        };
+        let left = right_aligned(area, hint, hint_style, canvas);
+
+        let detail = if is_for_selection && !item.target.is_empty() { &item.target } else { &item.detail };
+        let title_style = if is_unavailable { theme.dim } else { theme.text };
+        let mut spans = vec![marker];
+        spans.extend(highlighted(&item.title, &self.query, title_style, canvas.ctx));
+        spans.push(Span::raw("  "));
+        spans.extend(highlighted(detail, &self.query, theme.dim, canvas.ctx));
+        canvas.line(left, Line::from(spans));
+    }
+}
+
+/// Returns an action's row in a section: its key and what it does.
+fn action_spans(item: &Item, key_width: usize, ctx: &RenderContext) -> Vec<Span<'static>> {
+    let sentence = if item.is_entry() { &item.title } else { &item.detail };
+    let sentence = sentence.split(". ").next().unwrap_or_default().trim_end_matches('.');
+    let key = format!("{}  ", text::pad(&item.key, key_width, ""));
+
+    match &item.reason {
+        None => vec![Span::styled(key, ctx.theme.key), Span::styled(sentence.to_owned(), ctx.theme.text)],
+        Some(_) if ctx.plain => vec![Span::raw(format!("{key}{sentence} (unavailable)"))],
+        Some(_) => vec![
+            Span::styled(key, ctx.theme.dim),
+            Span::styled(sentence.to_owned(), ctx.theme.dim.add_modifier(Modifier::CROSSED_OUT)),
+        ],
+    }
+}
+
+/// Draws `label` at the right end of the area's first row, and returns the area to its left.
+fn right_aligned(area: Rect, label: &str, style: Style, canvas: &mut Canvas<'_>) -> Rect {
+    let width = u16::try_from(text::width(label) + 1).unwrap_or(u16::MAX).min(area.width / 3);
+    canvas.line(Rect { x: area.right() - width, width, ..area }, Line::styled(label.to_owned(), style));
+    Rect { width: area.width.saturating_sub(width + 1), ..area }
+}
+
+/// Splits `label` into spans, and highlights the first occurrence of each word of the query.
+fn highlighted(label: &str, query: &str, style: Style, ctx: &RenderContext) -> Vec<Span<'static>> {
+    // Lowercase only ASCII letters, so that byte offsets in the result are also valid in `label`.
+    let (lower, query) = (label.to_ascii_lowercase(), query.to_ascii_lowercase());
+    let mut ranges: Vec<(usize, usize)> =
+        query.split_whitespace().filter_map(|word| lower.find(word).map(|at| (at, at + word.len()))).collect();
+    ranges.sort_unstable();
+    let (mut spans, mut done) = (Vec::new(), 0);
+    for (start, end) in ranges {
+        let (start, end) = (start.max(done), end.max(done));
+        spans.push(Span::styled(label[done..start].to_owned(), style));
+        spans.push(Span::styled(label[start..end].to_owned(), ctx.theme.accent));
+        done = end;
+    }
+    spans.push(Span::styled(label[done..].to_owned(), style));
+    spans
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::theme::ThemeName;
+
+    #[test]
+    fn overlapping_query_words_are_highlighted_once() {
+        let ctx = RenderContext::new(ThemeName::Dark, false);
+        let spans = highlighted("Ünit Notes", "OTES note", ctx.theme.text, &ctx);
+        let marked: String = spans.iter().filter(|it| it.style == ctx.theme.accent).map(|it| &*it.content).collect();
+        assert_eq!((&*marked, &*Line::from(spans.clone()).to_string()), ("Notes", "Ünit Notes"));
+    }
+}

@@ -1,0 +1,209 @@
+//! The catalogue of everything that can be done to a course, an assignment or a person.
+//!
+//! An entry declares what it needs, and opens over the current screen. The menu offers it wherever the
+//! [selection](Selection) has that, and asks for whatever is missing. Its key works on the screens whose scope lists it.
+//! Such a screen needs no code for it, but may take it over in `Screen::act`, for example to act on marked rows.
+
+use crate::action::{Action, Scope};
+use crate::place::{ASSIGNMENT, COURSE, PERSON, Place, STUDENT};
+use crate::program::Program;
+use crate::screen::Cx;
+use crate::selection::Selection;
+
+/// What an entry acts on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Needs {
+    pub(crate) course: bool,
+    /// The kind of assignment, such as `quiz`.
+    pub(crate) assignment: Option<&'static str>,
+    /// The kind of person.
+    pub(crate) person: Option<&'static str>,
+}
+
+impl Needs {
+    /// Nothing, as for signing out.
+    pub const NOTHING: Self = Self { course: false, assignment: None, person: None };
+    /// A course.
+    pub const COURSE: Self = Self { course: true, ..Self::NOTHING };
+    /// Any assignment.
+    pub const ASSIGNMENT: Self = Self::assignment(ASSIGNMENT);
+    /// Any member of a course.
+    pub const PERSON: Self = Self { person: Some(PERSON), ..Self::COURSE };
+    /// An active student.
+    pub const STUDENT: Self = Self { person: Some(STUDENT), ..Self::COURSE };
+    /// A student in an assignment.
+    pub const WORK: Self = Self { person: Some(STUDENT), ..Self::ASSIGNMENT };
+
+    /// An assignment whose place has the tag `kind`.
+    pub const fn assignment(kind: &'static str) -> Self {
+        Self { assignment: Some(kind), ..Self::COURSE }
+    }
+
+    /// Returns the kinds of places that it takes, in the order in which the menu asks for them.
+    pub(crate) fn kinds(self) -> Vec<&'static str> {
+        let kinds: Vec<_> = self.assignment.into_iter().chain(self.person).collect();
+        if self.course && kinds.is_empty() { vec![COURSE] } else { kinds }
+    }
+
+    /// Returns the first kind of place that `selection` lacks. `places` say which tags its assignment has.
+    pub(crate) fn missing(self, selection: &Selection, places: &[Place]) -> Option<&'static str> {
+        let has = |kind: &str| match kind {
+            COURSE => !selection.course.is_empty(),
+            ASSIGNMENT => !selection.assignment.is_empty(),
+            PERSON => selection.person.is_some(),
+            STUDENT => selection.is_student,
+            tag => places.iter().any(|place| place.is(tag) && selection.contains(place)),
+        };
+        self.kinds().into_iter().find(|kind| !has(kind))
+    }
+}
+
+/// Starts an entry. The selection has exactly what the entry needs.
+pub type RunFn<P> = fn(&Selection, &mut Cx<'_, P>);
+/// Returns the reason why an entry is unavailable, if it is. The selection may still be incomplete.
+pub type ReasonFn<P> = fn(&Selection, &<P as Program>::Model) -> Option<String>;
+
+/// How an entry starts.
+pub(crate) enum Start<P: Program> {
+    Run(RunFn<P>),
+    /// Every screen closes, and the first one performs this action.
+    AtHome(&'static Action),
+}
+
+/// Something that the user can do from any screen, such as posting grades.
+pub struct Entry<P: Program> {
+    /// What it does, such as `Post grades`.
+    pub title: &'static str,
+    /// What it acts on.
+    pub needs: Needs,
+    pub(crate) start: Start<P>,
+    pub(crate) words: &'static str,
+    pub(crate) command: &'static str,
+    keys: &'static [Action],
+    local_key: Option<(&'static Scope, &'static Action)>,
+    pub(crate) screens: &'static [&'static Scope],
+    /// The last part of its path, and its title as a place.
+    pub(crate) page: Option<(&'static str, &'static str)>,
+    pub(crate) unavailable: ReasonFn<P>,
+}
+
+impl<P: Program> Entry<P> {
+    /// Creates an entry that calls `run`.
+    pub const fn new(title: &'static str, needs: Needs, run: RunFn<P>) -> Self {
+        Self::starting(title, needs, Start::Run(run))
+    }
+
+    /// Creates an entry that closes every screen, and leaves `action` to the first one.
+    pub const fn at_home(title: &'static str, action: &'static Action) -> Self {
+        Self::starting(title, Needs::NOTHING, Start::AtHome(action)).keys(std::slice::from_ref(action))
+    }
+
+    const fn starting(title: &'static str, needs: Needs, start: Start<P>) -> Self {
+        Self {
+            title,
+            needs,
+            start,
+            words: "",
+            command: "",
+            keys: &[],
+            local_key: None,
+            screens: &[],
+            page: None,
+            unavailable: |_, _| None,
+        }
+    }
+
+    /// Adds other everyday words that find it.
+    #[must_use]
+    pub const fn words(mut self, words: &'static str) -> Self {
+        self.words = words;
+        self
+    }
+
+    /// Names the subcommand that does the same. `{}` stands for the course or assignment, and `{user}` for the person.
+    #[must_use]
+    pub const fn command(mut self, command: &'static str) -> Self {
+        self.command = command;
+        self
+    }
+
+    /// Runs it for these actions, on every screen that has one of them.
+    #[must_use]
+    pub const fn keys(mut self, actions: &'static [Action]) -> Self {
+        self.keys = actions;
+        self
+    }
+
+    /// Runs it for `action` on one screen. Use this for actions such as `add`, which mean something else elsewhere.
+    #[must_use]
+    pub const fn key_on(mut self, scope: &'static Scope, action: &'static Action) -> Self {
+        self.local_key = Some((scope, action));
+        self
+    }
+
+    /// Names the screen that it opens, and then those that open from there. The menu uses it to reach their actions.
+    #[must_use]
+    pub const fn shows(mut self, screens: &'static [&'static Scope]) -> Self {
+        self.screens = screens;
+        self
+    }
+
+    /// Also makes it a place with a path, such as `cs101/teams`.
+    #[must_use]
+    pub const fn page(mut self, name: &'static str, title: &'static str) -> Self {
+        self.page = Some((name, title));
+        self
+    }
+
+    /// Makes it unavailable while `reason` returns one.
+    #[must_use]
+    pub const fn unless(mut self, reason: ReasonFn<P>) -> Self {
+        self.unavailable = reason;
+        self
+    }
+
+    /// Returns the actions that run it on some screen.
+    pub(crate) fn actions(&self) -> impl Iterator<Item = &'static Action> + use<P> {
+        self.keys.iter().chain(self.local_key.map(|(_, action)| action))
+    }
+
+    /// Returns true if `action` runs it on the screen `scope`.
+    pub(crate) fn is_run_by(&self, scope: &Scope, action: &Action) -> bool {
+        let is_local = self.local_key.is_some_and(|(own_scope, own)| own_scope.name == scope.name && own == action);
+        is_local || self.keys.contains(action)
+    }
+
+    /// Returns the name of its subcommand, such as `grade post`.
+    pub(crate) fn command_name(&self) -> String {
+        let words = self.command.split(' ').take_while(|word| word.starts_with(char::is_lowercase));
+        words.collect::<Vec<_>>().join(" ")
+    }
+
+    /// Returns its command line, with placeholders for what `selection` lacks.
+    pub fn command_line(&self, selection: &Selection) -> Option<String> {
+        if self.command.is_empty() {
+            return None;
+        }
+
+        let or = |name: &str, placeholder: &str| if name.is_empty() { placeholder } else { name }.to_owned();
+        let mut target = or(&selection.course, "COURSE");
+        if let Some(kind) = self.needs.assignment {
+            let placeholder = kind.rsplit(' ').next().unwrap_or(kind).to_uppercase();
+            target = format!("{target}/{}", or(&selection.assignment, &placeholder));
+        }
+        let user = or(&selection.who().username, "USERNAME");
+
+        let arguments = self.command.replace("{user}", &user).replacen("{}", &target, 1);
+        Some(format!("{} {arguments}", P::NAME))
+    }
+}
+
+/// Returns a program's entries, in the order in which equal matches are listed.
+pub fn entries<P: Program>() -> impl Iterator<Item = &'static Entry<P>> {
+    P::CATALOGUE.iter().copied().flatten()
+}
+
+/// Returns the entry that `action` runs on the screen `scope`, with its index.
+pub(crate) fn run_by<P: Program>(scope: &Scope, action: &Action) -> Option<(usize, &'static Entry<P>)> {
+    entries::<P>().enumerate().find(|(_, entry)| entry.is_run_by(scope, action))
+}

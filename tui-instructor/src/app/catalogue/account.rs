@@ -1,0 +1,104 @@
+//! What belongs to no course: the user's own account and lists, and the administrators' screens.
+
+use lectern_tui_kit::catalogue::Needs;
+use lectern_tui_kit::list_screen::ListScreen;
+use lectern_tui_kit::selection::Selection;
+use lectern_tui_kit::shared::account;
+use lectern_tui_kit::shared::calendar::{self, CalendarScreen};
+use lectern_tui_kit::shared::notifications::{self, NotificationList};
+use lectern_tui_kit::shared::search::{self, SearchScreen};
+
+use super::Entry;
+use crate::admin::accounts::keys::{ACCOUNTS_SCOPE, LINKS};
+use crate::admin::audit::keys::ALL_AUDIT_SCOPE;
+use crate::admin::links::keys::LINKS_SCOPE;
+use crate::admin::terms::keys::TERMS_SCOPE;
+use crate::admin::{accounts, audit, links, terms};
+use crate::app::Model;
+use crate::courses::course;
+use crate::courses::course::keys::{COURSES_SCOPE, TERMS};
+use crate::courses::course::screen::Courses;
+use crate::home::keys::{ACCOUNTS, ALL_AUDIT, ALL_COURSES, CALENDAR, NEW_COURSE, SIGN_OUT, WAITING, WAITING_SCOPE};
+use crate::home::waiting;
+
+const NOTHING: Needs = Needs::NOTHING;
+
+pub const ENTRIES: &[Entry] = &[
+    Entry::new("Show work to grade", NOTHING, |_, cx| {
+        cx.push(waiting::list(cx.model.cache.home.as_ref().map(|home| &*home.courses).unwrap_or_default()));
+    })
+    .words("see all waiting ungraded")
+    .keys(&[WAITING])
+    .shows(&[&WAITING_SCOPE])
+    .page("to-grade", "Work to grade"),
+    Entry::new("Show notifications", NOTHING, |_, cx| cx.push(ListScreen::new(NotificationList::default())))
+        .words("see news unread")
+        .command("notification list")
+        .keys(&[notifications::NOTIFICATIONS])
+        .shows(&[&notifications::SCOPE])
+        .page("notifications", "Notifications"),
+    Entry::new("Show the calendar", NOTHING, |_, cx| cx.push(CalendarScreen::default()))
+        .words("see due dates ics")
+        .command("calendar list")
+        .keys(&[CALENDAR])
+        .shows(&[&calendar::SCOPE])
+        .page("calendar", "Calendar"),
+    Entry::new("Search all courses", NOTHING, |_, cx| cx.push(SearchScreen::new("")))
+        .words("find text")
+        .keys(&[search::SEARCH])
+        .shows(&[&search::SCOPE])
+        .page("search", "Search all courses"),
+    Entry::new("Create a course", NOTHING, |_, cx| cx.push(course::form::create()))
+        .words("new add class")
+        .command("course create NAME --title TEXT")
+        .keys(&[NEW_COURSE])
+        .unless(unless_creator),
+    Entry::new("Show all courses", NOTHING, |_, cx| cx.push(ListScreen::new(Courses)))
+        .keys(&[ALL_COURSES])
+        .shows(&[&COURSES_SCOPE])
+        .page("courses", "All courses")
+        .unless(unless_admin),
+    Entry::new("Show all accounts", NOTHING, |_, cx| cx.push(accounts::screen::list()))
+        .words("users")
+        .keys(&[ACCOUNTS])
+        .shows(&[&ACCOUNTS_SCOPE])
+        .page("accounts", "All accounts")
+        .unless(unless_admin),
+    Entry::new("Show the audit log of all courses", NOTHING, |_, cx| cx.push(audit::screen::list("")))
+        .keys(&[ALL_AUDIT])
+        .shows(&[&ALL_AUDIT_SCOPE])
+        .page("audit", "Audit log of all courses")
+        .unless(unless_admin),
+    Entry::new("Edit the terms", NOTHING, |_, cx| cx.push(terms::screen::list()))
+        .words("semesters")
+        .command("term list")
+        .keys(&[TERMS])
+        .shows(&[&TERMS_SCOPE])
+        .unless(unless_admin),
+    Entry::new("Link accounts to the institution's sign-in", NOTHING, |_, cx| cx.push(links::screen::list()))
+        .words("ldap openid sso")
+        .keys(&[LINKS])
+        .shows(&[&LINKS_SCOPE])
+        .unless(unless_admin),
+    Entry::new("Change your password", NOTHING, |_, cx| cx.push(account::NewPassword::default()))
+        .words("account reset")
+        .command("password change")
+        .keys(&[account::CHANGE_PASSWORD]),
+    Entry::new("Change your time zone", NOTHING, |_, cx| cx.push(account::Zone::new(cx.model.cache.home.as_ref())))
+        .keys(&[account::TIME_ZONE]),
+    Entry::new("Show your signed-in devices", NOTHING, |_, cx| cx.push(ListScreen::new(account::Tokens::default())))
+        .command("token list")
+        .keys(&[account::TOKENS])
+        .shows(&[&account::TOKENS_SCOPE]),
+    Entry::at_home("Sign out", &SIGN_OUT).words("logout log").command("sign-out"),
+];
+
+fn unless_admin(_selection: &Selection, model: &Model) -> Option<String> {
+    (!model.rights().admin).then(|| "Only administrators can open this.".into())
+}
+
+pub(super) fn unless_creator(_selection: &Selection, model: &Model) -> Option<String> {
+    let rights = model.rights();
+    (!rights.admin && !rights.course_creator)
+        .then(|| "Your account may not create courses. Ask an administrator.".into())
+}

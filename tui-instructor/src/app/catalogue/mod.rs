@@ -1,0 +1,44 @@
+//! Everything that staff can do from any screen, by what it acts on. If a word finds several entries, the earlier one
+//! comes first.
+
+mod account;
+mod assignment;
+mod course;
+mod people;
+mod results;
+mod student;
+
+use lectern_proto::v1;
+use lectern_session::Query;
+use lectern_tui_kit::catalogue;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::selection::Selection;
+
+use crate::app::{Cx, Instructor, Job, Model};
+use crate::ui::records;
+
+type Entry = catalogue::Entry<Instructor>;
+
+/// The whole catalogue.
+pub const CATALOGUE: &[&[Entry]] =
+    &[assignment::ENTRIES, course::ENTRIES, results::ENTRIES, student::ENTRIES, people::ENTRIES, account::ENTRIES];
+
+/// Runs `query`, and then `open` with its result.
+fn with<Q: Query>(query: Q, cx: &mut Cx<'_>, open: impl FnOnce(Q::Output, &mut Cx<'_>) + 'static) {
+    cx.start(Job::query(query, open));
+}
+
+/// Reads the latest version of the selected assignment, and passes it to `open`.
+fn with_assignment(selection: &Selection, cx: &mut Cx<'_>, open: impl FnOnce(v1::Assignment, &mut Cx<'_>) + 'static) {
+    with(records::Assignment::of(&selection.hw()), cx, open);
+}
+
+/// Returns the selected assignment, if it has been loaded.
+fn cached<'m>(selection: &Selection, model: &'m Model) -> Option<&'m v1::Assignment> {
+    model.cache.assignments.get(&selection.course)?.iter().find(|it| it.slug == selection.assignment)
+}
+
+/// Explains why an entry can't go on with what it has read.
+fn refuse(reason: impl Into<String>, cx: &mut Cx<'_>) {
+    cx.toast(Tone::Bad, reason);
+}

@@ -1,0 +1,296 @@
+//! Tests for the menu and the catalogue.
+
+use lectern_tui_kit::catalogue::{self, Needs};
+use lectern_tui_kit::operation::Operation;
+use lectern_tui_kit::testkit::{Harness, check_catalogue, check_menu};
+
+use super::fake::{Fake, data};
+use super::{click_on, keys, position_of, start_and_press};
+use crate::app::places::{Contents, Directory, PROCTORED, QUIZ};
+use crate::app::program::Instructor;
+
+/// The keys that open each screen on which a student is selected, starting from the home.
+const STUDENT_SCREENS: [&str; 5] = ["enter 2 j j", "enter 6 I", "enter enter", "enter enter enter", "enter 6"];
+
+/// Searches for `query`, and chooses the first result.
+fn choose(program: &mut Harness<Instructor>, fake: &mut Fake, query: &str) {
+    keys(program, fake, ":");
+    program.type_text(query);
+    keys(program, fake, "enter");
+}
+
+/// Takes the first answer to each of the menu's questions.
+fn answer_questions(program: &mut Harness<Instructor>, fake: &mut Fake) {
+    for _ in 0..2 {
+        if program.screen().contains(": which ") {
+            keys(program, fake, "enter");
+        }
+    }
+}
+
+/// Returns the first student of the fake class whose name is in the row under the cursor.
+fn student_under_cursor(program: &Harness<Instructor>) -> Option<String> {
+    let screen = program.screen();
+    let row: String = screen.lines().find_map(|line| line.split_once('▸'))?.1.chars().take(40).collect();
+    (0..8).map(data::person).find(|person| row.contains(&person.name)).map(|person| person.username)
+}
+
+fn find(query: &str) -> (Harness<Instructor>, Fake) {
+    let (mut program, fake) = start_and_press("enter 2 :");
+    program.type_text(query);
+    (program, fake)
+}
+
+#[test]
+fn everyday_words_find_their_task() {
+    for (query, title) in [
+        ("rubric", "Edit a rubric"),
+        ("attendance", "Take attendance"),
+        ("new quiz", "Create a quiz"),
+        ("remind", "Remind students"),
+        ("upload", "Upload a material"),
+        ("publish", "Publish or hide"),
+        ("export", "Export the gradebook"),
+        ("tests", "Edit tests"),
+        ("postpone deadline", "Move a deadline"),
+        ("release the marks", "Post grades"),
+        ("post announcement", "Write an announcement"),
+        ("student scores", "Show a student's scores"),
+        ("drop student", "Remove a person"),
+        ("create a section", "Change a role or section"),
+        ("waive late penalty", "Waive a student's penalty"),
+        ("late penalty", "Edit the late rules"),
+        ("programming exam", "Create a programming exam"),
+        ("create an exam", "Create a programming exam"),
+        ("proctor exam", "Watch a running quiz or exam"),
+    ] {
+        find(query).0.assert_shows(&format!("▸ {title}"));
+    }
+}
+
+#[test]
+fn whole_word_of_a_task_outranks_prefix_of_a_place() {
+    for (query, title) in [
+        ("extension", "Give an extension"),
+        ("extension req", "Extension requests"),
+        ("extension requests", "Extension requests"),
+        ("statistics", "Statistics"),
+    ] {
+        let (mut program, _) = start_and_press(":");
+        program.type_text(query);
+        program.assert_shows(&format!("▸ {title}"));
+    }
+}
+
+#[test]
+fn task_asks_for_its_place_and_waits_for_the_screen() {
+    let (mut program, mut fake) = find("post grades for hw1");
+    program.assert_shows("$ lectern-instructor grade post COURSE/ASSIGNMENT");
+    program.keys("enter");
+    program.assert_shows("Post grades: which assignment?");
+    program.assert_shows("$ lectern-instructor grade post cs101/hw1");
+    keys(&mut program, &mut fake, "enter");
+    program.assert_shows("Post the grades of hw1");
+}
+
+#[test]
+fn exam_form_shows_the_exam_settings() {
+    let (mut program, mut fake) = find("programming exam");
+    keys(&mut program, &mut fake, "enter");
+    answer_questions(&mut program, &mut fake);
+
+    program.assert_shows("New programming exam");
+    program.assert_shows("Time limit");
+}
+
+#[test]
+fn question_leaves_no_words_in_the_list_of_places() {
+    let (mut program, _) = find("who is late");
+    program.keys("enter");
+
+    program.assert_shows("Show who has submitted: which");
+    program.assert_hides("No results.");
+}
+
+/// Otherwise a late dialog could take a `y` that was meant for something else.
+#[test]
+fn key_cancels_the_waiting_action() {
+    let (mut program, mut fake) = find("post grades hw1");
+    program.keys("enter enter");
+    keys(&mut program, &mut fake, "j");
+    program.assert_hides("Post the grades of");
+}
+
+#[test]
+fn catalogue_is_consistent() {
+    check_catalogue::<Instructor>();
+}
+
+#[test]
+fn every_action_is_found_by_its_label_from_the_home() {
+    let (program, _) = start_and_press("");
+    check_menu(&program, &["home"]);
+}
+
+#[test]
+fn every_entry_opens_over_the_screen_without_saving() {
+    let needs_quiz = |needs: Needs| [QUIZ, PROCTORED].map(Needs::assignment).contains(&needs);
+    for entry in catalogue::entries::<Instructor>().filter(|entry| !needs_quiz(entry.needs)) {
+        let (mut program, mut fake) = start_and_press("enter 3");
+        program.size = (160, 40);
+        choose(&mut program, &mut fake, entry.title);
+        answer_questions(&mut program, &mut fake);
+
+        program.assert_hides(": which ");
+        let saves_at_once = entry.title.starts_with("Recalculate");
+        assert_eq!(program.operations().iter().any(Operation::is_change), saves_at_once, "{}", entry.title);
+        if entry.title != "Sign out" {
+            program.assert_shows("home / cs101");
+        }
+
+        // A list of students must say who is selected.
+        if let Some(username) = student_under_cursor(&program) {
+            assert_eq!(program.app().selection().who().username, username, "{}", entry.title);
+        }
+    }
+}
+
+#[test]
+fn every_screen_with_a_student_offers_all_actions_for_students() {
+    for route in STUDENT_SCREENS {
+        let (mut program, mut fake) = start_and_press(route);
+        let selection = program.app().selection();
+        assert!(selection.is_student, "{route}");
+
+        keys(&mut program, &mut fake, "?");
+        let mut applicable = vec![Needs::STUDENT, Needs::PERSON, Needs::COURSE];
+        if !selection.assignment.is_empty() {
+            applicable.extend([Needs::WORK, Needs::ASSIGNMENT]);
+        }
+        let listed = program.menu_titles();
+        for entry in catalogue::entries::<Instructor>().filter(|entry| applicable.contains(&entry.needs)) {
+            assert!(listed.iter().any(|title| title == entry.title), "{route}: {}", entry.title);
+        }
+    }
+}
+
+#[test]
+fn entry_takes_the_selected_student_and_keeps_the_way_back() {
+    for route in STUDENT_SCREENS {
+        let (mut program, mut fake) = start_and_press(route);
+        let before = (program.app().scope().map(|scope| scope.name), program.app().selection());
+
+        choose(&mut program, &mut fake, "remove from the course");
+        program.assert_shows(&format!("Remove {}", before.1.who().name));
+        keys(&mut program, &mut fake, "esc");
+        assert_eq!((program.app().scope().map(|scope| scope.name), program.app().selection()), before);
+    }
+}
+
+#[test]
+fn typed_name_overrides_the_selection() {
+    let (mut program, mut fake) = start_and_press("enter enter");
+    let other = data::person(3);
+    assert_ne!(program.app().selection().who(), other);
+
+    choose(&mut program, &mut fake, &format!("explain grade {}", other.username));
+    program.assert_shows("which student?");
+    keys(&mut program, &mut fake, "enter");
+    assert_eq!(program.app().selection().who().username, other.username);
+}
+
+#[test]
+fn unknown_name_does_not_fall_back_to_the_selection() {
+    let (mut program, mut fake) = start_and_press("enter enter");
+    choose(&mut program, &mut fake, "post grades zzz");
+    program.assert_shows("Post grades: which assignment?");
+    program.assert_shows("No results.");
+}
+
+#[test]
+fn menu_asks_for_the_missing_assignment() {
+    let (mut program, mut fake) = start_and_press(STUDENT_SCREENS[0]);
+    let student = program.app().selection().who();
+
+    choose(&mut program, &mut fake, "excuse a student");
+    program.assert_shows("Excuse a student: which assignment?");
+    keys(&mut program, &mut fake, "enter");
+    program.assert_shows(&format!("Excuse {}", student.name));
+}
+
+#[test]
+fn listed_key_runs_its_action() {
+    let (mut program, mut fake) = start_and_press("enter ?");
+    keys(&mut program, &mut fake, "Q");
+    program.assert_shows("New quiz");
+}
+
+#[test]
+fn unlisted_letter_starts_a_search() {
+    let (mut program, _) = start_and_press("enter ?");
+    program.type_text("curve");
+    program.assert_shows("▸ Curve scores");
+}
+
+#[test]
+fn unavailable_action_says_why() {
+    let (mut program, mut fake) = start_and_press("enter :");
+    program.type_text("who is admitted");
+    program.assert_shows("This assignment has no prerequisite.");
+
+    keys(&mut program, &mut fake, "enter");
+    program.assert_shows("✗ This assignment has no prerequisite.");
+}
+
+#[test]
+fn action_of_another_screen_opens_that_screen() {
+    let (mut program, mut fake) = start_and_press("");
+    choose(&mut program, &mut fake, "hurdle formulas require");
+    program.assert_shows("home / formulas");
+    program.assert_shows("Press h to require a minimum");
+}
+
+#[test]
+fn subcommand_without_a_screen_is_named() {
+    let (mut program, _) = start_and_press(":");
+    program.type_text("course pull");
+    program.assert_shows("$ lectern-instructor course pull");
+}
+
+#[test]
+fn right_click_selects_the_row_and_opens_its_menu() {
+    let (mut program, mut fake) = start_and_press("enter enter");
+    let student = data::person(2);
+    let (column, row) = position_of(&program, &student.name);
+
+    program.right_click(column, row);
+    click_on(&mut program, "Give extra time in all quizzes");
+    program.serve(&mut fake);
+    program.assert_shows(&format!("time for {}", student.name));
+}
+
+#[test]
+fn click_on_a_breadcrumb_goes_back_to_it() {
+    let (mut program, _) = start_and_press("enter enter enter");
+    click_on(&mut program, "cs101");
+    assert_eq!(program.app().scope().map(|scope| scope.name), Some("assignments"));
+}
+
+#[test]
+fn delete_does_not_offer_the_course_first() {
+    let (mut program, _) = start_and_press(":");
+    program.type_text("delete");
+    program.assert_shows("▸ Delete an assignment");
+}
+
+#[test]
+fn finds_thread_by_title() {
+    let (mut program, mut fake) = start_and_press("");
+    let contents = Contents { threads: vec![data::thread()], ..Contents::default() };
+    program.keys(":");
+    program.serve_with(&mut fake, |call| call.query(|_: &Directory| contents.clone()));
+
+    program.type_text("does 23:59 count");
+    keys(&mut program, &mut fake, "enter");
+    program.assert_shows("thread 12");
+}
