@@ -129,12 +129,13 @@ fn catalogue_is_consistent() {
 #[test]
 fn every_action_is_found_by_its_label_from_the_home() {
     let (program, _) = start_and_press("");
-    check_menu(&program, &["home"]);
+    check_menu(&program, &["home", "file-form", "picker", "import", "consent", "sign-in", "browser"]);
 }
 
 #[test]
 fn every_entry_opens_over_the_screen_without_saving() {
     let needs_quiz = |needs: Needs| [QUIZ, PROCTORED].map(Needs::assignment).contains(&needs);
+    let mut without_selection = Vec::new();
     for entry in catalogue::entries::<Instructor>().filter(|entry| !needs_quiz(entry.needs)) {
         let (mut program, mut fake) = start_and_press("enter 3");
         program.size = (160, 40);
@@ -149,10 +150,11 @@ fn every_entry_opens_over_the_screen_without_saving() {
         }
 
         // A list of students must say who is selected.
-        if let Some(username) = student_under_cursor(&program) {
-            assert_eq!(program.app().selection().who().username, username, "{}", entry.title);
+        if student_under_cursor(&program).is_some_and(|username| program.app().selection().who().username != username) {
+            without_selection.push(entry.title);
         }
     }
+    assert_eq!(without_selection, [""; 0]);
 }
 
 #[test]
@@ -264,9 +266,9 @@ fn right_click_selects_the_row_and_opens_its_menu() {
     let (column, row) = position_of(&program, &student.name);
 
     program.right_click(column, row);
-    click_on(&mut program, "Give extra time in all quizzes");
+    click_on(&mut program, "Excuse a student");
     program.serve(&mut fake);
-    program.assert_shows(&format!("time for {}", student.name));
+    program.assert_shows(&format!("Excuse {}", student.name));
 }
 
 #[test]

@@ -98,7 +98,7 @@ fn assert_snapshots(name: &str, monitor: &mut MonitorHarness) {
 #[test]
 fn menu_finds_every_action_and_names_shell_commands() {
     let mut monitor = dark();
-    let screens: Vec<_> = super::SCOPES.iter().map(|scope| scope.name).collect();
+    let screens = [super::overview::SCOPE.name, super::overview::DEMO_SCOPE.name, super::node::SCOPE.name];
     lectern_tui_kit::testkit::check_menu(&monitor, &screens);
 
     for (query, command) in [("backup", "$ lectern-server backup"), ("correct time", "$ lectern-monitor correct-time")]

@@ -21,7 +21,7 @@ use crate::assignments::keys::{ASSIGNMENT_SCOPE, ASSIGNMENTS_SCOPE, FEEDBACK, PI
 use crate::assignments::screen::AssignmentScreen;
 use crate::attendance::screen::AttendScreen;
 use crate::checks::keys::{DIAGNOSIS_SCOPE, TRACE_SCOPE};
-use crate::courses::keys::{MATERIALS_SCOPE, SYLLABUS_SCOPE, THREADS_SCOPE};
+use crate::courses::keys::{ANNOUNCEMENTS_SCOPE, MATERIALS_SCOPE, SYLLABUS_SCOPE, THREADS_SCOPE};
 use crate::courses::syllabus::SyllabusScreen;
 use crate::drafts::keys::{DRAFT_SCOPE, HISTORY_SCOPE, VERSION_SCOPE};
 use crate::drafts::screen::Draft;
@@ -145,6 +145,10 @@ const FOR_A_COURSE: &[Entry] = &[
         .words("discussion answers")
         .command("thread list {}")
         .shows(&[&THREADS_SCOPE, &discussion::THREAD_SCOPE]),
+    Entry::new("Read the announcements", Needs::COURSE, |it, cx| open_tab(it, "Announcements", cx))
+        .words("news")
+        .command("announcement list {}")
+        .shows(&[&ANNOUNCEMENTS_SCOPE]),
     Entry::new("List the assignments", Needs::COURSE, |it, cx| open_tab(it, "Assignments", cx))
         .command("assignment list {}")
         .shows(&[&ASSIGNMENTS_SCOPE]),

@@ -167,6 +167,11 @@ impl<P: Program> Entry<P> {
         self.keys.iter().chain(self.local_key.map(|(_, action)| action))
     }
 
+    /// Returns the help of its own action, if it has one.
+    pub(crate) fn help(&self) -> Option<&'static str> {
+        self.keys.first().map(|action| action.help)
+    }
+
     /// Returns true if `action` runs it on the screen `scope`.
     pub(crate) fn is_run_by(&self, scope: &Scope, action: &Action) -> bool {
         let is_local = self.local_key.is_some_and(|(own_scope, own)| own_scope.name == scope.name && own == action);

@@ -160,6 +160,12 @@ pub trait Screen<P: Program> {
         false
     }
 
+    /// Returns true if the screen edits work that two open copies would overwrite. Opening it again, with the same title
+    /// and selection, then returns to the first copy.
+    fn is_exclusive(&self) -> bool {
+        false
+    }
+
     /// Returns true for a program's first screen. It shows the product's name, and the key that quits.
     fn is_home(&self) -> bool {
         false

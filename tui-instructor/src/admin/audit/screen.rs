@@ -9,9 +9,9 @@ use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use crate::app::previews::Pane;
 use super::keys::{ALL_AUDIT_SCOPE, AUDIT_SCOPE};
 use super::{AuditTrail, MAX_SHOWN};
+use crate::app::previews::Pane;
 use crate::app::{Cx, Instructor, Rows};
 use crate::ui::detail::DetailScreen;
 use crate::ui::labels;

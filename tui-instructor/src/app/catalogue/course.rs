@@ -63,7 +63,8 @@ pub const ENTRIES: &[Entry] = &[
     .keys(&[MEETING]),
     Entry::new("Write an announcement", COURSE, |it, cx| cx.push(WriteScreen::announcement(&it.course)))
         .words("new make post publish send tell email message class students news")
-        .command("announcement create {} --title TEXT --body TEXT"),
+        .command("announcement create {} --title TEXT --body TEXT")
+        .shows(&[&discussion::WRITE_SCOPE]),
     Entry::new("Answer questions", COURSE, |it, cx| cx.push(CourseScreen::open_threads(&it.course)))
         .words("reply forum discussion unanswered open students")
         .command("thread list {}")

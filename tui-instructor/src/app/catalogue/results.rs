@@ -72,7 +72,7 @@ pub const ENTRIES: &[Entry] = &[
         .page("groups-and-weights", "Groups and weights"),
     Entry::new("Add a weighted group", COURSE, |it, cx| cx.push(groups::form::create(&it.course)))
         .words("new create category")
-        .command("group create {} NAME")
+        .command("group create {}/NAME")
         .key_on(&GROUPS_SCOPE, &ADD),
     Entry::new("Edit letter grades", COURSE, |it, cx| {
         let course = it.course.clone();

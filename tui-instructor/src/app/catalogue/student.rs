@@ -11,7 +11,7 @@ use crate::assignments::assignment::batch;
 use crate::deadlines::extensions;
 use crate::deadlines::late_rules::keys::GIVE_UNITS;
 use crate::deadlines::late_rules::{Allowances, balances};
-use crate::grading::marking::keys::{POST_ONE, SUBMIT_FOR_STUDENT};
+use crate::grading::marking::keys::{POST_ONE, SUBMIT_FOR_STUDENT, WAIVE};
 use crate::grading::marking::posting::Posting;
 use crate::grading::marking::screen::GradingScreen;
 use crate::grading::submissions::{self, Submissions};
@@ -28,6 +28,11 @@ use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, STUDENT_PAGE};
 const ANONYMOUS: &str = "This is graded anonymously.";
 
 pub const ENTRIES: &[Entry] = &[
+    Entry::new("Show a student's scores", Needs::STUDENT, |it, cx| cx.push(StudentScreen::new(&it.course, &it.who())))
+        .words("see look up view page grades marks record")
+        .command("roster show {} {user}")
+        .keys(&[STUDENT_PAGE])
+        .shows(&[&STUDENT_SCOPE]),
     Entry::new("Give a student more time", Needs::WORK, |it, cx| extensions::form::open(it.hw(), it.who(), cx))
         .words("grant extension extend deadline another attempt")
         .command("extend set {} --student {user} --by 2d --reason TEXT")
@@ -46,6 +51,7 @@ pub const ENTRIES: &[Entry] = &[
     })
     .words("forgive remove late deduction")
     .command("grade set {} {user} 10 --waive-late true")
+    .keys(&[WAIVE])
     .unless(unless_anonymous),
     Entry::new("Submit for a student", Needs::WORK, submit)
         .words("upload mailed work behalf")
@@ -55,11 +61,6 @@ pub const ENTRIES: &[Entry] = &[
         .words("release return one")
         .keys(&[POST_ONE])
         .unless(unless_anonymous),
-    Entry::new("Show a student's scores", Needs::STUDENT, |it, cx| cx.push(StudentScreen::new(&it.course, &it.who())))
-        .words("see look up view page grades marks record")
-        .command("roster show {} {user}")
-        .keys(&[STUDENT_PAGE])
-        .shows(&[&STUDENT_SCOPE]),
     Entry::new("Give extra time in all quizzes", Needs::STUDENT, |it, cx| {
         with_report(it, cx, |it, report, cx| cx.push(batch::extra_time(&it.course, &report.enrollment)));
     })
@@ -69,9 +70,11 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Give a student more late days", Needs::STUDENT, give_late_days)
         .words("add allowance units retake")
         .keys(&[GIVE_UNITS]),
-    Entry::new("Excuse a student who joined late", Needs::STUDENT, |it, cx| with_report(it, cx, excuse_latecomer))
-        .words("missed earlier work")
-        .keys(&[EXCUSE_LATE_JOINER]),
+    Entry::new("Excuse the work due before a student joined", Needs::STUDENT, |it, cx| {
+        with_report(it, cx, excuse_latecomer)
+    })
+    .words("missed earlier latecomer")
+    .keys(&[EXCUSE_LATE_JOINER]),
     Entry::new("Explain a student's grade", Needs::STUDENT, |it, cx| {
         cx.push(CourseGradeScreen::new(&it.course, &it.who()));
     })

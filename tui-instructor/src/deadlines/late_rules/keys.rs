@@ -10,7 +10,7 @@ pub const LATE_SETTINGS: Action =
         .in_bar();
 /// Opens the list of each student's remaining allowances, such as late days.
 pub const BALANCES: Action =
-    Action::new("balances", &["w"], "students", "Show what each student has left of the allowances.").in_bar();
+    Action::new("balances", &["w"], "balances", "Show what each student has left of the allowances.").in_bar();
 const LATE_RULES_GROUP: Group =
     Group { name: "late-rules", title: "Late rules", actions: &[EDIT, LATE_SETTINGS, BALANCES, DELETE] };
 /// Key bindings for the list of late rules.

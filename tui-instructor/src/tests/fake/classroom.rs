@@ -9,7 +9,7 @@ use super::NOW;
 fn students(busy: bool) -> impl Iterator<Item = (Option<v1::PersonRef>, Vec<String>)> {
     let all = [("ada", "Ada Lovelace", "Lab 1"), ("bob", "Bob Kahn", "Lab 2"), ("cy", "Cy Young", "Lab 2")];
     all.into_iter().filter(move |_| busy).map(|(username, name, section)| {
-        let person = v1::PersonRef { user_id: username.into(), username: username.into(), name: name.into() };
+        let person = v1::PersonRef { user_id: format!("id-{username}"), username: username.into(), name: name.into() };
         (Some(person), vec![section.to_owned()])
     })
 }

@@ -174,6 +174,10 @@ impl Screen<Student> for Draft {
         "draft".into()
     }
 
+    fn is_exclusive(&self) -> bool {
+        true
+    }
+
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
             SUBMIT_DRAFT if self.editor.is_empty() => Some("Write something first.".into()),

@@ -301,6 +301,10 @@ impl Screen<Student> for QuizAttemptScreen {
         format!("attempt {}", self.number)
     }
 
+    fn is_exclusive(&self) -> bool {
+        true
+    }
+
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         let modifies_attempt =
             *action == PICK || *action == CLEAR_ANSWER || *action == FINISH || OPTIONS.contains(action);

@@ -103,7 +103,7 @@ impl<P: Program> App<P> {
         }
         let now_ms = self.now_ms();
         self.continue_errand(request, |app| {
-            finish(answer, &mut Cx { model: &mut app.model, now_ms, screen, out: &mut app.out })
+            finish(answer, &mut Cx { model: &mut app.model, now_ms, screen, out: &mut app.out });
         });
         match screen.filter(|id| self.is_open(*id)) {
             Some(id) => self.with_screen(id, |screen, cx| {

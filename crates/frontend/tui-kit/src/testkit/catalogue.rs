@@ -13,8 +13,8 @@ use crate::selection::Selection;
 
 /// Asserts that the menu finds every action of the program by its label, from the screen that `program` shows.
 ///
-/// `out_of_reach` names the screens that the menu can't open, such as forms and the first screen. Every other screen
-/// needs an entry that [shows](catalogue::Entry::shows) it.
+/// `out_of_reach` names the screens that the menu can't open, such as dialogs and the first screen. Every other
+/// screen with actions of its own needs an entry that [shows](catalogue::Entry::shows) it.
 #[track_caller]
 pub fn check_menu<P: Program>(program: &Harness<P>, out_of_reach: &[&str]) {
     assert_eq!(program.app().actions_not_found(), [""; 0]);

@@ -344,6 +344,10 @@ impl Screen<Instructor> for GradingScreen {
         format!("{}/grading", self.hw.assignment)
     }
 
+    fn is_exclusive(&self) -> bool {
+        true
+    }
+
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {
         Selection::of_assignment(&self.hw).with_student(self.students.get(self.student_index))
     }

@@ -112,10 +112,10 @@ impl<P: Program> App<P> {
         for (scope, group) in self.active_groups(situation.scope) {
             for action in group.actions.iter().filter(|action| !is_entry(action)) {
                 let reason = self.disabled_in_menu(action);
-                items.push(Item { reason, ..Item::action(action, self.key_in_menu(scope, action)) });
+                items.push(Item { reason, ..Item::action(action, group.title, self.key_in_menu(scope, action)) });
             }
         }
-        items.extend(self.demo_bindings().into_iter().map(|(key, action)| Item::action(action, key.into())));
+        items.extend(self.demo_bindings().into_iter().map(|(key, action)| Item::action(action, "Demo", key.into())));
         items
     }
 

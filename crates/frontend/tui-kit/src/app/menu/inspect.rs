@@ -3,6 +3,7 @@
 use super::contents::way_to;
 use super::item::{Choice, Item, label};
 use super::search::search;
+use super::sections::is_general;
 use crate::action::{Action, Group, Scope};
 use crate::app::{App, Overlay};
 use crate::catalogue;
@@ -38,9 +39,10 @@ impl<P: Program> App<P> {
         missed
     }
 
-    /// Returns the names of the screens to which no entry of the catalogue leads.
+    /// Returns the names of the screens that have actions of their own, and to which no entry leads.
     pub(crate) fn screens_out_of_reach() -> Vec<&'static str> {
-        P::SCOPES.iter().filter(|scope| way_to::<P>(scope).is_none()).map(|scope| scope.name).collect()
+        let special = P::SCOPES.iter().filter(|scope| !scope.groups.iter().all(|group| is_general(group)));
+        special.filter(|scope| way_to::<P>(scope).is_none()).map(|scope| scope.name).collect()
     }
 }
 

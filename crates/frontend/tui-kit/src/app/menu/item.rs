@@ -90,8 +90,9 @@ impl Item {
         Self { kind: place.kind.into(), ..Self::new(Choice::Place(place.clone()), title, &place.name, searched) }
     }
 
-    pub(super) fn action(action: &'static Action, key: String) -> Self {
-        Self { key, ..Self::new(Choice::Action(action), label(action), action.help, [label(action), "", action.help]) }
+    pub(super) fn action(action: &'static Action, group: &str, key: String) -> Self {
+        let keywords = format!("{} {group}", action.help);
+        Self { key, ..Self::new(Choice::Action(action), label(action), action.help, [label(action), "", &keywords]) }
     }
 
     pub(super) fn elsewhere(scope: &'static Scope, group: &Group, action: &'static Action) -> Self {

@@ -165,7 +165,9 @@ mod tests {
             Place::new("cs101/notes-2", "Notes 2: Loops", "page"),
             Place::new("cs101/ada", "Ada Núñez", "student").with_keywords("S-4711"),
         ];
-        std::iter::once(Item::action(&REFRESH, "f5".into())).chain(places.iter().map(Item::place)).collect()
+        std::iter::once(Item::action(&REFRESH, "Everywhere", "f5".into()))
+            .chain(places.iter().map(Item::place))
+            .collect()
     }
 
     fn entry(index: usize, title: &str, words: &str) -> Item {

@@ -3,7 +3,7 @@
 use super::Section;
 use super::contents::Situation;
 use super::item::{Choice, Item};
-use crate::action::{Action, BACK, GLOBAL, Group, HELP, NAVIGATION_ACTIONS, PALETTE};
+use crate::action::{Action, BACK, EDITING, GLOBAL, Group, HELP, NAVIGATION_ACTIONS, PALETTE};
 use crate::app::App;
 use crate::catalogue::{self, Needs};
 use crate::program::Program;
@@ -16,10 +16,10 @@ pub(super) fn is_menu_key(action: &Action) -> bool {
     [BACK, HELP, PALETTE].contains(action) || NAVIGATION_ACTIONS.contains(action)
 }
 
-/// Returns true if every list or text has such a group.
-fn is_general(group: &Group) -> bool {
+/// Returns true if every list, text or form has such a group.
+pub(super) fn is_general(group: &Group) -> bool {
     let moves = group.actions.iter().filter(|action| NAVIGATION_ACTIONS.contains(action)).count();
-    group.name == GLOBAL.name || 2 * moves >= group.actions.len()
+    [GLOBAL.name, EDITING.name].contains(&group.name) || 2 * moves >= group.actions.len()
 }
 
 impl<P: Program> App<P> {

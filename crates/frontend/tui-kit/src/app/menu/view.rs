@@ -20,7 +20,7 @@ use crate::widgets::preview::{MIN_SPLIT_WIDTH, Preview, content_width};
 const MAX_KEYS_SIZE: (u16, u16) = (72, 32);
 const MAX_SEARCH_SIZE: (u16, u16) = (150, 34);
 /// The rows below the list of keys: a rule, and what the selected action does.
-const FOOTER_ROWS: u16 = 3;
+const FOOTER_ROWS: u16 = 4;
 /// A lower menu has no room for a footer, or for a preview below the results.
 const MIN_STACKED_HEIGHT: u16 = 15;
 /// Only this many lines of a preview's Markdown are laid out, so that a long page doesn't slow down typing.
@@ -98,9 +98,12 @@ impl<P: Program> App<P> {
                 say(&format!("Its key is {key} on the screen \"{}\".", scope.title), ctx.theme.dim);
             }
             Choice::Entry(index) => {
+                if let Some(help) = catalogue::entries::<P>().nth(*index).and_then(catalogue::Entry::help) {
+                    say(help, ctx.theme.text);
+                }
                 let is_selected = !item.target.is_empty() && menu.is_for_selection(item);
                 if is_selected && !menu.takes_keys() {
-                    say(&format!("For {}. To choose another, type its name too.", item.target), ctx.theme.text);
+                    say(&format!("For {}. To choose another, type its name too.", item.target), ctx.theme.dim);
                 }
                 let selection = if is_selected { self.selection() } else { Selection::default() };
                 lines.extend(command_lines::<P>(*index, &selection, width, ctx));
@@ -197,8 +200,6 @@ impl Menu {
 
         let window = self.cursor.window_with_row_above(area, self.rows.len());
         canvas.scroll_markers(area, window.start > 0, window.end < self.rows.len());
-        let shown = self.rows[window.clone()].iter().filter_map(|row| self.item_in(*row));
-        let key_width = shown.map(|item| text::width(&item.key)).max().unwrap_or(0).max(1);
 
         for (line, at) in area.rows().zip(window) {
             let is_selected = at == self.cursor.selected();
@@ -210,7 +211,7 @@ impl Menu {
                 }
                 Row::Item(item) if self.shows_sections() => {
                     let mut spans = vec![marker];
-                    spans.extend(action_spans(&self.contents.items[item], key_width, canvas.ctx));
+                    spans.extend(action_spans(&self.contents.items[item], self.key_width(item), canvas.ctx));
                     canvas.line(line, Line::from(spans));
                 }
                 Row::Item(item) => self.view_result(&self.contents.items[item], marker, line, canvas),
@@ -219,6 +220,14 @@ impl Menu {
                 canvas.style(line, theme.selected);
             }
         }
+    }
+
+    /// Returns the width of the widest key in the section that lists the item with this index.
+    fn key_width(&self, item: usize) -> usize {
+        let section = self.contents.sections.iter().find(|section| section.items.contains(&item));
+        let keys =
+            section.iter().flat_map(|section| &section.items).map(|at| text::width(&self.contents.items[*at].key));
+        keys.max().unwrap_or(0).max(1)
     }
 
     fn view_result(&self, item: &Item, marker: Span<'static>, area: Rect, canvas: &mut Canvas<'_>) {
