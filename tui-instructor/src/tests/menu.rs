@@ -28,11 +28,11 @@ fn answer_questions(program: &mut Harness<Instructor>, fake: &mut Fake) {
     }
 }
 
-/// Returns the first student of the fake class whose name is in the row under the cursor.
+/// Returns the name of a student of the fake class that is in the row under the cursor.
 fn student_under_cursor(program: &Harness<Instructor>) -> Option<String> {
     let screen = program.screen();
     let row: String = screen.lines().find_map(|line| line.split_once('▸'))?.1.chars().take(40).collect();
-    (0..8).map(data::person).find(|person| row.contains(&person.name)).map(|person| person.username)
+    (0..8).map(|index| data::person(index).name).find(|name| row.contains(name))
 }
 
 fn find(query: &str) -> (Harness<Instructor>, Fake) {
@@ -149,8 +149,10 @@ fn every_entry_opens_over_the_screen_without_saving() {
             program.assert_shows("home / cs101");
         }
 
-        // A list of students must say who is selected.
-        if student_under_cursor(&program).is_some_and(|username| program.app().selection().who().username != username) {
+        // A course's list of students must say who is selected.
+        let selection = program.app().selection();
+        let is_missed = student_under_cursor(&program).is_some_and(|name| !selection.who().name.starts_with(&name));
+        if is_missed && entry.needs != Needs::NOTHING {
             without_selection.push(entry.title);
         }
     }

@@ -42,7 +42,7 @@ use crate::submit::keys::{FILES_SCOPE, OUTBOX_SCOPE, RECEIPT_SCOPE, SUBMISSION_S
 use crate::submit::outbox::screen::OutboxListing;
 use crate::teams::keys::TEAM_SCOPE;
 use crate::teams::screen::TeamSignUp;
-use crate::ui::keys::{MORE_TIME, PRACTISE, START, SYLLABUS, TESTS};
+use crate::ui::keys::{ATTEMPT_TEXT_SCOPE, MORE_TIME, PRACTISE, START, SYLLABUS, TESTS};
 use crate::ui::labels;
 use crate::workbench::keys::WORKBENCH_SCOPE;
 use crate::workbench::screen::Workbench;
@@ -112,7 +112,7 @@ const FOR_AN_ASSIGNMENT: &[Entry] = &[
     Entry::new("Show submissions and receipts", Needs::ASSIGNMENT, open_assignment)
         .words("see attempts proof")
         .command("submission list {}")
-        .shows(&[&ASSIGNMENT_SCOPE, &ATTEMPT_SCOPE]),
+        .shows(&[&ASSIGNMENT_SCOPE, &ATTEMPT_SCOPE, &ATTEMPT_TEXT_SCOPE]),
 ];
 
 const FOR_A_COURSE: &[Entry] = &[

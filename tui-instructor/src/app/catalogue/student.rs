@@ -71,7 +71,7 @@ pub const ENTRIES: &[Entry] = &[
         .words("add allowance units retake")
         .keys(&[GIVE_UNITS]),
     Entry::new("Excuse the work due before a student joined", Needs::STUDENT, |it, cx| {
-        with_report(it, cx, excuse_latecomer)
+        with_report(it, cx, excuse_latecomer);
     })
     .words("missed earlier latecomer")
     .keys(&[EXCUSE_LATE_JOINER]),

@@ -124,11 +124,11 @@ fn old_server_announces_to_the_course() {
 
 #[test]
 fn proctor_sees_and_answers_questions() {
-    let question = |number, user_id: &str, title: &str| v1::Thread {
+    let question = |number, user: &str, title: &str| v1::Thread {
         course_slug: "cs101".into(),
         number,
         title: title.into(),
-        author: Some(v1::PersonRef { user_id: user_id.into(), name: user_id.to_uppercase(), ..Default::default() }),
+        author: Some(v1::PersonRef { user_id: format!("id-{user}"), name: user.to_uppercase(), ..Default::default() }),
         ..Default::default()
     };
     let mut fake = Fake::new(Scenario::Busy);
