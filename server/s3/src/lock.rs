@@ -5,8 +5,8 @@
 //!
 //! A lock is a lease, which its holder renews. Its age is judged by the server's clock alone.
 //!
-//! An outage can outlast the lease. Nobody takes over without deleting the expired lock first, so its holder then takes
-//! a second lock, and continues if the first one is still there.
+//! An outage can outlast the lease. The holder then takes a second lock, and continues unless a rival took over. A
+//! rival deletes the expired lock first. If its key may not delete, it leaves its own lock behind instead.
 
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -155,10 +155,11 @@ impl Lease {
 
         self.write(generation)?;
         let locks = self.bucket.list_once(Lock::PREFIX)?;
-        let is_ours = match self.require_no_rival(&locks, generation) {
-            Err(Error::Locked) => false,
-            result => result.map(|()| locks.iter().any(|lock| lock.key == old_key))?,
-        };
+        let is_ours = !self.was_taken_over(&locks, &old_key)
+            && match self.require_no_rival(&locks, generation) {
+                Err(Error::Locked) => false,
+                result => result.map(|()| true)?,
+            };
         if !is_ours {
             state.is_lost = true;
             let _expires_otherwise = self.bucket.delete_once(&self.key(generation));
@@ -171,6 +172,25 @@ impl Lease {
         if state.is_fresh() { Ok(()) } else { Err(Error::LockExpired) }
     }
 
+    /// Returns true if a rival has held a conflicting lock since the one at `old_key` expired.
+    fn was_taken_over(&self, locks: &[Object], old_key: &str) -> bool {
+        let Some(old) = locks.iter().find(|lock| lock.key == old_key) else { return true };
+        // A rival that may not delete can't remove anything that the holder of a shared lock relies on.
+        if self.mode == LockMode::Shared {
+            return false;
+        }
+
+        let came_after_expiry = |other: &Object| {
+            other.modified.zip(old.modified).is_some_and(|(written, renewed)| written.duration_since(renewed) > LEASE)
+        };
+        self.other_locks(locks).any(came_after_expiry)
+    }
+
+    fn other_locks<'a>(&self, objects: &'a [Object]) -> impl Iterator<Item = &'a Object> {
+        let is_lock = |key: &str| key.ends_with("-shared") || key.ends_with("-exclusive");
+        objects.iter().filter(move |object| is_lock(&object.key) && !object.key.starts_with(&self.stem))
+    }
+
     fn write(&self, generation: u32) -> Result<(), Error> {
         self.bucket.put_once(&self.key(generation), &Upload::new(format!("{}\n", jiff::Timestamp::now()).into_bytes()))
     }
@@ -180,12 +200,12 @@ impl Lease {
         let now = locks.iter().find(|lock| lock.key == own_key).and_then(|own| own.modified);
         let now = now.ok_or_else(|| Error::Listing("it lacks an object that was just written".into()))?;
 
-        for other in locks.iter().filter(|lock| !lock.key.starts_with(&self.stem)) {
-            let is_shared = other.key.ends_with("-shared");
-            if !is_shared && !other.key.ends_with("-exclusive") {
-                continue;
-            }
+        // Delete the oldest first, because a later lock may be the only sign that an earlier one was taken over.
+        let mut others: Vec<_> = self.other_locks(locks).collect();
+        others.sort_by_key(|other| other.modified);
 
+        for other in others {
+            let is_shared = other.key.ends_with("-shared");
             let has_expired = other.modified.is_some_and(|modified| now.duration_since(modified) > LEASE);
             if has_expired || local_holder(&other.key).is_some_and(|pid| test_kill_process(pid) == Err(Errno::SRCH)) {
                 match self.bucket.delete_once(&other.key) {

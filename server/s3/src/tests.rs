@@ -19,6 +19,7 @@ struct Server {
     /// Each object's content, and the minute in which it was written.
     objects: BTreeMap<String, (String, u8)>,
     minute: u8,
+    refuses_deletions: bool,
     scripted: VecDeque<String>,
     /// The head of the last request.
     head: Vec<String>,
@@ -51,6 +52,7 @@ impl Server {
         let key = url.path().trim_start_matches("/bucket").trim_start_matches('/');
         match method {
             "PUT" => self.objects.insert(key.into(), (body, self.minute)),
+            "DELETE" if self.refuses_deletions => return refusal(403, "AccessDenied"),
             "DELETE" => self.objects.remove(key),
             _ if key.is_empty() => return response(200, &self.page(url)),
             _ => return self.objects.get(key).map_or_else(|| refusal(404, "NoSuchKey"), |it| response(200, &it.0)),
@@ -234,6 +236,26 @@ fn nothing_is_changed_after_a_rival_took_over() {
 
     assert!(matches!(bucket.delete("key"), Err(Error::LockExpired)));
     assert!(matches!(lock.check(), Err(Error::LockExpired)) && bucket.contains("key").unwrap());
+}
+
+/// A backup's key may lack the right to delete. The backup then leaves both locks, and its own expires too.
+#[test]
+fn takeover_is_noticed_if_the_rival_may_not_delete() {
+    for (backup_minute, was_taken_over) in [(4, false), (9, true)] {
+        let (bucket, server) = start();
+        bucket.put("key", Vec::new()).unwrap();
+        let lock = Lock::acquire(&bucket, LockMode::Exclusive).unwrap();
+
+        server.lock().unwrap().minute = backup_minute;
+        server.lock().unwrap().refuses_deletions = true;
+        assert_eq!(Lock::acquire(&bucket, LockMode::Shared).is_ok(), was_taken_over);
+        server.lock().unwrap().refuses_deletions = false;
+
+        lock.expire();
+        server.lock().unwrap().minute = 20;
+        assert_eq!(matches!(bucket.delete("key"), Err(Error::LockExpired)), was_taken_over);
+        assert_eq!(bucket.contains("key").unwrap(), was_taken_over);
+    }
 }
 
 #[test]
