@@ -20,12 +20,18 @@ const RERUNS: u32 = 1;
 const CLASS_BYTES: usize = size_of::<u32>();
 /// The number of queue rows to read at a time.
 const BATCH: usize = 16;
-/// The limit on the rows and courses counted when calculating a queue position.
+/// The limit on the rows and courses counted for the queue's length, or for a position in it.
 const MAX_COUNTED: usize = 10_000;
 
 /// Returns true if the check is waiting for a runner.
 pub(crate) fn is_waiting(check: &CheckRecord) -> bool {
     check.state() == CheckState::Waiting
+}
+
+/// Returns the number of checks that wait for a runner, up to `MAX_COUNTED`.
+pub(crate) fn length(store: &dyn Store) -> StoreResult<u32> {
+    let rows = store.range(Table::CheckQueue, &[], None, Order::Ascending, MAX_COUNTED)?;
+    Ok(u32::try_from(rows.len()).unwrap_or(u32::MAX))
 }
 
 /// Returns the check's key in the queue table, which determines its position.

@@ -10,6 +10,7 @@ use lectern_proto::v1::{
 
 use crate::access::context::Tx;
 use crate::records::account;
+use crate::records::checks::queue;
 use crate::requests::admin::{accounts, auth};
 use crate::rules::audit::{self, Entry};
 use crate::rules::checks::leases;
@@ -72,8 +73,8 @@ pub fn worker_statuses(store: &dyn Store, now_ms: i64) -> Result<ListWorkersResp
             workers.extend(worker_status(store, record, now_ms)?);
         }
     }
-    let checks_waiting = store.contains_prefix(tables::CheckQueue, ())?;
-    Ok(ListWorkersResponse { workers, checks_waiting, queued_checks: None })
+    let queued = queue::length(store)?;
+    Ok(ListWorkersResponse { workers, checks_waiting: queued > 0, queued_checks: Some(queued) })
 }
 
 fn worker_status(store: &dyn Store, record: UserRecord, now_ms: i64) -> Result<Option<WorkerStatus>> {
@@ -110,6 +111,7 @@ mod tests {
     use super::*;
     use crate::Actor;
     use crate::fixture::{Class, RunResult};
+    use crate::requests::checks::fixture::{CheckFixture, graded};
     use crate::testing::token;
 
     /// Admits a worker on the host `r1`. Its sign-in token is `token(token_name)`.
@@ -158,6 +160,23 @@ mod tests {
         class.send("root", suspend).unwrap();
         assert_eq!(admit(&mut class, WorkerKind::Tutor, "first").unwrap_err(), "WRONG_STATE");
         assert!(statuses(&class).is_empty());
+    }
+
+    #[test]
+    fn counts_the_checks_that_wait_for_a_runner() {
+        let queued = |checked: &CheckFixture| {
+            let listed = checked.class.world.query("root", |view| worker_statuses(view.store, view.now_ms)).unwrap();
+            (listed.checks_waiting, listed.queued_checks)
+        };
+        let mut checked = CheckFixture::new(graded());
+        assert_eq!(queued(&checked), (false, Some(0)));
+
+        checked.submit("ada", "one");
+        checked.submit("bob", "two");
+        assert_eq!(queued(&checked), (true, Some(2)));
+
+        checked.lease("robin", 1);
+        assert_eq!(queued(&checked), (true, Some(1)));
     }
 
     #[test]
