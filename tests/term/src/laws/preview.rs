@@ -104,9 +104,20 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             let shown =
                 preview.letter_changes.iter().find(|it| it.student == old.student).map(|it| (&it.before, &it.after));
             judge.equal(&format!("{name}, letters"), username(old.student.as_ref()), &shown, &actual);
+
+            let actual = total_change(&Total::of(old.total.as_ref()), &Total::of(new.total.as_ref()));
+            let listed = preview.total_changes.iter().find(|it| it.student == old.student);
+            let shown = listed.map(|it| (it.is_final, it.before, it.after));
+            judge.equal(&format!("{name}, totals"), username(old.student.as_ref()), &shown, &actual);
         }
     }
     Some(())
+}
+
+/// Returns the change of the current grade, or else that of the final grade, as `(is_final, before, after)`.
+fn total_change(old: &Total, new: &Total) -> Option<(bool, Option<i64>, Option<i64>)> {
+    let grades = [(false, old.current, new.current), (true, old.last, new.last)];
+    grades.into_iter().find(|(_, before, after)| before != after)
 }
 
 fn bulk_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {

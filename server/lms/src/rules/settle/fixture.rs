@@ -146,6 +146,7 @@ pub(super) fn preview(class: &Class, changes: &[Request]) -> v1::PreviewRuleChan
         all.typed_scores += page.typed_scores;
         all.scores.extend(page.scores);
         all.letter_changes.extend(page.letter_changes);
+        all.total_changes.extend(page.total_changes);
         if page.next_page_token.is_empty() {
             return all;
         }

@@ -61,7 +61,7 @@ impl<'a> Comparison<'a> {
         Ok(Self { before, after, columns, counts_all_frozen, response: v1::PreviewRuleChangesResponse::default() })
     }
 
-    /// Adds the changes to one student's scores and letter grade.
+    /// Adds the changes to one student's scores, course grade and letter grade.
     pub(super) fn add(&mut self, student: &EnrollmentRecord) -> Result<()> {
         let old_row = self.before.row(student)?;
         let new_row = self.after.row(student)?;
@@ -69,6 +69,7 @@ impl<'a> Comparison<'a> {
 
         let old_total = self.before.total(student, &old_row)?;
         let new_total = self.after.total(student, &new_row)?;
+        self.add_total(student.user_id(), &old_total, &new_total)?;
         self.add_letter(student.user_id(), old_total, new_total)
     }
 
@@ -106,6 +107,25 @@ impl<'a> Comparison<'a> {
                 });
             }
         }
+        Ok(())
+    }
+
+    /// Reports a change of the current grade, or else one of the final grade. Neither includes anonymous work.
+    fn add_total(&mut self, user_id: &UserId, old: &v1::CourseTotal, new: &v1::CourseTotal) -> Result<()> {
+        let is_final = old.current == new.current;
+        let (before, after) = if is_final { (old.r#final, new.r#final) } else { (old.current, new.current) };
+        if before == after {
+            return Ok(());
+        }
+
+        self.response.total_changes.push(v1::TotalChange {
+            student: Some(lookup::person(self.after.store, user_id)?),
+            before,
+            after,
+            is_final,
+            before_is_calculated: old.is_score,
+            after_is_calculated: new.is_score,
+        });
         Ok(())
     }
 

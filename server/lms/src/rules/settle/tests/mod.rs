@@ -8,6 +8,7 @@ mod order;
 mod origin;
 mod team;
 mod term;
+mod totals;
 mod typed_curves;
 
 use lectern_proto::POINT;
@@ -536,6 +537,7 @@ fn anonymous_grading_hides_individual_scores_in_preview() {
     class.change_settings("hw1", |it| it.anonymous_grading = true);
     let preview = preview(&class, &[new_policy(&class, daily(5, 0), false)]);
     assert_eq!((preview.up, preview.scores, preview.letters), (2, Vec::new(), 0));
+    assert_eq!(preview.total_changes, []);
 }
 
 #[test]
