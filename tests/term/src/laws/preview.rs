@@ -105,7 +105,10 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 preview.letter_changes.iter().find(|it| it.student == old.student).map(|it| (&it.before, &it.after));
             judge.equal(&format!("{name}, letters"), username(old.student.as_ref()), &shown, &actual);
 
-            let actual = total_change(&Total::of(old.total.as_ref()), &Total::of(new.total.as_ref()));
+            let user = STUDENTS.into_iter().find(|it| *it == username(old.student.as_ref()));
+            let is_visible = step.who != LIMITED_TA || user.is_some_and(|it| before.is_in_section_a(it));
+            let actual =
+                total_change(&Total::of(old.total.as_ref()), &Total::of(new.total.as_ref())).filter(|_| is_visible);
             let listed = preview.total_changes.iter().find(|it| it.student == old.student);
             let shown = listed.map(|it| (it.is_final, it.before, it.after));
             judge.equal(&format!("{name}, totals"), username(old.student.as_ref()), &shown, &actual);

@@ -5,6 +5,7 @@ use lectern_proto::v1::rule_change::Request;
 
 use crate::fixture::{Class, cs101, on};
 use crate::rules::settle::fixture::update;
+use crate::store::levels;
 
 /// Ada has 85 and Bob has 60 of 100 points. A second assignment is still ungraded.
 fn graded_class() -> Class {
@@ -60,11 +61,7 @@ fn limited_assistant_sees_only_their_section() {
     class.move_to("ada", "A");
     class.limit_to("tom", &["A"]);
 
-    let settings = Some(v1::OverrideSettings { excused: true, ..Default::default() });
-    let excuse =
-        |user: &str| Request::SetOverride(v1::SetOverrideRequest { user: user.into(), settings, ..on("essay") });
-    assert_eq!(totals(&class, "tom", excuse("ada")), ["ada current Some(8500) None"]);
-
-    let changes = vec![v1::RuleChange { request: Some(excuse("bob")) }];
-    assert!(class.ask("tom", &v1::PreviewRuleChangesRequest { changes, ..cs101() }).is_err());
+    // Later levels refuse a change that reaches other sections.
+    class.world.set_feature_level(levels::REACH - 1);
+    assert_eq!(totals(&class, "tom", Request::DeleteAssignment(on("exam"))), ["ada final Some(4250) Some(8500)"]);
 }
