@@ -222,9 +222,11 @@ impl HomeScreen {
             |rows: usize, max: u16| u16::try_from(rows).unwrap_or(max).saturating_add(3 - u16::from(plain)).min(max);
         let courses =
             height(self.list.table().rows().len().max(1) + usize::from(self.list.text_focus()), area.height * 3 / 10);
-        let (tasks, assignments) = (self.overview.tasks.rows().len(), self.overview.assignments.rows().len());
+        // The tasks have no header, so the first one takes its row.
+        let tasks = self.overview.tasks.rows().len().saturating_sub(1);
+        let assignments = self.overview.assignments.rows().len();
         if plain {
-            let heights = [courses, height(tasks, area.height / 3), PLAIN_SUMMARY_ROWS].map(Constraint::Length);
+            let heights = [courses, height(tasks.max(1), area.height / 3), PLAIN_SUMMARY_ROWS].map(Constraint::Length);
             let [courses, tasks, assignments, charts] =
                 Layout::vertical([heights[0], heights[1], Constraint::Fill(1), heights[2]]).areas(area);
             return ([courses, tasks, assignments], charts);

@@ -123,5 +123,5 @@ pub fn table() -> Table<Task> {
         Line::from(spans)
     };
     let columns = vec![Column::new("task", Width::Fill(1), line)];
-    Table::new(columns, Task::key, "Nothing needs your attention.")
+    Table::new(columns, Task::key, "Nothing needs your attention.").without_headings()
 }

@@ -373,14 +373,15 @@ impl Home {
         }
     }
 
-    /// Returns the height that a section needs for its frame, its column headings and its rows. An empty section needs
-    /// one row for its placeholder, and a hidden section has height 0.
+    /// Returns the height that a section needs for its frame and its rows, or 0 if it is hidden. Only the to-do list
+    /// has column headings.
     fn section_height(&self, section: Section) -> u16 {
-        match self.count(section) {
-            _ if !self.is_shown(section) => 0,
-            0 => 4,
-            count => u16::try_from(count).unwrap_or(u16::MAX).saturating_add(3),
+        if !self.is_shown(section) {
+            return 0;
         }
+        let rows = self.count(section) + usize::from(section == Section::Due);
+        // A pane with fewer than two rows loses its frame.
+        u16::try_from(rows.max(2) + 2).unwrap_or(u16::MAX)
     }
 
     fn view_preview(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

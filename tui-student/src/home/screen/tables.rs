@@ -44,7 +44,7 @@ pub fn courses_table() -> Table<CourseEntry> {
         Column::new("new", Width::Fixed(12), unread_cell),
     ];
     let empty = "You aren't enrolled in any course yet. Press J to join one with a code.";
-    Table::new(columns, |entry| entry.row.slug().to_owned(), empty)
+    Table::new(columns, |entry| entry.row.slug().to_owned(), empty).without_headings()
 }
 
 /// Formats a course's unread count, such as `● 3 unread`.
@@ -85,7 +85,7 @@ pub fn unread_table() -> Table<v1::UnreadItem> {
     let key = |item: &v1::UnreadItem| {
         format!("{} {} {}{}", item.course_slug, item.thread_number, item.announcement_id, item.notification_id)
     };
-    Table::new(columns, key, "No unread messages.")
+    Table::new(columns, key, "No unread messages.").without_headings()
 }
 
 /// Creates the table of the latest grades.
@@ -104,4 +104,5 @@ pub fn grades_table() -> Table<v1::HomeGrade> {
         .right(),
     ];
     Table::new(columns, |grade| format!("{}/{}", grade.course_slug, grade.assignment_slug), "No grades yet.")
+        .without_headings()
 }

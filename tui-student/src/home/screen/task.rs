@@ -147,7 +147,8 @@ pub fn table() -> Table<Task> {
         Urgency::Now => Line::styled("NOW", ctx.theme.accent),
         Urgency::Fix => Line::styled("FIX", ctx.theme.warn),
         Urgency::Wait => Line::styled("WAIT", ctx.theme.info),
-        Urgency::Next => Line::styled("NEXT", ctx.theme.text),
+        // Most tasks are simply next, so a label would drown the others.
+        Urgency::Next => Line::default(),
         Urgency::Done => Line::styled("DONE", ctx.theme.dim),
     };
     let due = |task: &Task, ctx: &RenderContext| {

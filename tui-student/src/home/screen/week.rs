@@ -14,8 +14,8 @@ use crate::ui::labels;
 const DAYS: u16 = 7;
 /// The week is shown only if the home screen has at least this width and height.
 const MIN_SIZE: (u16, u16) = (56, 18);
-/// The minimum height of the home screen for drawing the week in a frame, with several tasks per day.
-const MIN_FRAMED_HEIGHT: u16 = 23;
+/// The minimum height of the home screen for several tasks per day, with a blank row above and below.
+const MIN_ROOMY_HEIGHT: u16 = 23;
 const MAX_TASKS_PER_DAY: usize = 3;
 /// The width of a heading such as `Wed 30`, with a space after it.
 const MIN_DAY_WIDTH: u16 = 7;
@@ -68,12 +68,12 @@ pub fn view(tasks: &[Task], area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         canvas.line(area, format!("Due this week: {counts}."));
         return below(1);
     }
-    let is_framed = area.height >= MIN_FRAMED_HEIGHT;
+    let is_roomy = area.height >= MIN_ROOMY_HEIGHT;
     let busiest = days.iter().map(|(_, tasks)| tasks.len()).max().unwrap_or(0);
-    let rows = if is_framed { busiest.clamp(1, MAX_TASKS_PER_DAY) } else { 1 };
-    let height = u16::try_from(rows).unwrap_or(1) + if is_framed { 3 } else { 1 };
-    let inner =
-        if is_framed { canvas.pane(Rect { height, ..area }, "This week", false) } else { Rect { height, ..area } };
+    let rows = if is_roomy { busiest.clamp(1, MAX_TASKS_PER_DAY) } else { 1 };
+    let height = u16::try_from(rows).unwrap_or(1) + 1;
+    let margin = u16::from(is_roomy);
+    let inner = Rect { y: area.y + margin, height, ..area };
 
     let busy_days = days.iter().map(|(_, tasks)| u16::from(!tasks.is_empty())).sum();
     let longest = days.iter().flat_map(|(_, tasks)| tasks).map(|task| entry(task, ctx).width()).max().unwrap_or(0);
@@ -98,7 +98,7 @@ pub fn view(tasks: &[Task], area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         canvas.lines(Rect { x, width: width - 1, ..inner }, lines);
         x += width;
     }
-    below(height)
+    below(height + 2 * margin)
 }
 
 /// Returns the next quarter hour, when the week may need redrawing. The week changes at local midnight, which falls on

@@ -77,31 +77,21 @@ impl Panel<'_> {
             intro.extend(text::wrapped(&rule, width, ctx.theme.dim));
             intro.push(Line::default());
         }
-        let graphs = self.graphs();
-        let (graph_count, graph_height) =
-            if is_tall { (3, (area.height / 6).min(11)) } else { (2, area.height / 5 + 1) };
-        let [servers, events, graph_area] = Layout::vertical([
-            Constraint::Length(rows(intro.len() + health.servers.len() + 2)),
-            Constraint::Fill(1),
-            Constraint::Length(graph_count * graph_height),
-        ])
-        .areas(area);
+        let server_rows = rows(health.servers.len());
+        let graph_height = if is_tall { (area.height / 4).min(14) } else { area.height / 5 + 1 };
+        let [servers, graphs] =
+            Layout::vertical([Constraint::Fill(1), Constraint::Length(2 * graph_height)]).areas(area);
 
         let inner = canvas.pane(servers, "Servers", false);
-        let [intro_area, server_area] = split_top(inner, rows(intro.len()));
-        canvas.lines(intro_area, intro);
-        self.view_servers(health, server_area, canvas);
         graph::view_border_label(timeline::legend(ctx), Rect { y: inner.bottom(), ..inner }, canvas);
+        let [intro_area, rest] = split_top(inner, rows(intro.len()));
+        canvas.lines(intro_area, intro);
+        let [server_area, rest] = split_top(rest, server_rows);
+        self.view_servers(health, server_area, canvas);
+        let [_gap, events] = split_top(rest, 1);
+        self.view_events(events, canvas);
 
-        let inner = canvas.pane(events, "Events", false);
-        self.view_events(inner, canvas);
-
-        let mut rest = graph_area;
-        for graph in graphs.iter().take(graph_count.into()) {
-            let [top, below] = split_top(rest, graph_height);
-            graph.view(top, canvas);
-            rest = below;
-        }
+        self.view_graphs(graphs, canvas);
     }
 
     fn view_at_bottom(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
@@ -121,11 +111,21 @@ impl Panel<'_> {
         self.view_servers(health, servers, canvas);
         self.view_events(events, canvas);
 
-        let [writes, round_trips, _] = self.graphs();
-        let [upper, lower] = split_top(right, right.height / 2);
+        self.view_graphs(right, canvas);
+    }
+
+    /// Draws the graph of writes above that of the response time.
+    fn view_graphs(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let history = self.history;
+        let [upper, lower] = split_top(area, area.height / 2);
+
+        let series = history.writes.per_second();
+        let writes = Graph { title: "Writes", series, unit: Unit::PerSecond, min_scale: 10 };
         let saved_in = self.commit_latency().map(|latency| format!("{latency} each"));
         writes.view_with_note(&saved_in.unwrap_or_default(), upper, canvas);
-        round_trips.view(lower, canvas);
+
+        let series = &history.round_trips;
+        Graph { title: "Response time", series, unit: Unit::Microseconds, min_scale: 10_000 }.view(lower, canvas);
     }
 
     /// Draws the panel as sentences, for screen readers and small terminals.
@@ -203,17 +203,6 @@ impl Panel<'_> {
 
     fn commit_latency(&self) -> Option<String> {
         self.history.commits.last().map(graph::latency)
-    }
-
-    /// Returns the graphs, most important first.
-    fn graphs(&self) -> [Graph<'_>; 3] {
-        let history = self.history;
-        let latency = |title, series| Graph { title, series, unit: Unit::Microseconds, min_scale: 10_000 };
-        [
-            Graph { title: "Writes", series: history.writes.per_second(), unit: Unit::PerSecond, min_scale: 10 },
-            latency("Response time", &history.round_trips),
-            latency("Time to save", &history.commits),
-        ]
     }
 }
 

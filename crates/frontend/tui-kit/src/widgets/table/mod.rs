@@ -71,6 +71,7 @@ pub struct Table<R> {
     sorting: Option<Sorting>,
     filter: LineInput,
     filtering: bool,
+    has_headings: bool,
     /// The [folded](text::folded) text of each row, which the filter searches. The list stays empty until a filter is
     /// used.
     filter_texts: Vec<String>,
@@ -100,6 +101,7 @@ impl<R> Table<R> {
             sorting: None,
             filter: LineInput::default(),
             filtering: false,
+            has_headings: true,
             filter_texts: Vec::new(),
             ctx: RefCell::new(RenderContext::new(ThemeName::Mono, false)),
             headings: RefCell::default(),
@@ -111,6 +113,13 @@ impl<R> Table<R> {
     #[must_use]
     pub fn row_style(mut self, style: impl Fn(&R, &RenderContext) -> Style + 'static) -> Self {
         self.row_style = Some(Box::new(style));
+        self
+    }
+
+    /// Hides the column headings unless the user sorts the table. For short lists whose cells explain themselves.
+    #[must_use]
+    pub fn without_headings(mut self) -> Self {
+        self.has_headings = false;
         self
     }
 

@@ -27,8 +27,8 @@ impl<R> Table<R> {
             let dim = canvas.ctx.theme.dim;
             return canvas.lines(area, text::wrapped(message, area.width, dim));
         }
-        let body =
-            Rect { y: area.y.saturating_add(1).min(area.bottom()), height: area.height.saturating_sub(1), ..area };
+        let heading_rows = u16::from(self.has_headings || self.sorting.is_some()).min(area.height);
+        let body = Rect { y: area.y + heading_rows, height: area.height - heading_rows, ..area };
         let needed = column::needed(&self.columns, &self.rows);
         let render_cells = |at: usize| {
             let mut cells = vec![Line::default(); self.columns.len()];
@@ -55,7 +55,9 @@ impl<R> Table<R> {
             cells = window.clone().map(render_cells).collect();
         }
 
-        self.view_header(area, &widths, canvas);
+        if heading_rows > 0 {
+            self.view_header(area, &widths, canvas);
+        }
         canvas.scroll_markers(body, window.start > 0, window.end < self.shown.len());
         if window.len() < self.shown.len() {
             canvas.border_note(area, &format!("{} of {}", self.cursor.selected() + 1, self.shown.len()));
