@@ -1,20 +1,23 @@
 //! Runs `lectern-demo`, the launcher that owns the demo's servers. Only an app that it has started knows the demo's
 //! folder, so no key can kill a real server.
 
-use std::io;
 use std::path::PathBuf;
 use std::process::{Output, Stdio};
 use std::time::Duration;
+use std::{fs, io};
 
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::process::Command;
 use tokio::sync::Notify;
 
+use crate::cluster::Handover;
 use crate::program::{Feed, Incoming, Program};
 use crate::remote::Failure;
 
 /// How often to check whether the first build has finished the monitor or the runner.
 const BUILD_POLL_INTERVAL: Duration = Duration::from_secs(2);
+/// The file in the demo's folder that carries the dashboard's history from one app to the next.
+const HANDOVER_FILE: &str = "dashboard.toml";
 
 /// One of the three apps that a visitor can switch between.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -144,6 +147,25 @@ impl Launcher {
         }
     }
 
+    /// Leaves the dashboard's history to the next app. If that fails, the next app starts with an empty one.
+    pub(crate) fn leave_history(&self, history: &Handover) {
+        if let Ok(text) = toml::to_string(history) {
+            let _ = fs::write(self.dir.join(HANDOVER_FILE), text);
+        }
+    }
+
+    /// Returns the history that the previous app has left, if the visitor came from one.
+    pub fn earlier_history(&self) -> Option<Handover> {
+        toml::from_str(&fs::read_to_string(self.dir.join(HANDOVER_FILE)).ok()?).ok()
+    }
+
+    /// Like [`Self::earlier_history`], but also deletes it, so that tomorrow's visit starts afresh.
+    pub(crate) fn take_history(&self) -> Option<Handover> {
+        let history = self.earlier_history();
+        let _ = fs::remove_file(self.dir.join(HANDOVER_FILE));
+        history
+    }
+
     /// Replaces this process with another app, so that the shell still has one job to suspend or end.
     pub(crate) fn switch_to(&self, app: DemoApp) -> io::Result<()> {
         let mut command = self.command(&["--switch", "--open", app.name()]);
@@ -161,4 +183,27 @@ fn report(output: io::Result<Output>) -> Result<String, Failure> {
         return Ok(said.lines().last().unwrap_or_default().to_owned());
     }
     Err(Failure::local(said.split_once("error: ").map_or("lectern-demo has stopped", |(_, why)| why.trim())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::history::History;
+    use crate::testkit::cluster_status;
+
+    #[test]
+    fn history_reaches_only_the_next_app() {
+        let dir = std::env::temp_dir().join(lectern_client::new_key());
+        fs::create_dir(&dir).unwrap();
+        let launcher = Launcher { program: PathBuf::new(), dir };
+        let mut history = History::default();
+        history.record(Some(&cluster_status(3, 1, &[])), 1_000);
+        history.record(Some(&cluster_status(3, 1, &[2])), 9_000);
+        assert!(!history.events.is_empty());
+
+        launcher.leave_history(&history.hand_over());
+        assert_eq!(launcher.take_history(), Some(history.hand_over()));
+        assert_eq!(launcher.take_history(), None);
+        fs::remove_dir(&launcher.dir).unwrap();
+    }
 }

@@ -79,13 +79,17 @@ where
     let is_configured = !session.identity().endpoints.is_empty();
     let initial = open(session)?;
     let (feed, incoming) = Feed::new();
+    let launcher = Launcher::find();
     let (panel_open, is_panel_open) = tokio::sync::watch::channel(false);
     if P::REPORTS_CONNECTION {
         tokio::spawn(cluster::poll::run(client.clone(), is_configured, is_panel_open, feed.clone()));
         tokio::spawn(follow_link(client, feed.clone()));
+    } else if launcher.is_some() {
+        // The monitor has no panel, but the demo's next app shows what happened meanwhile.
+        tokio::spawn(cluster::poll::run_without_panel(client, feed.clone()));
     }
 
-    let launcher = Launcher::find();
+    let earlier_history = launcher.as_ref().and_then(Launcher::take_history);
     let demo_app = launcher.as_ref().and(DemoApp::of(P::NAME));
     if let Some(launcher) = launcher.clone() {
         tokio::spawn(launcher.clone().await_runner(feed.clone()));
@@ -99,6 +103,9 @@ where
         let (mut app, issued) = App::new(initial.model, initial.first, keymap, ctx, now_ms);
         if let Some(demo_app) = demo_app {
             app.start_demo(demo_app);
+        }
+        if let Some(history) = earlier_history {
+            app.continue_history(history);
         }
         if let Some(notice) = leftover_notice {
             app.show_toast_from(None, Tone::Bad, notice);

@@ -142,11 +142,20 @@ enum LoopEvent<P: Program> {
 }
 
 impl<P: Program> EventLoop<P> {
+    /// Returns why the app has ended. If the demo switches apps, leaves the dashboard's history to the next one.
+    fn finish(&self) -> ExitReason {
+        let Some(next_app) = self.app.next_app() else { return ExitReason::Quit };
+        if let Some(launcher) = &self.launcher {
+            launcher.leave_history(&self.app.hand_over_history());
+        }
+        ExitReason::Switch(next_app)
+    }
+
     async fn run(&mut self) -> io::Result<ExitReason> {
         let mut signals = Signals::catch(&[Signal::Terminate, Signal::HangUp, Signal::Continue, Signal::Interrupt])?;
         loop {
             if self.app.has_ended() {
-                return Ok(self.app.next_app().map_or(ExitReason::Quit, ExitReason::Switch));
+                return Ok(self.finish());
             }
             self.draw_if_due()?;
             let frame_at = self.last_drawn.map_or_else(Instant::now, |drawn| drawn + FRAME_INTERVAL);

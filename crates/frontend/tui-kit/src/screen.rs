@@ -225,7 +225,7 @@ impl<P: Program> dyn Screen<P> + '_ {
 }
 
 /// The tone of a toast (a short message at the bottom of the screen).
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Tone {
     /// Neutral information.
     Plain,

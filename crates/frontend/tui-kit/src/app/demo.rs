@@ -10,6 +10,8 @@ use ratatui::text::{Line, Span};
 use super::App;
 use crate::action::Action;
 use crate::chord::Chord;
+use crate::cluster::Handover;
+use crate::cluster::history::History;
 use crate::demo::{DemoApp, DemoEvent};
 use crate::program::Program;
 use crate::render_context::Canvas;
@@ -82,6 +84,16 @@ impl<P: Program> App<P> {
             awaited_app: None,
             next_app: None,
         });
+    }
+
+    /// Continues the dashboard's history from the app that the visitor has left.
+    pub(crate) fn continue_history(&mut self, earlier: Handover) {
+        self.cluster = History::continuing(earlier);
+    }
+
+    /// Returns the dashboard's history for the next app.
+    pub(crate) fn hand_over_history(&self) -> Handover {
+        self.cluster.hand_over()
     }
 
     /// Returns the app that the demo's visitor has switched to.

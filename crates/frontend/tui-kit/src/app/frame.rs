@@ -147,7 +147,7 @@ impl<P: Program> App<P> {
     /// form if the long one needs more than `free` columns.
     fn view_health(&self, area: Rect, free: usize, canvas: &mut Canvas<'_>) -> Rect {
         let ctx = canvas.ctx;
-        let Some(health) = &self.cluster.health else { return area };
+        let Some(health) = self.cluster.health.as_ref().filter(|_| P::REPORTS_CONNECTION) else { return area };
         // Silent servers take seconds to show up in the status, which meanwhile would contradict the warning.
         if health.is_whole() && self.link.is_in_outage(self.local_ms) {
             return area;

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 
 use lectern_client::StatusSample;
 use lectern_proto::v1::{GetStatusResponse, LeadershipChange};
+use serde::{Deserialize, Serialize};
 
+use super::handover::{Handover, Samples};
 use super::health::{Health, Role};
 use crate::screen::Tone;
 use crate::text;
@@ -16,11 +18,14 @@ use crate::widgets::timeline;
 const MAX_EVENTS: usize = 50;
 
 /// Something that happened to the cluster.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Event {
-    pub(crate) at_ms: i64,
-    pub(crate) tone: Tone,
-    pub(crate) message: String,
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Event {
+    /// When it happened, in Unix milliseconds.
+    pub at_ms: i64,
+    /// Whether it is a failure or a recovery.
+    pub tone: Tone,
+    /// A sentence such as `Server 2 elected in 16 ms.`
+    pub message: String,
 }
 
 /// The cluster's current health, and its events and metrics from the last few minutes.
@@ -43,13 +48,44 @@ pub(crate) struct History {
     cluster_id: String,
     /// The highest commit index seen. A later poll may report a lower index, if a follower answers it.
     commit_index: u64,
-    /// The latest term whose election has been processed. Prevents logging an election twice.
+    /// The latest term whose election has been logged. Prevents logging an election twice.
     elected_term: u64,
+    /// The latest term in which a status has named a leader.
+    seen_term: u64,
     /// When the previous poll finished.
     polled_at_ms: Option<i64>,
 }
 
 impl History {
+    /// Continues the history of the app that ran before this one.
+    pub(crate) fn continuing(earlier: Handover) -> Self {
+        Self {
+            roles: earlier.roles(),
+            writes: Rate::after(earlier.writes.to_series()),
+            commits: earlier.commits.to_series(),
+            round_trips: earlier.round_trips.to_series(),
+            down_since_ms: earlier.down_since_ms.into_iter().collect(),
+            events: earlier.events,
+            cluster_id: earlier.cluster_id,
+            elected_term: earlier.elected_term,
+            ..Self::default()
+        }
+    }
+
+    /// Returns what the next app needs to continue this history.
+    pub(crate) fn hand_over(&self) -> Handover {
+        Handover {
+            cluster_id: self.cluster_id.clone(),
+            elected_term: self.elected_term,
+            down_since_ms: self.down_since_ms.clone().into_iter().collect(),
+            events: self.events.clone(),
+            roles: self.roles.iter().map(|(number, roles)| (*number, Samples::of(roles))).collect(),
+            writes: Samples::of(self.writes.per_second()),
+            commits: Samples::of(&self.commits),
+            round_trips: Samples::of(&self.round_trips),
+        }
+    }
+
     /// Records the result of a poll. `None` means that no server answered.
     pub(crate) fn record(&mut self, sample: Option<&StatusSample>, now_ms: i64) {
         // A node that is still joining has no cluster id.
@@ -137,12 +173,15 @@ impl History {
             let at_ms = now_ms.saturating_sub(status.now_ms.saturating_sub(change.at_ms).max(0));
             self.log(at_ms, Tone::Good, format!("Server {} elected{took}.", change.leader_id));
         }
-        if let Some(leader) = sample.leader().filter(|_| status.term > self.elected_term) {
-            if self.elected_term > 0 {
-                self.log(now_ms, Tone::Good, format!("Server {leader} elected leader."));
-            }
+
+        // A heartbeat or a restarted node doesn't know the earlier leaders. If such a status comes first, a later one
+        // may still report the election.
+        let Some(leader) = sample.leader() else { return };
+        if self.seen_term > 0 && status.term > self.seen_term.max(self.elected_term) {
+            self.log(now_ms, Tone::Good, format!("Server {leader} elected leader."));
             self.elected_term = status.term;
         }
+        self.seen_term = self.seen_term.max(status.term);
     }
 
     fn record_metrics(&mut self, sample: &StatusSample, now_ms: i64) {

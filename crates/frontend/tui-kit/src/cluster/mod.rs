@@ -4,6 +4,7 @@
 //! `poll` gets the status, `health` interprets one response, `history` collects the responses, and `panel` draws
 //! them. Nodes are called "servers" in the text shown to students and staff.
 
+mod handover;
 pub(crate) mod health;
 pub(crate) mod history;
 pub(crate) mod panel;
@@ -11,4 +12,5 @@ pub(crate) mod poll;
 #[cfg(test)]
 mod tests;
 
-pub use history::election_ms;
+pub use handover::{Handover, Samples};
+pub use history::{Event, election_ms};

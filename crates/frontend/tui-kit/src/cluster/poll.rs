@@ -71,6 +71,12 @@ pub(crate) async fn run<P: Program>(
     }
 }
 
+/// Like [`run`], but always polls as often as an open panel needs.
+pub(crate) async fn run_without_panel<P: Program>(client: Client, feed: Feed<P>) {
+    let (_keep_open, panel_open) = watch::channel(true);
+    run(client, true, panel_open, feed).await;
+}
+
 /// Waits until the connection has broken or recovered, and has stayed so for a moment. A single failed attempt doesn't
 /// count, or all apps of a failed node would poll.
 async fn link_has_changed(link: &mut watch::Receiver<Link>, was_down: bool) {

@@ -107,6 +107,30 @@ fn history_includes_election_from_before_first_poll() {
     assert_eq!(history.events[0].at_ms, 500_000 - (60_000 - 39_640));
 }
 
+/// A heartbeat's status doesn't list elections.
+#[test]
+fn earlier_election_is_logged_even_if_a_heartbeat_comes_first() {
+    let mut heartbeat = during_failover(60);
+    heartbeat.status.leadership_changes.clear();
+    let mut history = History::default();
+    history.record(Some(&heartbeat), 60_000);
+    history.record(Some(&during_failover(61)), 61_000);
+    assert_eq!(messages(&history), ["Server 2 elected in 140 ms."]);
+}
+
+#[test]
+fn next_app_continues_the_history() {
+    let whole = history_until(70);
+    for switched_at in [45, 60] {
+        let mut history = History::continuing(history_until(switched_at).hand_over());
+        (switched_at + 1..=70).for_each(|second| history.record(Some(&during_failover(second)), second * 1000));
+
+        assert_eq!((&history.events, &history.roles), (&whole.events, &whole.roles));
+        assert_eq!(history.commits, whole.commits);
+        assert!(history.writes.per_second().samples().take(20).eq(whole.writes.per_second().samples().take(20)));
+    }
+}
+
 #[test]
 fn rediscovering_same_leader_is_not_an_election() {
     let (mut history, mut sample) = (History::default(), cluster_status(3, 2, &[]));

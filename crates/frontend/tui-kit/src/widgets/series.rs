@@ -57,6 +57,12 @@ impl Series {
         self.values.iter().skip(self.values.len().saturating_sub(count)).copied()
     }
 
+    /// Returns the start time and the value of each bucket that has one, oldest first.
+    pub fn samples(&self) -> impl Iterator<Item = (i64, u64)> + '_ {
+        let first = self.bucket + 1 - i64::try_from(self.values.len()).unwrap_or(0);
+        (first..).zip(&self.values).filter_map(|(bucket, value)| Some((bucket * BUCKET_MS, (*value)?)))
+    }
+
     /// Returns the value of the newest bucket.
     pub fn last(&self) -> Option<u64> {
         self.values.back().copied().flatten()
@@ -73,6 +79,11 @@ pub struct Rate {
 }
 
 impl Rate {
+    /// Continues a series of earlier rates.
+    pub fn after(per_second: Series) -> Self {
+        Self { per_second, ..Self::default() }
+    }
+
     /// Records a sample of the counter. A decrease means that the counter was reset.
     pub fn record(&mut self, at_ms: i64, counter: u64) {
         if self.last.is_some_and(|(_, last)| counter < last) {
