@@ -13,7 +13,7 @@ use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::text;
 
 use crate::connection::describe_failure;
-use crate::doctor::{self, Finding};
+use crate::doctor::{self, Checkup};
 use crate::launcher::{DemoCluster, DemoCommand};
 use crate::model::Model;
 use crate::node_command::NodeCommand;
@@ -78,7 +78,7 @@ pub enum Message {
     /// The result of running a command.
     Done(Result<String, Failure>),
     /// The findings of `doctor`.
-    Findings(Result<Vec<Finding>, Failure>),
+    Findings(Result<Checkup, Failure>),
     /// How much the demo's class has submitted so far.
     ClassProgress(String),
     /// What became of the class's submissions.
@@ -130,7 +130,7 @@ impl Program for Monitor {
             (Effect::Execute { command, node }, _) => {
                 Message::Done(command.execute(session.client(), node).await.map_err(Failure::from))
             }
-            (Effect::Doctor, _) => Message::Findings(doctor::findings(session).await.map_err(Failure::from)),
+            (Effect::Doctor, _) => Message::Findings(doctor::check(session).await.map_err(Failure::from)),
             (Effect::Demo(command), Some(launcher)) => Message::Done(launcher.run(command).await),
             (Effect::StartClass, Some(launcher)) => {
                 Message::ClassStopped(launcher.run_class(|line| reply.send_lossy(Message::ClassProgress(line))).await)

@@ -70,8 +70,10 @@ fn full_screen(cli: &cli::Cli) -> ExitCode {
         let model = Model::new(session.client().addresses()).with_key_operator(operator_name);
         let model = model.with_certificate(cli.operator.certificate_files().is_some());
 
-        let launcher = Launcher::find().map(DemoCluster::new);
-        let model = model.with_demo(launcher.is_some());
+        let launcher = Launcher::find();
+        let earlier = launcher.as_ref().and_then(Launcher::earlier_history).unwrap_or_default();
+        let model = model.with_demo(launcher.is_some()).with_history(earlier);
+        let launcher = launcher.map(DemoCluster::new);
         let first = if launcher.is_some() { Overview::for_demo() } else { Overview::default() };
         let env = Env { session, launcher };
         Ok(InitialState { env: Arc::new(env), model, first })

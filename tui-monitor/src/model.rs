@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use lectern_features::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, GetStatusResponse, LeadershipChange, NodeStatus, SnapshotTransfer};
-use lectern_tui_kit::cluster::election_ms;
+use lectern_tui_kit::cluster::{Handover, election_ms};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::widgets::series::{Rate, Series};
 use lectern_tui_kit::widgets::timeline;
 
-use crate::doctor::{Finding, Level};
+use crate::doctor::{Checkup, Finding, Level, Queue};
 use crate::effects::PollResult;
 use crate::events::{self, EventKind, Log};
 
@@ -55,6 +55,18 @@ impl Model {
         self
     }
 
+    /// Starts with what the demo's previous app has seen.
+    #[must_use]
+    pub fn with_history(mut self, earlier: Handover) -> Self {
+        let live = &mut self.live;
+        live.roles = earlier.roles();
+        live.writes = Rate::after(earlier.writes.to_series());
+        live.commits = earlier.commits.to_series();
+        live.leader_round_trips = earlier.round_trips.to_series();
+        live.log.extend(earlier.events.into_iter().map(events::Event::from).collect());
+        self
+    }
+
     /// Returns true if the cluster is the demo's.
     pub fn is_demo(&self) -> bool {
         self.is_demo
@@ -82,7 +94,10 @@ impl Model {
     }
 
     /// Records the result of `doctor`.
-    pub fn record_findings(&mut self, mut findings: Result<Vec<Finding>, Failure>) {
+    pub fn record_findings(&mut self, checkup: Result<Checkup, Failure>) {
+        self.live.queue = checkup.as_ref().map_or(Queue::Unknown, |checkup| checkup.queue);
+
+        let mut findings = checkup.map(|checkup| checkup.findings);
         if self.is_demo
             && let Ok(findings) = &mut findings
         {
@@ -173,6 +188,8 @@ pub struct Live {
     pub leader_round_trips: Series,
     /// The latest result of `doctor`.
     pub findings: Option<Result<Vec<Finding>, Failure>>,
+    /// The autograder's queue at the latest run of `doctor`.
+    pub queue: Queue,
     /// What the demo's class is doing.
     pub class: String,
     /// Role history by node number, as the constants of [`timeline`].
@@ -295,7 +312,8 @@ impl Live {
         }
         self.round_trips.values_mut().for_each(|series| series.advance_to(at_ms));
         self.leader_round_trips.advance_to(at_ms);
-        self.roles.retain(|number, _| self.cluster.nodes.contains_key(number));
+        // Until a node answers, the roles may be those from the demo's previous app.
+        self.roles.retain(|number, _| self.cluster.nodes.is_empty() || self.cluster.nodes.contains_key(number));
         for (number, member) in &self.cluster.nodes {
             let was_polled = self.endpoints.get(&member.status.client_address).is_some_and(Endpoint::was_polled);
             let role = match self.cluster.leader {
@@ -544,12 +562,24 @@ mod tests {
     }
 
     #[test]
+    fn demo_keeps_the_events_of_the_previous_app() {
+        let mut earlier = Handover::default();
+        let tone = lectern_tui_kit::screen::Tone::Bad;
+        let message = "Server 1 (leader) went down.".into();
+        earlier.events.push(lectern_tui_kit::cluster::Event { at_ms: 500, tone, message });
+
+        let model = Model::new(Vec::new()).with_history(earlier);
+        let event = model.live().log.newest_first().next().unwrap();
+        assert_eq!((&*event.description(), event.severity()), ("Node 1 (leader) went down", events::Severity::Bad));
+    }
+
+    #[test]
     fn only_the_demo_needs_no_backup() {
         for (is_demo, level) in [(true, Level::Ok), (false, Level::Problem)] {
             let mut model = healthy_model().with_demo(is_demo);
             let missing =
                 Finding { check: "backups", level: Level::Problem, message: String::new(), remedy: String::new() };
-            model.record_findings(Ok(vec![missing]));
+            model.record_findings(Ok(Checkup { findings: vec![missing], ..Checkup::default() }));
             assert_eq!(model.shown().findings.clone().unwrap().unwrap()[0].level, level);
         }
     }

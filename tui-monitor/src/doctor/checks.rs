@@ -7,7 +7,7 @@ use lectern_proto::v1::{
 };
 use lectern_text as text;
 
-use super::{Facts, Finding, Level, histories};
+use super::{Facts, Finding, Level, Queue, histories};
 use crate::connection::describe_failure;
 
 const HOUR_MS: i64 = 60 * 60 * 1000;
@@ -368,6 +368,13 @@ fn workers(facts: &Facts, kind: WorkerKind, report: &mut Report) -> String {
     };
     let name = if kind == WorkerKind::Tutor { "tutor" } else { "runner" };
     let add = format!("`lectern-monitor add {name} HOST`");
+    let queue = Queue::of(list);
+    let waiting = if kind == WorkerKind::Runner && queue.has_work() {
+        format!(" Queue: {}.", queue.label())
+    } else {
+        String::new()
+    };
+
     let accounts: Vec<&WorkerStatus> = list.workers.iter().filter(|worker| worker.kind() == kind).collect();
     for WorkerStatus { username, token_expires_at_ms, running, address, pause_reason, .. } in accounts.iter().copied() {
         let suspend = format!("If it is gone for good: `lectern-instructor account suspend {username}`.");
@@ -376,25 +383,25 @@ fn workers(facts: &Facts, kind: WorkerKind, report: &mut Report) -> String {
         report.expiry(&format!("The token of {username}"), left_ms, EXPIRY_WARNING_MS, &renew);
         let restart = format!("On its machine, see `systemctl status lectern-{name}`");
         if !running && left_ms > 0 {
-            report.add(Level::Problem, format!("{username} is not running."), format!("{restart}. {suspend}"));
+            report.add(Level::Problem, format!("{username} is not running.{waiting}"), format!("{restart}. {suspend}"));
         } else if let Some(why) = facts.unreachable_tutors.get(username).filter(|_| left_ms > 0) {
             let message = format!("{username} can't be reached at {address}: {why}.");
             report.add(Level::Problem, message, format!("{restart}, and open the port. For a new certificate: {add}."));
         } else if !pause_reason.is_empty() {
-            let message = format!("{username} is paused: {}.", pause_reason.trim_end_matches('.'));
+            let message = format!("{username} is paused: {}.{waiting}", pause_reason.trim_end_matches('.'));
             report.add(Level::Problem, message, "Run `sudo lectern-runner check` on its machine.");
         }
     }
     if kind == WorkerKind::Runner && accounts.is_empty() && list.checks_waiting {
         report.add(
             Level::Problem,
-            "Submissions wait for their tests, but there is no runner.",
+            format!("Submissions wait for their tests, but there is no runner.{waiting}"),
             format!("Add one: {add}."),
         );
     }
     match accounts.len() {
         0 => format!("None. To add one: {add}."),
-        count => format!("{count} running."),
+        count => format!("{count} running.{waiting}"),
     }
 }
 
@@ -445,7 +452,7 @@ mod tests {
         let workers = vec![worker(WorkerKind::Runner, "r"), worker(WorkerKind::Tutor, "t")];
         Facts {
             cluster: Cluster { leader: Some(1), nodes: (1..=3).map(node).collect(), time, ..Cluster::default() },
-            workers: Ok(ListWorkersResponse { workers, checks_waiting: true, queued_checks: None }),
+            workers: Ok(ListWorkersResponse { workers, checks_waiting: true, queued_checks: Some(12) }),
             unreachable_tutors: BTreeMap::new(),
             now_ms: NOW,
         }
@@ -523,6 +530,17 @@ mod tests {
             assert!((finding.check, finding.level) == (check, level) && finding.remedy.contains(remedy), "{finding:?}");
             assert!(finding.text().lines().all(|line| line.chars().count() <= 80), "{}", finding.text());
         }
+    }
+
+    #[test]
+    fn runners_finding_names_the_queue() {
+        let message = |facts: &Facts, check| all(facts).into_iter().find(|it| it.check == check).unwrap().message;
+        let mut facts = healthy();
+        assert_eq!(message(&facts, "runners"), "1 running. Queue: 12 test runs waiting.");
+        assert_eq!(message(&facts, "tutors"), "1 running.");
+
+        accounts(&mut facts)[0].running = false;
+        assert_eq!(message(&facts, "runners"), "r is not running. Queue: 12 test runs waiting.");
     }
 
     #[test]

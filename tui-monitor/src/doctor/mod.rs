@@ -5,6 +5,7 @@
 
 mod checks;
 mod histories;
+mod queue;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,6 +18,8 @@ use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 use lectern_tls::{Connector, ProgramTls};
 use serde_json::{Value, json};
+
+pub use queue::Queue;
 
 /// How long a tutor may take to accept a connection.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -62,24 +65,32 @@ pub struct Finding {
     pub remedy: String,
 }
 
+/// The result of one run of the checks.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Checkup {
+    pub findings: Vec<Finding>,
+    pub queue: Queue,
+}
+
 /// Checks the cluster.
-pub async fn findings(session: &Session) -> Result<Vec<Finding>> {
+pub async fn check(session: &Session) -> Result<Checkup> {
     let cluster = Cluster::fetch(session.client()).await.map_err(|error| {
         let advice = "on a node, `systemctl status lectern` shows whether it runs, and `journalctl -u lectern` why not";
         if error.has_reason(Reason::Unreachable) { error.with_advice(advice) } else { error }
     })?;
-    let workers = match cluster.leader {
-        None => Err("the cluster has no leader".into()),
-        Some(_) => {
-            session.client().call(ListWorkersRequest {}).await.map_err(|error| match Reason::named(error.reason()) {
-                Some(Reason::NotAnOperator) => "only operators can see them".to_owned(),
-                _ if cluster.feature_level < Release::V0_3.feature_level() => {
-                    "the nodes run an older release".to_owned()
-                }
-                _ => error.to_string(),
-            })
+    let listed = if cluster.leader.is_some() { Some(session.client().call(ListWorkersRequest {}).await) } else { None };
+    let (queue, workers) = match listed {
+        Some(Ok(list)) => (Queue::of(&list), Ok(list)),
+        None => (Queue::Unknown, Err("the cluster has no leader".into())),
+        Some(Err(error)) if error.has_reason(Reason::NotAnOperator) => {
+            (Queue::Hidden, Err("only operators can see them".into()))
         }
+        Some(Err(_)) if cluster.feature_level < Release::V0_3.feature_level() => {
+            (Queue::Unknown, Err("the nodes run an older release".into()))
+        }
+        Some(Err(error)) => (Queue::Unknown, Err(error.to_string())),
     };
+
     let mut unreachable_tutors = BTreeMap::new();
     for tutor in workers.iter().flat_map(|list| &list.workers).filter(|it| it.kind() == WorkerKind::Tutor && it.running)
     {
@@ -88,15 +99,16 @@ pub async fn findings(session: &Session) -> Result<Vec<Finding>> {
         }
     }
 
-    Ok(checks::all(&Facts { cluster, workers, unreachable_tutors, now_ms: text::now_ms() }))
+    let findings = checks::all(&Facts { cluster, workers, unreachable_tutors, now_ms: text::now_ms() });
+    Ok(Checkup { findings, queue })
 }
 
 /// Checks the cluster and prints the findings. Fails if any finding has `Level::Problem`; warnings alone don't fail.
 ///
 /// `stop_reason` says why this machine's node has stopped for good, if it has.
 pub async fn run(session: &Session, stop_reason: Option<String>) -> Result<()> {
-    let mut findings = match findings(session).await {
-        Err(_) if stop_reason.is_some() => Vec::new(),
+    let Checkup { mut findings, queue } = match check(session).await {
+        Err(_) if stop_reason.is_some() => Checkup::default(),
         result => result?,
     };
     if let Some(reason) = stop_reason {
@@ -108,9 +120,11 @@ pub async fn run(session: &Session, stop_reason: Option<String>) -> Result<()> {
     let count = |level| findings.iter().filter(|finding| finding.level == level).count();
     let (problems, warnings) = (count(Level::Problem), count(Level::Warning));
     let rows: Vec<Value> = findings.iter().map(Finding::json).collect();
-    session.show(json!({"problems": problems, "warnings": warnings, "findings": rows}), || {
-        findings.iter().map(Finding::text).collect::<Vec<_>>().join("\n")
-    })?;
+    let queued = if let Queue::Length(length) = queue { Some(length) } else { None };
+    session
+        .show(json!({"problems": problems, "warnings": warnings, "findings": rows, "queued_tests": queued}), || {
+            findings.iter().map(Finding::text).collect::<Vec<_>>().join("\n")
+        })?;
     if problems == 0 {
         return Ok(());
     }

@@ -4,7 +4,8 @@
 mod compare;
 mod log;
 
-use lectern_tui_kit::text;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::{cluster, text};
 
 pub use compare::between;
 pub use log::Log;
@@ -116,6 +117,13 @@ pub enum EventKind {
     /// The cluster entered joint consensus: both the old and the new voters count until the membership change
     /// completes.
     JointConsensus,
+    /// The demo's previous app saw something happen.
+    Earlier {
+        /// The description.
+        message: String,
+        /// Whether it was a failure or a recovery.
+        severity: Severity,
+    },
 }
 
 /// The severity of an event.
@@ -127,6 +135,16 @@ pub enum Severity {
     Good,
     /// The event needs an operator's attention.
     Bad,
+}
+
+impl From<cluster::Event> for Event {
+    fn from(event: cluster::Event) -> Self {
+        // The other apps call a node a server, and write whole sentences.
+        let message =
+            text::clean(event.message.trim_end_matches('.')).replace("Server", "Node").replace("server", "node");
+        let severity = if event.tone == Tone::Bad { Severity::Bad } else { Severity::Good };
+        Self { at_ms: event.at_ms, node: None, kind: EventKind::Earlier { message, severity } }
+    }
 }
 
 impl Event {
@@ -155,6 +173,7 @@ impl Event {
             | EventKind::Replicating
             | EventKind::NoticeCleared(_)
             | EventKind::CaughtUp => Severity::Good,
+            EventKind::Earlier { severity, .. } => *severity,
             _ => Severity::Info,
         }
     }
@@ -211,6 +230,7 @@ impl EventKind {
             Self::Drained => "drained".into(),
             Self::Restored => "restored after a drain".into(),
             Self::Degraded => "unreachable for a long time; check it".into(),
+            Self::Earlier { message, .. } => message.clone(),
             Self::FirstSeen { .. } | Self::NoLeader { .. } | Self::JointConsensus => self.describe_for_cluster(),
         }
     }

@@ -24,6 +24,8 @@ const LEVEL_WIDTH: usize = 8;
 /// How often the checks run while nothing happens, and how soon after the last run if something does.
 const INTERVAL_MS: i64 = 30_000;
 const MIN_INTERVAL_MS: i64 = 2_000;
+/// How often they run while tests wait, so that the queue can be seen to shrink.
+const QUEUE_INTERVAL_MS: i64 = 10_000;
 /// The nodes take a while to judge a failure or a return, so checks stay frequent for this long after an event.
 const SETTLE_MS: i64 = 15_000;
 
@@ -38,7 +40,8 @@ impl Schedule {
     pub fn run_if_due(&mut self, cx: &mut Cx<'_, Monitor>) {
         let newest = cx.model.live().log.newest_first().next();
         let is_eventful = newest.is_some_and(|event| event.at_ms + SETTLE_MS >= self.started_ms);
-        let interval = if is_eventful { MIN_INTERVAL_MS } else { INTERVAL_MS };
+        let quiet_interval = if cx.model.live().queue.has_work() { QUEUE_INTERVAL_MS } else { INTERVAL_MS };
+        let interval = if is_eventful { MIN_INTERVAL_MS } else { quiet_interval };
         if !self.is_running && cx.now_ms >= self.started_ms + interval {
             *self = Self { is_running: true, started_ms: cx.now_ms };
             cx.request(Effect::Doctor);
@@ -50,7 +53,7 @@ impl Schedule {
     }
 }
 
-fn style(level: Level, ctx: &RenderContext) -> Style {
+pub fn style(level: Level, ctx: &RenderContext) -> Style {
     match level {
         Level::Ok => ctx.theme.good,
         Level::Warning => ctx.theme.warn,

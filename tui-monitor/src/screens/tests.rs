@@ -15,7 +15,7 @@ use proptest::prelude::*;
 
 use super::{Overview, SCOPES};
 use crate::cli::Cli;
-use crate::doctor::{Finding, Level};
+use crate::doctor::{Checkup, Finding, Level, Queue};
 use crate::effects::{Effect, Message, Monitor, PollResult};
 use crate::launcher::DemoCommand;
 use crate::model::Model;
@@ -508,13 +508,14 @@ fn report_findings(monitor: &mut MonitorHarness) {
         finding("nodes", Level::Problem, "node 1 does not answer", "start it"),
     ];
     let run = monitor.take(|effect| *effect == Effect::Doctor).expect("the checks are running");
-    monitor.finish(&run, vec![Message::Findings(Ok(findings))]);
+    monitor.finish(&run, vec![Message::Findings(Ok(Checkup { findings, queue: Queue::Length(12) }))]);
 }
 
 #[test]
 fn doctor_lists_worst_first_with_remedies() {
     let mut monitor = after_failover(dark());
     monitor.assert_shows("doctor: 1 problem, 1 warning");
+    monitor.assert_shows("Autograder queue: 12 test runs waiting");
     monitor.keys("d");
     let screen = monitor.screen();
     let places = ["Remedy: start it", "Remedy: free some space", "versions"].map(|text| screen.find(text).unwrap());

@@ -2,6 +2,7 @@
 
 mod cards;
 mod header;
+mod services;
 mod tables;
 mod view;
 

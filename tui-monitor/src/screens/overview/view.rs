@@ -6,7 +6,7 @@ use lectern_tui_kit::widgets::graph::{Graph, Unit, view_border_label};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
-use super::{Overview, Pane, cards, header};
+use super::{Overview, Pane, cards, header, services};
 use crate::model::{Live, Row};
 use crate::screens::{findings, labels, timeline};
 
@@ -50,7 +50,10 @@ impl Overview {
             self.log_area.set(rest);
             return self.log.view(rest, canvas, true);
         }
-        let room = Rect { height: rest.height - MIN_LOG_HEIGHT, ..rest };
+        let mut services = services::lines(live, area.width, ctx);
+        services.truncate(usize::from(rest.height - MIN_LOG_HEIGHT) - table_height);
+        let services_height = u16::try_from(services.len()).unwrap_or(0);
+        let room = Rect { height: rest.height - MIN_LOG_HEIGHT - services_height, ..rest };
         let areas = if ctx.plain || is_filtered { Vec::new() } else { cards::arrange(count, room) };
         if let Some(last) = areas.last() {
             take(&mut rest, last.bottom() - room.y);
@@ -61,6 +64,7 @@ impl Overview {
         } else {
             self.nodes.view(take(&mut rest, table_height), canvas, self.pane == Pane::Nodes);
         }
+        canvas.lines(take(&mut rest, services_height), services);
 
         let roles_height = timeline::height(live, ctx);
         if rest.height >= roles_height.saturating_add(MIN_GRAPH_HEIGHT + MIN_LOG_HEIGHT) {
