@@ -21,6 +21,9 @@ pub const SCOPE: Scope = Scope { name: "doctor", title: "Doctor's findings", gro
 
 const WORST_FIRST: [Level; 3] = [Level::Problem, Level::Warning, Level::Ok];
 const LEVEL_WIDTH: usize = 8;
+/// The width of the column of checks, and the least width of a screen that has that column.
+const CHECK_WIDTH: usize = 14;
+const MIN_WIDTH_FOR_CHECKS: u16 = 70;
 /// How often the checks run while nothing happens, and how soon after the last run if something does.
 const INTERVAL_MS: i64 = 30_000;
 const MIN_INTERVAL_MS: i64 = 2_000;
@@ -82,21 +85,30 @@ pub fn lines(live: &Live, with_remedies: bool, width: u16, ctx: &RenderContext) 
         Some(Err(failure)) => return text::wrapped(&text::clean(&failure.sentence()), width, ctx.theme.bad).collect(),
         Some(Ok(findings)) => findings,
     };
+    let check_width = if with_remedies && width >= MIN_WIDTH_FOR_CHECKS { CHECK_WIDTH } else { 0 };
+    let text_width = usize::from(width).saturating_sub(LEVEL_WIDTH + check_width);
+
     let mut lines = Vec::new();
     for finding in WORST_FIRST.iter().flat_map(|level| findings.iter().filter(|finding| finding.level == *level)) {
         let is_brief = !with_remedies && finding.level == Level::Ok;
-        let message =
-            if is_brief { finding.check.to_owned() } else { format!("{}: {}", finding.check, finding.message) };
+        let (mut check, message) = if check_width > 0 {
+            (finding.check, finding.message.clone())
+        } else if is_brief {
+            ("", finding.check.to_owned())
+        } else {
+            ("", format!("{}: {}", finding.check, finding.message))
+        };
         let mut parts = vec![(message, ctx.theme.text)];
         if with_remedies && !finding.remedy.is_empty() {
             parts.push((format!("Remedy: {}", finding.remedy), ctx.theme.info));
         }
         let mut label = finding.level.name();
         for (part, part_style) in parts {
-            for row in text::wrap(&text::clean(&part), usize::from(width).saturating_sub(LEVEL_WIDTH)) {
+            for row in text::wrap(&text::clean(&part), text_width) {
                 let label =
                     Span::styled(text::pad(std::mem::take(&mut label), LEVEL_WIDTH, ""), style(finding.level, ctx));
-                lines.push(Line::from(vec![label, Span::styled(row, part_style)]));
+                let name = Span::styled(text::pad(std::mem::take(&mut check), check_width, ""), ctx.theme.title);
+                lines.push(Line::from(vec![label, name, Span::styled(row, part_style)]));
             }
         }
     }
