@@ -23,17 +23,22 @@ const MAX_SEARCH_SIZE: (u16, u16) = (150, 34);
 const FOOTER_ROWS: u16 = 4;
 /// A lower menu has no room for a footer, or for a preview below the results.
 const MIN_STACKED_HEIGHT: u16 = 15;
+/// A lower pane would lose its border.
+const MIN_PANE_HEIGHT: u16 = 4;
 /// Only this many lines of a preview's Markdown are laid out, so that a long page doesn't slow down typing.
 const MAX_PREVIEW_LINES: usize = 60;
 
 impl<P: Program> App<P> {
     pub(in crate::app) fn view_menu(&self, menu: &Menu, area: Rect, canvas: &mut Canvas<'_>) {
         let window = menu.place_in(area, canvas.ctx.plain);
-        menu.window.set(window);
         canvas.style(area, Style::new().add_modifier(Modifier::DIM));
-        canvas.clear(window);
+        if canvas.ctx.plain {
+            canvas.clear(area);
+        }
 
         if menu.takes_keys() {
+            menu.window.set(window);
+            canvas.clear(window);
             self.view_keys(menu, window, canvas);
         } else {
             self.view_search(menu, window, canvas);
@@ -54,8 +59,23 @@ impl<P: Program> App<P> {
         canvas.lines(footer, std::iter::once(Line::styled(rule, canvas.ctx.theme.border)).chain(lines));
     }
 
-    fn view_search(&self, menu: &Menu, window: Rect, canvas: &mut Canvas<'_>) {
-        let (results, preview) = split_search(window, canvas.ctx.plain);
+    /// Draws the results and the preview at the top of `room`, only as high as they need to be.
+    fn view_search(&self, menu: &Menu, room: Rect, canvas: &mut Canvas<'_>) {
+        let is_beside = room.width >= MIN_SPLIT_WIDTH && !canvas.ctx.plain;
+        let results_width = if is_beside { room.width * 11 / 20 } else { room.width };
+        let preview_width = if is_beside { room.width - results_width } else { room.width };
+        let preview = menu.selected().map(|item| Preview {
+            title: item.title.clone(),
+            lines: self.explain(item, menu, content_width(Rect { width: preview_width, ..room }), canvas.ctx),
+        });
+        let preview = preview.unwrap_or_default();
+
+        let framed = |rows: usize| u16::try_from(rows + 2).unwrap_or(u16::MAX).max(MIN_PANE_HEIGHT);
+        let wanted = (framed(menu.rows.len() + 1), framed(preview.lines.len()));
+        let (results, preview_area) = split_search(room, results_width, wanted);
+        menu.window.set(results.union(preview_area));
+        canvas.clear(menu.window.get());
+
         let title = match &menu.mode {
             Mode::Ask(question) => {
                 let entry = catalogue::entries::<P>().nth(question.intent.entry);
@@ -67,12 +87,9 @@ impl<P: Program> App<P> {
         menu.view_prompt(inner, canvas);
         menu.view_rows(Rect { y: inner.y.saturating_add(1), height: inner.height.saturating_sub(1), ..inner }, canvas);
 
-        let Some(area) = preview else { return };
-        let preview = menu.selected().map(|item| Preview {
-            title: item.title.clone(),
-            lines: self.explain(item, menu, content_width(area), canvas.ctx),
-        });
-        preview.unwrap_or_default().view(area, canvas);
+        if !preview_area.is_empty() {
+            preview.view(preview_area, canvas);
+        }
     }
 
     /// Returns why an item is unavailable, what it does, and how to do the same in a shell.
@@ -98,11 +115,18 @@ impl<P: Program> App<P> {
                 say(&format!("Its key is {key} on the screen \"{}\".", scope.title), ctx.theme.dim);
             }
             Choice::Entry(index) => {
-                if let Some(help) = catalogue::entries::<P>().nth(*index).and_then(catalogue::Entry::help) {
+                // Below the list of keys, there is room for only one of the reason, the command and the help.
+                let is_brief = menu.takes_keys();
+                if is_brief && item.reason.is_some() {
+                    return lines;
+                }
+
+                let help = catalogue::entries::<P>().nth(*index).and_then(catalogue::Entry::help);
+                if let Some(help) = help.filter(|_| !is_brief || item.detail.is_empty()) {
                     say(help, ctx.theme.text);
                 }
                 let is_selected = !item.target.is_empty() && menu.is_for_selection(item);
-                if is_selected && !menu.takes_keys() {
+                if is_selected && !is_brief {
                     say(&format!("For {}. To choose another, type its name too.", item.target), ctx.theme.dim);
                 }
                 let selection = if is_selected { self.selection() } else { Selection::default() };
@@ -144,21 +168,24 @@ fn shell_lines(command: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'stat
     text::wrapped(&text::clean(&format!("$ {command}")), width, ctx.theme.key).collect()
 }
 
-/// Returns the areas of the results and of the preview, which goes beside or below them if there is room.
-fn split_search(window: Rect, is_plain: bool) -> (Rect, Option<Rect>) {
-    if window.width >= MIN_SPLIT_WIDTH && !is_plain {
-        let results = Rect { width: window.width * 11 / 20, ..window };
-        (results, Some(Rect { x: results.right(), width: window.width - results.width, ..window }))
-    } else if window.height >= MIN_STACKED_HEIGHT {
-        let results = Rect { height: window.height - window.height / 3, ..window };
-        (results, Some(Rect { y: results.bottom(), height: window.height / 3, ..window }))
-    } else {
-        (window, None)
+/// Returns the areas of the results and of the preview, given the heights that they want. The preview goes beside the
+/// results if they leave room, and otherwise below them.
+fn split_search(room: Rect, results_width: u16, (results_height, preview_height): (u16, u16)) -> (Rect, Rect) {
+    if results_width < room.width {
+        let height = results_height.max(preview_height).min(room.height);
+        let results = Rect { width: results_width, height, ..room };
+        return (results, Rect { x: results.right(), width: room.width - results_width, ..results });
     }
+
+    let reserved = if room.height >= MIN_STACKED_HEIGHT { preview_height.min(room.height / 3) } else { 0 };
+    let results = Rect { height: results_height.min(room.height - reserved), ..room };
+    let rest = room.height - results.height;
+    let height = if rest < MIN_PANE_HEIGHT { 0 } else { preview_height.min(rest) };
+    (results, Rect { y: results.bottom(), height, ..room })
 }
 
 impl Menu {
-    /// Returns the popup's area. In plain mode it fills `area`, because screen readers read whole rows.
+    /// Returns the area that the popup may take. In plain mode it fills `area`, because screen readers read whole rows.
     fn place_in(&self, area: Rect, is_plain: bool) -> Rect {
         if is_plain {
             return area;
