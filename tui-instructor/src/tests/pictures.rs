@@ -436,6 +436,7 @@ fn guide_screenshots_are_up_to_date() {
         ("grading", (100, 26), "enter enter enter 1 2"),
         ("builder", (110, 20), "enter B j j"),
         ("submissions", (120, 20), "enter enter"),
+        ("menu", (120, 30), "enter enter j j ?"),
         ("gradebook", (100, 18), "enter 6 e 7 . 5"),
     ] {
         check_picture(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")), name, |ctx| {
