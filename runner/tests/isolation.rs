@@ -163,7 +163,7 @@ fn lectern_check_confines_the_program() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn manuals_script_gives_no_points_for_forgery() {
-    let manual = include_str!("../../docs/teaching/writing-tests.md");
+    let manual = include_str!("../../docs/reference/writing-tests.md");
     let script =
         manual.split("```").filter_map(|block| block.strip_prefix("sh\n")).find(|it| it.contains("lectern-check"));
     for (program, score) in [
