@@ -31,8 +31,17 @@ fn every_course_tab_has_a_preview() {
 
 #[test]
 fn lists_of_one_kind_share_their_preview() {
-    for (path, expected) in [("w", "median"), ("R", "Regrade request: "), ("enter 3 w", "Current grade")] {
-        let (mut program, mut fake) = start_and_press(path);
+    let lists = [
+        ("w", "median"),
+        ("R", "Regrade request: "),
+        ("enter 3 w", "Current grade"),
+        ("enter 6 T", "Current grade"),
+        ("enter b", "╭ Question 1"),
+    ];
+    for (path, expected) in lists {
+        let mut fake = Fake { students: 8, ..Fake::new(Scenario::Busy) };
+        let mut program = settled(&mut fake);
+        keys(&mut program, &mut fake, path);
         program.check_preview(&mut fake, expected);
     }
 }

@@ -1,9 +1,11 @@
-//! The previews that lists of assignments and of students share.
+//! The previews that lists of assignments, questions and students share.
 
 mod assignment;
+mod question;
 mod student;
 
 pub use assignment::assignment;
+pub use question::question;
 pub use student::student;
 
 /// The context in which this program builds a preview.

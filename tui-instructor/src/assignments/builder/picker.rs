@@ -7,10 +7,12 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::Table;
 
 use super::QuizAndBank;
 use super::keys::PICK_QUESTIONS_SCOPE;
+use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::assignments::blueprint::Load;
 use crate::quizzes::bank;
@@ -51,6 +53,10 @@ impl Listing<Instructor> for List {
 
     fn title(&self) -> String {
         "question bank".into()
+    }
+
+    fn preview(&self, item: &v1::Item, pane: &Pane<'_>) -> Option<Preview> {
+        previews::question(item, pane)
     }
 
     fn heading(&self, rows: &Rows<Self>) -> String {

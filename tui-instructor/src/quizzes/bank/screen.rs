@@ -6,6 +6,7 @@ use lectern_proto::v1;
 use lectern_questions::{read_items, write_items};
 use lectern_tui_kit::action::{Action, DOWN, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
+use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
@@ -19,6 +20,7 @@ use ratatui::text::Line;
 
 use super::keys::{ADD_TOML, APPROVE, ARCHIVE, ARCHIVED, BANK_SCOPE, DRAFTS, NEW_QUIZ, RELEASE, SELECT_QUESTION};
 use super::{Questions, SelectedQuestions, Shelf, form, kind_label, release};
+use crate::app::previews;
 use crate::app::{Cx, Instructor, Job, Model, open};
 use crate::results::policy;
 use crate::ui::keys::{EDIT, EDIT_TOML};
@@ -54,6 +56,7 @@ pub struct BankScreen {
     /// The questions selected for a new quiz.
     marked: SelectedQuestions,
     change: Ticket<()>,
+    previews: Previews<Instructor>,
 }
 
 impl BankScreen {
@@ -69,6 +72,7 @@ impl BankScreen {
             editor_texts: BTreeMap::new(),
             marked,
             change: Ticket::default(),
+            previews: Previews::default(),
         }
     }
 
@@ -230,7 +234,11 @@ impl Screen<Instructor> for BankScreen {
         self.editor_texts.values().find_map(ExternalEdit::unsaved)
     }
 
-    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let area = self.previews.view(ListShape::of(self.list.table()), model, area, canvas, |pane| {
+            previews::question(self.list.selected()?, pane)
+        });
+
         let title = match self.shelf {
             Shelf::Active => "Question bank",
             Shelf::Archive => "Archived questions",

@@ -3,6 +3,7 @@
 use lectern_features::grading::course_grade::{current_grade, final_grade};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::operation::{LiveData, Ticket};
+use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
@@ -19,6 +20,7 @@ use super::registrar_file::{Completed, Exported};
 use super::{FinalGrades, PostAll, form};
 use crate::app::Job;
 use crate::app::model::Model;
+use crate::app::previews;
 use crate::app::program::{Cx, Instructor};
 use crate::grading::grades::running_exams::StillWorking;
 use crate::grading::grades::screen::{confirm_posting, with_warning};
@@ -39,6 +41,7 @@ pub struct FinalGradesScreen {
     list: LiveTable<FinalGrades, Student>,
     posting: Ticket<()>,
     exporting: Ticket<()>,
+    previews: Previews<Instructor>,
     section: SectionFilter<Student>,
 }
 
@@ -63,6 +66,7 @@ impl FinalGradesScreen {
             posting: Ticket::default(),
             section: SectionFilter::new(course),
             exporting: Ticket::default(),
+            previews: Previews::default(),
         }
     }
 
@@ -138,7 +142,7 @@ impl Screen<Instructor> for FinalGradesScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
-        vec![&mut self.list]
+        vec![&mut self.list, &mut self.previews]
     }
 
     fn resumed(&mut self, _cx: &mut Cx<'_>) {
@@ -195,7 +199,17 @@ impl Screen<Instructor> for FinalGradesScreen {
         self.section.answered(self.list.table_mut(), cx);
     }
 
-    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+    fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {
+        self.previews.wakes_at()
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        // The warnings and notes need the width. Each warning may take two rows.
+        let rows = self.list.value().map_or(0, |report| report.students.len() + 2 * report.warnings.len() + 1);
+        let area = self.previews.view(ListShape::rows(rows).full_width(), model, area, canvas, |pane| {
+            Some(previews::student(&self.course, &self.list.selected()?.person, pane))
+        });
+
         let inner = canvas.pane(area, &self.section.heading("Final grades, as the registrar gets them"), true);
         let (Some(content), Some(report)) = (self.list.view_status(inner, canvas), self.list.value()) else { return };
         let theme = canvas.ctx.theme;

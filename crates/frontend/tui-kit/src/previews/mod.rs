@@ -18,6 +18,7 @@ use crate::operation::LiveData;
 use crate::render_context::Canvas;
 use crate::screen::Cx;
 use crate::shared::{SharedScreens, discussion};
+use crate::text;
 use crate::widgets::preview::{Preview, content_width};
 use cache::Cache;
 
@@ -54,8 +55,14 @@ impl<P: SharedScreens> Previews<P> {
             let preview = build(&PreviewCx { model, ctx, width: content_width(pane), height, cache: &self.cache })?;
             Some((list, pane, preview))
         });
-        let Some((list, pane, preview)) = placed else { return area };
+        let Some((list, pane, mut preview)) = placed else { return area };
 
+        // The border would cut a long title, as the list probably has.
+        let title = text::clean(&preview.title);
+        if text::width(&title) + 2 > content_width(pane).into() {
+            preview.lines.splice(0..0, text::wrapped(&title, content_width(pane), ctx.theme.title));
+            preview.title.clear();
+        }
         preview.view(pane, canvas);
         canvas.has_preview = true;
         list

@@ -19,7 +19,9 @@ pub(crate) fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_,
         facts.push(dim(format!("on {}", text::clean(&thread.assignment_slug))));
     }
     let mut head = ctx.facts(facts, pane.width);
-    head.extend(thread.regrade.as_ref().map(|regrade| messages::regrade_line(regrade, P::ROLE, ctx)));
+    if let Some(regrade) = &thread.regrade {
+        head.extend(fitted(messages::regrade_line(regrade, P::ROLE, ctx), pane.width));
+    }
 
     let mut groups = vec![head];
     match pane.load(ThreadMessages::of(thread)) {
@@ -29,7 +31,7 @@ pub(crate) fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_,
                     break;
                 }
                 let header = messages::message_header(message, thread, ctx);
-                groups.push([vec![header], pane.message(messages::body(message))].concat());
+                groups.push([fitted(header, pane.width), pane.message(messages::body(message))].concat());
             }
             if thread.updated_at_ms > conversation.thread.updated_at_ms {
                 groups.push(pane.note("This thread has changed. Press enter to read it."));
@@ -38,6 +40,21 @@ pub(crate) fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_,
         Err(placeholder) => groups.push(placeholder),
     }
     Preview { title: thread.title.clone(), lines: pane.paragraphs(groups) }
+}
+
+/// Breaks a line between its spans, so that it fits in `width`. A continued line drops its leading punctuation.
+fn fitted(line: Line<'static>, width: u16) -> Vec<Line<'static>> {
+    let mut lines: Vec<Line<'static>> = Vec::new();
+    for span in line.spans {
+        match lines.last_mut() {
+            Some(last) if last.width() + span.width() <= width.into() => last.push_span(span),
+            _ => {
+                let content = span.content.trim_start_matches([' ', ',', ';', '·']).to_owned();
+                lines.push(Span::styled(content, span.style).into());
+            }
+        }
+    }
+    lines
 }
 
 /// Builds the preview of an announcement, which its list has loaded in full.

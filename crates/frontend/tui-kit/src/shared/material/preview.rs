@@ -40,10 +40,18 @@ fn first_page<P: SharedScreens>(course: &str, material: &v1::Material, pane: &Pr
     let content = answer.pages.first().map_or("", |first| &first.text);
     match material.kind() {
         _ if content.trim().is_empty() => no_text(),
-        v1::MaterialKind::Markdown => pane.markdown(content),
+        v1::MaterialKind::Markdown => pane.markdown(without_title(content, &material.title)),
         _ if list::is_notebook(material) => pane.markdown(&lectern_extract::notebook_markdown(content)),
         v1::MaterialKind::Pdf => pane.text(&flow::paragraphs(pane.excerpt(content))),
         _ => pane.text(content),
+    }
+}
+
+/// Removes a first heading that only repeats the title in the border.
+fn without_title<'t>(markdown: &'t str, title: &str) -> &'t str {
+    match markdown.split_once('\n') {
+        Some((first, rest)) if first.trim_end().strip_prefix("# ") == Some(title) => rest,
+        _ => markdown,
     }
 }
 
