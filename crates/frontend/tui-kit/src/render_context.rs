@@ -231,7 +231,7 @@ pub struct Canvas<'a> {
     /// Whether the screen being drawn has the keyboard. If not, none of its panes is highlighted.
     pub(crate) has_focus: bool,
     /// Whether the screen being drawn has a preview. If not, its table shows what it cut from the selected row.
-    pub(crate) has_preview: bool,
+    pub has_preview: bool,
     /// The user's key bindings. `None` stands for the default keys.
     pub(crate) keymap: Option<&'a Keymap>,
 }

@@ -73,6 +73,7 @@ impl Preview {
 
     /// Draws the start of a student's submission, with the scores below it.
     pub fn view(&self, model: &Model, work_ref: Option<&WorkRef>, name: &str, area: Rect, canvas: &mut Canvas<'_>) {
+        canvas.has_preview = true;
         let inner = canvas.pane(area, name, false);
         let Some(work_ref) = work_ref else {
             return canvas.line(inner, Line::styled("Nothing was submitted.", canvas.ctx.theme.dim));
