@@ -37,9 +37,8 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
                 Field::choice(name, "Scores", [("criteria", "fill the rubric"), ("shown", "are only shown")])
                     .value(if is_shown { "shown" } else { "criteria" })
             }
-            ("criteria", Some(first)) => {
-                field.hint(format!("such as: {first}=test1,test2. Separate criteria with ; ({})", criteria.join(", ")))
-            }
+            ("criteria", Some(first)) => field
+                .hint(format!("such as: {first}: test1, test2. Separate criteria with ; ({})", criteria.join(", "))),
             _ => field,
         }
     }));

@@ -93,7 +93,7 @@ fn group_can_be_set_in_assignment_form() {
     program.assert_shows("work without a group doesn't count");
     keys(&mut program, &mut fake, "right ctrl-s");
     let request = program.last::<assignment::Create>();
-    assert_eq!(request.settings.group, "g1");
+    assert_eq!(request.settings.group, "homework");
 }
 
 #[test]
@@ -313,7 +313,6 @@ fn gradebook_opens_selected_cell_for_grading() {
 fn creates_edits_and_ends_extensions() {
     let (mut program, mut fake) = start_and_press("enter o a shift-tab right tab");
     super::fill(&mut program, &["Section A", "", "the lab was closed"]);
-    program.keys("space tab");
     program.type_text("2026-12-01 12:00");
     keys(&mut program, &mut fake, "ctrl-s");
     let request = program.last::<v1::SetOverrideRequest>();
@@ -383,8 +382,8 @@ fn work_to_grade_skips_graded_submissions() {
 
 #[test]
 fn assignment_form_offers_groups_when_opened_from_work_to_grade() {
-    let (program, _) = start_and_press("w enter e");
-    program.assert_shows("( ) homework  ( ) project");
+    let (program, _) = start_and_press("w enter e tab tab tab");
+    program.assert_shows("( ) Homework");
 }
 
 #[test]
@@ -444,7 +443,7 @@ fn unsaved_form_is_kept_when_jumping_with_palette() {
 fn asks_before_extension_shortens_deadline() {
     for (due, is_earlier) in [("+1h", true), ("+3d", false)] {
         let (mut program, mut fake) = start_and_press("enter enter o tab");
-        super::fill(&mut program, &["illness", " ", due]);
+        super::fill(&mut program, &["illness", due]);
         program.assert_shows(if is_earlier { "EARLIER than" } else { "later than" });
         keys(&mut program, &mut fake, "ctrl-s");
         if is_earlier {

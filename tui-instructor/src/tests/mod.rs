@@ -8,6 +8,7 @@ mod consent;
 mod daily;
 pub mod fake;
 mod flows;
+mod forms;
 mod guide;
 mod menu;
 pub mod pictures;

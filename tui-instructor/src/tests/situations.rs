@@ -174,7 +174,7 @@ fn new_quiz_without_group_shows_warning() {
     keys(&mut program, &mut fake, "tab tab right ctrl-s");
     program.assert_hides("does not count towards");
     let crate::quizzes::quiz::Create { assignment: settings, quiz: asked, .. } = program.last();
-    assert_eq!(settings.group, "g1");
+    assert_eq!(settings.group, "homework");
     assert!(asked.shuffle_options && !asked.shuffle_questions);
 }
 

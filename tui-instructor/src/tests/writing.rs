@@ -85,7 +85,7 @@ fn edits_to_extensions_are_merged_after_conflict() {
 #[test]
 fn form_switches_to_editing_if_new_item_already_exists() {
     let (mut program, mut fake) = start_and_press("enter o a");
-    super::fill(&mut program, &["blaise", "", "ill", " ", "+5d"]);
+    super::fill(&mut program, &["blaise", "", "ill", "+5d"]);
     save_extension_with_conflict(&mut program);
     program.serve(&mut fake);
     program.assert_shows("Extension for Blaise Pascal");

@@ -2,7 +2,7 @@
 
 use jiff::tz::TimeZone;
 use lectern_text::zone;
-use lectern_tui_kit::widgets::form::Field;
+use lectern_tui_kit::widgets::form::{Field, Kind};
 
 use crate::app::Model;
 
@@ -36,19 +36,16 @@ pub fn is_weighted(model: &Model, course: &str) -> bool {
     groups.iter().any(|group| group.settings.as_ref().is_some_and(|it| it.weight > 0))
 }
 
-/// Builds the field for choosing an assignment group by id. The current group is always offered, even if it isn't in
-/// the cached policy.
+/// Builds the field that picks an assignment group. `current` is a group's id, or empty.
 pub fn group_field(current: &str, model: &Model, course: &str) -> Field {
-    let groups = model.cache.policies.get(course).map(|policy| policy.groups.as_slice()).unwrap_or_default();
-    let mut options = vec![(String::new(), "none".to_owned())];
-    options.extend(groups.iter().map(|group| (group.group_id.clone(), group.slug.clone())));
-    if options.iter().all(|(id, _)| id != current) {
-        options.push((current.to_owned(), current.to_owned()));
-    }
+    // Until the picker's list arrives, a short name reads better than an id.
+    let mut groups = model.cache.policies.get(course).into_iter().flat_map(|policy| &policy.groups);
+    let current = groups.find(|group| group.group_id == current).map_or(current, |group| &group.slug);
+
     let hint = if is_weighted(model, course) {
         "work without a group doesn't count; add groups in the gradebook"
     } else {
         "add groups in the gradebook, with w"
     };
-    Field::choice("group", "Group", options).value(current).hint(hint)
+    Field::picker("group", "Group", Kind::Groups.of(course)).value(current).hint(hint)
 }

@@ -1,13 +1,14 @@
 //! A generic screen for a form that makes one change, such as editing a role, module, account or assignment. The user's
 //! input is kept until the server has accepted the change.
 
+use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use jiff::tz::TimeZone;
 use lectern_client::Reason;
 use lectern_tui_kit::action::{Action, BACK, Scope};
-use lectern_tui_kit::operation::{Query, Ticket};
+use lectern_tui_kit::operation::{LiveData, Query, Ticket};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
@@ -45,6 +46,9 @@ type DoubtFn = Box<dyn Fn(&Form) -> Option<Confirm>>;
 /// Renders the input as students will see it, at the given width.
 type PreviewFn = Box<dyn Fn(&Form, u16, &RenderContext) -> Vec<Line<'static>>>;
 
+/// Starts fetching what the form's explanations need.
+type LoadFn = Box<dyn FnOnce(&mut Cx<'_>)>;
+
 /// The width that a form keeps beside its preview, so that labels fit beside their fields.
 const WIDTH_BESIDE_PREVIEW: u16 = 76;
 
@@ -68,6 +72,7 @@ pub struct FormScreen {
     picked: Picked,
     doubt: DoubtFn,
     preview: Option<PreviewFn>,
+    load: Option<LoadFn>,
     has_dates: bool,
     scope: &'static Scope,
     /// What the key bar calls sending the form.
@@ -123,6 +128,7 @@ impl FormScreen {
             picked: Picked::default(),
             doubt: Box::new(|_| None),
             preview: None,
+            load: None,
             has_dates: false,
             scope: &FORM_SCOPE,
             verb: SAVE_FORM.label,
@@ -184,6 +190,18 @@ impl FormScreen {
         self
     }
 
+    /// Runs `query` when the form opens, and puts its output into `slot`, from which the fields explain their effect.
+    #[must_use]
+    pub fn loading<Q: Query>(mut self, query: Q, slot: Rc<OnceCell<Q::Output>>) -> Self {
+        self.load = Some(Box::new(move |cx| {
+            cx.fetch_then(query, move |result, cx| match result {
+                Ok(output) => drop(slot.set(output)),
+                Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
+            });
+        }));
+        self
+    }
+
     /// Adds a note above the fields.
     #[must_use]
     pub fn note(mut self, note: impl Into<String>) -> Self {
@@ -230,6 +248,10 @@ impl FormScreen {
         self.warning = latest.warning;
         self.doubt = latest.doubt;
         self.preview = latest.preview;
+        if let Some(load) = latest.load {
+            load(cx);
+        }
+
         let conflicts = self.form.merge_edits(&before).join(", ");
         self.form.move_linked_dates(&self.date_context(cx));
         let notice = if conflicts.is_empty() {
@@ -273,6 +295,55 @@ impl FormScreen {
         self.form.set_busy(true);
     }
 
+    /// Returns the notes and the state of sending, which are shown above the fields.
+    fn header(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
+        let mut lines: Vec<Line<'static>> = Vec::new();
+        for note in &self.notes {
+            lines.extend(text::wrapped(&text::clean_body(note), width, theme.dim));
+        }
+        let [ours, theirs] = [&self.zone, &ctx.zone].map(|zone| text::zone_name(ctx.now_ms, zone));
+        if self.has_dates && ours != theirs {
+            let note = format!("Dates here are in the course's time, {ours}. Lists show yours, {theirs}.");
+            lines.extend(text::wrapped(&note, width, theme.dim));
+        }
+        if let Some(warning) = &self.warning {
+            lines.extend(text::wrapped(&text::clean_body(warning), width, theme.warn));
+        }
+        if self.sending.is_running() {
+            let status = match self.sending.progress() {
+                Some(progress) if progress.bytes_total > 0 => format!(
+                    "Uploading: {} of {} ({}%)",
+                    text::size(progress.bytes_done),
+                    text::size(progress.bytes_total),
+                    progress.bytes_done * 100 / progress.bytes_total
+                ),
+                _ => "Saving".into(),
+            };
+            lines.push(Line::styled(status, theme.info));
+        } else if let Some(failure) = &self.failure {
+            let status = match &self.conflict_notice {
+                Some(notice) => format!("Failed. {notice}"),
+                None if failure.transient => format!("NOT saved: {} (press ctrl-s to try again)", failure.sentence()),
+                // The same input would be refused again.
+                None => format!("NOT saved: {}", failure.sentence()),
+            };
+            lines.extend(text::wrapped(&text::clean_body(&ctx.key_hint(&status)), width, theme.bad));
+        }
+        lines
+    }
+
+    /// Returns the context that shows the form's dates in the course's time zone rather than the user's.
+    fn in_course_zone(&self, ctx: &RenderContext) -> RenderContext {
+        RenderContext { zone: self.zone.clone(), ..ctx.clone() }
+    }
+
+    /// Splits `area` between the form and its preview, if it has one and both fit.
+    fn beside_preview(&self, area: Rect, ctx: &RenderContext) -> Option<(Rect, Rect, &PreviewFn)> {
+        let (left, right) = beside(area, WIDTH_BESIDE_PREVIEW, ctx);
+        Some((left, right.filter(|_| left.width >= WIDTH_BESIDE_PREVIEW)?, self.preview.as_ref()?))
+    }
+
     fn fail(&mut self, failure: Failure, cx: &mut Cx<'_>) {
         self.form.set_busy(false);
         match &self.on_conflict {
@@ -301,6 +372,16 @@ impl Screen<Instructor> for FormScreen {
 
     fn bar_label(&self, action: &Action) -> &'static str {
         if *action == SAVE_FORM { self.verb } else { action.label }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        self.form.queries()
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        if let Some(load) = self.load.take() {
+            load(cx);
+        }
     }
 
     fn resumed(&mut self, _cx: &mut Cx<'_>) {
@@ -362,54 +443,28 @@ impl Screen<Instructor> for FormScreen {
         self.form.wakes_at()
     }
 
+    fn popup_height(&self, width: u16, area: Rect, ctx: &RenderContext) -> Option<u16> {
+        if self.beside_preview(area, ctx).is_some() {
+            return None;
+        }
+        self.form.popup_height(width, self.header(width - 2, ctx).len(), &self.in_course_zone(ctx))
+    }
+
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let area = match (&self.preview, beside(area, WIDTH_BESIDE_PREVIEW, canvas.ctx)) {
-            (Some(preview), (left, Some(right))) if left.width >= WIDTH_BESIDE_PREVIEW => {
+        let area = match self.beside_preview(area, canvas.ctx) {
+            Some((left, right, preview)) => {
                 let lines = preview(&self.form, content_width(right), canvas.ctx);
                 Preview { title: STUDENT_VIEW_TITLE.into(), lines }.view(right, canvas);
                 left
             }
-            _ => area,
+            None => area,
         };
         let inner = canvas.pane(area, &text::clean(&self.title), true);
-        let theme = canvas.ctx.theme;
-        let mut lines: Vec<Line<'static>> = Vec::new();
-        for note in &self.notes {
-            lines.extend(text::wrapped(&text::clean_body(note), inner.width, theme.dim));
-        }
-        let [ours, theirs] = [&self.zone, &canvas.ctx.zone].map(|zone| text::zone_name(canvas.ctx.now_ms, zone));
-        if self.has_dates && ours != theirs {
-            let note = format!("Dates here are in the course's time, {ours}. Lists show yours, {theirs}.");
-            lines.extend(text::wrapped(&note, inner.width, theme.dim));
-        }
-        if let Some(warning) = &self.warning {
-            lines.extend(text::wrapped(&text::clean_body(warning), inner.width, theme.warn));
-        }
-        if self.sending.is_running() {
-            let status = match self.sending.progress() {
-                Some(progress) if progress.bytes_total > 0 => format!(
-                    "Uploading: {} of {} ({}%)",
-                    text::size(progress.bytes_done),
-                    text::size(progress.bytes_total),
-                    progress.bytes_done * 100 / progress.bytes_total
-                ),
-                _ => "Saving".into(),
-            };
-            lines.push(Line::styled(status, theme.info));
-        } else if let Some(failure) = &self.failure {
-            let status = match &self.conflict_notice {
-                Some(notice) => format!("Failed. {notice}"),
-                None if failure.transient => format!("NOT saved: {} (press ctrl-s to try again)", failure.sentence()),
-                // The same input would be refused again.
-                None => format!("NOT saved: {}", failure.sentence()),
-            };
-            lines.extend(text::wrapped(&text::clean_body(&canvas.ctx.key_hint(&status)), inner.width, theme.bad));
-        }
-        let form_area = canvas.header(inner, lines);
-        // Show the form's dates in the course's time zone rather than the user's.
-        let ctx = RenderContext { zone: self.zone.clone(), ..canvas.ctx.clone() };
+        let header = self.header(inner.width, canvas.ctx);
+
+        let ctx = self.in_course_zone(canvas.ctx);
         let mut form_canvas = Canvas::new(canvas.buf, &ctx);
-        self.form.view(form_area, &mut form_canvas, true);
+        self.form.view_with_header(header, inner, &mut form_canvas);
         canvas.cursor = form_canvas.cursor;
     }
 }

@@ -26,20 +26,6 @@ pub fn disambiguate<'p>(people: impl IntoIterator<Item = &'p mut PersonRef>) {
     }
 }
 
-/// Returns the people whom `typed` can mean: the one with that username, or else all who have a name that starts with
-/// each of its words. Case and accents are ignored.
-pub fn matching<'p>(typed: &str, people: &'p [PersonRef]) -> Vec<&'p PersonRef> {
-    if let Some(person) = people.iter().find(|person| person.username.eq_ignore_ascii_case(typed)) {
-        return vec![person];
-    }
-    let typed = text::folded(typed);
-    let is_meant = |person: &&PersonRef| {
-        let name = text::folded(base_name(person));
-        typed.split_whitespace().all(|word| name.split_whitespace().any(|part| part.starts_with(word)))
-    };
-    people.iter().filter(|_| !typed.trim().is_empty()).filter(is_meant).collect()
-}
-
 /// Returns a person's name, or their username if the name is empty.
 pub fn name(person: &PersonRef) -> String {
     text::clean(if person.name.is_empty() { &person.username } else { &person.name })
@@ -112,14 +98,6 @@ mod tests {
         let mut more = people(&[("ana3", "Ana Souza"), ("ben", "Ben Ray")]);
         disambiguate(all.iter_mut().chain(&mut more));
         assert_eq!((&*more[0].name, &*more[1].name), ("Ana Souza (ana3)", "Ben Ray"));
-    }
-
-    #[test]
-    fn finds_people_by_username_or_start_of_name() {
-        let all = people(&[("nb", "Noémie Barrault"), ("ada", "Ada Ray"), ("adam", "Adam Barr")]);
-        let found = |typed| matching(typed, &all).iter().map(|person| &*person.username).collect::<Vec<_>>();
-        assert_eq!((found("noemie"), found("Ada"), found("barr ad")), (vec!["nb"], vec!["ada"], vec!["adam"]));
-        assert_eq!((found("barr"), found("zed"), found("")), (vec!["nb", "adam"], vec![], vec![]));
     }
 
     #[test]

@@ -45,6 +45,11 @@ impl Slots {
     }
 }
 
+/// Makes the first field of a row a part of its list, which counts as one field of the form.
+pub fn in_list(row: usize, field: Field) -> Field {
+    if row == 0 { field } else { field.continuing() }
+}
+
 /// Builds a field with one line, or with several if `value` needs them.
 pub fn text_field(name: impl Into<String>, label: impl Into<String>, value: &str) -> Field {
     if text::clean(value) == value { Field::text(name, label) } else { Field::body(name, label).rows(2) }.value(value)

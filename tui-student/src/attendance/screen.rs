@@ -5,12 +5,13 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
+use ratatui::text::Line;
 
 use super::keys::ATTEND_SCOPE;
 use crate::app::model::Model;
@@ -31,6 +32,11 @@ impl Default for AttendScreen {
 }
 
 impl AttendScreen {
+    fn header(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let failure = self.failure.as_ref().map(|failure| format!("NOT checked in: {}", failure.sentence()));
+        failure.iter().flat_map(|it| text::wrapped(it, width, ctx.theme.bad)).collect()
+    }
+
     fn send(&mut self, cx: &mut Cx<'_, Student>) {
         let code: String = self.form.text("code").chars().filter(char::is_ascii_digit).collect();
         // The server rate-limits wrong codes, so don't waste a try on a code of the wrong length.
@@ -91,11 +97,12 @@ impl Screen<Student> for AttendScreen {
         }
     }
 
+    fn popup_height(&self, width: u16, _area: Rect, ctx: &RenderContext) -> Option<u16> {
+        self.form.popup_height(width, self.header(width - 2, ctx).len(), ctx)
+    }
+
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, "Check in to a lecture or lab", true);
-        let failure = self.failure.as_ref().map(|failure| format!("NOT checked in: {}", failure.sentence()));
-        let bad = canvas.ctx.theme.bad;
-        let below = canvas.header(inner, failure.iter().flat_map(|it| text::wrapped(it, inner.width, bad)));
-        self.form.view(below, canvas, true);
+        self.form.view_with_header(self.header(inner.width, canvas.ctx), inner, canvas);
     }
 }

@@ -8,7 +8,7 @@ use lectern_text::dates;
 use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -41,7 +41,7 @@ impl MoreTimeScreen {
         }
     }
 
-    fn new(assignment: &v1::Assignment) -> Self {
+    pub(crate) fn new(assignment: &v1::Assignment) -> Self {
         let hint = if is_pending(assignment) { "such as 2d; 0 withdraws your request" } else { "such as 12h or 2d" };
         let due_ms = assignment.mine.and_then(|mine| mine.due_at_ms);
         let form = Form::new([
@@ -63,6 +63,25 @@ impl MoreTimeScreen {
             return Some("You can't ask for an extension here. Ask your instructor.".into());
         }
         assignment.mine.and_then(|mine| mine.due_at_ms).is_none().then(|| "This assignment has no due date.".into())
+    }
+
+    fn header(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
+        let due = self.assignment.mine.and_then(|mine| mine.due_at_ms).map(|due| ctx.time(due));
+        let rule = self.assignment.late_terms.as_ref().and_then(|terms| terms.rule.as_ref());
+        let who = match rule.and_then(late_rule::describe_extensions) {
+            Some(automatic) => format!("Here, {automatic}. Your instructor decides on the others."),
+            None => "Your instructor decides.".into(),
+        };
+        let intro = format!("It is due {}. {who}", due.unwrap_or_default());
+        let mut lines: Vec<Line<'static>> = text::wrapped(&intro, width, theme.dim).collect();
+        if let Some(status) = request_status(&self.assignment) {
+            lines.extend(text::wrapped(&status, width, theme.info));
+        }
+        if let Some(failure) = self.failure.as_ref() {
+            lines.extend(text::wrapped(&format!("NOT sent: {}", failure.sentence()), width, theme.bad));
+        }
+        lines
     }
 
     fn send(&mut self, cx: &mut Cx<'_, Student>) {
@@ -151,24 +170,12 @@ impl Screen<Student> for MoreTimeScreen {
         self.form.is_dirty().then(|| self.sending.unsaved("your request"))
     }
 
+    fn popup_height(&self, width: u16, _area: Rect, ctx: &RenderContext) -> Option<u16> {
+        self.form.popup_height(width, self.header(width - 2, ctx).len(), ctx)
+    }
+
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &format!("Ask for an extension of {}", self.assignment.slug), true);
-        let theme = canvas.ctx.theme;
-        let due = self.assignment.mine.and_then(|mine| mine.due_at_ms).map(|due| canvas.ctx.time(due));
-        let rule = self.assignment.late_terms.as_ref().and_then(|terms| terms.rule.as_ref());
-        let who = match rule.and_then(late_rule::describe_extensions) {
-            Some(automatic) => format!("Here, {automatic}. Your instructor decides on the others."),
-            None => "Your instructor decides.".into(),
-        };
-        let intro = format!("It is due {}. {who}", due.unwrap_or_default());
-        let mut lines: Vec<Line<'static>> = text::wrapped(&intro, inner.width, theme.dim).collect();
-        if let Some(status) = request_status(&self.assignment) {
-            lines.extend(text::wrapped(&status, inner.width, theme.info));
-        }
-        if let Some(failure) = self.failure.as_ref() {
-            lines.extend(text::wrapped(&format!("NOT sent: {}", failure.sentence()), inner.width, theme.bad));
-        }
-        let below = canvas.header(inner, lines);
-        self.form.view(below, canvas, true);
+        self.form.view_with_header(self.header(inner.width, canvas.ctx), inner, canvas);
     }
 }

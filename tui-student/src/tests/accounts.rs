@@ -67,7 +67,7 @@ fn sign_in_form_reports_missing_field_and_accepts_clicks() {
     let row = harness.screen().lines().position(|line| line.contains("Username")).expect("the Username field is shown");
     harness.click(20, u16::try_from(row).expect("the row fits in u16"));
     harness.type_text("42");
-    harness.assert_shows("zoe42");
+    harness.assert_shows("Username  42");
     assert_eq!(harness.effects().count(), 0);
 }
 

@@ -21,7 +21,7 @@ use std::path::Path;
 use lectern_tui_kit::operation::Operation;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::{Harness, check_guides, check_released_keys, check_scopes};
+use lectern_tui_kit::testkit::{FormWalk, Harness, check_guides, check_released_keys, check_scopes};
 
 use crate::app::cli::Cli;
 use crate::app::keys::SCOPES;
@@ -50,6 +50,15 @@ pub fn open(first: impl Screen<Student> + 'static) -> Harness<Student> {
 /// Returns the operations of type `T` that wait for an answer.
 pub fn pending<T: Clone + 'static>(harness: &Harness<Student>) -> Vec<T> {
     harness.pending().filter_map(Operation::get).cloned().collect()
+}
+
+#[test]
+fn every_form_obeys_the_rules() {
+    let assignment = lectern_proto::v1::Assignment::default();
+    let mut walk = FormWalk::default();
+    walk.visit("attend", true, || open(crate::attendance::screen::AttendScreen::default()));
+    walk.visit("extension", true, || open(crate::extensions::screen::MoreTimeScreen::new(&assignment)));
+    walk.finish(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
 }
 
 #[test]

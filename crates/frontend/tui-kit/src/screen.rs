@@ -203,6 +203,12 @@ pub trait Screen<P: Program> {
     /// data that it found missing while drawing.
     fn woke(&mut self, _cx: &mut Cx<'_, P>) {}
 
+    /// Returns the rows that the screen needs as a popup of this width, including its border. A screen that returns
+    /// `None`, or that doesn't fit into `area`, fills `area`.
+    fn popup_height(&self, _width: u16, _area: Rect, _ctx: &RenderContext) -> Option<u16> {
+        None
+    }
+
     /// Draws the screen. Must not read a clock or do I/O.
     fn view(&self, model: &P::Model, area: Rect, canvas: &mut Canvas<'_>);
 }
@@ -246,6 +252,8 @@ pub enum Unsaved {
     SavedLocally(String),
     /// The text is being sent. It is lost only if the cluster refuses it.
     InFlight(String),
+    /// Nothing is lost, but the screen shows a secret that can't be shown again. Leaving asks this question.
+    ShownOnce(Confirm),
 }
 
 /// A confirmation prompt for an action that can't be undone.

@@ -3,7 +3,7 @@
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -96,7 +96,13 @@ impl Screen<Instructor> for CodesScreen {
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        let unsaved = || Unsaved::Typed("these codes, which are shown only once".into());
+        let unsaved = || {
+            Unsaved::ShownOnce(Confirm {
+                question: "Leave without saving these codes?".into(),
+                consequence: "They stay valid, but they are not shown again.".into(),
+                yes: "leave".into(),
+            })
+        };
         (!self.codes.is_empty() && !self.exported).then(unsaved)
     }
 

@@ -26,7 +26,7 @@ fn leaving_without_copying_codes_needs_confirmation() {
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("ABCD-EFGH-0000-WXYZ");
     program.keys("esc");
-    program.assert_shows("Discard these codes, which are shown only once?");
+    program.assert_shows("Leave without saving these codes?");
     program.keys("n Y");
     let copied: Vec<&KitWork> = program.kit_work().collect();
     assert_eq!(copied, [&KitWork::Copy("ABCD-EFGH-0000-WXYZ".into())]);
@@ -43,7 +43,7 @@ fn shows_codes_issued_after_leaving_screen() {
     program.serve(&mut fake);
     program.assert_shows("ABCD-EFGH-0000-WXYZ");
     program.keys("esc");
-    program.assert_shows("Discard these codes, which are shown only once?");
+    program.assert_shows("Leave without saving these codes?");
 }
 
 /// A valid code is replaced only if the instructor selects that code's user or renews all codes.

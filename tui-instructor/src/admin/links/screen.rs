@@ -4,7 +4,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
@@ -75,7 +75,11 @@ impl Listing<Instructor> for List {
 /// account and the provider.
 fn link_form(old: Option<&v1::AccountLink>) -> FormScreen {
     let form = Form::new([
-        Field::text("account", "Account").required().value(old.map_or("", account)).hint("its username in Lectern"),
+        Field::picker("account", "Account", Kind::Accounts.of(""))
+            .or_new()
+            .required()
+            .value(old.map_or("", account))
+            .hint("pick it, or type its username in Lectern"),
         Field::text("username", "Person").required().hint("their username at your institution"),
         Field::text("provider", "Provider")
             .value(old.map_or("", |link| link.provider.as_str()))

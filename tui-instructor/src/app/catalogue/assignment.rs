@@ -33,7 +33,6 @@ use crate::grading::similar::keys::{PASSAGES_SCOPE, SIMILAR_SCOPE};
 use crate::grading::submissions::Submissions;
 use crate::grading::{bulk, offline, similar};
 use crate::messages::reminders;
-use crate::people::roster;
 use crate::quizzes::proctoring;
 use crate::quizzes::proctoring::keys::LIVE_QUIZ_SCOPE;
 use crate::quizzes::proctoring::screen::LiveQuizScreen;
@@ -113,7 +112,6 @@ pub const ENTRIES: &[Entry] = &[
     .command("extend set {} --student NAME --by 2d --reason TEXT")
     .key_on(&EXTENSIONS_SCOPE, &ADD),
     Entry::new("Show the extensions", ANY, |it, cx| {
-        roster::load(&it.course, cx);
         cx.push(extensions::screen::list(&it.hw()));
     })
     .words("list overrides excused")

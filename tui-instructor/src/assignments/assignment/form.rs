@@ -2,8 +2,9 @@
 
 use lectern_course_folder::settings::check_date_order;
 use lectern_proto::v1::{self, SubmissionType};
+use lectern_questions::parse_span;
 use lectern_tui_kit::screen::Tone;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Assignment, Attachments, Create, Update, default_settings, is_published, reference, update};
 use crate::app::model::AssignmentRef;
@@ -26,13 +27,13 @@ const SUBMISSION_TYPES: [(&str, &str); 6] = [
     ("none", "nothing"),
 ];
 
-/// The fields that are always visible, in order. The others appear when the user expands the form.
+/// The fields that come first, in order. The form opens with six of them.
 const MAIN_FIELDS: [&str; 9] =
     ["title", "due", "points", "group", "types", "published", "slug", "description", "reason"];
 
-/// The fields that are always visible for a new programming exam.
+/// The fields that come first for a new programming exam.
 const EXAM_FIELDS: [&str; 9] =
-    ["title", "opens", "due", "time_limit", "access_code", "points", "published", "starter", "description"];
+    ["title", "opens", "due", "time_limit", "access_code", "points", "starter", "description", "published"];
 
 /// The time limit that the form for a new exam suggests.
 const EXAM_SECONDS: u32 = 3600;
@@ -84,7 +85,7 @@ fn create_from(course: &str, defaults: v1::AssignmentSettings, model: &Model) ->
     FormScreen::new(title, unsaved, Form::with_more(fields, main), move |form| {
         let create = Create {
             hw: AssignmentRef::new(&slug, &short_name(form)?),
-            settings: fields::read(form, &defaults)?,
+            settings: read_settings(form, &defaults)?,
             attachments: attachments(form)?,
         };
         Ok(Job::change(create, |assignment, cx| {
@@ -133,7 +134,7 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
     }
 
     FormScreen::new(title, "the changed settings", Form::with_more(fields, &shown), move |form| {
-        let settings = fields::read(form, &before)?;
+        let settings = read_settings(form, &before)?;
         let request = v1::UpdateAssignmentRequest {
             forget_starters: has_files && form.toggle("forget"),
             ..update(&current, form.text("reason"), |it| *it = settings)
@@ -149,6 +150,19 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
     .preview(|form, width, ctx| page::task(&form.text("description"), width, ctx))
     .confirm_if(move |form| earlier_date(form, "due", due_at_ms).filter(|_| form.text("due").starts_with('+')))
     .note("Students with an extension keep their own dates.")
+}
+
+/// Reads the settings. If a time limit lacks its closing date, the error is shown where that date is typed.
+fn read_settings(form: &Form, before: &v1::AssignmentSettings) -> Result<v1::AssignmentSettings, FieldError> {
+    fields::read(form, before).map_err(|error| {
+        let closes_when_due = before.due_at_ms == before.lock_at_ms;
+        let field = if closes_when_due { "due" } else { "closes" };
+        let is_timed = parse_span(&form.text("time_limit")).is_ok_and(|seconds| seconds > 0);
+        if is_timed && form.date("closes").is_none() && form.date(field).is_none() {
+            return FieldError { field, message: "Work with a time limit needs this date.".into() };
+        }
+        error
+    })
 }
 
 /// Returns the typed short name, or else makes one from the title's first part: `Lab 3: Lists` gives `lab-3`.
@@ -179,15 +193,33 @@ fn types_field(settings: &v1::AssignmentSettings) -> Field {
 fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &str) -> Vec<Field> {
     let is_quiz = is_quiz(settings);
     let is_new = settings.title.is_empty();
-    fields::build(settings, &zone_of(course, model), &["teams", "topics"], |name, field| match name {
-        "points" | "points_for_submitting" | "time_limit" | "access_code" | "exam" => field.shown_if(move |_| !is_quiz),
-        "types" => types_field(settings).shown_if(move |_| !is_quiz),
-        "teams" => field.hint("a team set's name, from T in People; empty: individual work"),
-        "closes" => field.moves_with("due"),
-        "group" => group_field(&settings.group, model, course),
-        "published" if is_new => field.hint("if yes, students see it as soon as you save").shown_if(move |_| !is_quiz),
-        _ => field,
-    })
+    fields::build(
+        settings,
+        &zone_of(course, model),
+        &["opens", "closes", "attempts", "sections", "teams"],
+        |name, field| {
+            let field = match name {
+                "points" | "points_for_submitting" | "time_limit" | "access_code" | "exam" => {
+                    field.shown_if(move |_| !is_quiz)
+                }
+                "types" => types_field(settings).shown_if(move |_| !is_quiz),
+                "teams" => Field::picker(name, "Teams", Kind::TeamSets.of(course))
+                    .value(&settings.team_set)
+                    .hint("add team sets in People, with T; empty: individual work"),
+                "sections" => Field::picker(name, "Only for sections", Kind::Sections.of(course))
+                    .several(&settings.sections)
+                    .hint("empty: everyone"),
+                "post_manually" => field.usually(&(!is_quiz).to_string()),
+                "closes" => field.moves_with("due"),
+                "group" => group_field(&settings.group, model, course),
+                "published" if is_new => {
+                    field.hint("if yes, students see it as soon as you save").shown_if(move |_| !is_quiz)
+                }
+                _ => field,
+            };
+            if is_new { field.suggested() } else { field }
+        },
+    )
 }
 
 fn attachments(form: &Form) -> Result<Attachments, FieldError> {

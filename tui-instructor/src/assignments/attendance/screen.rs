@@ -14,7 +14,7 @@ use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Restriction, Table, Width};
 use ratatui::layout::Rect;
@@ -124,7 +124,10 @@ impl AttendanceScreen {
 
     fn guest_form(&self) -> FormScreen {
         let room = self.room();
-        let fields = [Field::text("user", "Username").required(), Field::points("points", "Points").hint("empty: all")];
+        let student = Field::picker("user", "Student", Kind::Students.of(&self.hw.course))
+            .required()
+            .hint("for a guest who is not listed, type the username");
+        let fields = [student, Field::points("points", "Points").hint("empty: all")];
         FormScreen::new("Check in a student", "this", Form::new(fields), move |form| {
             Ok(Job::save(room.clone().mark(vec![form.text("user")], Presence::Present, form.points("points"))))
         })

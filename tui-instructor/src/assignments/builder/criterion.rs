@@ -11,7 +11,7 @@ use crate::assignments::blueprint::Blueprint;
 use crate::grading::rubrics;
 use crate::ui::fields::{Choice, choice, chosen, toggle};
 use crate::ui::form::{FieldError, FormScreen};
-use crate::ui::slots::{Slots, text_field};
+use crate::ui::slots::{Slots, in_list, text_field};
 
 const SCORINGS: [Choice<Scoring>; 3] =
     [("one", "pick one", Scoring::One), ("add", "add up", Scoring::Add), ("deduct", "deduct", Scoring::Deduct)];
@@ -71,12 +71,14 @@ fn fields(before: &v1::Criterion) -> Form {
         let label = format!("Level {}", row + 1);
         let is_filled = move |form: &Form| levels.is_filled(form, row);
         let hint = if row == 0 { "such as Mostly right; without levels, graders type points" } else { "" };
+        let title = Field::text(levels.field(row, ""), &label)
+            .value(level.map_or("", |it| &it.title))
+            .hint(hint)
+            .shown_if(move |form| levels.is_shown(form, row));
         main.extend([
-            Field::text(levels.field(row, ""), &label)
-                .value(level.map_or("", |it| &it.title))
-                .hint(hint)
-                .shown_if(move |form| levels.is_shown(form, row)),
+            in_list(row, title),
             Field::points(levels.field(row, "points"), "  its points")
+                .continuing()
                 .required()
                 .hint("")
                 .value(&level.map(|it| points(it.points)).unwrap_or_default())

@@ -3,14 +3,14 @@
 //! `outline` lists the parts of the assignment's blueprint, and `screen` shows them beside the student's view. Each part
 //! has a form, which saves it at once.
 
-mod criterion;
+pub mod criterion;
 pub mod keys;
 pub mod new_quiz;
 mod outline;
 mod picker;
-mod quiz;
+pub mod quiz;
 mod screen;
-mod test_form;
+pub mod test_form;
 #[cfg(test)]
 pub mod tests;
 

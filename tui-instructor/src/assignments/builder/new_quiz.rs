@@ -18,6 +18,8 @@ use crate::ui::course_fields::{check_slug, zone_of};
 use crate::ui::fields::{check_number, choice, chosen, number};
 use crate::ui::form::{FieldError, FormScreen};
 
+const MAIN_FIELDS: [&str; 6] = ["slug", "title", "items", "group", "due", "time"];
+
 /// Opens the form for a quiz with the selected questions. If there are none, the quiz is built after it is created.
 pub fn open(course: &str, selected: &SelectedQuestions, cx: &mut Cx<'_>) {
     if selected.borrow().is_empty() {
@@ -29,30 +31,33 @@ pub fn open(course: &str, selected: &SelectedQuestions, cx: &mut Cx<'_>) {
 
 fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen {
     let items: Vec<String> = selected.borrow().iter().map(u32::to_string).collect();
-    let form = Form::new([
-        Field::text("slug", "Short name").required().hint("such as quiz1; it never changes").check(check_slug),
-        Field::text("title", "Title").required(),
-        Field::list("items", "Questions")
-            .required()
-            .value(&items.join(" "))
-            .hint("their numbers in the bank, in this order"),
-        course_fields::group_field("", model, course),
-        Field::text("draw", "Pick at random").hint("questions per attempt; empty: all").check(check_number),
-        Field::points("points", "Points each").hint("empty: as in the bank"),
-        Field::text("time", "Time").hint("such as 45m; empty: no limit").check(|typed| parse_span(typed).map(drop)),
-        Field::text("attempts", "Attempts").value("1").hint("empty: any number").check(check_number),
-        Field::start_date("unlock", "Opens"),
-        Field::date("due", "Due"),
-        Field::date("lock", "Closes").hint("fri, Jan 19 5pm or +3d; empty: when the course ends"),
-        choice("scores", "Scores", &RESULTS_WHEN, ResultsWhen::AfterAttempt),
-        choice("answers", "Right answers", &RESULTS_WHEN, ResultsWhen::AfterClose),
-        // Shuffle by default, because authors often write the right answer first.
-        Field::toggle("shuffle-options", "Shuffle options").value("true"),
-        Field::toggle("shuffle-questions", "Shuffle questions"),
-        Field::toggle("exam", "Exam"),
-        Field::text("code", "Access code").hint("read out in the room; empty: none"),
-        Field::toggle("published", "Published").hint("if yes, students see it as soon as you save"),
-    ]);
+    let form = Form::with_more(
+        [
+            Field::text("slug", "Short name").required().hint("such as quiz1; it never changes").check(check_slug),
+            Field::text("title", "Title").required(),
+            Field::text("items", "Questions")
+                .required()
+                .value(&items.join(" "))
+                .hint("their numbers in the bank, in this order"),
+            course_fields::group_field("", model, course),
+            Field::text("draw", "Pick at random").hint("questions per attempt; empty: all").check(check_number),
+            Field::points("points", "Points each").hint("empty: as in the bank"),
+            Field::text("time", "Time").hint("such as 45m; empty: no limit").check(|typed| parse_span(typed).map(drop)),
+            Field::text("attempts", "Attempts").value("1").suggested().hint("empty: any number").check(check_number),
+            Field::start_date("unlock", "Opens"),
+            Field::date("due", "Due"),
+            Field::date("lock", "Closes").hint("fri, Jan 19 5pm or +3d; empty: when the course ends"),
+            choice("scores", "Scores", &RESULTS_WHEN, ResultsWhen::AfterAttempt),
+            choice("answers", "Right answers", &RESULTS_WHEN, ResultsWhen::AfterClose).suggested(),
+            // Shuffle by default, because authors often write the right answer first.
+            Field::toggle("shuffle-options", "Shuffle options").value("true").suggested(),
+            Field::toggle("shuffle-questions", "Shuffle questions"),
+            Field::toggle("exam", "Exam"),
+            Field::text("code", "Access code").hint("read out in the room; empty: none"),
+            Field::toggle("published", "Published").hint("if yes, students see it as soon as you save"),
+        ],
+        &MAIN_FIELDS,
+    );
     let (course, zone) = (course.to_owned(), zone_of(course, model));
     let selected = SelectedQuestions::clone(selected);
     let is_weighted = course_fields::is_weighted(model, &course);
@@ -87,7 +92,7 @@ fn assignment_settings(form: &Form) -> Result<v1::AssignmentSettings, FieldError
         lock_at_ms,
         allowed_attempts: number(form, "attempts"),
         published: form.toggle("published"),
-        group: form.choice("group").to_owned(),
+        group: form.text("group"),
         ..default_settings()
     })
 }

@@ -32,11 +32,12 @@ const KEEP: [Choice<KeepScore>; 3] = [
 /// Builds the form for the time limit, the shuffling and what students see afterwards.
 pub fn rules(blueprint: &Blueprint) -> FormScreen {
     let before = blueprint.quiz_settings();
+    let limit = (before.time_limit_seconds > 0).then(|| format_span(before.time_limit_seconds));
     let when = |when| if when == ResultsWhen::Unspecified { ResultsWhen::Never } else { when };
     let form = Form::new([
         Field::text("time", "Time limit")
-            .value(&format_span(before.time_limit_seconds))
-            .hint("such as 45m, or none")
+            .value(&limit.unwrap_or_default())
+            .hint("such as 45m; empty: no limit")
             .check(|typed| parse_span(typed).map(drop)),
         choice("scores", "Scores", &RESULTS_WHEN, when(before.scores())),
         choice("answers", "Right answers", &RESULTS_WHEN, when(before.answers())),
@@ -74,7 +75,7 @@ pub fn pool(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
             .value(&points(entry.map_or(lectern_proto::POINT, |entry| entry.points))),
         Field::text("topic", "Topic").value(&pool.topic).hint("empty: any"),
         Field::choice("difficulty", "Difficulty", difficulties).value(&pool.difficulty.to_string()),
-        Field::list("items", "Only from")
+        Field::text("items", "Only from")
             .value(&pool.items.iter().map(u32::to_string).collect::<Vec<_>>().join(" "))
             .hint("numbers in the question bank; empty: all"),
     ]);

@@ -64,15 +64,16 @@ fn fields(blueprint: &Blueprint, test: &IoTest) -> Form {
         Field::body("input", "Input").rows(3).value(&test.get("input")),
         Field::body("output", "Expected output").rows(3).value(&test.get("output")),
         Field::points("points", "Points").required().hint("its weight among the tests").value(&points(test.points())),
-        // A test without a known comparison looks for the text anywhere in the output.
-        Field::choice("comparison", "Output must", COMPARISONS).value("included").value(&test.get("comparison")),
-        Field::choice("criterion", "Fills criterion", [("", "none")].into_iter().chain(criteria))
+        Field::choice("criterion", "Fills criterion", [("", "no criterion")].into_iter().chain(criteria))
             .value(&test.criterion)
             .shown_if(move |_| has_rubric),
         toggle("grades", "Tests give the grade", true)
+            .suggested()
             .hint("if not, students see the results and you grade")
             .shown_if(move |form| is_first && form.text("criterion").is_empty()),
         toggle("public", "Public", test.is_public).hint("students can run it before they submit"),
+        // A test without a known comparison looks for the text anywhere in the output.
+        Field::choice("comparison", "Output must", COMPARISONS).value("included").value(&test.get("comparison")),
         text_field("setup", "Build command", &test.get("setup")).hint("runs first, such as: cc -o sum sum.c"),
     ])
 }

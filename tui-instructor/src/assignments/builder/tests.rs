@@ -21,7 +21,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.accept::<SaveQuestion>();
 }
 
-fn blueprint(hw: &AssignmentRef, fake: &Fake) -> Blueprint {
+pub fn blueprint(hw: &AssignmentRef, fake: &Fake) -> Blueprint {
     if hw.assignment == "quiz1" {
         return quizzes::blueprint();
     }
@@ -136,7 +136,8 @@ fn changing_the_kind_leaves_out_other_answers() {
 
 #[test]
 fn points_change_only_in_this_quiz() {
-    let (mut program, mut fake) = open("quiz1", Part::Question(2), "e shift-tab shift-tab");
+    let (mut program, mut fake) = open("quiz1", Part::Question(2), "e");
+    program.form().unwrap().focus("points");
     keys(&mut program, &mut fake, "5 ctrl-s");
     let [SaveQuestion { content: None, points: Some(request) }] = &program.sent()[..] else {
         panic!("{:?}", program.operations())
@@ -185,7 +186,7 @@ fn first_test_can_leave_the_grade_to_the_staff() {
     for (pressed, expected) in [("", v1::CheckScores::Grade), ("tab space", v1::CheckScores::Shown)] {
         let (mut program, mut fake) = open("hw1", Part::NewTest, "enter");
         fill(&mut program, &["adds", "./sum", "1 2", "3", "6"]);
-        keys(&mut program, &mut fake, &format!("tab left {pressed} ctrl-s"));
+        keys(&mut program, &mut fake, &format!("left {pressed} ctrl-s"));
         let [WriteTests { request, .. }] = &program.sent()[..] else { panic!("{:?}", program.operations()) };
         assert_eq!(request.settings.as_ref().unwrap().scores(), expected);
     }

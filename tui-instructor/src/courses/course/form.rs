@@ -6,7 +6,7 @@ use lectern_course_folder::settings::update_course_request;
 use lectern_features::courses::course::describe_storage;
 use lectern_proto::v1;
 use lectern_tui_kit::screen::Tone;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Course, Create, SetState, time_zone};
 use crate::app::{Cx, Job, open};
@@ -22,6 +22,10 @@ use crate::ui::settings::fields;
 const ZONE_CHANGES: [Choice<bool>; 2] =
     [("times", "dates keep their times of day", true), ("moments", "dates stay at the same moments", false)];
 
+/// The states by their stored names, in the words of the subcommands that set them.
+const STATES: [(&str, &str); 3] =
+    [("unpublished", "not published"), ("available", "published"), ("completed", "completed: read only")];
+
 /// Builds the form for a new course. The current user is its instructor by default.
 pub fn create() -> FormScreen {
     let form = Form::new([
@@ -33,7 +37,7 @@ pub fn create() -> FormScreen {
         Field::text("code", "Code").hint("as printed, such as CS 101"),
         Field::text("term", "Term").hint("such as Autumn 2026"),
         Field::text("zone", "Time zone").hint("of its dates, such as Europe/Berlin; empty: your own").check(check_zone),
-        Field::text("instructor", "Instructor").hint("a username; you, when left empty"),
+        Field::picker("instructor", "Instructor", Kind::Accounts.of("")).or_new().hint("empty: you"),
         Field::body("syllabus", "Syllabus").hint("Markdown"),
     ]);
     FormScreen::new("New course", "the new course", form, |form| {
@@ -89,6 +93,14 @@ impl Import for CopyOptions {
     }
 }
 
+fn state_name(state: v1::CourseState) -> &'static str {
+    match state {
+        v1::CourseState::Available => "available",
+        v1::CourseState::Completed => "completed",
+        _ => "unpublished",
+    }
+}
+
 fn check_zone(typed: &str) -> Result<(), String> {
     TimeZone::get(typed).map(drop).map_err(|_| format!("This computer does not know the time zone {typed}."))
 }
@@ -102,11 +114,15 @@ fn check_date(typed: &str) -> Result<(), String> {
 pub fn edit(course: &v1::Course) -> FormScreen {
     let first = ["state", "title", "code", "term", "time_zone"];
     let mut fields = fields::build(course, &TimeZone::UTC, &first, |name, field| match name {
+        "state" => Field::choice(name, "State", STATES).value(state_name(course.state())),
         "time_zone" => field.check(check_zone),
         "tutor_notes" => field.rows(2),
         _ => field,
     });
-    fields.insert(first.len(), choice("keep", "In a new zone", &ZONE_CHANGES, true));
+    fields.insert(
+        first.len(),
+        choice("keep", "In the new zone", &ZONE_CHANGES, true).shown_if(|form| form.is_edited("time_zone")),
+    );
     let before = course.clone();
     let title = format!("Settings of {}", course.slug);
     let screen = FormScreen::new(title, "the changed settings", Form::new(fields), move |form| {

@@ -59,7 +59,7 @@ impl Listing<Instructor> for Courses {
 fn state_label(course: &v1::Course) -> &'static str {
     match course.state() {
         v1::CourseState::Unpublished => "unpublished",
-        v1::CourseState::Available => "available",
+        v1::CourseState::Available => "published",
         v1::CourseState::Completed => "completed",
         v1::CourseState::Deleted => "deleted",
         v1::CourseState::Unspecified => "",

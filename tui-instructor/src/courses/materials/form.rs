@@ -14,7 +14,7 @@ use crate::ui::form::FormScreen;
 use crate::ui::import::one_path;
 
 fn module_field(modules: &[v1::Module]) -> Field {
-    let none = (String::new(), "none".to_owned());
+    let none = (String::new(), "no module".to_owned());
     let options = modules.iter().map(|module| (module.module_id.clone(), module.name.clone()));
     Field::choice("module", "Module", std::iter::once(none).chain(options))
 }

@@ -1,8 +1,6 @@
 //! The form for an extension. It gives a student or section other dates, more attempts or more quiz time, or excuses
 //! them from the assignment.
 
-use std::rc::Rc;
-
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 use lectern_grading::late_text::parse_length;
@@ -13,7 +11,7 @@ use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::started::{self, NewDates};
 use super::{Extensions, Target};
@@ -21,10 +19,7 @@ use crate::app::{Cx, Job, Model};
 use crate::ui::course_fields::zone_of;
 use crate::ui::fields::{check_number, earlier_date, number, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
-use crate::ui::{labels, names};
-
-/// The form lists at most this many students who match a typed name.
-const MAX_LISTED_NAMES: usize = 3;
+use crate::ui::labels;
 
 /// Opens the form for one student, after loading any extension that the student already has.
 pub fn open(hw: AssignmentRef, student: v1::PersonRef, cx: &mut Cx<'_>) {
@@ -38,16 +33,16 @@ pub fn open(hw: AssignmentRef, student: v1::PersonRef, cx: &mut Cx<'_>) {
 /// Builds the form for editing an extension. For a new extension, the form also asks for the student or section.
 pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> FormScreen {
     let zone = zone_of(&hw.course, model);
-    let members = model.cache.people.get(&hw.course).into_iter().flatten();
-    // Inactive students are included, or their username could match the start of somebody else's name.
-    let is_student = |it: &&v1::Enrollment| it.r#type() == v1::EnrollmentType::Student;
-    let students: Rc<[v1::PersonRef]> = members.filter(is_student).filter_map(|it| it.person.clone()).collect();
     let mut fields = Vec::new();
     if is_new(extension) {
         fields.extend([
             Field::choice("kind", "For", [("student", "a student"), ("section", "a section")]),
-            student_field(&students).shown_if(|form| form.choice("kind") == "student"),
-            Field::text("section", "Section").required().shown_if(|form| form.choice("kind") == "section"),
+            Field::picker("name", "Student", Kind::Students.of(&hw.course))
+                .required()
+                .shown_if(|form| form.choice("kind") == "student"),
+            Field::picker("section", "Section", Kind::Sections.of(&hw.course))
+                .required()
+                .shown_if(|form| form.choice("kind") == "section"),
         ]);
     }
     let defaults = assignment_settings(hw, model);
@@ -61,7 +56,6 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     let (hw, extension) = (hw.clone(), extension.clone());
     let is_timed = lectern_grading::timed::is_timed(&defaults);
     let has_clock = started::has_clock(&defaults);
-    let rebuild_students = Rc::clone(&students);
 
     let mut form = Form::with_more(fields, &main_fields(&own, &defaults));
     if is_new(&extension) {
@@ -69,7 +63,7 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     }
 
     FormScreen::new(title, "this extension", form, move |form| {
-        let target = target(&extension, form, &students);
+        let target = target(&extension, form);
         let mut settings = settings(form)?;
         if is_timed {
             settings = super::join_dates(settings, &own);
@@ -102,12 +96,11 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     .on_conflict(Extensions::of(&rebuild_hw), move |all, typed, model| {
         // If someone else ended the extension in the meantime, saving creates it again.
         let ended = || v1::Override { settings: None, revision: 0, ..before.clone() };
-        let latest = target(&before, typed, &rebuild_students).find(&all).cloned().unwrap_or_else(ended);
+        let latest = target(&before, typed).find(&all).cloned().unwrap_or_else(ended);
         let student = before.student.clone().or(latest.student);
         Some(edit(&rebuild_hw, &v1::Override { student, ..latest }, model))
     })
     .zone(zone)
-    .note("For an exact date, more attempts or to excuse the work, open More settings.")
     .confirm_if(move |form| earlier_date(form, "due", due).or_else(|| earlier_date(form, "lock", closes)))
 }
 
@@ -156,42 +149,20 @@ fn describe_saved(extension: &v1::Override) -> String {
     }
 }
 
-/// Builds the field that names a student, and shows who is meant. A name that nobody in `students` has is left to the
-/// server, since the list may be out of date.
-fn student_field(students: &Rc<[v1::PersonRef]>) -> Field {
-    let (checked, explained) = (Rc::clone(students), Rc::clone(students));
-    let listed = |people: &[&v1::PersonRef]| {
-        let first: Vec<_> = people.iter().take(MAX_LISTED_NAMES).map(|person| names::with_username(person)).collect();
-        first.join(", ") + if people.len() > MAX_LISTED_NAMES { " and others" } else { "" }
-    };
-    Field::text("name", "Name")
-        .required()
-        .hint("the start of a name, or a username")
-        .check(move |typed| match &names::matching(typed, &checked)[..] {
-            [] | [_] => Ok(()),
-            several => Err(format!("Which one? {}", listed(several))),
-        })
-        .explain(move |typed, _| Some(listed(&names::matching(typed, &explained))).filter(|names| !names.is_empty()))
-}
-
 /// Returns whether the extension has no student or section yet.
 fn is_new(extension: &v1::Override) -> bool {
     extension.student.is_none() && extension.section.is_empty()
 }
 
 /// Returns who the extension is for. For a new extension, that is read from the form.
-fn target(extension: &v1::Override, form: &Form, students: &[v1::PersonRef]) -> Target {
+fn target(extension: &v1::Override, form: &Form) -> Target {
     if !is_new(extension) {
         return Target::of(extension);
     }
     if form.choice("kind") == "section" {
         return Target { section: form.text("section"), ..Target::default() };
     }
-    let user = match names::matching(&form.text("name"), students)[..] {
-        [student] => student.username.clone(),
-        _ => form.text("name"),
-    };
-    Target { user, ..Target::default() }
+    Target { user: form.text("name"), ..Target::default() }
 }
 
 /// Returns the assignment's own settings from the cache, or empty settings if the assignment isn't cached.
@@ -228,7 +199,10 @@ fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSet
         toggle("no-lock", "Never closes", never(settings.lock)),
         date(Field::start_date("unlock", "Opens"), settings.unlock, defaults.unlock_at_ms),
         toggle("no-unlock", "Open immediately", never(settings.unlock)),
-        Field::text("attempts", "More attempts").value(&settings.extra_attempts.to_string()).check(check_number),
+        Field::text("attempts", "More attempts")
+            .value(&settings.extra_attempts.to_string())
+            .usually("0")
+            .check(check_number),
         Field::text("time", "Add to time limit")
             .value(&time)
             .hint("such as 15m; extends a running attempt, too")

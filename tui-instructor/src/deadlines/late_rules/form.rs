@@ -11,6 +11,7 @@ use super::{CourseRules, LateRules, Owner, RuleInForce, Save, penalty};
 use crate::app::Job;
 use crate::ui::fields::{check_number, number, reason, split_names};
 use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::{late_example, pairs};
 
 /// The option with the deductions, which is written in words.
 const PENALTY: &str = "steps";
@@ -21,20 +22,28 @@ pub fn rule(rules: &LateRules, owner: &Owner) -> FormScreen {
     let RuleInForce { rule: before, source } = rules.in_force(owner);
     let policy = rules.policy();
     let named: Vec<&str> = policy.allowances.iter().map(|allowance| &*allowance.name).collect();
+    let usual = late_text::options(&v1::LateRule::default());
     let mut fields = vec![penalty_field(&before.steps)];
     for (name, value) in late_text::options(&before).into_iter().filter(|(name, _)| *name != PENALTY) {
         let is_empty = is_typed(name) && matches!(value.as_str(), "none" | "never");
-        fields.push(option_field(name, &named).value(if is_empty { "" } else { &value }));
+        let usual = usual.iter().find(|(option, _)| *option == name).map_or("", |(_, value)| value);
+        fields.push(option_field(name, &named).value(if is_empty { "" } else { &value }).usually(usual));
     }
     if matches!(owner, Owner::Assignment(_)) && !named.is_empty() {
         let retake = owner.retake();
-        let choices = ["none"].iter().chain(&named).map(|name| (*name, *name));
+        let choices = [("none", "nothing")].into_iter().chain(named.iter().map(|name| (*name, *name)));
         fields.push(Field::choice("retake", "Retake uses", choices).value(retake.map_or("none", |it| &it.allowance)));
         let units = retake.map_or(1, |it| it.units).to_string();
-        fields.push(Field::text("retake-units", "Units for a retake").value(&units).check(check_number));
+        fields.push(
+            Field::text("retake-units", "Units for a retake")
+                .value(&units)
+                .usually("1")
+                .continuing()
+                .check(check_number),
+        );
     }
     fields.push(reason());
-    let form = Form::with_more(fields, &open_fields(&before, owner));
+    let form = Form::with_more(fields, &USUAL_FIELDS);
 
     let (read, name, has_retakes) = (CourseRules { course: rules.course.clone() }, owner.name(), !named.is_empty());
     let note = if source == *owner {
@@ -67,21 +76,12 @@ pub fn rule(rules: &LateRules, owner: &Owner) -> FormScreen {
     .note(note)
 }
 
-/// Returns the fields that the form opens with: the usual ones, and those that are set.
-fn open_fields(rule: &v1::LateRule, owner: &Owner) -> Vec<&'static str> {
-    let set = late_text::changed_options(rule).into_iter().map(|(name, _)| name);
-    let retake = owner.retake().map(|_| ["retake", "retake-units"]).into_iter().flatten();
-    let mut names = USUAL_FIELDS.to_vec();
-    names.extend(set.chain(retake).filter(|name| !USUAL_FIELDS.contains(name)));
-    names
-}
-
 fn penalty_field(steps: &[v1::LateStep]) -> Field {
     Field::text(PENALTY, "Penalty")
         .value(&penalty::format(steps))
         .hint("such as: 10% per day; after 3 days, no credit")
         .check(|typed| penalty::parse(typed).map(drop).map_err(|error| error.0))
-        .explain(|typed, _| penalty::parse(typed).ok().filter(|steps| !steps.is_empty()).map(penalty::example))
+        .explain(|typed, _| penalty::parse(typed).ok().filter(|steps| !steps.is_empty()).map(late_example::example))
 }
 
 /// Returns true if the option is edited in a text field, and false if it is picked from a list of choices.
@@ -125,11 +125,13 @@ pub fn settings(rules: &LateRules) -> FormScreen {
     let allowances: Vec<String> = policy.allowances.iter().map(|it| format!("{}={}", it.name, it.units)).collect();
     let form = Form::new([
         Field::text("days", "Late days").value(&policy.late_days.to_string()).check(check_number),
-        Field::list("allowances", "Other allowances").value(&allowances.join(" ")).hint("such as retakes=2 tokens=4"),
-        Field::list("weekend", "Weekend").value(&format_weekend(&days.weekend)),
-        Field::list("holidays", "Holidays")
+        Field::text("allowances", "Other allowances")
+            .value(&pairs::to_words(&allowances.join(" ")))
+            .hint("such as: retakes 2, tokens 4"),
+        Field::text("weekend", "Weekend").value(&format_weekend(&days.weekend)),
+        Field::text("holidays", "Holidays")
             .value(&format_holidays(&days.holidays))
-            .hint("such as 2026-11-26 2026-12-21..2027-01-03"),
+            .hint("such as: 2026-11-26 2026-12-21..2027-01-03"),
         reason(),
     ]);
     let (read, rules) = (CourseRules { course: rules.course.clone() }, rules.clone());
@@ -155,8 +157,8 @@ pub fn settings(rules: &LateRules) -> FormScreen {
 fn parse_allowances(typed: &str) -> Result<Vec<v1::Allowance>, String> {
     let allowance = |part: String| {
         let parsed = part.split_once('=').and_then(|(name, units)| Some((name.to_owned(), units.parse().ok()?)));
-        let (name, units) = parsed.ok_or_else(|| format!("Write `{part}` as a name and a number: retakes=2."))?;
+        let (name, units) = parsed.ok_or_else(|| format!("Write `{part}` as a name and a number: retakes 2."))?;
         Ok(v1::Allowance { name, units })
     };
-    split_names(typed).into_iter().map(allowance).collect()
+    split_names(&pairs::from_words(typed)?).into_iter().map(allowance).collect()
 }

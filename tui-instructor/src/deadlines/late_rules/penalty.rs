@@ -1,6 +1,5 @@
 //! Reads and writes a late penalty in a syllabus's words, such as `10% per day, up to 50%; after 1 week, no credit`.
 
-use lectern_grading::late_rule::Rule;
 use lectern_grading::late_text;
 use lectern_grading::points::{self, POINT};
 use lectern_proto::v1::{self, DeductionBasis, LateStep};
@@ -22,10 +21,6 @@ const PHRASES: [(&str, &str); 11] = [
 ];
 const OF_SCORE: &str = " of the score";
 const UNITS: [(u32, &str); 4] = [(86_400, "day"), (3_600, "hour"), (60, "minute"), (1, "second")];
-/// The score and the days of lateness in the example.
-const EXAMPLE_SCORE: i64 = 90 * POINT;
-const EXAMPLE_DAYS: [i64; 2] = [1, 3];
-const DAY_MS: i64 = 86_400_000;
 
 /// Why a penalty can't be read. The text is for the user.
 #[derive(Debug, PartialEq, Eq)]
@@ -153,19 +148,10 @@ fn format_duration(seconds: u32) -> String {
     text::count(seconds / length, unit, &format!("{unit}s"))
 }
 
-/// Says what the steps do to a score, apart from any late days.
-pub fn example(steps: Vec<LateStep>) -> String {
-    let rule = Rule { settings: v1::LateRule { steps, ..Default::default() }, ..Rule::default() };
-    let results = EXAMPLE_DAYS.map(|days| {
-        let score = EXAMPLE_SCORE - rule.price(EXAMPLE_SCORE, 100 * POINT, days * DAY_MS, 0).deducted;
-        format!("{} after {}", text::points(score), text::count(days.unsigned_abs(), "day", "days"))
-    });
-    format!("{} of 100 becomes {}", text::points(EXAMPLE_SCORE), results.join(", and "))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ui::late_example::example;
 
     #[test]
     fn reads_the_words_of_a_syllabus() {

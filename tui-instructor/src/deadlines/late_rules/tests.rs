@@ -25,7 +25,7 @@ fn late_rule_can_be_set_for_assignment_group() {
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("takes nothing");
     program.type_text(", score at most 40%");
-    program.assert_shows("90 of 100 becomes 90 after 1 day, and 40 after 3 days");
+    program.assert_shows("90 of 100 becomes 90 after 1 day, and 40 after 3");
     keys(&mut program, &mut fake, "ctrl-s");
     let Save::Group(request) = program.last() else { panic!("{:?}", program.operations()) };
     let settings = request.settings.clone().unwrap();

@@ -8,7 +8,7 @@ use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::screen::Screen;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
@@ -30,7 +30,8 @@ pub fn import(course: &str) -> FormScreen {
             .required()
             .hint("a gradebook of Lectern, Canvas, Moodle or Gradescope, or columns `student` and hw1, hw2, …"),
         reason(),
-        Field::text("assignment", "Assignment").hint("only if the file has one column of scores, or one per criterion"),
+        Field::picker("assignment", "Assignment", Kind::Assignments.of(course))
+            .hint("only if the file has one column of scores, or one per criterion"),
         Field::toggle("raw", "Raw scores").hint("the late penalty applies to them; otherwise they are final"),
         Field::toggle("curve", "Keep curves").hint("apply them to changed scores too"),
     ]);
@@ -72,8 +73,8 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
     };
     let mut fields: Vec<Field> = RULES.iter().map(rule).collect();
     fields.extend([
-        Field::toggle("within", format!("At most {}", points(points_possible))).value("true"),
-        Field::text("round", "Round to").value("0.01").check(|typed| parse_points(typed).map(drop)),
+        Field::toggle("within", format!("At most {}", points(points_possible))).value("true").suggested(),
+        Field::text("round", "Round to").value("0.01").suggested().check(|typed| parse_points(typed).map(drop)),
         reason().required(),
     ]);
     let hw = hw.clone();

@@ -6,7 +6,7 @@ use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
@@ -16,7 +16,7 @@ use super::keys::GRADERS_SCOPE;
 use super::{Progress, assign, reassigned_message};
 use crate::app::model::AssignmentRef;
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::ui::fields::{reason, split_names};
+use crate::ui::fields::reason;
 use crate::ui::form::FormScreen;
 use crate::ui::keys::EDIT;
 use crate::ui::labels;
@@ -80,13 +80,13 @@ impl Listing<Instructor> for Graders {
 fn assign_form(hw: &AssignmentRef, current: &[v1::GraderProgress]) -> FormScreen {
     let graders: Vec<String> = current.iter().map(|it| labels::username(it.grader.as_ref())).collect();
     let form = Form::new([
-        Field::list("graders", "Graders").value(&graders.join(", ")).hint("usernames of staff, such as tom, ines"),
+        Field::picker("graders", "Graders", Kind::Staff.of(&hw.course)).several(&graders),
         Field::toggle("anew", "Reassign all").hint("if off, only students without a grader"),
         reason(),
     ]);
     let hw = hw.clone();
     FormScreen::new("Assign students", "this", form, move |form| {
-        let request = assign(&hw, split_names(&form.text("graders")), form.toggle("anew"), form.text("reason"));
+        let request = assign(&hw, form.picked("graders"), form.toggle("anew"), form.text("reason"));
         Ok(Job::change(request, |done, cx| cx.toast(Tone::Good, format!("{}.", reassigned_message(done.changed)))))
     })
     .note("Each student goes to the grader with the fewest students. All staff can still grade everyone.")

@@ -6,7 +6,7 @@ use lectern_proto::v1;
 use lectern_text::format::{parse_points, points, regrade_state};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Decide, Decision, RegradeRequests, open_regrade, reassign};
 use crate::app::Job;
@@ -89,7 +89,8 @@ fn score_hint(regrade: &v1::Regrade) -> String {
 
 /// Builds the form for reassigning a regrade request to another staff member.
 pub(super) fn reassign_form(thread: &v1::Thread) -> FormScreen {
-    let field = Field::text("user", "To").hint("a username of the staff; empty: the course's instructors");
+    let field =
+        Field::picker("user", "To", Kind::Staff.of(&thread.course_slug)).hint("empty: the course's instructors");
     let (course, number) = (thread.course_slug.clone(), thread.number);
     FormScreen::new(format!("Reassign: {}", thread.title), "this", Form::new([field]), move |form| {
         Ok(Job::change(reassign(&course, number, form.text("user")), |done, cx| {

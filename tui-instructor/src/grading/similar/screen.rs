@@ -9,7 +9,7 @@ use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Screen, Tone};
 use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -27,7 +27,7 @@ use crate::app::program::{Cx, Instructor};
 use crate::grading::similar::{
     CompareOptions, Comparison, LineRange, ListedPair, PairDetails, Passage, case_request, describe_range, percent,
 };
-use crate::ui::fields::{Choice, choice, chosen, split_names};
+use crate::ui::fields::{Choice, choice, chosen};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
 
@@ -41,7 +41,10 @@ const NUMBER_WIDTH: usize = 5;
 pub fn form(hw: &AssignmentRef) -> FormScreen {
     let form = Form::new([
         Field::paths("jar", "JPlag").hint("its jar file, 6.2 or newer; empty: the installed one"),
-        Field::text("with", "Earlier terms").hint(format!("such as {}-f25/{}", hw.course, hw.assignment)),
+        Field::picker("with", "Earlier terms", Kind::OtherAssignments.of(&hw.course))
+            .several(&[])
+            .or_new()
+            .hint("assignments of your other courses to compare with"),
         Field::paths("dir", "Folder").required().value(&default_dir(hw)),
         choice("step", "Do", &STEPS, true),
     ]);
@@ -56,7 +59,7 @@ pub fn form(hw: &AssignmentRef) -> FormScreen {
         Ok(SimilarScreen::new(CompareOptions {
             assignment: assignment.clone(),
             dir: one_path(form, "dir")?,
-            with: split_names(&form.text("with")).iter().map(earlier).collect::<Result<_, _>>()?,
+            with: form.picked("with").iter().map(earlier).collect::<Result<_, _>>()?,
             jar: if form.paths("jar").is_empty() { None } else { Some(one_path(form, "jar")?) },
             export: chosen(form, "step", &STEPS),
         }))

@@ -9,7 +9,7 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
@@ -25,7 +25,9 @@ use crate::ui::keys::DETAIL_SCOPE;
 pub fn form(course: &str, assignment: &str, question: &str) -> FormScreen {
     let form = Form::new([
         Field::text("question", "Question").value(question).required().hint("as a student would ask it"),
-        Field::text("assignment", "Assignment").value(assignment).hint("optional, such as hw1"),
+        Field::picker("assignment", "Assignment", Kind::Assignments.of(course))
+            .value(assignment)
+            .hint("empty: a question about the course"),
     ]);
     let course = course.to_owned();
     FormScreen::opening("Preview the tutor".into(), "the question", form, move |form| {

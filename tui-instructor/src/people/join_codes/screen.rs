@@ -11,7 +11,7 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
@@ -97,7 +97,13 @@ impl Listing<Instructor> for List {
     }
 
     fn unsaved(&self) -> Option<Unsaved> {
-        let warning = || Unsaved::Typed("the new code, which is shown only once".into());
+        let warning = || {
+            Unsaved::ShownOnce(Confirm {
+                question: "Leave without copying the code?".into(),
+                consequence: "It stays valid, but it is not shown again.".into(),
+                yes: "leave".into(),
+            })
+        };
         self.new_code.borrow().as_ref().is_some_and(|code| !code.is_copied).then(warning)
     }
 
@@ -116,9 +122,10 @@ impl Listing<Instructor> for List {
 
 fn form(course: &str, new_code: Rc<RefCell<Option<NewCode>>>) -> FormScreen {
     let form = Form::new([
-        Field::text("section", "Section").hint("the section to join; empty: the default section"),
+        Field::picker("section", "Section", Kind::Sections.of(course))
+            .hint("the section to join; empty: the default section"),
         Field::date("until", "Expires").value("+14d").required().hint("such as +14d or Oct 1"),
-        Field::text("uses", "Maximum uses").value("0").hint("0: unlimited").check(check_number),
+        Field::text("uses", "Maximum uses").hint("empty: unlimited").check(check_number),
         Field::text("label", "Label").hint("such as: first lecture"),
     ]);
     let course = course.to_owned();

@@ -2,7 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::screen::Tone;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::import::PreviewImport;
 use super::new_person::AddNewPerson;
@@ -10,7 +10,7 @@ use super::registrar::RosterImportOptions;
 use super::{state_label, update};
 use crate::admin::codes;
 use crate::app::{Cx, Job};
-use crate::ui::fields::{Choice, choice, chosen, reason, split_commas};
+use crate::ui::fields::{Choice, choice, chosen, reason};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 use crate::ui::labels;
@@ -53,16 +53,16 @@ pub fn add(course: &str) -> FormScreen {
     let main = vec![
         Field::text("name", "Full name"),
         Field::text("email", "Email"),
-        Field::text("user", "Username").hint("empty: the email address"),
+        Field::picker("user", "Username", Kind::KnownPeople.of(course)).or_new().hint("empty: the email address"),
         choice("role", "Role", &ROLES, v1::EnrollmentType::Student),
-        Field::text("section", "Section").hint("empty: the default section"),
-        section_limit_field("").shown_if(is_ta),
+        section_field(course).hint("pick one, or name a new one; empty: the default section"),
+        section_limit_field(course, &[]).shown_if(is_ta),
     ];
     let more = vec![Field::toggle("invite", "Invite").hint("they are enrolled once they accept")];
 
     let course = course.to_owned();
     FormScreen::new("Add a person", "the new person", Form::folded(main, more), move |form| add_job(&course, form))
-        .note("For somebody who already has an account, fill in only the username.")
+        .note("For somebody who already has an account, pick or type only the username.")
 }
 
 fn is_ta(form: &Form) -> bool {
@@ -108,21 +108,27 @@ fn report_added(enrollment: &v1::Enrollment, cx: &mut Cx<'_>) {
     cx.toast(Tone::Good, format!("{name} {verb} as {}.", labels::role(enrollment.r#type())));
 }
 
+fn section_field(course: &str) -> Field {
+    Field::picker("section", "Section", Kind::Sections.of(course)).or_new()
+}
+
 /// Builds the field for the sections that a teaching assistant is limited to.
-fn section_limit_field(value: &str) -> Field {
-    Field::list("only", "Limit to sections").value(value).hint("for a TA, separated by commas; empty: all students")
+fn section_limit_field(course: &str, sections: &[String]) -> Field {
+    Field::picker("only", "Limit to sections", Kind::Sections.of(course))
+        .several(sections)
+        .hint("for a TA; empty: all students")
 }
 
 fn section_limit(form: &Form) -> v1::SectionLimit {
-    v1::SectionLimit { sections: split_commas(&form.text("only")) }
+    v1::SectionLimit { sections: form.picked("only") }
 }
 
 pub fn edit(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
     let form = Form::new([
         choice("role", "Role", &ROLES, enrollment.r#type()),
         choice("state", "State", &STATES, enrollment.state()),
-        Field::text("section", "Section").value(&enrollment.section),
-        section_limit_field(&enrollment.only_sections.join(", ")),
+        section_field(course).value(&enrollment.section),
+        section_limit_field(course, &enrollment.only_sections),
         reason().required(),
     ]);
     // The form has no "invited" option, so send a state only if the user changes the initial choice.

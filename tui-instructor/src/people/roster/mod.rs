@@ -14,20 +14,7 @@ pub mod tests;
 
 use lectern_proto::v1;
 
-use crate::app::{Cx, Job};
-
 pub use crate::ui::records::Roster;
-
-/// Loads a course's people into the model's cache.
-pub fn load(course: &str, cx: &mut Cx<'_>) {
-    let slug = course.to_owned();
-    let job = Job::query(Roster::of(course), |people, cx| {
-        if cx.model.account.signed_in {
-            cx.model.cache.people.insert(slug, people);
-        }
-    });
-    cx.start_for_model(job.quiet());
-}
 
 /// Returns an update of an enrolment that changes nothing, as a base for setting single fields.
 pub fn update(course: &str, user: &str, reason: String) -> v1::UpdateEnrollmentRequest {

@@ -3,13 +3,13 @@
 use lectern_features::courses::team::describe_draw;
 use lectern_proto::v1;
 use lectern_tui_kit::screen::Tone;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::Teams;
 use super::import::PreviewImport;
 use crate::app::Job;
 use crate::ui::course_fields::check_slug;
-use crate::ui::fields::{check_number, number, split_names, toggle};
+use crate::ui::fields::{check_number, number, toggle};
 use crate::ui::form::FormScreen;
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 use crate::ui::labels;
@@ -48,8 +48,8 @@ pub fn set(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
 
 pub(super) fn team(teams: &Teams, team: Option<&v1::Team>) -> FormScreen {
     let existing = team.cloned().unwrap_or_default();
-    let members = Field::list("members", "Members").value(&usernames(&existing).join(" "));
-    let mut fields = vec![members.hint("usernames, with spaces")];
+    let members = Field::picker("members", "Members", Kind::Students.of(&teams.course)).several(&usernames(&existing));
+    let mut fields = vec![members];
     if team.is_none() {
         fields.insert(0, Field::text("name", "Name").required());
     }
@@ -61,7 +61,7 @@ pub(super) fn team(teams: &Teams, team: Option<&v1::Team>) -> FormScreen {
     let (saved, reloaded) = (teams.clone(), teams.clone());
     let before = team_from_form.clone();
     FormScreen::new(title, "this team", Form::new(fields), move |form| {
-        Ok(set_members(&saved, &team_from_form(form), split_names(&form.text("members"))).saying("Team saved."))
+        Ok(set_members(&saved, &team_from_form(form), form.picked("members")).saying("Team saved."))
     })
     .on_conflict(teams.clone(), move |all, typed, _| {
         let name = before(typed).name;

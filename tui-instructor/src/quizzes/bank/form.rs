@@ -17,7 +17,7 @@ use crate::ui;
 use crate::ui::fields::{Choice, choice, chosen, number, split_commas, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{PREVIEW_NOTE, one_path};
-use crate::ui::slots::{Slots, text_field};
+use crate::ui::slots::{Slots, in_list, text_field};
 
 const KINDS: [Choice<ItemKind>; 6] = [
     ("choice", "choose one", ItemKind::Choice),
@@ -87,7 +87,7 @@ pub(super) fn update_job(course: &str, item: &v1::Item, content: ItemContent) ->
 pub fn import(course: &str) -> FormScreen {
     let form = Form::new([
         Field::paths("file", "Questions").required().hint("QTI 1.2 as Canvas exports it (.zip), or Moodle's GIFT"),
-        Field::list("topics", "Topics").hint("of all of them, such as: loops, recursion"),
+        Field::text("topics", "Topics").hint("of all of them, such as: loops, recursion"),
         Field::choice("difficulty", "Difficulty", ["1", "2", "3", "4", "5"].map(|level| (level, level))),
     ]);
     let course = course.to_owned();
@@ -152,14 +152,14 @@ fn fields(before: &ItemContent) -> Form {
         choice("kind", "Kind", &KINDS, before.kind()).hint("press left or right for other kinds"),
     ];
     let mut more = vec![
-        Field::list("topics", "Topics").value(&before.topics.join(", ")).hint("such as: loops, lists"),
+        Field::text("topics", "Topics").value(&before.topics.join(", ")).hint("such as: loops, lists"),
         Field::choice("difficulty", "Difficulty", ["1", "2", "3", "4", "5"].map(|it| (it, it)))
             .value(&before.difficulty.to_string()),
         toggle("wildcards", "* matches any text", before.wildcards).shown_if(|form| kind(form) == ItemKind::ShortText),
         toggle("case", "Case-sensitive", before.case_sensitive).shown_if(|form| kind(form) == ItemKind::ShortText),
         text_field("feedback", "Feedback", &before.feedback),
-        text_field("right", "  if right", &before.right_feedback).shown_if(is_scored),
-        text_field("wrong", "  if wrong", &before.wrong_feedback).shown_if(is_scored),
+        text_field("right", "  if right", &before.right_feedback).continuing().shown_if(is_scored),
+        text_field("wrong", "  if wrong", &before.wrong_feedback).continuing().shown_if(is_scored),
     ];
     add_options(before, &mut main, &mut more);
     add_typed_answers(before, &mut main);
@@ -179,10 +179,11 @@ fn add_options(before: &ItemContent, main: &mut Vec<Field>, more: &mut Vec<Field
         let hint = if row == 0 { "for an order, list the options in the right order" } else { "" };
         let weight = if option.weight == 0 { String::new() } else { points(option.weight) };
         main.extend([
-            text_field(options.field(row, ""), &label, &option.text)
+            in_list(row, text_field(options.field(row, ""), &label, &option.text))
                 .hint(hint)
                 .shown_if(move |form| has_options(form) && options.is_shown(form, row)),
             Field::toggle(options.field(row, "right"), "  is right")
+                .continuing()
                 .hint(if row == 0 { "press space to change" } else { "" })
                 .value(&option.right.to_string())
                 .shown_if(can_be_chosen),
@@ -191,6 +192,7 @@ fn add_options(before: &ItemContent, main: &mut Vec<Field>, more: &mut Vec<Field
             text_field(options.field(row, "feedback"), format!("{label} feedback"), &option.feedback)
                 .shown_if(move |form| has_options(form) && options.is_filled(form, row)),
             Field::text(options.field(row, "weight"), "  earns (%)")
+                .continuing()
                 .value(&weight)
                 .check(|typed| parse_signed_points(typed).map(drop))
                 .shown_if(can_be_chosen),
@@ -206,11 +208,12 @@ fn add_typed_answers(before: &ItemContent, main: &mut Vec<Field>) {
     for row in numbers.rows() {
         let number = before.numbers.get(row).cloned().unwrap_or_default();
         main.extend([
-            Field::text(numbers.field(row, ""), label(row))
+            in_list(row, Field::text(numbers.field(row, ""), label(row)))
                 .value(&number.value)
                 .check(is_number)
                 .shown_if(move |form| kind(form) == ItemKind::Numeric && numbers.is_shown(form, row)),
             Field::text(numbers.field(row, "tolerance"), "  tolerance")
+                .continuing()
                 .value(&number.tolerance)
                 .hint("empty: exactly")
                 .check(is_number)
@@ -218,7 +221,7 @@ fn add_typed_answers(before: &ItemContent, main: &mut Vec<Field>) {
         ]);
     }
     main.extend(texts.rows().map(|row| {
-        Field::text(texts.field(row, ""), label(row))
+        in_list(row, Field::text(texts.field(row, ""), label(row)))
             .value(before.accepted.get(row).map_or("", String::as_str))
             .shown_if(move |form| kind(form) == ItemKind::ShortText && texts.is_shown(form, row))
     }));

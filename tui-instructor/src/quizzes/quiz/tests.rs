@@ -38,7 +38,7 @@ fn creates_quiz_from_selected_questions() {
     program.type_text("quiz2");
     program.keys("tab");
     program.type_text("Loops");
-    keys(&mut program, &mut fake, "tab tab tab tab tab");
+    keys(&mut program, &mut fake, "tab tab tab tab");
     program.type_text("45m");
     keys(&mut program, &mut fake, "ctrl-s");
     let Create { hw, assignment: settings, quiz: asked } = program.last();
@@ -57,7 +57,7 @@ fn creates_quiz_with_question_pool() {
     program.type_text("quiz2");
     program.keys("tab");
     program.type_text("Loops");
-    program.keys("tab tab tab");
+    program.keys("tab tab tab tab tab");
     program.type_text("2");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("Type how many points each gives");

@@ -12,6 +12,7 @@ use crate::app::Job;
 use crate::results::policy::{format_levels, parse_levels};
 use crate::ui::fields::reason;
 use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::pairs;
 
 /// Builds the form that overrides a student's calculated final grade.
 /// `page_token` names the student's gradebook page, which is read again after a conflict.
@@ -24,9 +25,9 @@ pub fn form(course: &str, student: v1::PersonRef, total: &v1::CourseTotal, page_
             .check(|typed| parse_percent(typed).map(drop)),
         Field::text("label", "Grade").value(&total.override_label).hint("such as I (Incomplete) or W (Withdrawn)"),
         Field::text("scheme", "Own scheme")
-            .value(&format_levels(&total.override_levels))
-            .hint("such as P=70 NP=0 for pass/fail")
-            .check(|typed| parse_levels(typed).map(drop)),
+            .value(&pairs::to_words(&format_levels(&total.override_levels)))
+            .hint("for pass/fail, such as: P 70, NP 0")
+            .check(|typed| parse_scheme(typed).map(drop)),
         reason().required(),
     ]);
     let request = v1::SetFinalGradeRequest {
@@ -47,6 +48,10 @@ pub fn form(course: &str, student: v1::PersonRef, total: &v1::CourseTotal, page_
     .note("The student sees a set grade once the course is completed.")
 }
 
+fn parse_scheme(typed: &str) -> Result<Vec<v1::GradingLevel>, String> {
+    parse_levels(&pairs::from_words(typed)?)
+}
+
 fn read_grade(form: &Form, request: v1::SetFinalGradeRequest) -> Result<v1::SetFinalGradeRequest, FieldError> {
     if let Some(field) = ["percent", "label", "scheme"].into_iter().filter(|name| !form.text(name).is_empty()).nth(1) {
         return Err(FieldError { field, message: "Fill in only one of the first three.".into() });
@@ -55,6 +60,6 @@ fn read_grade(form: &Form, request: v1::SetFinalGradeRequest) -> Result<v1::SetF
         "" => None,
         typed => Some(parse_percent(typed).map_err(|message| FieldError { field: "percent", message })?),
     };
-    let levels = parse_levels(&form.text("scheme")).map_err(|message| FieldError { field: "scheme", message })?;
+    let levels = parse_scheme(&form.text("scheme")).map_err(|message| FieldError { field: "scheme", message })?;
     Ok(v1::SetFinalGradeRequest { percent, label: form.text("label"), levels, reason: form.text("reason"), ..request })
 }

@@ -93,7 +93,7 @@ pub fn export(course: &str, cx: &mut Cx<'_>) -> Ticket<()> {
 }
 
 /// Builds the form that exports the final grades although `missing` students have no SIS id.
-fn missing_ids_form(course: &str, missing: u32) -> FormScreen {
+pub fn missing_ids_form(course: &str, missing: u32) -> FormScreen {
     let fields = Form::new([
         Field::paths("list", "Ids from").hint("the registrar's list, with user_id and email or login_id"),
         Field::toggle("without", "Leave out the rest").hint("students who still have no id"),

@@ -12,7 +12,7 @@ use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Confirm;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
@@ -22,7 +22,7 @@ use super::keys::{BEST_OF, CAP, FORMULAS_SCOPE, HURDLE, RESULT_TABLE};
 use super::{add_hurdle, parse_rows, rename_column, save, set_column};
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::results::policy::Policy;
-use crate::ui::fields::{reason, split_names};
+use crate::ui::fields::reason;
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::keys::{ADD, DELETE, EDIT};
 
@@ -147,10 +147,12 @@ enum Edit {
 
 impl Edit {
     /// Returns the form's title, fields and note.
-    fn layout(&self, policy: &v1::GradingPolicy) -> (&'static str, Vec<Field>, &'static str) {
+    fn layout(&self, course: &str, policy: &v1::GradingPolicy) -> (&'static str, Vec<Field>, &'static str) {
         let name = |name: &str| {
             Field::text("name", "Name").required().value(name).hint("a column named score replaces the course total")
         };
+        // A calculated column can be a part too, so typed names are not completed.
+        let part = |name, label| Field::picker(name, label, Kind::GroupsAndAssignments.of(course)).or_new().required();
         let number = |label| Field::text("number", label).required().check(|typed| parse_points(typed).map(|_| ()));
         match self {
             Self::Column(old) => {
@@ -166,13 +168,11 @@ impl Edit {
                 ("Cap", vec![name(""), value, number("At most")], "Adds a column with the capped value.")
             }
             Self::BestOf => {
-                let parts =
-                    Field::text("parts", "Best of").required().hint("assignments or groups, such as: mid final");
+                let parts = part("parts", "Best of").several(&[]).hint("assignments or groups");
                 ("Best of", vec![name(""), parts], "Adds a column with the highest of their percentages.")
             }
             Self::Hurdle => {
-                let part = Field::text("part", "Part").required().hint("an assignment or group, such as: exam");
-                let fields = vec![part, number("At least (%)")];
+                let fields = vec![part("part", "Part").hint("an assignment or a group"), number("At least (%)")];
                 ("Hurdle", fields, "Students below the minimum get the lowest grade of the result table or scheme.")
             }
             Self::Results => {
@@ -197,7 +197,7 @@ impl Edit {
                 let mut conditions = policy.results.iter().map(|row| &row.condition).filter(|it| !it.is_empty());
                 return conditions.try_for_each(|condition| check_syntax("rows", condition));
             }
-            Self::BestOf => templates::best_of(&split_names(&form.text("parts"))),
+            Self::BestOf => templates::best_of(&form.picked("parts")),
             Self::Cap => {
                 check_syntax("formula", &form.text("formula"))?;
                 templates::cap(&form.text("formula"), &form.text("number"))
@@ -225,7 +225,7 @@ fn check_syntax(field: &'static str, text: &str) -> Result<(), FieldError> {
 
 fn form(course: &str, response: &v1::GetGradingPolicyResponse, edit: Edit) -> FormScreen {
     let (policy, revision) = (response.policy.clone().unwrap_or_default(), response.revision);
-    let (title, mut fields, note) = edit.layout(&policy);
+    let (title, mut fields, note) = edit.layout(course, &policy);
     fields.push(reason());
     let (slug, first_edit) = (course.to_owned(), edit.clone());
     let course = course.to_owned();

@@ -1,6 +1,6 @@
 //! The form that takes grades back to Canvas or Moodle.
 
-use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::fill::Fill;
 use crate::ui::form::FormScreen;
@@ -11,7 +11,8 @@ pub fn export_like(course: &str) -> FormScreen {
     let form = Form::new([
         Field::paths("like", "Gradebook file").required().hint("the gradebook as Canvas or Moodle exported it"),
         Field::paths("path", "Save as").required().value(&format!("upload-{course}.csv")),
-        Field::text("assignment", "Assignment").hint("only if the file has one column of scores"),
+        Field::picker("assignment", "Assignment", Kind::Assignments.of(course))
+            .hint("only if the file has one column of scores"),
     ]);
     let course = course.to_owned();
     FormScreen::new(format!("Export the grades of {course} to Canvas or Moodle"), "this", form, move |form| {

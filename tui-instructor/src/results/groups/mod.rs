@@ -2,6 +2,7 @@
 
 pub mod args;
 pub mod command;
+mod contents;
 pub mod form;
 pub mod keys;
 pub mod screen;

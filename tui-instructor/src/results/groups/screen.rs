@@ -97,7 +97,7 @@ impl Listing<Instructor> for Groups {
         } else if levels.is_empty() {
             "No grading scheme. Press S to add one.".into()
         } else {
-            format!("Scheme {levels}")
+            format!("Scheme: {}", crate::ui::pairs::to_words(&levels))
         };
         let notes = [weights, (scheme, theme.dim)];
         let lines: Vec<Line<'static>> =

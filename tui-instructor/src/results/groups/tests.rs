@@ -1,17 +1,57 @@
 use jiff::tz::TimeZone;
 use lectern_proto::v1;
 
+use super::contents::{Contents, CreateFilled, LoadContents};
 use super::format_drop_rules;
 use crate::results::policy::{Policy, format_weight, weight_scaling_note};
-use crate::tests::fake::data::{policy, stale};
+use crate::tests::fake::data::{assignments, policy, stale};
 use crate::tests::fake::{Call, Fake};
 use crate::tests::{keys, start_and_press};
 use crate::ui::settings::flags::Flags;
 
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
-    call.accept::<v1::CreateAssignmentGroupRequest>();
+    call.accept::<CreateFilled>();
+    call.query(|_: &LoadContents| Contents { groups: policy().groups, assignments: assignments() });
     call.accept::<v1::UpdateAssignmentGroupRequest>();
     call.accept::<v1::DeleteAssignmentGroupRequest>();
+}
+
+#[test]
+fn new_group_takes_the_ticked_assignments() {
+    let (mut program, mut fake) = start_and_press("enter 6 w");
+    program.keys("a");
+    program.answer_query::<LoadContents>(Ok(Contents { groups: Vec::new(), assignments: assignments() }));
+    program.serve(&mut fake);
+    crate::tests::fill(&mut program, &["Lab work", "60"]);
+    program.assert_shows("The weights add up to 60%, so this counts as 100%.");
+    program.assert_shows("3 assignments would stop counting");
+
+    keys(&mut program, &mut fake, "down space down space");
+    program.assert_shows("1 assignment would stop counting");
+
+    keys(&mut program, &mut fake, "ctrl-s");
+    let CreateFilled { create, moves } = program.last();
+    let moved: Vec<_> = moves.iter().map(|it| (&*it.assignment, &*it.settings.as_ref().unwrap().group)).collect();
+    assert_eq!((&*create.slug, moved), ("lab-work", vec![("hw1", "lab-work"), ("hw2", "lab-work")]));
+}
+
+#[test]
+fn weight_example_uses_the_other_weights() {
+    let contents = Contents { groups: policy().groups, assignments: Vec::new() };
+    assert_eq!(contents.weight_example("g1", 6_000, false), "80% in this group earns 48% of the course grade.");
+    assert!(
+        contents.weight_example("", 2_500, false).starts_with("The weights add up to 125%, so this counts as 20%.")
+    );
+    assert_eq!(contents.weight_example("", 500, true), "80% in this group adds 4% to the course grade.");
+}
+
+#[test]
+fn moving_work_into_a_group_without_weight_stops_it_counting() {
+    let mut contents = Contents { groups: policy().groups, assignments: assignments() };
+    contents.assignments[0].settings.as_mut().unwrap().group = "g1".into();
+    let warning = |picked: &str| contents.uncounted_warning(&v1::AssignmentGroupSettings::default(), &[picked.into()]);
+    assert!(warning("hw1").unwrap().starts_with("1 assignment would stop"));
+    assert_eq!(warning("hw2"), None, "it doesn't count now either");
 }
 
 #[test]

@@ -4,12 +4,14 @@ use jiff::tz::TimeZone;
 use lectern_course_folder::settings::has_late_steps;
 use lectern_features::deadlines::late_rule;
 use lectern_proto::v1;
+use lectern_text::format::parse_percent;
 use lectern_tui_kit::widgets::form::Form;
 
 use super::{Policy, update};
 use crate::app::Job;
 use crate::ui::fields::reason;
 use crate::ui::form::FormScreen;
+use crate::ui::late_example;
 use crate::ui::settings::fields;
 
 const FIRST_FIELDS: [&str; 6] = ["scheme", "show_points", "late_percent", "late_every", "late_floor", "late_days"];
@@ -25,7 +27,12 @@ pub fn edit(course: &str, current: &v1::GetGradingPolicyResponse) -> FormScreen 
         None => "Changes apply to existing grades too. You see their effect first.".into(),
     };
     let mut fields = fields::build(&before, &TimeZone::UTC, &FIRST_FIELDS, |name, field| match name {
-        "late_percent" | "late_every" | "late_floor" => field.shown_if(move |_| is_simple),
+        "late_percent" => field
+            .shown_if(move |_| is_simple)
+            .explain_with(|form, _| late_step(form).map(|step| late_example::example(vec![step]))),
+        "late_every" | "late_floor" => {
+            field.continuing().shown_if(move |form| is_simple && !form.text("late_percent").is_empty())
+        }
         _ => field,
     });
     fields.push(reason());
@@ -38,4 +45,15 @@ pub fn edit(course: &str, current: &v1::GetGradingPolicyResponse) -> FormScreen 
     })
     .on_conflict(Policy::of(&course), move |latest, _, _| Some(edit(&course, &latest)))
     .note(note)
+}
+
+/// Reads the typed penalty, if there is a valid one.
+fn late_step(form: &Form) -> Option<v1::LateStep> {
+    let percent = |name| parse_percent(&form.text(name)).ok().and_then(|it| u32::try_from(it).ok());
+    Some(v1::LateStep {
+        deduct: percent("late_percent").filter(|deduct| *deduct > 0)?,
+        every_seconds: if form.choice("late_every") == "hour" { 3_600 } else { 86_400 },
+        floor: percent("late_floor").unwrap_or(0),
+        ..Default::default()
+    })
 }

@@ -16,6 +16,7 @@ use lectern_client::WatchItem;
 use lectern_extract::Notebook;
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::widgets::form::{Candidate, Candidates, Kind};
 
 use crate::app::effects::{Effect, Message};
 use crate::grading::marking::effects;
@@ -129,6 +130,22 @@ fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &crate::grading::rubrics::Rubric| fake.if_busy(|| fake.rubric.rubric.clone()));
     call.query(|_: &crate::deadlines::extensions::Extensions| fake.if_busy(dates::overrides));
     call.query(|query: &crate::app::places::Directory| daily::directory(&query.course, fake.students));
+    call.query(|list: &Candidates| fake.if_busy(|| candidates(list.kind, fake.students)));
+}
+
+fn candidates(kind: Kind, students: usize) -> Vec<Candidate> {
+    let named = |names: &[&str]| names.iter().map(|name| Candidate::new(name, name, "")).collect();
+    let groups: Vec<Candidate> = policy().groups.iter().map(Candidate::group).collect();
+    let work: Vec<Candidate> = assignments().iter().map(Candidate::assignment).collect();
+    match kind {
+        Kind::Students | Kind::Staff | Kind::KnownPeople | Kind::Accounts => kind.people(&people(students)),
+        Kind::Sections => named(&["Section A", "Section B"]),
+        Kind::TeamSets => named(&["labs"]),
+        Kind::Groups => groups,
+        Kind::Assignments => work,
+        Kind::GroupsAndAssignments => [groups, work].concat(),
+        Kind::OtherAssignments => named(&["cs101-f25/hw1"]),
+    }
 }
 
 impl lectern_tui_kit::testkit::FakeServer<crate::app::Instructor> for Fake {

@@ -5,6 +5,11 @@ use lectern_course_folder::settings::{Edge, Edited, Invalid, Separator, Setting,
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use crate::ui::form::FieldError;
+use crate::ui::pairs;
+
+/// The settings that flags write as `key=value`. A form shows them in words, and so has its own hint.
+const SCHEME: &str = "scheme";
+const CRITERIA: &str = "criteria";
 
 impl From<Invalid> for FieldError {
     fn from(Invalid { setting, message }: Invalid) -> Self {
@@ -41,9 +46,13 @@ pub fn read<T: Settings>(form: &Form, before: &T) -> Result<T, FieldError> {
             // The form has parsed it with the cluster's clock and the course's time zone.
             *at(&mut settings) = form.date(field);
         } else {
-            let typed = split(setting, &form.text(field));
-            super::set(setting, &mut settings, &typed, &TimeZone::UTC)
-                .map_err(|message| FieldError { field, message })?;
+            let invalid = |message| FieldError { field, message };
+            let typed = if form.is_picker(field) {
+                form.picked(field)
+            } else {
+                split(setting, &form.text(field)).map_err(invalid)?
+            };
+            super::set(setting, &mut settings, &typed, &TimeZone::UTC).map_err(invalid)?;
         }
     }
     settings.finish(before, &edited)?;
@@ -56,11 +65,7 @@ fn with_field<T: Settings>() -> impl Iterator<Item = &'static Setting<T>> {
 
 fn field<T: Settings>(setting: &'static Setting<T>, settings: &T, zone: &TimeZone) -> Field {
     let Setting { name, label, .. } = *setting;
-    let value = super::get(setting, settings).join(match setting.separator {
-        Some(Separator::Comma) => ", ",
-        Some(Separator::Semicolon) => "; ",
-        Some(Separator::Space) | None => " ",
-    });
+    let value = shown_value(setting, settings);
     let field = match setting.value {
         Value::Date(Edge::Start, at) => Field::start_date(name, label).date_value(*at(&mut settings.clone()), zone),
         Value::Date(Edge::End, at) => Field::date(name, label).date_value(*at(&mut settings.clone()), zone),
@@ -70,22 +75,44 @@ fn field<T: Settings>(setting: &'static Setting<T>, settings: &T, zone: &TimeZon
         }
         Value::Markdown(_) => Field::body(name, label).value(&value),
         Value::Points(_) => Field::points(name, label).value(&value),
-        Value::List(_) | Value::SomeOf(..) | Value::Formula(_) | Value::Custom { .. } => {
-            Field::list(name, label).value(&value)
-        }
-        _ => Field::text(name, label).value(&value),
+        _ => Field::text(name, label).value(&value).usually(&shown_value(setting, &T::default())),
     };
-    let field = field.check(move |typed| super::check(setting, &split(setting, typed)));
-    let field = if setting.hint.is_empty() { field } else { field.hint(setting.hint) };
+    let field = field.check(move |typed| super::check(setting, &split(setting, typed)?));
+    let field = match name {
+        SCHEME => field.hint("such as: A 90, B 80, F 0, or A 900, B 800, F 0 points"),
+        CRITERIA => field.hint("tests that fill the rubric, such as: style: pep8, names; right: hours"),
+        _ if setting.hint.is_empty() => field,
+        _ => field.hint(setting.hint),
+    };
     if setting.is_required { field.required() } else { field }
 }
 
-fn split<T>(setting: &Setting<T>, typed: &str) -> Vec<String> {
+fn shown_value<T: Settings>(setting: &Setting<T>, settings: &T) -> String {
+    let in_words = |item: String| match setting.name {
+        SCHEME => pairs::to_words(&item),
+        CRITERIA => pairs::list_to_words(&item),
+        _ => item,
+    };
+    let items: Vec<String> = super::get(setting, settings).into_iter().map(in_words).collect();
+    items.join(match setting.separator {
+        Some(Separator::Comma) => ", ",
+        Some(Separator::Semicolon) => "; ",
+        Some(Separator::Space) | None => " ",
+    })
+}
+
+/// Splits typed text into the items that the setting's parser reads.
+fn split<T>(setting: &Setting<T>, typed: &str) -> Result<Vec<String>, String> {
     let items: Vec<&str> = match setting.separator {
         None => vec![typed],
         Some(Separator::Space) => typed.split([' ', ',']).collect(),
         Some(Separator::Comma) => typed.split(',').map(str::trim).collect(),
         Some(Separator::Semicolon) => typed.split(';').map(str::trim).collect(),
     };
-    items.into_iter().filter(|item| !item.is_empty()).map(str::to_owned).collect()
+    let from_words = |item: &str| match setting.name {
+        SCHEME => Ok(pairs::from_words(item)?),
+        CRITERIA => Ok(pairs::list_from_words(item)),
+        _ => Ok(item.to_owned()),
+    };
+    items.into_iter().filter(|item| !item.is_empty()).map(from_words).collect()
 }

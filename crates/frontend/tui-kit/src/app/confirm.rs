@@ -62,6 +62,11 @@ impl ConfirmDialog {
         Self { cancel_label: "keep", ..Self::new(confirm, on_confirm) }
     }
 
+    /// Creates the dialog shown when the user leaves something that is shown only once.
+    pub(super) fn leave(question: Confirm, on_confirm: OnConfirm) -> Self {
+        Self { cancel_label: "stay", ..Self::new(question, on_confirm) }
+    }
+
     /// Creates the dialog shown when the user quits while typed text is stored only on this machine.
     pub(super) fn quit_with_local_draft(what: &str) -> Self {
         let confirm = Confirm {

@@ -59,6 +59,7 @@ impl<P: Program> App<P> {
     fn view_screens(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let (top, dock) = self.split_for_dock(area);
         self.dock_area.set(dock);
+        let top = self.view_below_popup(top, canvas);
         let is_dock_focused = self.is_dock_focused();
         for (layer, area, is_focused) in
             [(self.layers.last(), top, !is_dock_focused), (self.dock.as_ref(), dock, is_dock_focused)]

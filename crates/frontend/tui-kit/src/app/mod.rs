@@ -15,6 +15,7 @@ mod menu;
 mod operations;
 mod option_key;
 mod overlay;
+mod popup;
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -491,6 +492,7 @@ impl<P: Program> App<P> {
         let Some(layer) = self.layers.last() else { return };
         let question = match layer.screen.unsaved(&self.model) {
             Some(Unsaved::Typed(what)) => ConfirmDialog::discard(&what, OnConfirm::Pop(layer.id)),
+            Some(Unsaved::ShownOnce(question)) => ConfirmDialog::leave(question, OnConfirm::Pop(layer.id)),
             Some(Unsaved::InFlight(what)) => ConfirmDialog::close_while_sending(&what, layer.id),
             Some(Unsaved::SavedLocally(_)) | None => return self.out.moves.push((None, Navigation::Pop)),
         };
@@ -506,6 +508,7 @@ impl<P: Program> App<P> {
                 Some(ConfirmDialog::discard(&what, OnConfirm::Quit))
             }
             Unsaved::SavedLocally(what) => Some(ConfirmDialog::quit_with_local_draft(&what)),
+            Unsaved::ShownOnce(question) => Some(ConfirmDialog::leave(question, OnConfirm::Quit)),
             Unsaved::InFlight(_) => None,
         })
     }

@@ -273,6 +273,11 @@ impl<P: Program> Harness<P> {
         self.input(Input::Done(issued.request));
     }
 
+    /// Returns the form of the top screen, if it has one.
+    pub fn form(&mut self) -> Option<&mut crate::widgets::form::Form> {
+        self.app.top_part()?.as_form()
+    }
+
     /// Returns the app under test.
     pub fn app(&self) -> &App<P> {
         &self.app

@@ -50,6 +50,11 @@ impl Outcome {
 /// A widget, such as a table, a form or an editor, that handles keys, pastes and mouse events. To route input to a
 /// widget, a screen returns that widget from [`crate::screen::Screen::part`].
 pub trait Part {
+    /// Returns this widget if it is a form.
+    fn as_form(&mut self) -> Option<&mut form::Form> {
+        None
+    }
+
     /// Handles an action. Returns false if the widget doesn't use the action. The screen then handles the action.
     fn act(&mut self, action: &Action) -> bool;
 

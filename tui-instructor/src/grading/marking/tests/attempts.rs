@@ -128,10 +128,10 @@ fn posting_one_grade_needs_confirmation() {
 fn gives_extension_from_grading_queue() {
     let (mut program, mut fake) = start_and_press("enter enter j j j j j o");
     program.assert_shows("Extension for Fatima al-Fihri in hw1");
-    program.keys("tab tab space tab");
+    program.keys("tab tab");
     program.assert_shows("+3d counts from now; empty: 2026-11-25 00:00");
     program.type_text("+5d");
-    program.keys("shift-tab shift-tab");
+    program.keys("shift-tab");
     program.type_text("ill");
     keys(&mut program, &mut fake, "ctrl-s");
     assert_eq!(program.last::<lectern_proto::v1::SetOverrideRequest>().user, "fatima");

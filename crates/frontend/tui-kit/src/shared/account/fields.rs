@@ -12,8 +12,10 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::Line;
 
 use crate::action::{Action, BACK, NEXT_FIELD, PREVIOUS_FIELD};
+use crate::chord::Chord;
 use crate::render_context::Canvas;
 use crate::text;
+use crate::widgets::form::MAX_OPEN_FIELDS;
 use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part};
 
@@ -23,6 +25,8 @@ pub(super) struct Fields {
     lines: Vec<(&'static str, LineInput)>,
     focus: usize,
     typing: bool,
+    /// For each field, whether it still holds its default, which typing replaces.
+    has_default: Vec<bool>,
     /// The area that the fields were last drawn in, for locating mouse clicks.
     drawn: Cell<Rect>,
 }
@@ -31,7 +35,20 @@ impl Fields {
     /// Creates the fields from labels and inputs, and focuses the first empty one.
     pub(super) fn new(lines: Vec<(&'static str, LineInput)>) -> Self {
         let focus = lines.iter().position(|(_, line)| line.text().is_empty()).unwrap_or(0);
-        Self { lines, focus, typing: true, drawn: Cell::default() }
+        assert!(lines.len() <= MAX_OPEN_FIELDS, "an account form has no More row");
+        let has_default = lines.iter().map(|(_, line)| !line.text().is_empty()).collect();
+        Self { lines, focus, typing: true, has_default, drawn: Cell::default() }
+    }
+
+    /// Treats the first field's text as the start of the value, so that typing adds to it.
+    pub(super) fn keep_prefix(&mut self) {
+        self.has_default[0] = false;
+    }
+
+    fn drop_default(&mut self) {
+        if std::mem::take(&mut self.has_default[self.focus]) {
+            self.lines[self.focus].1.set("");
+        }
     }
 
     pub(super) fn text(&self, field: usize) -> &str {
@@ -58,6 +75,10 @@ impl Fields {
             let pointer = if focused { canvas.ctx.glyphs.pointer } else { " " };
             let label = format!("{pointer} {}  ", text::pad(label, widest, ""));
             line.view(&label, row, canvas, focused);
+            if focused && self.has_default[at] {
+                let [start, width] = [&*label, line.text()].map(|it| u16::try_from(text::width(it)).unwrap_or(0));
+                canvas.style(Rect { x: row.x + start, width, ..row }.intersection(row), canvas.ctx.theme.selected);
+            }
         }
         if !self.typing {
             let below = Rect { y: area.y.saturating_add(self.height()), height: 1, ..area };
@@ -98,7 +119,13 @@ impl Part for Fields {
             }
             return Outcome::Ignored;
         }
-        match (key.code, self.lines[self.focus].1.key(key)) {
+        if Chord::of(&key).is_character() {
+            self.drop_default();
+        }
+        let outcome = self.lines[self.focus].1.key(key);
+        self.has_default[self.focus] &= outcome != Outcome::Changed;
+
+        match (key.code, outcome) {
             (_, Outcome::Chosen) if self.focus + 1 == self.lines.len() => return Outcome::Chosen,
             (KeyCode::Down, _) | (_, Outcome::Chosen) => self.focus = (self.focus + 1).min(self.lines.len() - 1),
             (KeyCode::Up, _) => self.focus = self.focus.saturating_sub(1),
@@ -109,6 +136,7 @@ impl Part for Fields {
 
     fn paste(&mut self, pasted: &str) {
         if self.typing {
+            self.drop_default();
             self.lines[self.focus].1.paste(pasted);
         }
     }

@@ -8,7 +8,7 @@ use super::{Effect, Message};
 use crate::action::{Action, SEND, Scope};
 use crate::mutation::Mutation;
 use crate::remote::RequestId;
-use crate::render_context::Canvas;
+use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Cx, Screen};
 use crate::shared::{self, SharedScreens};
 use crate::widgets::line::LineInput;
@@ -71,16 +71,18 @@ impl AccountForm {
 
     /// Draws the fields, followed by the progress text or the last error.
     pub(super) fn view_fields(&self, progress_text: &str, area: Rect, canvas: &mut Canvas<'_>) {
-        let theme = canvas.ctx.theme;
         self.fields.view(area, canvas);
-        let below = below(area, self.fields.height() + 1);
+        let status = self.status_lines(progress_text, area.width, canvas.ctx);
+        canvas.lines(below(area, self.fields.height() + 1), status);
+    }
+
+    fn status_lines(&self, progress_text: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         if self.sending.is_under_way() {
-            canvas.line(below, Line::styled(progress_text.to_owned(), theme.info));
-        } else if let Some(failure) = self.sending.failure() {
-            let message =
-                format!("{} {}", canvas.ctx.glyphs.failed, text::clean_body(&placeholders::failure_message(failure)));
-            canvas.lines(below, text::wrapped(&message, area.width, theme.bad));
+            return vec![Line::styled(progress_text.to_owned(), ctx.theme.info)];
         }
+        let Some(failure) = self.sending.failure() else { return Vec::new() };
+        let message = format!("{} {}", ctx.glyphs.failed, text::clean_body(&placeholders::failure_message(failure)));
+        text::wrapped(&message, width, ctx.theme.bad).collect()
     }
 }
 
@@ -99,6 +101,8 @@ pub(super) trait AccountFormScreen {
     const INTRO: [&'static str; 2];
     /// The text shown while the request is in flight.
     const PROGRESS_TEXT: &'static str;
+    /// Whether the form opens over another screen, instead of being a step of signing in.
+    const IS_POPUP: bool = false;
 
     fn form(&self) -> &AccountForm;
 
@@ -160,7 +164,26 @@ impl<P: SharedScreens, S: AccountFormScreen> Screen<P> for S {
         }
     }
 
-    fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
-        self.form().view(&S::INTRO, S::PROGRESS_TEXT, area, canvas);
+    fn popup_height(&self, width: u16, _area: Rect, ctx: &RenderContext) -> Option<u16> {
+        let status = self.form().status_lines(S::PROGRESS_TEXT, width - 2, ctx).len().max(1);
+        let text_rows = u16::try_from(explanation::<S>(width - 2, ctx).len() + status).ok()?;
+        // The border takes two rows, and there is a blank row above and below the fields.
+        S::IS_POPUP.then(|| text_rows + self.form().fields.height() + 4)
     }
+
+    fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
+        if !S::IS_POPUP {
+            return self.form().view(&S::INTRO, S::PROGRESS_TEXT, area, canvas);
+        }
+
+        let inner = canvas.pane(area, S::INTRO[0], true);
+        let lines = explanation::<S>(inner.width, canvas.ctx);
+        let used = u16::try_from(lines.len() + 1).unwrap_or(u16::MAX);
+        canvas.lines(inner, lines);
+        self.form().view_fields(S::PROGRESS_TEXT, below(inner, used), canvas);
+    }
+}
+
+fn explanation<S: AccountFormScreen>(width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    text::wrapped(&ctx.key_hint(S::INTRO[1]), width, ctx.theme.dim).collect()
 }

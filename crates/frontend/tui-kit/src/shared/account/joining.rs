@@ -28,6 +28,7 @@ impl AccountFormScreen for Join {
     const SCOPE: &'static Scope = &JOIN_SCOPE;
     const TITLE: &'static str = "join a course";
     const INTRO: [&'static str; 2] = ["Join a course", "Type the code from your instructor, such as 7KQM-X2PA-94TV."];
+    const IS_POPUP: bool = true;
     const PROGRESS_TEXT: &'static str = "Joining …";
 
     fn form(&self) -> &AccountForm {

@@ -35,6 +35,7 @@ impl AccountFormScreen for NewPassword {
     const TITLE: &'static str = "new password";
     const INTRO: [&'static str; 2] =
         ["Change your password", "Ten characters or more. All your other sessions are signed out."];
+    const IS_POPUP: bool = true;
     const PROGRESS_TEXT: &'static str = "Changing your password …";
 
     fn form(&self) -> &AccountForm {

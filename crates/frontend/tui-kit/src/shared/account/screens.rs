@@ -49,7 +49,9 @@ pub struct Connect {
 
 impl Default for Connect {
     fn default() -> Self {
-        Self { form: AccountForm::new(vec![("Address", LineInput::new(SCHEME))]) }
+        let mut form = AccountForm::new(vec![("Address", LineInput::new(SCHEME))]);
+        form.fields.keep_prefix();
+        Self { form }
     }
 }
 

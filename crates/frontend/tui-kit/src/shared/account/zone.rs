@@ -29,6 +29,7 @@ impl AccountFormScreen for Zone {
     const TITLE: &'static str = "time zone";
     const INTRO: [&'static str; 2] =
         ["Your time zone", "Type a zone such as Europe/Berlin, or leave it empty to use your machine's."];
+    const IS_POPUP: bool = true;
     const PROGRESS_TEXT: &'static str = "Changing your time zone …";
 
     fn form(&self) -> &AccountForm {

@@ -10,7 +10,10 @@ use lectern_text::{dates, format};
 use ratatui::layout::Rect;
 
 use super::Form;
+use super::candidates::Candidates;
+use super::fold::Folding;
 use super::linked_dates::DateLink;
+use super::picker::Picker;
 use crate::chord::Chord;
 use crate::render_context::RenderContext;
 use crate::widgets::editor::Editor;
@@ -23,13 +26,12 @@ const BODY_ROWS: u16 = 4;
 
 type Validator = Box<dyn Fn(&str) -> Result<(), String>>;
 type Condition = Box<dyn Fn(&Form) -> bool>;
-type Explanation = Box<dyn Fn(&str, &RenderContext) -> Option<String>>;
+type Explanation = Box<dyn Fn(&Form, &RenderContext) -> Option<String>>;
 
 /// The kind of value in a single-line field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LineKind {
     Text,
-    List,
     Secret,
     Date,
     StartDate,
@@ -45,6 +47,9 @@ pub(super) enum Input {
     /// The options as (value, label) pairs, and the index of the selected option. It is past the end if none is.
     Choice(Vec<(String, String)>, usize),
     Toggle(bool),
+    Picker(Box<Picker>),
+    /// The row that stands for the folded fields.
+    More,
 }
 
 /// One field of a [`super::Form`].
@@ -72,6 +77,7 @@ pub struct Field {
     pub(super) link: Option<DateLink>,
     pub(super) condition: Option<Condition>,
     explanation: Option<Explanation>,
+    pub(super) folding: Folding,
 }
 
 impl Field {
@@ -93,9 +99,15 @@ impl Field {
             link: None,
             condition: None,
             explanation: None,
+            folding: Folding::default(),
         };
         field.mark_saved();
+        field.folding.usual = field.raw();
         field
+    }
+
+    pub(super) fn more() -> Self {
+        Self::new("more-row", "More", Input::More)
     }
 
     fn line(name: impl Into<String>, label: impl Into<String>, kind: LineKind) -> Self {
@@ -108,9 +120,27 @@ impl Field {
         Self::line(name, label, LineKind::Text)
     }
 
-    /// Creates a single-line field for a list or a formula. Typing adds to its initial value instead of replacing it.
-    pub fn list(name: impl Into<String>, label: impl Into<String>) -> Self {
-        Self::line(name, label, LineKind::List)
+    /// Creates a field that picks one of `list`. The screen must list [`Form::queries`], which load it.
+    pub fn picker(name: impl Into<String>, label: impl Into<String>, list: Candidates) -> Self {
+        Self::new(name, label, Input::Picker(Box::new(Picker::new(list))))
+    }
+
+    /// Makes a picker take several values, starting with `picked`. Read them with [`Form::picked`].
+    #[must_use]
+    pub fn several(mut self, picked: &[String]) -> Self {
+        if let Input::Picker(picker) = &mut self.input {
+            picker.takes_several = true;
+        }
+        self.value(&picked.join("\n"))
+    }
+
+    /// Lets a picker name something new. It then takes typed text literally, and only suggests its list.
+    #[must_use]
+    pub fn or_new(mut self) -> Self {
+        if let Input::Picker(picker) = &mut self.input {
+            picker.takes_new = true;
+        }
+        self
     }
 
     /// Creates a single-line field that masks its text, e.g. for a password.
@@ -201,7 +231,7 @@ impl Field {
     pub fn value(mut self, value: &str) -> Self {
         self.set(value);
         self.mark_saved();
-        self.is_selected = !value.is_empty() && !matches!(self.input, Input::Line(LineKind::List, _));
+        self.is_selected = !value.is_empty();
         self
     }
 
@@ -228,15 +258,22 @@ impl Field {
 
     /// Sets a function that says what the typed value will do. Its text replaces the hint.
     #[must_use]
-    pub fn explain(mut self, explanation: impl Fn(&str, &RenderContext) -> Option<String> + 'static) -> Self {
+    pub fn explain(self, explanation: impl Fn(&str, &RenderContext) -> Option<String> + 'static) -> Self {
+        let name = self.name.clone();
+        self.explain_with(move |form, ctx| explanation(&form.text(&name), ctx))
+    }
+
+    /// Like [`Self::explain`], for an effect that also depends on other fields.
+    #[must_use]
+    pub fn explain_with(mut self, explanation: impl Fn(&Form, &RenderContext) -> Option<String> + 'static) -> Self {
         self.explanation = Some(Box::new(explanation));
         self
     }
 
     /// Says what saving the typed value will change.
-    pub(super) fn effect(&self, ctx: &RenderContext) -> Option<String> {
+    pub(super) fn effect(&self, form: &Form, ctx: &RenderContext) -> Option<String> {
         if let Some(explanation) = &self.explanation {
-            return explanation(&self.trimmed_value(), ctx);
+            return explanation(form, ctx);
         }
         let before = self.current_date?;
         let after = self.parsed_date(ctx).filter(|after| *after != before)?;
@@ -270,6 +307,8 @@ impl Field {
                 *chosen = options.iter().position(|(option, _)| option == value).unwrap_or(*chosen);
             }
             Input::Toggle(on) => *on = value == "true",
+            Input::Picker(picker) => picker.set(value.lines().map(str::to_owned).collect()),
+            Input::More => {}
         }
         self.error = None;
     }
@@ -281,6 +320,8 @@ impl Field {
             Input::Body(editor) => editor.text(),
             Input::Choice(options, chosen) => options.get(*chosen).map(|(value, _)| value.clone()).unwrap_or_default(),
             Input::Toggle(on) => on.to_string(),
+            Input::Picker(picker) => picker.values().join("\n"),
+            Input::More => String::new(),
         }
     }
 
@@ -316,7 +357,7 @@ impl Field {
     }
 
     pub(super) fn is_text(&self) -> bool {
-        matches!(self.input, Input::Line(..) | Input::Body(_))
+        matches!(self.input, Input::Line(..) | Input::Body(_) | Input::Picker(_))
     }
 
     /// Handles a key. Enter returns [`Outcome::Chosen`], except in a multi-line field.
@@ -338,6 +379,13 @@ impl Field {
                 let before = editor.revision();
                 let outcome = editor.key(key);
                 if editor.revision() != before {
+                    self.error = None;
+                }
+                outcome
+            }
+            Input::Picker(picker) => {
+                let outcome = picker.key(key);
+                if outcome == Outcome::Changed {
                     self.error = None;
                 }
                 outcome
@@ -384,25 +432,26 @@ impl Field {
             }
             Input::Line(_, line) => line.paste(pasted),
             Input::Body(editor) => editor.paste(pasted),
-            Input::Choice(..) | Input::Toggle(_) => return,
+            Input::Picker(picker) => picker.paste(pasted),
+            Input::Choice(..) | Input::Toggle(_) | Input::More => return,
         }
         self.error = None;
     }
 
-    /// Parses the input as a date. Returns `None` if this is not a date field.
-    fn parse_date(&self, ctx: &RenderContext) -> Option<Result<i64, String>> {
+    /// Parses text as this field's kind of date. Returns `None` if this is not a date field.
+    fn parse_date(&self, typed: &str, ctx: &RenderContext) -> Option<Result<i64, String>> {
         let Input::Line(kind, _) = &self.input else { return None };
         match kind {
-            LineKind::Date => Some(dates::parse(&self.trimmed_value(), &ctx.zone, ctx.now_ms)),
-            LineKind::StartDate => Some(dates::parse_start(&self.trimmed_value(), &ctx.zone, ctx.now_ms)),
-            LineKind::PastDate => Some(dates::parse_past(&self.trimmed_value(), &ctx.zone, ctx.now_ms, false)),
+            LineKind::Date => Some(dates::parse(typed, &ctx.zone, ctx.now_ms)),
+            LineKind::StartDate => Some(dates::parse_start(typed, &ctx.zone, ctx.now_ms)),
+            LineKind::PastDate => Some(dates::parse_past(typed, &ctx.zone, ctx.now_ms, false)),
             _ => None,
         }
     }
 
     /// Returns the input as a date, if it is a valid one.
     pub(super) fn parsed_date(&self, ctx: &RenderContext) -> Option<i64> {
-        self.parse_date(ctx)?.ok()
+        self.parse_date(&self.trimmed_value(), ctx)?.ok()
     }
 
     /// Returns the input as points, if it is a valid number.
@@ -413,24 +462,25 @@ impl Field {
     /// Validates the input, and stores the parsed date and any error. Returns true if the input is valid.
     pub(super) fn validate(&mut self, ctx: &RenderContext) -> bool {
         self.date = self.parsed_date(ctx);
-        self.error = self.validation_error(ctx);
+        self.error = self.refusal(&self.trimmed_value(), ctx);
         self.error.is_none()
     }
 
-    fn validation_error(&self, ctx: &RenderContext) -> Option<String> {
-        let typed = self.trimmed_value();
+    /// Says why the field doesn't take `typed`, if it doesn't.
+    pub(super) fn refusal(&self, typed: &str, ctx: &RenderContext) -> Option<String> {
         if typed.trim().is_empty() {
             return self.required.then(|| "This is required.".to_owned());
         }
         let error = match &self.input {
             Input::Line(LineKind::Date | LineKind::StartDate | LineKind::PastDate, _) => {
-                self.parse_date(ctx).and_then(Result::err)
+                self.parse_date(typed, ctx).and_then(Result::err)
             }
-            Input::Line(LineKind::Points, _) => format::parse_points(&typed).err(),
+            Input::Line(LineKind::Points, _) => format::parse_points(typed).err(),
             Input::Body(editor) => editor.too_long(),
+            Input::Picker(picker) => picker.ambiguity(),
             _ => None,
         };
-        error.or_else(|| self.check.as_ref().and_then(|check| check(&typed).err())).map(|message| text::clean(&message))
+        error.or_else(|| self.check.as_ref().and_then(|check| check(typed).err())).map(|message| text::clean(&message))
     }
 
     pub(super) fn parsed_paths(&self) -> Vec<PathBuf> {

@@ -18,8 +18,12 @@
 //! assert_eq!((form.text("title").as_str(), form.points("points"), form.choice("kind")), ("Homework 1", Some(100_000), "text"));
 //! ```
 //!
+//! A form opens with at most six fields, so put the user's question first. The others wait behind a More row, unless
+//! they are required or set. Whatever exists already is picked with [`Field::picker`].
+//!
 //! To use a form in a screen:
 //!
+//! - Return [`Form::popup_height`] and [`Form::queries`] from the screen's methods with the same names.
 //! - Make the form the screen's [`Part`]. While a text field has the focus, keys type text. While a choice or a toggle
 //!   has the focus, all of the screen's actions work.
 //! - On [`crate::action::SEND`], or when a key returns [`Outcome::Chosen`] (Enter in the last field), call
@@ -29,27 +33,36 @@
 //! - [`crate::action::BACK`] leaves the whole form, even from inside a field. While [`Form::is_dirty`] is true, report
 //!   the input in [`crate::screen::Screen::unsaved`], so that the user is asked before it is discarded.
 
+mod candidates;
 mod field;
+mod fold;
 mod linked_dates;
+mod picker;
+mod rules;
 #[cfg(test)]
 mod tests;
 mod view;
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
+use std::panic::Location;
 use std::path::PathBuf;
 
 use crossterm::event::{KeyCode, KeyEvent, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Position;
 
+pub use candidates::{Candidate, Candidates, Kind};
 pub use field::Field;
 use field::Input;
 pub(super) use field::split_paths;
+pub use fold::MAX_OPEN_FIELDS;
 
 use super::editor::Editor;
 use super::{Outcome, Part};
 use crate::action::{Action, NEXT_FIELD, PREVIOUS_FIELD};
+use crate::operation::LiveData;
 use crate::render_context::RenderContext;
+use crate::shared::SharedScreens;
 
 /// A validation error that names the first invalid field. That field now has the focus and shows its error message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -59,14 +72,14 @@ pub struct Invalid {
     pub field: String,
 }
 
-/// The field name of the "More settings" toggle, which shows or hides the fields below it.
-const MORE: &str = "more-settings";
-
 /// A vertical list of fields, one of which has the focus.
 pub struct Form {
     fields: Vec<Field>,
     focused: usize,
     busy: bool,
+    /// Whether the More row has been opened.
+    is_unfolded: bool,
+    origin: &'static Location<'static>,
     /// The first visible row. Set while drawing.
     first_row: Cell<usize>,
     /// The time at which a displayed relative date next changes. Set while drawing.
@@ -75,29 +88,52 @@ pub struct Form {
 
 impl Form {
     /// Creates a form with the focus on its first field. Panics if two fields have the same name.
+    #[track_caller]
     pub fn new(fields: impl IntoIterator<Item = Field>) -> Self {
         let fields: Vec<Field> = fields.into_iter().collect();
         let names: BTreeSet<&str> = fields.iter().map(|field| &*field.name).collect();
         assert_eq!(names.len(), fields.len(), "duplicate field names: {names:?}");
-        Self { fields, focused: 0, busy: false, first_row: Cell::new(0), wakes_at: Cell::new(None) }
+
+        let mut form = Self {
+            fields,
+            focused: 0,
+            busy: false,
+            is_unfolded: false,
+            origin: Location::caller(),
+            first_row: Cell::new(0),
+            wakes_at: Cell::new(None),
+        };
+        form.fold();
+        form
     }
 
-    /// Creates a form that shows only the fields named in `main`, in that order. A toggle below them shows the rest.
+    /// Creates a form that opens with the fields named in `main`, in that order, and folds the rest.
+    #[track_caller]
     pub fn with_more(fields: impl IntoIterator<Item = Field>, main: &[&str]) -> Self {
-        let mut fields: Vec<Field> = [Field::toggle(MORE, "More settings")].into_iter().chain(fields).collect();
-        fields.sort_by_key(|field| main.iter().position(|name| *name == field.name).unwrap_or(main.len()));
-        Self::new(fields)
+        let position = |field: &Field| main.iter().position(|name| *name == field.name);
+        let (mut main, more): (Vec<Field>, Vec<Field>) = fields.into_iter().partition(|it| position(it).is_some());
+        main.sort_by_key(position);
+        Self::folded(main, more)
     }
 
-    /// Creates a form that shows `main`, and a toggle that shows `more`.
-    pub fn folded(main: Vec<Field>, more: Vec<Field>) -> Self {
-        Self::new(main.into_iter().chain([Field::toggle(MORE, "More settings")]).chain(more))
+    /// Creates a form that opens with `main`, and folds `more`.
+    #[track_caller]
+    pub fn folded(main: Vec<Field>, mut more: Vec<Field>) -> Self {
+        for field in &mut more {
+            field.folding.is_folded = true;
+        }
+        Self::new(main.into_iter().chain(more))
     }
 
-    /// Returns the fields that the "More settings" toggle isn't hiding.
-    fn shown(&self) -> &[Field] {
-        let is_fold = |field: &Field| field.name == MORE && matches!(field.input, Input::Toggle(false));
-        self.fields.iter().position(is_fold).map_or(&self.fields[..], |at| &self.fields[..=at])
+    /// Returns the lists of the pickers that are not folded away. The event loop loads them.
+    pub fn queries<P: SharedScreens>(&mut self) -> Vec<&mut dyn LiveData<P>> {
+        let mut lists: Vec<&mut dyn LiveData<P>> = Vec::new();
+        for field in self.fields.iter_mut().filter(|field| self.is_unfolded || !field.folding.is_folded) {
+            if let Input::Picker(picker) = &mut field.input {
+                lists.push(&mut picker.list);
+            }
+        }
+        lists
     }
 
     /// Returns true if the field's condition holds, or if it has none.
@@ -107,7 +143,7 @@ impl Form {
 
     /// Returns the indexes of the fields that can get the focus.
     fn stops(&self) -> impl DoubleEndedIterator<Item = usize> {
-        self.shown().iter().enumerate().filter(|(_, field)| self.applies(field)).map(|(at, _)| at)
+        self.fields.iter().enumerate().filter(|(_, field)| self.is_shown(field)).map(|(at, _)| at)
     }
 
     fn next_stop(&self) -> Option<usize> {
@@ -118,12 +154,26 @@ impl Form {
         self.stops().rfind(|at| *at < self.focused)
     }
 
-    /// Focuses a field. If the field is hidden, turns on "More settings" to reveal it.
+    /// Focuses a field. If the field is folded, the form unfolds.
     fn focus_at(&mut self, index: usize) {
-        self.focused = index;
-        if index > 0 && index >= self.shown().len() {
-            self.set(MORE, "true");
+        if index != self.focused
+            && let Some(picker) = self.focused_picker()
+        {
+            picker.leave();
         }
+        self.focused = index;
+        self.is_unfolded |= self.fields.get(index).is_some_and(|field| field.folding.is_folded);
+    }
+
+    fn focused_picker(&mut self) -> Option<&mut picker::Picker> {
+        match &mut self.fields.get_mut(self.focused)?.input {
+            Input::Picker(picker) => Some(picker),
+            _ => None,
+        }
+    }
+
+    fn is_more(&self, index: usize) -> bool {
+        self.fields.get(index).is_some_and(|field| matches!(field.input, Input::More))
     }
 
     /// Returns the index of the named field. Panics if there is no such field, which is a bug in the calling screen.
@@ -165,6 +215,16 @@ impl Form {
         }
     }
 
+    /// Returns the usernames or short names in a picker.
+    pub fn picked(&self, name: &str) -> Vec<String> {
+        self.text(name).lines().map(str::to_owned).collect()
+    }
+
+    /// Returns true if the field is a picker.
+    pub fn is_picker(&self, name: &str) -> bool {
+        matches!(self.field(name).input, Input::Picker(_))
+    }
+
     /// Returns whether a toggle is on.
     pub fn toggle(&self, name: &str) -> bool {
         matches!(self.field(name).input, Input::Toggle(true))
@@ -187,6 +247,12 @@ impl Form {
     /// values.
     pub fn set(&mut self, name: &str, value: &str) {
         self.field_mut(name).set(value);
+        self.reveal_edits();
+    }
+
+    /// Unfolds the form if a folded field has been changed.
+    fn reveal_edits(&mut self) {
+        self.is_unfolded |= self.fields.iter().any(|field| field.folding.is_folded && field.is_dirty());
     }
 
     /// Returns the name of the focused field, or an empty string if the form has no fields.
@@ -201,7 +267,7 @@ impl Form {
 
     /// Returns true if any field has changed since the form was created or [`Self::mark_saved`] was last called.
     pub fn is_dirty(&self) -> bool {
-        self.fields.iter().any(|field| field.is_dirty() && field.name != MORE)
+        self.fields.iter().any(Field::is_dirty)
     }
 
     /// Returns true if the named field differs from its initial or last saved value.
@@ -229,7 +295,11 @@ impl Form {
                 conflicts.push(field.label.clone());
             }
         }
-        self.focus_at(self.fields.iter().position(|field| field.name == old.focused()).unwrap_or(0));
+        self.is_unfolded = old.is_unfolded;
+        self.reveal_edits();
+
+        let focused = self.fields.iter().position(|field| field.name == old.focused());
+        self.focus_at(focused.filter(|at| !self.is_more(*at)).unwrap_or(0));
         conflicts
     }
 
@@ -252,6 +322,7 @@ impl Form {
             .filter(|at| self.applies(&self.fields[*at]) && !self.fields[*at].validate(ctx))
             .collect();
         let Some(first) = invalid.first() else { return Ok(()) };
+        self.is_unfolded |= invalid.iter().any(|at| self.fields[*at].folding.is_folded);
         self.focus_at(*first);
         Err(Invalid { field: self.fields[*first].name.clone() })
     }
@@ -283,17 +354,51 @@ impl Form {
 
     fn move_to(&mut self, stop: Option<usize>) -> Outcome {
         let Some(stop) = stop else { return Outcome::Ignored };
-        self.focused = stop;
+        self.focus_at(stop);
         Outcome::Changed
+    }
+
+    /// Moves to the next field. Past the last open one, that unfolds the rest.
+    fn tab(&mut self) {
+        match self.next_stop() {
+            stop if self.is_more(stop.unwrap_or(self.focused)) => self.unfold(),
+            stop => self.focus_at(stop.unwrap_or(0)),
+        }
+    }
+
+    /// Passes a click or the wheel to the list of the focused picker. Returns `None` if the event is not for it.
+    fn mouse_in_list(&mut self, event: MouseEvent) -> Option<Outcome> {
+        let input = self.fields.get(self.focused)?.input_area.get();
+        let row = event.row.checked_sub(input.y + 1).filter(|_| (input.x..input.right()).contains(&event.column))?;
+        let picker = self.focused_picker()?;
+        let outcome = match event.kind {
+            MouseEventKind::Down(MouseButton::Left) if picker.click(row.into()) => Outcome::Changed,
+            MouseEventKind::ScrollDown => picker.move_highlight(true),
+            MouseEventKind::ScrollUp => picker.move_highlight(false),
+            _ => Outcome::Ignored,
+        };
+        if outcome == Outcome::Ignored {
+            return None;
+        }
+
+        self.fields[self.focused].error = None;
+        Some(outcome)
     }
 }
 
 impl Part for Form {
+    fn as_form(&mut self) -> Option<&mut Form> {
+        Some(self)
+    }
+
     /// Handles an action of the `FORM` group. The screen must handle [`crate::action::SEND`] itself.
     fn act(&mut self, action: &Action) -> bool {
         match *action {
-            NEXT_FIELD => self.focused = self.next_stop().unwrap_or(0),
-            PREVIOUS_FIELD => self.focused = self.previous_stop().or_else(|| self.stops().next_back()).unwrap_or(0),
+            NEXT_FIELD => self.tab(),
+            PREVIOUS_FIELD => {
+                let stop = self.previous_stop().or_else(|| self.stops().rfind(|at| !self.is_more(*at)));
+                self.focus_at(stop.unwrap_or(0));
+            }
             _ => match self.fields.get_mut(self.focused).map(|field| &mut field.input) {
                 Some(Input::Body(editor)) => return editor.act(action),
                 _ => return false,
@@ -310,9 +415,13 @@ impl Part for Form {
     /// Handles a key. Enter moves to the next field, or returns [`Outcome::Chosen`] in the last one. In a multi-line
     /// field, Enter inserts a newline. Esc returns [`Outcome::Left`].
     fn key(&mut self, key: KeyEvent) -> Outcome {
+        if self.is_more(self.focused) && matches!(key.code, KeyCode::Enter | KeyCode::Right | KeyCode::Char(' ')) {
+            self.unfold();
+            return Outcome::Changed;
+        }
+
         let Some(field) = self.fields.get_mut(self.focused) else { return Outcome::Ignored };
         match (field.key(key), key.code) {
-            (Outcome::Chosen, _) if field.name == MORE && matches!(field.input, Input::Toggle(false)) => field.step(1),
             (Outcome::Chosen, _) if self.next_stop().is_some() => self.move_to(self.next_stop()),
             (Outcome::Ignored, KeyCode::Down) if key.modifiers.is_empty() => self.move_to(self.next_stop()),
             (Outcome::Ignored, KeyCode::Up) if key.modifiers.is_empty() => self.move_to(self.previous_stop()),
@@ -330,6 +439,10 @@ impl Part for Form {
     /// A click focuses a field and selects the clicked option. If the pointer is over a multi-line field, the wheel
     /// scrolls that field. Elsewhere, the wheel moves the focus.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
+        if let Some(outcome) = self.mouse_in_list(event) {
+            return outcome;
+        }
+
         let at = Position::new(event.column, event.row);
         let hovered = self.fields.iter().position(|field| field.input_area.get().contains(at));
         let editor_outcome = hovered.and_then(|index| match &mut self.fields[index].input {
@@ -339,7 +452,7 @@ impl Part for Form {
         match event.kind {
             MouseEventKind::Down(MouseButton::Left) => {
                 let Some(index) = hovered else { return Outcome::Ignored };
-                self.focused = index;
+                self.focus_at(index);
                 let field = &mut self.fields[index];
                 match &field.input {
                     Input::Choice(options, chosen) => {
@@ -350,7 +463,8 @@ impl Part for Form {
                         }
                     }
                     Input::Toggle(_) => drop(field.step(1)),
-                    Input::Line(..) | Input::Body(_) => {}
+                    Input::More => self.unfold(),
+                    Input::Line(..) | Input::Body(_) | Input::Picker(_) => {}
                 }
                 Outcome::Changed
             }

@@ -14,7 +14,7 @@ fn ctx(plain: bool) -> RenderContext {
 }
 
 fn form() -> Form {
-    Form::new([
+    let mut form = Form::new([
         Field::text("title", "Title").required().hint("What students see in the list."),
         Field::body("statement", "Statement").max_bytes(10_000).rows(3),
         Field::choice("kind", "Kind", [("text", "a text"), ("files", "files"), ("quiz", "questions")]),
@@ -25,7 +25,9 @@ fn form() -> Form {
         Field::toggle("published", "Published"),
         Field::paths("files", "Files"),
         Field::secret("key", "Key of the course"),
-    ])
+    ]);
+    form.is_unfolded = true;
+    form
 }
 
 fn press(form: &mut Form, keys: &str) -> Outcome {
@@ -191,7 +193,7 @@ fn clicking_focuses_a_field_and_selects_an_option() {
 #[test]
 fn focused_field_is_visible_on_tiny_screens() {
     let mut form = half_filled();
-    for _ in 0..form.fields.len() {
+    for _ in 0..form.stops().count() {
         form.act(&NEXT_FIELD);
         let label = form.fields[form.focused].label.clone();
         for (width, height) in [(40, 10), (80, 10), (40, 5), (20, 3)] {
@@ -282,4 +284,99 @@ fn hidden_field_is_skipped_and_not_checked() {
     assert_eq!((form.check(&ctx(false)), form.focused()), (Ok(()), "last"));
     form.set("on", "true");
     assert_eq!(form.check(&ctx(false)).unwrap_err().field, "why");
+}
+
+/// Returns a form with the fields `f0` to `f9`, of which `f7` is set and `f9` is required.
+fn long_form() -> Form {
+    Form::new((0..10).map(|at| {
+        let field = Field::text(format!("f{at}"), format!("Field {at}"));
+        match at {
+            6 => field.value("1").suggested().check(|typed| typed.parse::<u8>().map(drop).map_err(|_| "No.".into())),
+            7 => field.value("set"),
+            9 => field.required(),
+            _ => field,
+        }
+    }))
+}
+
+fn shown_labels(form: &Form) -> String {
+    form.stops().map(|at| form.fields[at].label.trim_start_matches("Field ")).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn opens_with_six_fields_and_those_that_are_set() {
+    let form = long_form();
+    assert_eq!(shown_labels(&form), "0 1 2 3 4 7 9 More");
+    assert!(render_form(&form, 80, 24).contains("[+] Field 5, Field 6, Field 8"));
+}
+
+#[test]
+fn tab_and_enter_unfold_the_rest() {
+    let mut tabbed = long_form();
+    tabbed.focus("f9");
+    tabbed.act(&NEXT_FIELD);
+
+    let mut entered = long_form();
+    entered.focus("f9");
+    press(&mut entered, "down enter");
+
+    for form in [tabbed, entered] {
+        assert_eq!((&*shown_labels(&form), form.focused()), ("0 1 2 3 4 7 9 5 6 8", "f5"));
+    }
+}
+
+#[test]
+fn invalid_field_is_never_hidden() {
+    let mut form = long_form();
+    form.field_mut("f6").set("many");
+    assert_eq!(form.check(&ctx(false)).unwrap_err().field, "f9");
+    assert!(render_form(&form, 80, 24).contains("✗ No."));
+}
+
+/// Returns a form with this picker of people, after pressing the keys.
+fn picking(adjust: fn(Field) -> Field, keys: &str) -> Form {
+    let mut form =
+        Form::new([adjust(Field::picker("who", "Who", Kind::Students.of("cs101"))), Field::text("why", "Why")]);
+    let people = [("ada", "Ada Ray"), ("adam", "Adam Barr"), ("nb", "Noémie Barrault")];
+    form.focused_picker().unwrap().list.put(people.map(|(name, title)| Candidate::new(name, title, title)).into());
+    press(&mut form, keys);
+    form
+}
+
+#[test]
+fn picker_finds_one_by_name_or_username() {
+    for (keys, expected) in [
+        ("n o e m", "nb"),
+        ("A d a", "ada"),
+        ("b a r r space a", "adam"),
+        ("b a r down down enter", "nb"),
+        ("z e d", "zed"),
+        ("right", "adam"),
+        ("backspace", ""),
+        ("down down down down", "ada"),
+    ] {
+        let mut form = picking(|field| field.value("ada"), keys);
+        assert_eq!((form.check(&ctx(false)), &*form.text("who")), (Ok(()), expected), "{keys}");
+    }
+}
+
+#[test]
+fn picker_never_guesses_between_several() {
+    let mut form = picking(|field| field, "b a r");
+    assert!(form.check(&ctx(false)).is_err());
+    assert_eq!(form.error("who").unwrap(), "Which one? Adam Barr (adam), Noémie Barrault (nb)");
+    assert_eq!(picking(Field::or_new, "n o e").text("who"), "noe");
+}
+
+#[test]
+fn picker_ticks_several() {
+    for (keys, expected) in [
+        ("down space down space", "adam"),
+        ("n o e enter z e d", "ada nb zed"),
+        ("n b space a d a m space a d a", "ada nb adam"),
+        ("n b , backspace backspace", ""),
+    ] {
+        let form = picking(|field| field.several(&["ada".into()]), keys);
+        assert_eq!(form.picked("who").join(" "), expected, "{keys}");
+    }
 }

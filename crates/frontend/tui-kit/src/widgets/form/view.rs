@@ -110,6 +110,42 @@ impl Block {
 }
 
 impl Form {
+    /// Returns the height of a popup that shows `header_rows` lines of text and this form inside a border.
+    pub fn popup_height(&self, width: u16, header_rows: usize, ctx: &RenderContext) -> Option<u16> {
+        let rows = self.rows_with_header(width.saturating_sub(2), header_rows, ctx);
+        u16::try_from(rows.max(2) + 2).ok()
+    }
+
+    fn rows_with_header(&self, width: u16, header_rows: usize, ctx: &RenderContext) -> usize {
+        let columns = self.columns(Rect::new(0, 0, width, 1), ctx);
+        let blocks = self.stack_blocks(Spacing::Compact, usize::MAX, columns, ctx);
+        let fields = blocks.last().map_or(0, Block::end) + self.overflow_rows(columns) + usize::from(self.busy);
+        header_rows + usize::from(header_rows > 0) + fields
+    }
+
+    /// Draws `header` and the form below it. If they don't both fit, the header gets at most half of the height.
+    pub fn view_with_header(&self, header: Vec<Line<'static>>, area: Rect, canvas: &mut Canvas<'_>) {
+        let fits = self.rows_with_header(area.width, header.len(), canvas.ctx) <= area.height.into();
+        let below = match u16::try_from(header.len()) {
+            Ok(rows) if fits && rows > 0 => {
+                canvas.lines(area, header);
+                Rect { y: area.y + rows + 1, height: area.height - rows - 1, ..area }
+            }
+            _ => canvas.header(area, header),
+        };
+        self.view(below, canvas, true);
+    }
+
+    /// Counts the rows of text that don't fit into the multi-line fields.
+    fn overflow_rows(&self, columns: Columns) -> usize {
+        let width = usize::from(columns.input_width.saturating_sub(BAR_WIDTH)).max(1);
+        let overflow = |field: &Field| {
+            let rows: usize = field.raw().split('\n').map(|line| text::width(line) / width + 1).sum();
+            rows.saturating_sub(field.rows.into())
+        };
+        self.fields.iter().filter(|it| matches!(it.input, Input::Body(_)) && self.is_shown(it)).map(overflow).sum()
+    }
+
     /// Draws the form. `focused` is true if the form has the keyboard focus.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
         self.wakes_at.set(None);
@@ -143,7 +179,8 @@ impl Form {
 
     fn columns(&self, area: Rect, ctx: &RenderContext) -> Columns {
         let side_by_side = area.width >= MIN_SIDE_BY_SIDE_WIDTH;
-        let widest = self.shown().iter().map(|field| text::width(&label_text(field, ctx))).max().unwrap_or(0);
+        let open = self.fields.iter().filter(|field| self.is_unfolded || !field.folding.is_folded);
+        let widest = open.map(|field| text::width(&label_text(field, ctx))).max().unwrap_or(0);
         let label_width = u16::try_from(widest.min(MAX_LABEL_WIDTH)).unwrap_or(0);
         let indent = if side_by_side {
             POINTER_WIDTH + label_width + 2
@@ -168,9 +205,13 @@ impl Form {
             .unwrap_or_else(|| self.stack_blocks(Spacing::Tight, height, columns, ctx));
         let spare = height.saturating_sub(total(&blocks));
         let body_index =
-            self.shown().iter().position(|field| matches!(field.input, Input::Body(_)) && self.applies(field));
+            self.fields.iter().position(|field| matches!(field.input, Input::Body(_)) && self.is_shown(field));
         // If fields come and go below it, stretching would move the field that the user types in.
-        let is_steady = |at: &usize| self.shown()[*at..].iter().all(|field| field.condition.is_none());
+        let is_steady = |at: &usize| {
+            self.fields[*at..]
+                .iter()
+                .all(|field| field.condition.is_none() || (field.folding.is_folded && !self.is_unfolded))
+        };
         if let Some(body_index) = body_index.filter(is_steady) {
             blocks[body_index].input_rows += spare;
             blocks[body_index + 1..].iter_mut().for_each(|block| block.top += spare);
@@ -181,14 +222,20 @@ impl Form {
     fn stack_blocks(&self, spacing: Spacing, height: usize, columns: Columns, ctx: &RenderContext) -> Vec<Block> {
         let mut top = 0;
         let mut blocks = Vec::with_capacity(self.fields.len());
-        for (index, field) in self.shown().iter().enumerate() {
-            if !self.applies(field) {
+        for (index, field) in self.fields.iter().enumerate() {
+            if !self.is_shown(field) {
                 let top = blocks.last().map_or(0, Block::end);
                 blocks.push(Block { top, label_rows: 0, input_rows: 0, notes: Vec::new() });
                 continue;
             }
             let with_hint = spacing != Spacing::Tight || index == self.focused;
-            let block = block(field, top, height, columns, with_hint, ctx);
+            let mut notes = match &field.input {
+                Input::Picker(picker) if index == self.focused => picker.list_lines(columns.input_width, ctx),
+                _ => Vec::new(),
+            };
+            notes.extend(self.notes(field, columns.input_width, with_hint, ctx));
+
+            let block = block(field, top, height, columns, notes);
             top = block.end() + usize::from(spacing == Spacing::Loose);
             blocks.push(block);
         }
@@ -265,7 +312,48 @@ impl Form {
                 let label = if *on { "[x] yes" } else { "[ ] no" };
                 canvas.line(area, Line::from(Span::styled(label, style)));
             }
+            Input::Picker(picker) => {
+                let underlined = Rect { width: area.width.min(MAX_INPUT_WIDTH), height: 1, ..area };
+                picker.view(Rect { width: underlined.width.saturating_sub(2), ..underlined }, canvas, focused);
+                let arrow = Rect { x: underlined.right() - 1, width: 1, ..underlined };
+                canvas.line(arrow, Line::styled(canvas.ctx.glyphs.descending, canvas.ctx.theme.dim));
+                canvas.style(underlined, Style::new().add_modifier(Modifier::UNDERLINED));
+            }
+            Input::More => {
+                let style = if focused { canvas.ctx.theme.selected } else { canvas.ctx.theme.dim };
+                canvas.line(area, Line::from(Span::styled(self.hidden_labels(area.width), style)));
+            }
         }
+    }
+
+    /// Names as many of the folded fields as fit, and counts the others.
+    fn hidden_labels(&self, width: u16) -> String {
+        let labels: Vec<&str> =
+            self.hidden().filter(|field| !field.folding.is_continuation).map(|it| &*it.label).collect();
+        let naming = |count: usize| match labels.len() - count {
+            0 => format!("[+] {}", labels.join(", ")),
+            rest => format!("[+] {} and {rest} more", labels[..count].join(", ")),
+        };
+        let fitting = (1..=labels.len()).rev().map(naming).find(|line| text::width(line) <= width.into());
+        fitting.unwrap_or_else(|| format!("[+] {}", text::count(labels.len() as u64, "field")))
+    }
+
+    /// Returns the lines shown below an input. These are the date preview (if it doesn't fit beside the input) and the
+    /// error. If there is neither, returns the hint.
+    fn notes(&self, field: &Field, width: u16, with_hint: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let dim = ctx.theme.dim;
+        let preview = field.parsed_date(ctx).map(|ms| date_preview(ms, ctx)).filter(|note| !fits_beside(note, width));
+        let (note, style) = match (&field.error, field.effect(self, ctx)) {
+            (Some(error), _) => (format!("{} {error}", ctx.glyphs.failed), ctx.theme.bad),
+            (None, Some(effect)) => (effect, ctx.theme.warn),
+            (None, None) if with_hint && preview.is_none() && !field.hint.is_empty() => (field.hint.clone(), dim),
+            (None, None) => (String::new(), dim),
+        };
+        let lines = |note: String, style| {
+            let wrapped = if note.is_empty() { Vec::new() } else { text::wrap(&note, width.into()) };
+            wrapped.into_iter().map(move |line| Line::styled(line, style))
+        };
+        lines(preview.unwrap_or_default(), dim).chain(lines(note, style)).collect()
     }
 
     /// Draws a preview of the parsed date beside the input, if it fits.
@@ -292,33 +380,14 @@ fn fits_beside(preview: &str, width: u16) -> bool {
     usize::from(SHORT_INPUT_WIDTH + PREVIEW_GAP) + text::width(preview) <= width.into()
 }
 
-fn block(field: &Field, top: usize, height: usize, columns: Columns, with_hint: bool, ctx: &RenderContext) -> Block {
+fn block(field: &Field, top: usize, height: usize, columns: Columns, notes: Vec<Line<'static>>) -> Block {
     let label_rows = usize::from(!columns.side_by_side);
-    let notes = notes(field, columns.input_width, with_hint, ctx);
     let input_rows = match field.input {
         // Shrink the input so that its label and notes fit on the screen too, but keep at least one row.
         Input::Body(_) => usize::from(field.rows).min(height.saturating_sub(label_rows + notes.len())).max(1),
         _ => 1,
     };
     Block { top, label_rows, input_rows, notes }
-}
-
-/// Returns the lines shown below an input. These are the date preview (if it doesn't fit beside the input) and the
-/// error. If there is neither, returns the hint.
-fn notes(field: &Field, width: u16, with_hint: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let dim = ctx.theme.dim;
-    let preview = field.parsed_date(ctx).map(|ms| date_preview(ms, ctx)).filter(|note| !fits_beside(note, width));
-    let (note, style) = match (&field.error, field.effect(ctx)) {
-        (Some(error), _) => (format!("{} {error}", ctx.glyphs.failed), ctx.theme.bad),
-        (None, Some(effect)) => (effect, ctx.theme.warn),
-        (None, None) if with_hint && preview.is_none() && !field.hint.is_empty() => (field.hint.clone(), dim),
-        (None, None) => (String::new(), dim),
-    };
-    let lines = |note: String, style| {
-        let wrapped = if note.is_empty() { Vec::new() } else { text::wrap(&note, width.into()) };
-        wrapped.into_iter().map(move |line| Line::styled(line, style))
-    };
-    lines(preview.unwrap_or_default(), dim).chain(lines(note, style)).collect()
 }
 
 fn label_text(field: &Field, ctx: &RenderContext) -> String {
