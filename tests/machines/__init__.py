@@ -1,0 +1,1 @@
+"""The machine drill: runs Lectern's packages on virtual machines. `scripts/machine-drill --help` describes it."""
