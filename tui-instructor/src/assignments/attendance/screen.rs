@@ -125,6 +125,7 @@ impl AttendanceScreen {
     fn guest_form(&self) -> FormScreen {
         let room = self.room();
         let student = Field::picker("user", "Student", Kind::Students.of(&self.hw.course))
+            .or_new()
             .required()
             .hint("for a guest who is not listed, type the username");
         let fields = [student, Field::points("points", "Points").hint("empty: all")];

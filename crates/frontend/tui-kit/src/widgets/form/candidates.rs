@@ -51,6 +51,13 @@ impl Candidate {
         folded.split_whitespace().all(|typed| self.words.iter().any(|word| word.starts_with(typed)))
     }
 
+    /// Returns true if each typed word starts a word of the title.
+    pub(super) fn title_matches(&self, typed: &str) -> bool {
+        let title = text::folded(&self.title);
+        let starts_word = |typed: &str| title.split([' ', '-']).any(|word| word.starts_with(typed));
+        text::folded(typed).split_whitespace().all(starts_word)
+    }
+
     pub(super) fn has_title(&self, typed: &str) -> bool {
         text::folded(&self.title) == text::folded(typed)
     }

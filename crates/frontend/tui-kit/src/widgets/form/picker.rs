@@ -68,12 +68,18 @@ impl Picker {
     }
 
     /// Returns the name that `typed` means, or the candidates if it could mean several.
+    ///
+    /// The list may leave people out, so the start of a username is never completed. Neither is a part of a longer text,
+    /// because the user doesn't see which candidate it would become.
     fn resolve(&self, typed: &str) -> Result<String, Vec<&Candidate>> {
-        let found = self.matching(typed);
+        let mut found = self.matching(typed);
         let exact = found.iter().find(|it| it.name == typed);
         if let Some(named) = exact.or_else(|| found.first().filter(|it| it.name.eq_ignore_ascii_case(typed))) {
             return Ok(named.name.clone());
         }
+
+        let is_whole_text = typed == self.typed();
+        found.retain(|it| if is_whole_text { it.title_matches(typed) } else { it.has_title(typed) });
         if self.takes_new || found.is_empty() {
             return Ok(typed.to_owned());
         }
@@ -220,6 +226,8 @@ impl Picker {
         let can_step = is_blank && !self.takes_several && !self.all().is_empty();
         match (key.code, self.highlight) {
             (KeyCode::Enter, _) => return self.enter(),
+            // On the way to the next field, the arrow must not replace what is picked.
+            (KeyCode::Down, None) if can_step && !self.picked.is_empty() => return Outcome::Ignored,
             (KeyCode::Down | KeyCode::Up, _) => return self.move_highlight(key.code == KeyCode::Down),
             (KeyCode::Char(' '), Some(at)) => self.pick(at),
             (KeyCode::Char(' '), None) if is_blank && self.takes_several => return self.move_highlight(true),
@@ -313,7 +321,11 @@ impl Picker {
         };
         let mut lines: Vec<Line<'static>> = found.iter().enumerate().skip(first).take(LIST_ROWS).map(row).collect();
 
-        let keys = if self.takes_several { "down and space tick" } else { "down picks" };
+        let keys = match (self.takes_several, self.picked.is_empty()) {
+            (true, _) => "down and space tick",
+            (false, true) => "down picks",
+            (false, false) => "left and right pick",
+        };
         let count = if found.len() > LIST_ROWS { format!("{} in all; ", found.len()) } else { String::new() };
         lines.push(Line::styled(format!("  {count}typing filters, {keys}"), ctx.theme.dim));
         lines

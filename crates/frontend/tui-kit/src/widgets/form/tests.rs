@@ -353,7 +353,8 @@ fn picker_finds_one_by_name_or_username() {
         ("z e d", "zed"),
         ("right", "adam"),
         ("backspace", ""),
-        ("down down down down", "ada"),
+        ("backspace down down tab", "adam"),
+        ("down down tab", "ada"),
     ] {
         let mut form = picking(|field| field.value("ada"), keys);
         assert_eq!((form.check(&ctx(false)), &*form.text("who")), (Ok(()), expected), "{keys}");
@@ -366,6 +367,19 @@ fn picker_never_guesses_between_several() {
     assert!(form.check(&ctx(false)).is_err());
     assert_eq!(form.error("who").unwrap(), "Which one? Adam Barr (adam), Noémie Barrault (nb)");
     assert_eq!(picking(Field::or_new, "n o e").text("who"), "noe");
+}
+
+/// The person who was meant may be missing from the list, for example because they are in another section.
+#[test]
+fn picker_never_completes_a_username() {
+    let mut form = picking(|field| field, "");
+    form.focused_picker().unwrap().list.put(vec![Candidate::new("cs-anna", "Anna Berg", "Anna Berg")]);
+    press(&mut form, "c s - a n n");
+    assert_eq!(form.text("who"), "cs-ann");
+
+    let mut form = picking(|field| field.several(&[]), "");
+    form.paste("noe, adam");
+    assert_eq!(form.picked("who"), ["noe", "adam"]);
 }
 
 #[test]
