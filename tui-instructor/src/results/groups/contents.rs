@@ -1,7 +1,10 @@
 //! What a group contains and what its weight does: the facts behind the form's live examples, and the change that creates
 //! a group together with its assignments.
 
+use lectern_client::Reason;
+use lectern_features::coursework::assignment;
 use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Query, Result, Session};
 use lectern_text as text;
 use lectern_text::format::percent_number;
@@ -119,8 +122,23 @@ impl Change for CreateFilled {
         for mut request in self.moves {
             request.set_lower(plan.lower);
             let advice = format!("the group was added, but {} and the rest are not in it yet", request.assignment);
-            send_as_is(request, session).await.map_err(|error| error.if_refused(&advice))?;
+            move_assignment(request, session).await.map_err(|error| error.if_refused(&advice))?;
         }
         Ok(())
     }
+}
+
+/// Puts an assignment into a group. If somebody has edited it meanwhile, keeps their edit, because the group exists
+/// already and must get its contents.
+async fn move_assignment(request: v1::UpdateAssignmentRequest, session: &Session) -> Result<()> {
+    match send_as_is(request.clone(), session).await {
+        Err(error) if error.has_reason(Reason::StaleRevision) => {}
+        other => return other.map(drop),
+    }
+
+    let latest = assignment::get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
+    let group = request.settings.as_ref().map(|settings| settings.group.clone()).unwrap_or_default();
+    let settings = v1::AssignmentSettings { group, ..latest.settings.unwrap_or_default() };
+    let request = v1::UpdateAssignmentRequest { settings: Some(settings), revision: latest.revision, ..request };
+    send_as_is(request, session).await.map(drop)
 }
