@@ -91,7 +91,10 @@ impl AddNewPerson {
             EnrollmentState::Active | EnrollmentState::Invited => "who is already in the course",
             _ => "who was in the course; give only that username to bring them back",
         };
-        Err(Error::usage(format!("{} belongs to {}, {advice}", self.email, username_of(member))))
+
+        let username = username_of(member);
+        let address = if username.eq_ignore_ascii_case(&self.email) { "that address" } else { &self.email };
+        Err(Error::usage(format!("{address} belongs to {username}, {advice}")))
     }
 
     /// Returns the username of the person with this address, if they are in another course that the caller teaches.

@@ -145,7 +145,8 @@ impl StudentReport {
         let member = &self.enrollment;
         let username = member.person.clone().unwrap_or_default().username;
         let id = if member.sis_user_id.is_empty() { String::new() } else { format!("id {}", member.sis_user_id) };
-        let identity = [username, id, section_of(member), member.email.clone()];
+        let email = if member.email == username { String::new() } else { member.email.clone() };
+        let identity = [username, id, section_of(member), email];
         let standing = [
             self.total.current.map(|_| format!("Current grade {} with hidden scores", current_grade(&self.total))),
             Some(balances(&self.allowances)).filter(|left| !left.is_empty()).map(|left| format!("{left} left")),

@@ -59,7 +59,7 @@ impl Contents {
         }
 
         let total = weight + self.weighted().filter(|(id, _)| *id != group_id).map(|(_, it)| it).sum::<i64>();
-        let share = weight * WHOLE / total;
+        let share = (weight * WHOLE + total / 2) / total;
         let example = format!("{EXAMPLE_PERCENT}% in this group earns {}% of the course grade.", earned(share));
         if total == WHOLE {
             return example;

@@ -24,12 +24,14 @@ pub fn edit(course: &str, current: &v1::GetGradingPolicyResponse) -> FormScreen 
         Some(rule) => {
             format!("Late rule: {}. To change it, press : and type late rules.", late_rule::describe(rule, &before))
         }
-        None => "Changes apply to existing grades too. You see their effect first.".into(),
+        None => "You see the effect on existing grades first. For more, such as closing late work, search for the late rules.".into(),
     };
     let mut fields = fields::build(&before, &TimeZone::UTC, &FIRST_FIELDS, |name, field| match name {
-        "late_percent" => field
-            .shown_if(move |_| is_simple)
-            .explain_with(|form, _| late_step(form).map(|step| late_example::example(vec![step]))),
+        "late_percent" => field.shown_if(move |_| is_simple).explain_with(|form, _| {
+            let has_late_days = form.text("late_days").parse::<u32>().is_ok_and(|days| days > 0);
+            let condition = if has_late_days { ", once the late days are used up" } else { "" };
+            Some(format!("{}{condition}", late_example::example(vec![late_step(form)?])))
+        }),
         "late_every" | "late_floor" => {
             field.continuing().shown_if(move |form| is_simple && !form.text("late_percent").is_empty())
         }

@@ -45,7 +45,10 @@ pub fn columns(page: &v1::GetGradebookResponse) -> Vec<GridColumn> {
     };
     let totals = [total("current", false), total("final", true)];
     let calculated = page.calculated_columns.iter().map(|name| number(name, false));
-    let groups = page.groups.iter().map(|group| percent(&group.slug, false));
+    let groups = page.groups.iter().map(|group| match &*group.slug {
+        slug @ ("current" | "final") => percent(&format!("{slug} group"), false),
+        slug => percent(slug, false),
+    });
     totals.into_iter().chain(calculated).chain(groups).chain(page.columns.iter().map(assignment)).collect()
 }
 

@@ -346,7 +346,10 @@ impl GradebookSection {
         if let Some(note) = &saved.note {
             cx.toast(Tone::Plain, note.clone());
         } else if cell.excused {
-            cx.toast(Tone::Plain, format!("{name} is excused, so this score doesn't count. Press o to change that."));
+            cx.toast(
+                Tone::Plain,
+                format!("{name} is excused, so this score doesn't count. Press esc and o to change that."),
+            );
         } else if grade.curve_points != 0 {
             cx.toast(Tone::Plain, format!("{name} gets {}.", ScoreParts::of_grade(&grade).with_score()));
         } else if grade.points_deducted > 0 {
