@@ -136,7 +136,7 @@ fn joining_a_team_offers_no_individual_work() {
     harness.keys("enter");
 
     harness.assert_shows("which team assignment?");
-    harness.assert_hides("A first program");
+    assert_eq!(harness.menu_titles(), [""; 0]);
 }
 
 #[test]

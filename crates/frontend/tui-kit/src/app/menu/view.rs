@@ -72,7 +72,11 @@ impl<P: Program> App<P> {
 
         let framed = |rows: usize| u16::try_from(rows + 2).unwrap_or(u16::MAX).max(MIN_PANE_HEIGHT);
         let wanted = (framed(menu.rows.len() + 1), framed(preview.lines.len()));
-        let (results, preview_area) = split_search(room, results_width, wanted);
+        let (results, preview_area) = if menu.rows.is_empty() {
+            (Rect { height: wanted.0.min(room.height), ..room }, Rect { height: 0, ..room })
+        } else {
+            split_search(room, results_width, wanted)
+        };
         menu.window.set(results.union(preview_area));
         canvas.clear(menu.window.get());
 
