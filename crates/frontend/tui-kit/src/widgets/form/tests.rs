@@ -373,9 +373,9 @@ fn picker_never_guesses_between_several() {
 #[test]
 fn picker_never_completes_a_username() {
     let mut form = picking(|field| field, "");
-    form.focused_picker().unwrap().list.put(vec![Candidate::new("cs-anna", "Anna Berg", "Anna Berg")]);
-    press(&mut form, "c s - a n n");
-    assert_eq!(form.text("who"), "cs-ann");
+    form.focused_picker().unwrap().list.put(vec![Candidate::new("csanna", "Anna Berg", "Anna Berg")]);
+    press(&mut form, "c s a n n");
+    assert_eq!(form.text("who"), "csann");
 
     let mut form = picking(|field| field.several(&[]), "");
     form.paste("noe, adam");
