@@ -27,7 +27,7 @@ pub const PROCTORED: &str = "exam";
 const MATERIAL: &str = "material";
 const TAB: &str = "tab";
 /// The maximum number of courses whose people and materials the menu loads.
-const MAX_COURSES: usize = 10;
+const MAX_COURSES: usize = 30;
 /// How many of a course's latest threads the menu offers. The full-text search finds the others.
 const MAX_THREADS: u32 = 50;
 
