@@ -366,7 +366,7 @@ fn picker_never_guesses_between_several() {
     let mut form = picking(|field| field, "b a r");
     assert!(form.check(&ctx(false)).is_err());
     assert_eq!(form.error("who").unwrap(), "Which one? Adam Barr (adam), Noémie Barrault (nb)");
-    assert_eq!(picking(Field::or_new, "n o e").text("who"), "noe");
+    assert_eq!(picking(Field::or_new, "n o e m").text("who"), "noem");
 }
 
 /// The person who was meant may be missing from the list, for example because they are in another section.
@@ -378,8 +378,8 @@ fn picker_never_completes_a_username() {
     assert_eq!(form.text("who"), "csann");
 
     let mut form = picking(|field| field.several(&[]), "");
-    form.paste("noe, adam");
-    assert_eq!(form.picked("who"), ["noe", "adam"]);
+    form.paste("noem, adam");
+    assert_eq!(form.picked("who"), ["noem", "adam"]);
 }
 
 #[test]
