@@ -372,12 +372,12 @@ fn picker_never_guesses_between_several() {
 /// The person who was meant may be missing from the list, for example because they are in another section.
 #[test]
 fn picker_never_completes_a_username() {
-    let mut form = picking(|field| field, "");
+    let mut form = picking(|field| field, "ctrl-u");
     form.focused_picker().unwrap().list.put(vec![Candidate::new("csanna", "Anna Berg", "Anna Berg")]);
     press(&mut form, "c s a n n");
     assert_eq!(form.text("who"), "csann");
 
-    let mut form = picking(|field| field.several(&[]), "");
+    let mut form = picking(|field| field.several(&[]), "ctrl-u");
     form.paste("noem, adam");
     assert_eq!(form.picked("who"), ["noem", "adam"]);
 }
