@@ -228,6 +228,13 @@ pub(crate) fn probe(store: &dyn Store, table: Table, read: ProbeFn, input: i64) 
     Ok(output)
 }
 
+/// Makes the result that is being calculated depend on all rows under `prefix`, without reading them.
+pub(crate) fn depend_on(store: &dyn Store, table: Table, prefix: &[u8]) {
+    if let Some(tracker) = store.tracker() {
+        tracker.note(table, prefix, |_| true);
+    }
+}
+
 /// A store that notes what is read from it.
 pub struct Tracker<'a> {
     store: &'a dyn Store,

@@ -4,13 +4,12 @@
 //! threads once for the whole class.
 
 use std::cmp::Reverse;
-use std::ops::RangeInclusive;
 
 use lectern_proto::internal::v1::ThreadRecord;
 use lectern_proto::v1;
 
 use super::exam_guard::ExamGuard;
-use super::{decode_mark, is_others_chat, may_see_with, moderation, read_mark, waits_for_staff};
+use super::{decode_mark, is_others_chat, may_see_with, moderation, waits_for_staff};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::store::keys::Parts as _;
@@ -22,8 +21,6 @@ use crate::store::{Order, Store, StoreExt, prefix_end};
 
 /// Only this many of a course's newest threads are counted.
 const MAX_COUNTED_THREADS: usize = 1_000;
-/// Remembered read marks are replaced once they lack this many new threads.
-const MAX_NEWER_THREADS: u64 = 16;
 
 /// The caller's counts of unread messages and open threads in a course.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -45,10 +42,13 @@ impl Memo for NewestThreads {
     }
 }
 
-/// A user's read marks for some of a course's threads.
+/// A user's read marks for a course's newest threads.
+///
+/// They are forgotten when the user reads any thread. Until then, a thread that is posted later can't have a mark, so a
+/// post costs no lookup for each student.
 struct ReadMarks {
-    /// The numbers of these threads.
-    numbers: RangeInclusive<u64>,
+    /// The number of the oldest thread that is covered.
+    oldest_number: u64,
     /// The number of each thread that the user has opened, and the last message that they have read. Newest first.
     by_number: Vec<(u64, u32)>,
 }
@@ -61,6 +61,8 @@ impl Memo for ReadMarks {
 
 impl ReadMarks {
     fn read(store: &dyn Store, user_id: &UserId, threads: &[ThreadRecord]) -> Result<Self> {
+        memo::depend_on(store, Table::ThreadReads, user_id.as_bytes());
+
         let ids = || threads.iter().map(|thread| thread.thread_id.as_str());
         let from = tables::ThreadReads.key((user_id, ids().min().unwrap_or_default()));
         let to = prefix_end(&tables::ThreadReads.key((user_id, ids().max().unwrap_or_default())));
@@ -69,12 +71,8 @@ impl ReadMarks {
             let found = rows.binary_search_by(|(key, _)| key[user_id.len()..].cmp(thread.thread_id.as_bytes()));
             Some((thread.number, decode_mark(&rows[found.ok()?].1)))
         };
-        let [oldest, newest] = [threads.last(), threads.first()].map(|it| it.map_or(0, |thread| thread.number));
-        Ok(Self { numbers: oldest..=newest, by_number: threads.iter().filter_map(mark).collect() })
-    }
-
-    fn is_recent(&self, newest_number: u64) -> bool {
-        newest_number < self.numbers.end() + MAX_NEWER_THREADS
+        let oldest_number = threads.last().map_or(0, |thread| thread.number);
+        Ok(Self { oldest_number, by_number: threads.iter().filter_map(mark).collect() })
     }
 }
 
@@ -97,16 +95,16 @@ pub(crate) fn counts_listing(
     };
     let threads = memo::remember(view.store, course_id.as_bytes(), |_| true, read_threads)?;
     let mut counts = Counts::default();
-    let Some(newest) = threads.0.first() else { return Ok(counts) };
+    let Some(oldest) = threads.0.last() else { return Ok(counts) };
     let marks = memo::remember(
         view.store,
         &(course_id, user_id).encode(),
-        |marks: &ReadMarks| marks.is_recent(newest.number),
+        |marks: &ReadMarks| marks.oldest_number <= oldest.number,
         |store| ReadMarks::read(store, user_id, &threads.0),
     )?;
 
     let guard = ExamGuard::for_course(view, access)?;
-    let (known, mut marks) = (&marks.numbers, marks.by_number.as_slice());
+    let mut marks = marks.by_number.as_slice();
     let mut unread = Vec::new();
     for thread in &threads.0 {
         while marks.first().is_some_and(|(number, _)| *number > thread.number) {
@@ -119,8 +117,7 @@ pub(crate) fn counts_listing(
         let last_read = match marks.first() {
             _ if is_others_chat(view, thread)? => thread.message_count,
             Some((number, mark)) if *number == thread.number => *mark,
-            _ if known.contains(&thread.number) => 0,
-            _ => read_mark(view, thread)?,
+            _ => 0,
         };
         let count = moderation::unread_count(thread, last_read);
         counts.unread_messages += count;

@@ -45,10 +45,12 @@ fn late_home_reads_as_few_rows_as_the_first() {
     home(&mut class);
     assert_eq!(rows_of_home(&class, "ada"), first);
 
-    // After a post, only the first reader of the class reads the threads.
-    class.by("ines").create_thread("Why?", "I wonder.", v1::ThreadVisibility::Course).unwrap();
-    rows_of_home(&class, "bob");
-    assert_eq!(rows_of_home(&class, "ada"), first + 1);
+    // After a post, only the first reader of the class reads the threads, and nobody reads their marks again.
+    for _ in 0..20 {
+        class.by("ines").create_thread("Why?", "I wonder.", v1::ThreadVisibility::Course).unwrap();
+        rows_of_home(&class, "bob");
+        assert_eq!(rows_of_home(&class, "ada"), first);
+    }
 
     class.set_course_state(CourseState::Completed);
     home(&mut class);
