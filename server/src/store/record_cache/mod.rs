@@ -25,6 +25,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use foldhash::fast::RandomState;
+use lectern_lms::keys::ID_BYTES;
 use lectern_lms::{Change, Order, Rows, SharedRecord, Table};
 
 /// The approximate size of the cache. One generation holds the records that a few thousand open apps keep reading.
@@ -38,15 +39,24 @@ const UNCACHED_TABLES: [Table; 2] = [Table::Chunks, Table::Idempotency];
 /// The approximate size of an entry, excluding its value.
 const ENTRY_BYTES: usize = 176;
 /// The maximum key length, which fits three ids. Records with longer keys aren't cached.
-const MAX_KEY_BYTES: usize = 3 * lectern_lms::keys::ID_BYTES + 1;
+const MAX_KEY_BYTES: usize = 3 * ID_BYTES + 1;
 /// The number of shards. Each has its own lock.
 const SHARDS: usize = 16;
 /// The number of change-tracking slots. It is large, so that unchanged records rarely share a slot with changing ones.
 const SLOTS: usize = 1 << 17;
-/// Tables whose rows are read in groups. A group is one person's rows for one assignment or course.
-const GROUPED_TABLES: [Table; 3] = [Table::Submissions, Table::Pledges, Table::ExtensionRequestsByUser];
-/// The length of a group's key prefix: an assignment or course id, followed by a person's id.
-const GROUP_BYTES: usize = 2 * lectern_lms::keys::ID_BYTES;
+
+/// For a table whose rows are read in groups, returns the length of the key prefix that a group shares.
+fn group_bytes(table: Table) -> Option<usize> {
+    match table {
+        // One person's rows for one assignment or course.
+        Table::Submissions | Table::Pledges | Table::ExtensionRequestsByUser => Some(2 * ID_BYTES),
+        // One person's rows. A watch reads them for each heartbeat or forum post.
+        Table::EnrollmentsByUser | Table::RunningExams => Some(ID_BYTES),
+        // Each due date is checked against the outages.
+        Table::Outages => Some(0),
+        _ => None,
+    }
+}
 
 /// Caches single records and groups of rows. Any entry may be evicted at any time.
 pub(super) struct RecordCache {
@@ -150,7 +160,7 @@ impl RecordCache {
         }
     }
 
-    /// Caches rows that were read from a snapshot taken at `applied`. Does nothing unless `range` covers a whole group.
+    /// Caches rows that were read from a snapshot taken at `applied`. Does nothing unless `range` starts a group.
     pub(super) fn insert_rows(&self, range: &Range<'_>, rows: &Rows, applied: u64) {
         if let Some(id) = self.range_id(range).filter(|_| rows_bytes(rows) <= MAX_VALUE_BYTES) {
             self.insert_if_current(&id, Content::Rows(rows.clone()), applied);
@@ -199,10 +209,16 @@ impl RecordCache {
     }
 
     fn lookup(&self, id: &EntryId<'_>, applied: u64) -> Option<Content> {
+        let content_if_valid = |entry: &Entry| {
+            let changed = self.last_change(id);
+            (entry.matches(id) && changed <= applied && changed <= entry.index).then(|| entry.content.clone())
+        };
+
         let mut shard = self.shard(id);
-        let entry = shard.get_and_promote(id)?;
-        let changed = self.last_change(id);
-        (changed <= applied && changed <= entry.index).then(|| entry.content.clone())
+        match shard.young.entries.get(&id.hash) {
+            Some(entry) => content_if_valid(entry),
+            None => content_if_valid(shard.promote(id.hash)?),
+        }
     }
 
     fn insert_if_current(&self, id: &EntryId<'_>, content: Content, applied: u64) {
@@ -248,16 +264,22 @@ impl RecordCache {
 
     /// Returns the cache id for the last row of the group containing `key`, if the table has groups.
     fn last_row_id<'a>(&self, table: Table, key: &'a [u8]) -> Option<EntryId<'a>> {
-        let group = key.get(..GROUP_BYTES).filter(|_| GROUPED_TABLES.contains(&table))?;
+        let group = key.get(..group_bytes(table)?)?;
         Some(self.group(table, group, Order::Descending, 1))
     }
 
-    /// Returns the cache id for `range`, or `None` unless the range covers exactly one group.
+    /// Returns the cache id for `range`, or `None` unless the range covers one group or its first rows.
     fn range_id<'a>(&self, range: &Range<'a>) -> Option<EntryId<'a>> {
-        let is_group = GROUPED_TABLES.contains(&range.table)
-            && range.from.len() == GROUP_BYTES
-            && range.to == lectern_lms::prefix_end(range.from).as_deref();
-        is_group.then(|| self.group(range.table, range.from, range.order, range.limit))
+        if range.from.len() != group_bytes(range.table)? {
+            return None;
+        }
+        let whole = self.group(range.table, range.from, range.order, range.limit);
+        if range.to == lectern_lms::prefix_end(range.from).as_deref() {
+            return Some(whole);
+        }
+
+        let end = range.to.filter(|end| end.starts_with(range.from))?;
+        Some(EntryId { key: end, hash: self.hasher.hash_one((whole.hash, end)), ..whole })
     }
 }
 
@@ -277,8 +299,7 @@ pub(super) struct Range<'a> {
 /// Identifies a cache entry.
 struct EntryId<'a> {
     table: Table,
-    /// A record's key, or a group's key prefix. The two can't collide, because no record key has the same length as a
-    /// prefix.
+    /// A record's key, a group's key prefix, or the end of a range within a group.
     key: &'a [u8],
     /// The hash of the table and key. For a group, the hash also includes the order and limit.
     hash: u64,
@@ -347,16 +368,11 @@ impl Shard {
         entry.matches(id).then_some(entry)
     }
 
-    /// Returns the entry and moves it to the young generation, so that it stays cached longer.
-    fn get_and_promote(&mut self, id: &EntryId<'_>) -> Option<&Entry> {
-        // Check the young generation first. Most hits are there, and searching both generations would double the lookup
-        // time.
-        if !self.young.entries.contains_key(&id.hash)
-            && let Some(entry) = self.old.remove(id.hash)
-        {
-            self.insert(id.hash, entry);
-        }
-        self.entry(id)
+    /// Moves an old entry to the young generation, so that it stays cached longer, and returns it.
+    fn promote(&mut self, hash: u64) -> Option<&Entry> {
+        let entry = self.old.remove(hash)?;
+        self.insert(hash, entry);
+        self.young.entries.get(&hash)
     }
 
     /// Replaces the entry's content if the entry is already cached.

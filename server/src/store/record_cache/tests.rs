@@ -220,6 +220,45 @@ fn empty_group_is_cached_until_row_is_added() {
 }
 
 #[test]
+fn courses_and_exams_are_cached_for_each_person() {
+    for table in [Table::EnrollmentsByUser, Table::RunningExams] {
+        let temp = tempfile::tempdir().unwrap();
+        let state = open(temp.path());
+        let count = |user| state.read().prefix(table, [user; 26].as_slice(), None, Order::Ascending, 10).unwrap().len();
+        assert_eq!([count(1), count(2)], [0, 0]);
+        let to = lectern_lms::prefix_end(&[1; 26]);
+        let range = Range { table, from: &[1; 26], to: to.as_deref(), order: Order::Ascending, limit: 10 };
+        assert_eq!(state.record_cache.rows(&range, 0), Some(Rows::new()));
+
+        write(&state, 1, vec![put(table, &group(1, 9), b"course")]);
+        assert_eq!([count(1), count(2)], [1, 0]);
+
+        write(&state, 2, vec![delete(table, &group(1, 9))]);
+        assert_eq!([count(1), count(2)], [0, 0]);
+    }
+}
+
+#[test]
+fn outages_before_a_date_are_cached_until_the_next_outage() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    let table = Table::Outages;
+    let latest_before = |store: &dyn Store, date: u8| {
+        let rows = store.range(table, &[], Some(&[date]), Order::Descending, 1).unwrap();
+        rows.first().map(|(key, _)| key[0])
+    };
+    write(&state, 1, vec![put(table, &[10], b"outage")]);
+    let earlier = state.read();
+    assert_eq!([5, 15, 25].map(|date| latest_before(&earlier, date)), [None, Some(10), Some(10)]);
+    let range = Range { table, from: &[], to: Some(&[5]), order: Order::Descending, limit: 1 };
+    assert_eq!(state.record_cache.rows(&range, 1), Some(Rows::new()));
+
+    write(&state, 2, vec![put(table, &[20], b"outage")]);
+    assert_eq!([5, 15, 25].map(|date| latest_before(&state.read(), date)), [None, Some(10), Some(20)]);
+    assert_eq!(latest_before(&earlier, 25), Some(10));
+}
+
+#[test]
 fn non_group_ranges_bypass_cache() {
     let temp = tempfile::tempdir().unwrap();
     let state = open(temp.path());
