@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// The longest time that a draft waits.
-const INTERVAL: Duration = Duration::from_millis(40);
+/// The longest time that a draft waits. With its round, it stays below the backlog at which a node counts as busy.
+const INTERVAL: Duration = Duration::from_millis(60);
 
 /// Decides when a draft may be proposed.
 #[derive(Default)]
@@ -53,7 +53,7 @@ mod tests {
         let (pace, start) = (DraftPace::default(), Instant::now());
         let leaves_ms =
             |(who, ms): (&str, u64)| (pace.join(who.as_bytes(), start + Duration::from_millis(ms)) - start).as_millis();
-        let drafts = [("ada", 0), ("ada", 5), ("bob", 10), ("cy", 20), ("ada", 50), ("bob", 200)];
-        assert_eq!(drafts.map(leaves_ms), [0, 5, 45, 45, 85, 200]);
+        let drafts = [("ada", 0), ("ada", 5), ("bob", 10), ("cy", 20), ("ada", 90), ("bob", 300)];
+        assert_eq!(drafts.map(leaves_ms), [0, 5, 65, 65, 125, 300]);
     }
 }

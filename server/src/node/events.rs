@@ -253,6 +253,7 @@ mod tests {
     use lectern_proto::v1::EventKind;
 
     use super::*;
+    use crate::node::wakers::WATCHERS_PER_TURN;
 
     fn event(index: u64) -> Event {
         Event {
@@ -319,7 +320,7 @@ mod tests {
         let of_course = |index, kind| Event { kind, course_id: "c".into(), audience: Audience::Course, ..event(index) };
         let events = Events::new(10, 10_000);
         let ta = events.wakers.register(vec![Topic::Staff("c".into())]);
-        let class = students(&events, 3);
+        let class = students(&events, 3 * WATCHERS_PER_TURN as usize);
 
         events.publish(vec![of_course(11, EventKind::Thread)], 11);
         assert!(ta.was_woken());
@@ -327,7 +328,7 @@ mod tests {
         assert_eq!(class.iter().filter_map(Waker::take_turn).collect::<HashSet<_>>(), (0..3).collect());
 
         events.publish(vec![of_course(12, EventKind::Announcement)], 12);
-        assert_eq!(count_woken(&class), 3);
+        assert_eq!(count_woken(&class), class.len());
     }
 
     #[test]

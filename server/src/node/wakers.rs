@@ -10,8 +10,10 @@ use tokio::sync::Notify;
 
 /// The number of groups into which the watchers are divided, so that they can be woken in turns.
 pub(super) const GROUPS: usize = 32;
-/// The time between two watchers' turns. Telling thousands at once would hold up submissions.
-const TURN_LENGTH: Duration = Duration::from_millis(2);
+/// The time between two turns. Telling thousands of watchers at once would hold up submissions.
+const TURN_LENGTH: Duration = Duration::from_millis(50);
+/// Watchers share their turn, because waking the node's threads costs more than telling one of them.
+pub(super) const WATCHERS_PER_TURN: u32 = 16;
 
 /// The watchers of each topic, by their ids.
 type Listeners = HashMap<Topic, HashMap<usize, Arc<Signal>>>;
@@ -21,7 +23,7 @@ type Listeners = HashMap<Topic, HashMap<usize, Arc<Signal>>>;
 struct Signal {
     at_once: Notify,
     in_turn: Notify,
-    /// The number of watchers whose turn comes before this one's.
+    /// The number of turns before this watcher's.
     turn: AtomicU32,
 }
 
@@ -40,12 +42,12 @@ impl Wakers {
         }
     }
 
-    /// Wakes the topics' watchers one after the other. A watcher that is woken at once meanwhile doesn't wait.
+    /// Wakes the topics' watchers a few at a time. A watcher that is woken at once meanwhile doesn't wait.
     pub(crate) fn wake_in_turns(&self, topics: &HashSet<Topic>) {
         let listeners = self.lock();
         for watchers in topics.iter().filter_map(|topic| listeners.get(topic)) {
-            for (turn, signal) in (0..).zip(watchers.values()) {
-                signal.turn.store(turn, Ordering::Relaxed);
+            for (position, signal) in (0..).zip(watchers.values()) {
+                signal.turn.store(position / WATCHERS_PER_TURN, Ordering::Relaxed);
                 signal.in_turn.notify_one();
             }
         }

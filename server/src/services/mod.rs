@@ -39,6 +39,7 @@ mod files;
 mod forward;
 mod grades;
 mod health;
+mod heartbeats;
 mod hold;
 mod joining;
 mod links;

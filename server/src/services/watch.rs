@@ -20,17 +20,14 @@ use lectern_lms::prelude::*;
 use lectern_lms::watch::Topic;
 use lectern_lms::{Event, View, home, watch};
 use lectern_proto::v1::{EventKind, WatchEvent, WatchRequest};
-use tokio::time::MissedTickBehavior;
 use tonic::{Request, Response, Status};
 
 use super::metadata::Caller;
 use super::stream::{self, ResponseStream, StreamError, StreamSender};
-use super::{Api, errors};
+use super::{Api, errors, heartbeats};
 use crate::limits::network;
 use crate::node::{ELECTION_LIMIT, Feed, NodeError, Subscription, Waker, leader_lost};
 
-/// The interval between heartbeats.
-const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 /// How long a successful quorum check stays valid for all watchers on this node.
 const QUORUM_CHECK_TTL: Duration = Duration::from_secs(5);
 /// The average time between two watchers of a failed node reconnecting. Their handshakes then leave room for other work.
@@ -121,9 +118,7 @@ impl Watcher {
         out: &StreamSender<WatchEvent>,
     ) -> Result<(), StreamError> {
         out.send(self.control_event(first)).await?;
-        let mut heartbeat = tokio::time::interval(HEARTBEAT_INTERVAL);
-        heartbeat.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        heartbeat.reset();
+        let mut heartbeat = heartbeats::timer();
         self.refresh_topics().await?;
         let mut cut_off = std::pin::pin!(leader_lost(self.api.node.watch_leadership(), ELECTION_LIMIT));
         loop {
