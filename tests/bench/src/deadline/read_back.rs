@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use lectern_client::{Client, download, v1};
+use lectern_client::{Client, SmallFiles, download, v1};
 use tokio::task::JoinSet;
 
 use super::record::Record;
@@ -62,13 +62,26 @@ async fn check_submission(
     {
         return Err(format!("{} attempts are stored, with {} files", stored.attempts, submission.files.len()).into());
     }
-    for file in submission.files {
-        download(student, &file.file_id, &copy, true, &|_| {}).await?;
-        if fs::read(&copy)? != fs::read(work.join(&file.name))? {
+
+    let mut small_files = SmallFiles::new(student, &submission.files);
+    for file in &submission.files {
+        let content = match small_files.get(file).await {
+            Some(content) => content,
+            None => read_large_file(student, file, &copy).await?,
+        };
+        if content != fs::read(work.join(&file.name))? {
             return Err(format!("{} differs", file.name).into());
         }
     }
-    Ok(fs::remove_file(copy)?)
+    Ok(())
+}
+
+/// Returns a file's content, by way of a temporary `copy`.
+async fn read_large_file(student: &Client, file: &v1::FileRef, copy: &Path) -> BenchResult<Vec<u8>> {
+    download(student, &file.file_id, copy, true, &|_| {}).await?;
+    let content = fs::read(copy)?;
+    fs::remove_file(copy)?;
+    Ok(content)
 }
 
 async fn check_draft(student: &Client, term: Term, acknowledged: Option<String>) -> BenchResult<()> {
