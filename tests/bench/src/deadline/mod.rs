@@ -46,6 +46,11 @@ pub struct Deadline {
     classes: Vec<u32>,
     #[command(flatten)]
     scenario: Scenario,
+    /// How often to run each class. Every run begins with the same data, and gets a column of its own.
+    // The seeded assignment is due after an hour, so more runs would submit late.
+    #[arg(long, value_name = "N", default_value_t = 1, conflicts_with = "endpoint")]
+    #[arg(value_parser = clap::value_parser!(u32).range(1..=5))]
+    runs: u32,
     /// Also measure the lectern-server of release 0.5.0, which is in this folder. The clients stay those of this build.
     #[arg(long, value_name = "DIR")]
     old: Option<PathBuf>,
@@ -58,7 +63,7 @@ pub struct Deadline {
     /// Print CPU time, new connections and the clients' own lag for each second. The JSON always has them.
     #[arg(long)]
     timeline: bool,
-    /// Draw the time to each receipt of the last class that ran, and save it as an SVG.
+    /// Draw the time to each receipt of the last run, and save it as an SVG.
     #[arg(long, value_name = "FILE")]
     plot: Option<PathBuf>,
     /// Print the results as JSON on the last line.
@@ -130,18 +135,17 @@ impl Deadline {
         let mut last_error = None;
         for release in Release::list(self.old.as_deref(), &["lectern-server"])? {
             for students in &classes {
-                let outcome = match self.run_class(runtime, &release, *students) {
-                    Ok(outcome) => outcome,
-                    Err(error) => {
-                        print_line(&format!("    not measured: {error}"));
-                        last_error = Some(error);
-                        break;
-                    }
-                };
+                let first_run = outcomes.len();
+                let play = || self.run_class(runtime, &release, *students, &mut outcomes);
+                // The test harness panics if a node has stopped.
+                let played = catch_unwind(AssertUnwindSafe(play)).unwrap_or_else(|_| Err("the cluster failed".into()));
+                if let Err(error) = played {
+                    print_line(&format!("    not measured: {error}"));
+                    last_error = Some(error);
+                    break;
+                }
 
-                let is_usable = outcome.is_usable();
-                outcomes.push(outcome);
-                if !is_usable {
+                if !outcomes[first_run..].iter().all(Outcome::is_usable) {
                     break;
                 }
             }
@@ -170,18 +174,30 @@ impl Deadline {
         last_error.map_or(Ok(true), Err)
     }
 
-    /// Runs one class and prints its results.
-    fn run_class(&self, runtime: &Runtime, release: &Release, students: u32) -> BenchResult<Outcome> {
-        let play = || rush::run(runtime, self.site(runtime, release, students)?, self.scenario);
-        // The test harness panics if a node has stopped.
-        let outcome = catch_unwind(AssertUnwindSafe(play)).map_err(|_| "the cluster failed")??;
+    /// Runs one class. Prints the results of each run, and adds them to `outcomes`.
+    fn run_class(
+        &self,
+        runtime: &Runtime,
+        release: &Release,
+        students: u32,
+        outcomes: &mut Vec<Outcome>,
+    ) -> BenchResult<()> {
+        let mut site = self.site(runtime, release, students)?;
+        for run in 1..=self.runs {
+            if run > 1 {
+                print_line(&format!("{}, {students} students, run {run}", release.name));
+                site.rewind()?;
+            }
+            let outcome = rush::run(runtime, &mut site, self.scenario)?;
 
-        if self.timeline {
-            print_line(&timeline::table(&outcome.timeline));
+            if self.timeline {
+                print_line(&timeline::table(&outcome.timeline));
+            }
+            print_line(&outcome.summary());
+            print_line(&report::table(std::slice::from_ref(&outcome)));
+            outcomes.push(outcome);
         }
-        print_line(&outcome.summary());
-        print_line(&report::table(std::slice::from_ref(&outcome)));
-        Ok(outcome)
+        Ok(())
     }
 
     fn site(&self, runtime: &Runtime, release: &Release, students: u32) -> BenchResult<Site> {

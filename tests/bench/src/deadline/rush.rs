@@ -48,7 +48,7 @@ const STUDENTS_DISK: &str = "/dev/shm";
 const MAX_KIB_IN_MEMORY: u32 = 200 << 10;
 
 /// Runs the site's class.
-pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> BenchResult<Outcome> {
+pub(super) fn run(runtime: &Runtime, site: &mut Site, scenario: Scenario) -> BenchResult<Outcome> {
     let students = u32::try_from(site.tokens.len())?;
     let length = scenario.length();
     let fits_in_memory = students * scenario.size <= MAX_KIB_IN_MEMORY;
@@ -58,7 +58,7 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     if !scenario.cold {
         runtime.block_on(warm_caches(&site.endpoints, &plans))?;
     }
-    await_idle(&site);
+    await_idle(site);
 
     let record = SharedRecord::default();
     let (start, started) = watch::channel(None);
@@ -71,16 +71,16 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
         record: record.clone(),
     };
     print_line("    The students arrive.");
-    let memory_before = memory(&site);
+    let memory_before = memory(site);
     let sampler = Sampler::start(site.processes(), record.clone());
     let crowd = Crowd::open(&plans, &setting)?;
     let opening_limit = setting.arrival_interval * students + OPENING_GRACE;
     let are_open = wait_for(&record, opening_limit, |record| record.opened == students);
     std::thread::sleep(SETTLING_TIME);
-    let bytes_per_program = memory(&site).saturating_sub(memory_before) / u64::from(students);
+    let bytes_per_program = memory(site).saturating_sub(memory_before) / u64::from(students);
 
     let began = Instant::now();
-    let before = Usage::read(&site);
+    let before = Usage::read(site);
     let keeps_up_until = |end: Instant| {
         let is_hopeless = |record: &Record| {
             !scenario.squeeze
@@ -95,10 +95,10 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
     let poster = runtime.spawn(post(site.admin.clone(), site.term, record.clone(), began, length));
     let squeeze = if scenario.squeeze && are_open { Some(Squeeze::run(began, &record)?) } else { None };
     let mut is_whole = keeps_up_until(began + length / 2);
-    let load = Usage::read(&site).since(&before);
+    let load = Usage::read(site).since(&before);
 
     if is_whole {
-        is_whole = fail_leader(runtime, &mut site, &record, scenario.failure)?
+        is_whole = fail_leader(runtime, site, &record, scenario.failure)?
             && keeps_up_until(began + length)
             && wait_for(&record, FINISHING_TIME, |record| record.finished == students);
     }
@@ -111,7 +111,7 @@ pub(super) fn run(runtime: &Runtime, mut site: Site, scenario: Scenario) -> Benc
 
     let record = std::mem::take(&mut *record.lock());
     let downloads = tempfile::tempdir_in(STUDENTS_DISK)?;
-    let lost = runtime.block_on(read_back(&site, &plans, &record, downloads.path()));
+    let lost = runtime.block_on(read_back(site, &plans, &record, downloads.path()));
     let bytes_per_program = site.cluster.is_some().then_some(bytes_per_program);
     Ok(Outcome {
         release: site.name,

@@ -1,5 +1,9 @@
 //! The cluster that a class uses: three nodes on this machine, or the user's own test cluster.
 
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
 use lectern_client::{Client, Secret, new_key, now_ms, v1};
 use lectern_proto::internal::v1::command::Body;
 use lectern_tests::{Class, Cluster};
@@ -42,6 +46,9 @@ impl Site {
         let mut seeder = Seeder::open(&mut cluster)?;
         let people = term.write(&mut seeder, &actor(&token)?, students as usize)?;
         seeder.close(&cluster)?;
+        for node in 1..=NODES {
+            copy_folder(&cluster.data_dir(node), &seeded_copy(&cluster, node))?;
+        }
 
         cluster.start_all();
         cluster.await_caught_up();
@@ -90,10 +97,40 @@ impl Site {
         })
     }
 
+    /// Restarts the nodes with the data that they had before the first run. This is much quicker than seeding again.
+    pub fn rewind(&mut self) -> BenchResult<()> {
+        let cluster = self.cluster.as_mut().ok_or("only a local cluster can be rewound")?;
+        for node in 1..=NODES {
+            cluster.kill(node);
+            fs::remove_dir_all(cluster.data_dir(node))?;
+            copy_folder(&seeded_copy(cluster, node), &cluster.data_dir(node))?;
+        }
+
+        cluster.start_all();
+        cluster.await_caught_up();
+        Ok(())
+    }
+
     /// Returns the process ids of the running nodes on this machine.
     pub fn processes(&self) -> Vec<u32> {
         (1..=NODES).filter_map(|node| self.cluster.as_ref()?.pid(node)).collect()
     }
+}
+
+/// Returns the folder that keeps a node's data as it was after seeding.
+fn seeded_copy(cluster: &Cluster, node: u32) -> PathBuf {
+    cluster.path(&format!("seeded{node}"))
+}
+
+fn copy_folder(from: &Path, to: &Path) -> BenchResult<()> {
+    let status = Command::new("cp").arg("-a").args([from, to]).status()?;
+    if !status.success() {
+        return Err(format!("cannot copy {} to {}", from.display(), to.display()).into());
+    }
+
+    // Otherwise the kernel would write the copy during the run, and delay the nodes' syncs.
+    rustix::fs::sync();
+    Ok(())
 }
 
 /// Gives the accounts random passwords, and returns their tokens.
