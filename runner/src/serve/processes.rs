@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, process};
 
 use lectern_client::{new_key, private_file};
+use lectern_platform::clock::boot_id;
 use lectern_session::Result;
 
 /// Identifies this runner process, and earlier ones that the cluster may believe are still running.
@@ -26,12 +27,13 @@ impl Processes {
             let name = file.file_name();
             let (pid, name) = name.to_str()?.split_once('-')?;
             // A marker with our own PID is stale: in a container, the runner gets the same PID on every start.
-            let has_ended = pid == own_pid || !Path::new("/proc").join(pid).exists();
+            let has_ended =
+                pid == own_pid || !Path::new("/proc").join(pid).exists() || is_from_earlier_boot(&file.path());
             has_ended.then(|| (file.path(), name.to_owned()))
         };
         let ended = fs::read_dir(folder).into_iter().flatten().flatten().filter_map(parse_exited).collect();
         let own_name = new_key();
-        private_file::replace(&folder.join(format!("{own_pid}-{own_name}")), "")?;
+        private_file::replace(&folder.join(format!("{own_pid}-{own_name}")), boot_id().unwrap_or_default())?;
         Ok(Self { own_name, ended })
     }
 
@@ -49,6 +51,12 @@ impl Processes {
     }
 }
 
+/// After a reboot, another process may have the marker's PID. Markers from before release 0.6.0 name no boot.
+fn is_from_earlier_boot(marker: &Path) -> bool {
+    let marked_boot = fs::read_to_string(marker).unwrap_or_default();
+    !marked_boot.is_empty() && boot_id().is_some_and(|boot| boot != marked_boot)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -63,5 +71,13 @@ mod tests {
         assert_eq!(first.ended(), ["killed"]);
         first.forget_ended();
         assert_eq!(Processes::open(folder.path()).unwrap().ended(), [first.own_name]);
+    }
+
+    #[test]
+    fn reboot_ends_a_process_whose_pid_is_taken_again() {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("1-before"), "an earlier boot").unwrap();
+        fs::write(folder.path().join("1-since"), boot_id().unwrap()).unwrap();
+        assert_eq!(Processes::open(folder.path()).unwrap().ended(), ["before"]);
     }
 }
