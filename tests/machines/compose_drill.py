@@ -66,6 +66,8 @@ class ComposeDrill(Drill):
         *start, show_log = self.manual.compose_start
         for command in start:
             self.in_clone(command)
+        # The power cut is meant for Lectern's data, not for the clone or for Docker's image.
+        self.machine.run("sync")
         self.await_healthy(*NODES)
         address = self.address()
         self.course.admin.read("connect", address)
@@ -75,7 +77,9 @@ class ComposeDrill(Drill):
 
         self.add_runner(self.machine, self.site.packages)
         self.course.create(address, code)
-        self.await_healthy("backup")
+        # Docker would run this health check only after a minute of the guest's time.
+        has_backup = "docker exec lectern-backup-1 lectern-container has-backup"
+        wait_for("the first backup", lambda: self.in_clone(has_backup), pause_seconds=20)
         for command in self.manual.compose_copy_backups:
             self.in_clone(command)
         self.in_clone("test -s backup-passphrase -a -s backups/repository.json")
@@ -121,13 +125,13 @@ class ComposeDrill(Drill):
 
             self.in_clone(invite)
             self.await_healthy("node1")
-            wait_for("the old node's removal", lambda: self.in_clone(remove), pause_seconds=15)
+            wait_for("the old node's removal", lambda: self.in_clone(f"{remove} --yes"), pause_seconds=15)
             self.await_cluster()
             traffic.await_receipts(1)
         passed("node 1 lost its volume, and has rejoined")
 
     def restore(self) -> None:
-        self.course.submit_once()
+        self.submit_before_backup()
         self.in_clone("docker compose exec backup lectern-container back-up")
         for command in self.manual.compose_restore:
             self.in_clone(command)
@@ -136,6 +140,7 @@ class ComposeDrill(Drill):
         await_voters(self.course, len(NODES))
         passed("three new volumes have the backup, and everybody has signed in again")
 
+        self.machine.run(self.manual.reset_runner)
         self.add_runner(self.machine, self.site.packages)
         self.course.submit_once()
         await_clean_doctor(self.run_monitor)

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from . import network
-from .audit import audit
+from .audit import audit, check_score
 from .clock import Clock
 from .course import Course
 from .image import Image
@@ -68,6 +68,12 @@ class Drill(ABC):
         advice = self.run_monitor(arguments.replace("r1.example.org", machine.host_name))
         machine.run(printed(r"^(sudo lectern-runner join .*)$", advice))
         passed(f"a runner has joined on {machine.name}")
+
+    def submit_before_backup(self) -> None:
+        """Also waits for the results. After a restore, a test that was running waits for its lease to expire."""
+        self.course.submit_once()
+        for student in self.course.students:
+            check_score(self.course, student.submitted[-1])
 
     def save_logs(self) -> None:
         for machine in self.machines:

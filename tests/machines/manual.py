@@ -55,6 +55,7 @@ class Manual:
         self.back_up = command("backups.md", "systemctl start lectern-backup")
         self.list_backups = command("backups.md", "sudo -u lectern lectern-server backup list")
         self.restore = block("backups.md", "sudo chown")
+        self.reset_runner = command("backups.md", "sudo rm /etc/lectern-runner")
 
         self.compose_start = block("containers.md", "echo LECTERN_HOST=")
         self.compose_address = command("containers.md", "docker compose exec node1 lectern-container monitor address")

@@ -72,9 +72,9 @@ def parse() -> Options:
     parser.add_argument(
         "--slowdown",
         type=int,
-        default=1 if HAS_KVM else 10,
+        default=1 if HAS_KVM else 4,
         metavar="N",
-        help="run the machines' clocks N times slower, which stretches their timeouts (default: 1 with KVM, else 10)",
+        help="run the machines' clocks N times slower, which stretches their timeouts (default: 1 with KVM, else 4)",
     )
     options = Options(**vars(parser.parse_args()))
 

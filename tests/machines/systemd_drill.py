@@ -183,7 +183,8 @@ class SystemdDrill(Drill):
         machine, node = self.await_leader()
 
         with self.course.submitting() as traffic:
-            machine.run(f"sudo {self.manual.drain.replace(' N', f' {node}')}")
+            machine.run(f"sudo {self.manual.drain.replace(' N', f' {node}')} --yes")
+            wait_for("another leader", lambda: expect(self.await_leader()[1] != node, f"node {node} still leads"))
             machine.reboot()
             undrain = f"sudo {self.manual.undrain.replace(' N', f' {node}')}"
             wait_for(f"node {node} to return", lambda: machine.run(undrain))
@@ -210,7 +211,7 @@ class SystemdDrill(Drill):
 
     def restore(self) -> None:
         """Makes a backup, loses all three machines, and moves the backup disk to an empty one."""
-        self.course.submit_once()
+        self.submit_before_backup()
         earlier = self.first.run(self.manual.list_backups).splitlines()
         self.first.run(f"sudo {self.manual.back_up}")
         new = [line for line in self.first.run(self.manual.list_backups).splitlines() if line not in earlier]
