@@ -24,7 +24,7 @@ pub enum Urgency {
     Now,
     /// The submitted work fails its tests.
     Fix,
-    /// The submitted work waits for its tests, and can still be corrected.
+    /// The work waits for its tests and can still be corrected, or is late and waits for the staff.
     Wait,
     /// The task isn't due soon, or hasn't opened yet.
     Next,
@@ -72,7 +72,8 @@ impl Task {
             _ if self.queued || self.sending || item.under_way => Urgency::Now,
             _ if self.is_failing() && !is_past(item.lock_at_ms) => Urgency::Fix,
             _ if self.is_being_tested() && !is_past(item.lock_at_ms) => Urgency::Wait,
-            _ if item.submitted || item.score.is_some() || item.late_work_waits => Urgency::Done,
+            _ if item.late_work_waits => Urgency::Wait,
+            _ if item.submitted || item.score.is_some() => Urgency::Done,
             _ if is_past(item.lock_at_ms) => Urgency::Done,
             _ if is_soon && !opens_later => Urgency::Now,
             _ => Urgency::Next,
@@ -221,7 +222,7 @@ mod tests {
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let item = v1::DueItem { missing: true, late_work_waits: true, ..due(NOW_MS - 1) };
         let task = Task { item, ..Task::default() };
-        assert_eq!((&*task.status(&ctx).content, task.urgency(NOW_MS)), ("pending", Urgency::Done));
+        assert_eq!((&*task.status(&ctx).content, task.urgency(NOW_MS)), ("pending", Urgency::Wait));
     }
 
     #[test]
