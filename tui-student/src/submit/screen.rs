@@ -160,7 +160,9 @@ impl SubmitScreen {
         let notice = known.map_or_else(fallback, |assignment| consequence(assignment, cx.now_ms));
         let retake =
             known.and_then(lectern_features::deadlines::late_rule::retake_notice).map(|cost| format!(" {cost}"));
-        let consequence = format!("Your work: {}. {notice}{}", self.summary(), retake.unwrap_or_default());
+        let has_team = known.is_some_and(|assignment| assignment.team.is_some());
+        let whose = if has_team { "Your team's" } else { "Your" };
+        let consequence = format!("{whose} work: {}. {notice}{}", self.summary(), retake.unwrap_or_default());
         self.submit_prompt = cx.confirm(Confirm {
             question: format!("Submit {}?", self.assignment_ref),
             consequence,

@@ -57,6 +57,24 @@ fn extra_attempts_are_shown_and_usable() {
     nothing_left.assert_shows("You have used all 4 attempts.");
 }
 
+/// The attempt also replaces what a teammate has submitted.
+#[test]
+fn submit_prompt_mentions_the_team() {
+    start_submit(v1::MySubmissionState::default()).assert_shows("Your work:");
+
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    for keys in ["e", "ctrl-s ctrl-s"] {
+        harness.serve_with(&mut ServerMode::Ready, |call| {
+            call.query(|AssignmentDetails(place): &AssignmentDetails| {
+                let found = assignments().into_iter().find(|it| it.slug == place.assignment).unwrap();
+                (v1::Assignment { team: Some(v1::Team::default()), ..found }, NOW_MS)
+            });
+        });
+        harness.keys(keys);
+    }
+    harness.assert_shows("Your team's work:");
+}
+
 /// If a student submits text as one attempt and then a file as another, the prompt must say that only the second
 /// attempt counts.
 #[test]
