@@ -13,7 +13,7 @@ mod bucket;
 mod error;
 mod http;
 mod lock;
-mod response;
+pub mod response;
 mod retry;
 mod settings;
 #[cfg(test)]

@@ -14,7 +14,7 @@ const SECRET_PARAMETERS: [&str; 2] = ["X-Amz-Signature", "X-Amz-Security-Token"]
 const LISTING_START: &str = r#"<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">"#;
 
 /// Returns the error for an unsuccessful response to a request for `url`. See "Error responses" in the API Reference.
-pub(crate) fn refusal(status: StatusCode, body: &[u8], url: &Url) -> Error {
+pub fn refusal(status: StatusCode, body: &[u8], url: &Url) -> Error {
     let document = Element::parse(body).unwrap_or_default();
 
     let is_code = |code: &&str| {
@@ -33,25 +33,32 @@ fn printable(message: &str, url: &Url) -> String {
     let is_secret =
         |word: &str| secrets.iter().any(|(name, value)| word.contains(&**value) || word.contains(&format!("{name}=")));
 
+    one_line(message, is_secret)
+}
+
+/// Joins the printable words of a text, and hides the secret ones.
+fn one_line(message: &str, is_secret: impl Fn(&str) -> bool) -> String {
     let words = message.split(|character: char| !character.is_alphanumeric() && !character.is_ascii_graphic());
     let words: Vec<_> = words.filter(|word| !word.is_empty()).map(|it| if is_secret(it) { "…" } else { it }).collect();
     words.join(" ").trim_end_matches('.').chars().take(MAX_MESSAGE_CHARS).collect()
 }
 
 /// Parses a page of `ListObjectsV2`, in any namespace. Google Cloud Storage has its own, and some servers have none.
-pub(crate) fn listing(body: &[u8]) -> Result<ListObjectsV2Response, Error> {
+pub fn listing(body: &[u8]) -> Result<ListObjectsV2Response, Error> {
     let text = String::from_utf8_lossy(body);
     let content = text.split_once("<ListBucketResult").and_then(|(_, rest)| rest.split_once('>'));
     let Some((_, content)) = content.filter(|_| text.trim_end().ends_with("</ListBucketResult>")) else {
         return Err(Error::Listing("it is incomplete, or this is not an S3 server".into()));
     };
 
-    ListObjectsV2::parse_response(&format!("{LISTING_START}{content}")).map_err(|it| Error::Listing(it.to_string()))
+    // The parser's errors quote the document.
+    let page = ListObjectsV2::parse_response(&format!("{LISTING_START}{content}"));
+    page.map_err(|error| Error::Listing(one_line(&error.to_string(), |_| false)))
 }
 
 /// Returns true if a response to `GetBucketLifecycleConfiguration` has a rule that expires the noncurrent versions of
 /// all objects below `prefix`.
-pub(crate) fn expires_old_versions(body: &[u8], prefix: &str) -> bool {
+pub fn expires_old_versions(body: &[u8], prefix: &str) -> bool {
     let document = Element::parse(body).unwrap_or_default();
 
     document.children().any(|rule| {
@@ -112,6 +119,14 @@ mod tests {
         assert_eq!(refused(DOCUMENTS[0].as_bytes()), ("SlowDown".into(), "Wait & retry A".into()));
         assert_eq!(refused(b"<html>Denied"), ("Forbidden".into(), String::new()));
         assert_eq!(refused(&error_with("Bad t+k in\n/?X-Amz-Security-Token=t%2Bk")).1, "Bad … in …");
+    }
+
+    #[test]
+    fn unreadable_listing_is_one_safe_line() {
+        let body = DOCUMENTS[1].replace("<Size>1", "<Size>1\u{9b}2J\nx");
+
+        let message = listing(body.as_bytes()).unwrap_err().to_string();
+        assert!(message.contains("1 2J x"), "{message:?}");
     }
 
     #[test]
