@@ -4,6 +4,7 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 
 use lectern_diagnosis::SourceFile;
+use lectern_diagnosis::trace::{Trace, summary};
 use lectern_grading::test_names;
 use lectern_runner::contracts::{parse_junit, parse_results, parse_tap};
 use lectern_runner::{Bundle, Example, Invocation, Outcome, Recipe, Report, StateDir, compiler_errors};
@@ -12,13 +13,20 @@ use tempfile::TempDir;
 use crate::files::split_files;
 
 /// The files that a bundle's format gives a meaning to. Other names in the input never reach the disk.
-const BUNDLE_FILES: [&str; 15] = [
+const BUNDLE_FILES: [&str; 22] = [
     "ATest.java",
+    "CMakeLists.txt",
+    "Cargo.toml",
+    "Makefile",
+    "a.py",
     "autograde-Makefile",
     "autograding.json",
     "classroom.yml",
+    "go.mod",
     "hints.toml",
     "lab.yml",
+    "lectern-tests.json",
+    "package.json",
     "pyproject.toml",
     "pytest.ini",
     "run_autograder",
@@ -142,4 +150,24 @@ pub(crate) fn recipe(bytes: &[u8]) {
             assert_eq!(recipe, detected);
         }
     }
+}
+
+/// Folds a recording, which the student's code could have written. The app must be able to read and show the result.
+pub(crate) fn trace(bytes: &[u8]) {
+    const MAX_BYTES: usize = 1_000;
+
+    let file = SourceFile { name: "a.py".into(), text: "def f(a):\n  while a:\n    a -= 1\n  print(a)".into() };
+    let Ok(mut recorded) = Trace::parse_recording(bytes, &[file.name.clone(), "b.py".into()]) else { return };
+    recorded.find_focus("Expected:\n1 é\nActual:\n1");
+    let Ok(folded) = recorded.fold(MAX_BYTES) else { return };
+
+    let json = folded.to_json();
+    assert!(json.len() <= MAX_BYTES);
+
+    let received = Trace::parse(&json).expect("a folded trace is valid");
+    for (index, step) in received.steps.iter().enumerate() {
+        assert_eq!(received.frames(index).len(), step.depth);
+        step.effects();
+    }
+    summary(&received, &[file]);
 }

@@ -16,15 +16,17 @@ mod domain;
 mod files;
 mod folders;
 mod passages;
+mod projects;
 mod round_trip;
 mod search;
+mod storage;
 mod texts;
 
 /// A fuzz target. It panics if the input exposes a bug.
 pub type Target = fn(&[u8]);
 
 /// All fuzz targets, sorted by name.
-pub const TARGETS: [(&str, Target); 52] = [
+pub const TARGETS: [(&str, Target); 57] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
     ("bundle", checkers::bundle),
@@ -44,6 +46,7 @@ pub const TARGETS: [(&str, Target); 52] = [
     ("grades", domain::grades),
     ("html", files::html),
     ("id_token", credentials::id_token),
+    ("inline_tests", projects::inline_tests),
     ("items", files::items),
     ("join_token", texts::join_token),
     ("late_rule", texts::late_rule),
@@ -64,13 +67,17 @@ pub const TARGETS: [(&str, Target); 52] = [
     ("recipe", checkers::recipe),
     ("roster", domain::roster),
     ("rubric", files::rubric),
+    ("s3_response", storage::s3_response),
     ("search_query", search::query),
     ("ssh_command", commands::ssh_command),
     ("ssh_key", credentials::ssh_key),
     ("table", files::table),
     ("teams", domain::teams),
+    ("test_output", projects::test_output),
     ("test_pattern", checkers::test_pattern),
+    ("test_plan", projects::test_plan),
     ("test_report", checkers::test_report),
+    ("trace", checkers::trace),
     ("tutor_answer", texts::tutor_answer),
     ("tutor_question", passages::tutor_question),
     ("tutor_quote", passages::tutor_quote),

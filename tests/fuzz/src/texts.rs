@@ -20,6 +20,7 @@ use lectern_tui_kit::code;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
 use lectern_tui_kit::widgets::markdown;
+use lectern_tutor::client::Api;
 use lectern_tutor::fences::strip_invisible;
 use lectern_tutor::leaks::{Guard, OpenTasks};
 use lectern_tutor::release::{Release, Released};
@@ -249,14 +250,16 @@ pub(crate) fn diagnosis(bytes: &[u8]) {
 /// input's first byte is the split offset.
 pub(crate) fn model_stream(bytes: &[u8]) {
     let Some((cut, body)) = bytes.split_first() else { return };
-    let read = |pieces: &[&[u8]]| {
-        let mut reader = Reader::default();
+    let read = |api: Api, pieces: &[&[u8]]| {
+        let mut reader = Reader::new(api);
         let text: String = pieces.iter().map(|piece| reader.feed(piece)).collect();
         let (rest, end) = reader.finish();
         (text + &rest, end)
     };
     let (before, after) = body.split_at(usize::from(*cut).min(body.len()));
-    assert_eq!(read(&[before, after]), read(&[body]));
+    for api in [Api::Ollama, Api::OpenAi] {
+        assert_eq!(read(api, &[before, after]), read(api, &[body]));
+    }
 }
 
 /// Parses a question drafted by a model. The question must have four distinct options, and must contain no empty texts

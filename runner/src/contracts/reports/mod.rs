@@ -21,7 +21,7 @@ use crate::expected::TestList;
 use crate::safe_folder::Folder;
 use crate::{Bundle, Origin, Report, Status, Test};
 pub use junit::{junit, junit_with};
-pub(crate) use reading::{Format, Reading, Run};
+pub use reading::{Format, Reading, Run};
 pub use tap::tap;
 
 const POINT: i64 = lectern_grading::points::POINT;

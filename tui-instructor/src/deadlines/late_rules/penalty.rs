@@ -150,6 +150,9 @@ fn format_duration(seconds: u32) -> String {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
     use super::*;
     use crate::ui::late_example::example;
 
@@ -183,6 +186,21 @@ mod tests {
         ] {
             let Unreadable(error) = parse(words).unwrap_err();
             assert!(error.contains(cause), "{error}");
+        }
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        /// The form shows a stored rule in words, and saving it unchanged must keep the rule.
+        #[test]
+        fn any_penalty_reads_back(
+            words in "((plus |up to |never below |score at most )?[0-9]{1,2}(\\.5)?(%| points|% of the score),? \
+                      |(per|after|a) ([0-9] )?(day|hours),? |no credit |[;/=é]){1,5}",
+        ) {
+            if let Ok(steps) = parse(&words) {
+                prop_assert_eq!(parse(&format(&steps)), Ok(steps));
+            }
         }
     }
 

@@ -13,7 +13,7 @@ const MAX_EXPLAINED_FILES: usize = 20;
 
 /// Where results were found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Format {
+pub enum Format {
     /// A file with JUnit XML, TAP or Jest's JSON.
     Report,
     /// The lines of a `GoogleTest` program, which can also run one test alone.
@@ -30,8 +30,10 @@ pub(crate) enum Format {
 
 /// The results in one format.
 #[derive(Debug)]
-pub(crate) struct Reading {
+pub struct Reading {
+    /// Where the results were found.
     pub format: Format,
+    /// The tests that have a result.
     pub tests: Vec<Test>,
     /// The tests that started, but have no result.
     pub unfinished: Vec<Test>,
@@ -42,7 +44,7 @@ pub(crate) struct Reading {
 }
 
 /// What a run of the test command has left.
-pub(crate) struct Run<'a> {
+pub struct Run<'a> {
     /// The command, as people type it.
     pub command: &'a str,
     /// The names and texts of the files that may be reports.
@@ -60,7 +62,7 @@ impl Reading {
 
     /// Reads a run. The format is the one that has most of the `expected` tests, or else the most exact one that has
     /// any tests.
-    pub(crate) fn of(run: &Run, expected: Option<&ExpectedTests>) -> Self {
+    pub fn of(run: &Run, expected: Option<&ExpectedTests>) -> Self {
         let names: BTreeSet<&str> = expected.iter().flat_map(|list| &list.0).map(|test| test.name.as_str()).collect();
         let verdicts = verdicts::read(run.output, &names);
         let by_exit_code = read_exit_code(run, &verdicts);

@@ -1,0 +1,46 @@
+//! Fuzz targets for projects with their own test command: the plan, the command's output and Rust's inline tests.
+
+use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_bundle::plan::TestPlan;
+use lectern_bundle::project::inline_tests::restore;
+use lectern_runner::Status;
+use lectern_runner::contracts::{Reading, Run};
+
+/// Parses a plan. Writing it and parsing it again must give the same plan.
+pub(crate) fn test_plan(bytes: &[u8]) {
+    let Ok(plan) = TestPlan::parse(&String::from_utf8_lossy(bytes)) else { return };
+
+    assert_eq!(TestPlan::parse(&plan.to_text()).ok(), Some(plan));
+}
+
+/// Reads a command's output, and the same text as Jest's report. Only passed tests may have points. A student whose
+/// run prints what the solution's printed must get a result for each of its tests.
+pub(crate) fn test_output(bytes: &[u8]) {
+    let output = String::from_utf8_lossy(bytes);
+    let files = [("report.json".to_owned(), output.to_string())];
+    let run = Run { command: "make test", files: &files, output: &output, failure: None };
+
+    let solution = Reading::of(&run, None);
+    let names = solution.tests.iter().map(|test| test.name.clone());
+    let expected = ExpectedTests(names.map(|name| ExpectedTest { name, ..ExpectedTest::default() }).collect());
+    let student = Reading::of(&run, Some(&expected));
+
+    for test in solution.tests.iter().chain(&student.tests) {
+        assert_eq!(test.score > 0, test.status == Status::Passed, "{test:?}");
+    }
+    for test in solution.tests.iter().filter(|test| test.status == Status::Passed) {
+        assert!(student.tests.iter().any(|found| found.name == test.name), "{solution:?} against {student:?}");
+    }
+}
+
+/// Replaces the tests in a student's Rust file with those after a line of three dashes. Removing tests must keep the
+/// number of lines, because the compiler's messages name them.
+pub(crate) fn inline_tests(bytes: &[u8]) {
+    let text = String::from_utf8_lossy(bytes);
+    let (submitted, given) = text.split_once("\n---\n").unwrap_or((&text, ""));
+    let lines = |code: &str| code.matches('\n').count();
+
+    let without_tests = restore(submitted, "");
+    assert_eq!(lines(&without_tests), lines(submitted));
+    assert!(lines(&restore(submitted, given)) >= lines(without_tests.trim_end()));
+}
