@@ -93,8 +93,7 @@ pub enum GradeCommand {
         /// Post the grades of all of the course's assignments.
         #[arg(long, conflicts_with = "users")]
         all: bool,
-        /// Don't ask for confirmation if students are still working on a timed assignment, or if the autograder gave a score
-        /// above the maximum.
+        /// Don't ask for confirmation if students are still working on a timed assignment.
         #[arg(long)]
         yes: bool,
     },

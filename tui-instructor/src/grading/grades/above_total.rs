@@ -3,10 +3,9 @@
 
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session, input, output};
+use lectern_session::{Result, Session, output};
 use lectern_text as text;
 
-use crate::rule_change::{self, ConsentArgs, User};
 use crate::ui::records::summaries;
 
 /// The number of students that are named for one assignment.
@@ -52,16 +51,13 @@ pub async fn read(course: &str, slugs: &[String], users: &[String], session: &Se
     Ok((!warnings.is_empty()).then(|| warnings.join(" ")))
 }
 
-/// Warns a command's user. Returns false if they then decline. Only a terminal asks, because extra credit is allowed.
-pub async fn may_post(course: &str, slugs: &[String], users: &[String], yes: bool, session: &Session) -> Result<bool> {
-    let Some(warning) = read(course, slugs, users, session).await? else { return Ok(true) };
-    let warning = format!("{warning} Unless that is extra credit, check the total with `test show`.");
-    if matches!(rule_change::user(ConsentArgs { yes, ..ConsentArgs::default() }, session), User::Terminal) {
-        return input::confirm_with(&warning, "Post anyway?");
+/// Warns a subcommand's user. It doesn't ask, because that would stop a released script that runs at a terminal.
+pub async fn warn(course: &str, slugs: &[String], users: &[String], session: &Session) -> Result<()> {
+    if let Some(warning) = read(course, slugs, users, session).await? {
+        let advice = "Unless that is extra credit, run `grade hide`, and check the total with `test show`.";
+        output::note(&format!("warning: {warning} {advice}"));
     }
-
-    output::note(&format!("warning: {warning}"));
-    Ok(true)
+    Ok(())
 }
 
 #[cfg(test)]

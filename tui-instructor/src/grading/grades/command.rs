@@ -149,8 +149,8 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
 /// Runs `grade post` for one assignment.
 pub async fn post(assignment: &AssignmentRef, users: Vec<String>, yes: bool, session: &Session) -> Result<()> {
     let slugs = vec![assignment.assignment.clone()];
-    let is_plausible = super::above_total::may_post(&assignment.course, &slugs, &users, yes, session).await?;
-    if !is_plausible || (!yes && !may_post(&assignment.course, slugs, session).await?) {
+    super::above_total::warn(&assignment.course, &slugs, &users, session).await?;
+    if !yes && !may_post(&assignment.course, slugs, session).await? {
         return session.show(json!({ "changed": 0 }), || "Nothing was changed.".into());
     }
 

@@ -3,7 +3,7 @@
 use lectern_features::json;
 use lectern_features::messages::threads::ExamQuestions;
 use lectern_proto::v1;
-use lectern_session::{Change as _, Query as _, Result, Session, input};
+use lectern_session::{Change as _, Query as _, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
@@ -36,11 +36,12 @@ pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
             show(&done.examinees, done.now_ms, &message, session)
         }
         ProctorCommand::Reopen { quiz, whom, seconds, include_finished, include_earlier, reason } => {
-            let may_surprise = whom.students.is_empty() && seconds.is_none() && !include_finished;
-            let warning =
-                format!("Without --time, this reopens {quiz} for the students who finished and may have left.");
-            if may_surprise && input::is_interactive(session) && !input::confirm(&warning)? {
-                return session.show(json!({}), || "Nothing was changed.".into());
+            // A question would stop a released script that runs at a terminal.
+            if whom.students.is_empty() && seconds.is_none() && !include_finished {
+                session.note(&format!(
+                    "warning: without --time, this reopens {quiz} for the students who finished and may have left. \
+                     To undo that, use `quiz end`."
+                ));
             }
 
             let leave_out = LeaveOut {
