@@ -6,6 +6,7 @@ pub mod keys;
 pub mod registrar_file;
 mod report;
 pub mod screen;
+mod teams;
 #[cfg(test)]
 pub mod tests;
 mod warnings;
@@ -57,10 +58,19 @@ impl Query for FinalGrades {
             notes.push(score_notes::read(&AssignmentRef::new(course, &column.slug), "", session).await?);
         }
 
+        let team_work = teams::read(course, &assignments, session).await?;
         let above_total = grades::above_total::read(course, &tested_to_post(&assignments), &[], session).await?;
 
         let policy = policy.as_ref();
-        let sources = Sources { book: &book, assignments: &assignments, policy, home, time_requests, notes: &notes };
+        let sources = Sources {
+            book: &book,
+            assignments: &assignments,
+            policy,
+            home,
+            time_requests,
+            notes: &notes,
+            team_work: &team_work,
+        };
         Ok(Report { above_total, ..sources.report() })
     }
 }

@@ -72,6 +72,8 @@ pub struct Sources<'a> {
     pub time_requests: usize,
     /// The notes on the scores in each of the gradebook's columns.
     pub notes: &'a [Vec<v1::ScoreNote>],
+    /// The students' work on all team assignments.
+    pub team_work: &'a [v1::SubmissionSummary],
 }
 
 impl Sources<'_> {

@@ -6,6 +6,7 @@ use lectern_proto::v1;
 use lectern_text as text;
 
 use super::report::{Sources, Unfinished, hidden_grades};
+use super::teams;
 use crate::grading::score_notes;
 
 /// The maximum number of students or assignments that a warning lists by name. For the rest, it only gives a count.
@@ -52,6 +53,7 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         ),
         ("below_calculated", "Typed below what the autograder, quiz or rubric gives", notes(sources, below_calculated)),
         ("not_curved", "Not curved, unlike the class", notes(sources, not_curved)),
+        ("unequal_teams", "Teammates have different raw scores", teams::unequal(sources.team_work)),
         ("not_scaled", "More than twice the assignment's points", not_scaled(sources.book)),
         (
             "formula_lacks_work",

@@ -37,6 +37,7 @@ fn report(fake: &Fake) -> Report {
         home: home(true).courses.first(),
         time_requests: 0,
         notes: &[],
+        team_work: &[],
     }
     .report()
 }

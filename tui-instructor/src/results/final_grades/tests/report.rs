@@ -23,7 +23,7 @@ fn book(cell: Cell) -> v1::GetGradebookResponse {
 }
 
 fn summary(book: &v1::GetGradebookResponse) -> String {
-    Sources { book, assignments: &[], policy: None, home: None, time_requests: 0, notes: &[] }
+    Sources { book, assignments: &[], policy: None, home: None, time_requests: 0, notes: &[], team_work: &[] }
         .report()
         .summary(" ")
         .unwrap_or_default()
@@ -120,6 +120,7 @@ fn report_covers_anonymous_work_unpublished_work_and_open_requests() {
         home: Some(&home),
         time_requests: 1,
         notes: &[],
+        team_work: &[],
     }
     .report();
     let expected = "Not graded or not posted yet: exam (1 to grade, 2 hidden). \
@@ -145,6 +146,7 @@ fn report_warns_if_formula_uses_unpublished_assignment() {
         home: None,
         time_requests: 0,
         notes: &[],
+        team_work: &[],
     };
     let expected = "Not due yet, and counted as 0: retake (in a formula, but not published).";
     assert_eq!(sources.report().summary(" ").as_deref(), Some(expected));
@@ -192,8 +194,16 @@ fn lists_typed_scores_below_calculated_ones() {
     };
     let notes = [vec![note("ada", 60_000), note("bob", 90_000)]];
 
-    let report =
-        Sources { notes: &notes, book: &book, assignments: &[], policy: None, home: None, time_requests: 0 }.report();
+    let report = Sources {
+        notes: &notes,
+        team_work: &[],
+        book: &book,
+        assignments: &[],
+        policy: None,
+        home: None,
+        time_requests: 0,
+    }
+    .report();
     assert_eq!(
         report.warnings[0].message,
         "Typed below what the autograder, quiz or rubric gives: ada (quiz, 6 instead of 8)."
