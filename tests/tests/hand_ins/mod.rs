@@ -355,6 +355,24 @@ fn submit_infers_assignment_from_folder() {
     RunResult::new("submit".into(), elsewhere).refused(2, "USAGE");
 }
 
+#[test]
+#[ignore = "slow"]
+fn start_inside_its_folder_replaces_no_work() {
+    let class = class(1);
+    class.assignment("hw2", &["--attach", &class.file("answer.py", "given\n")]);
+    let folder = class.cluster.path("work");
+    class.student.run(&["start", "cs101/hw2", "--dir", &folder.display().to_string()]).ok();
+    class.file("work/answer.py", "edited\n");
+
+    for (words, has_copy) in [(&["start", "cs101/hw2"][..], false), (&["start", "cs101/hw2", "--force"], true)] {
+        let output = class.student.command(words).current_dir(&folder).output().expect("the program starts");
+        RunResult::new("start".into(), output).ok();
+
+        assert_eq!(fs::read_to_string(folder.join("answer.py")).unwrap(), "edited\n");
+        assert_eq!(folder.join("hw2/answer.py").exists(), has_copy);
+    }
+}
+
 /// A folder that `start` created is submitted as individual files, until it has work in a subfolder.
 #[test]
 #[ignore = "slow"]
