@@ -352,6 +352,9 @@ fn confirmation_text(
         text::time(submission.submitted_at_ms),
         lateness::timeliness(submission)
     )];
+    if let Some(team) = &submission.team {
+        lines.push(format!("It is the work of your team, {}.", text::clean(&team.name)));
+    }
     if ![0, submission.attempt].contains(&counted.attempt) {
         lines.push(submission::explain_still_counts_with_hint(submission, counted));
     }
@@ -400,5 +403,21 @@ fn late_work_error(
              accept it.",
             request.request_id
         ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn confirmation_names_the_team() {
+        let confirm = |team| {
+            let submission = v1::Submission { team, ..Default::default() };
+            confirmation_text(&submission, &v1::Counted::default(), None)
+        };
+
+        assert!(confirm(Some(v1::Team { name: "Owls".into(), ..Default::default() })).contains("your team, Owls."));
+        assert!(!confirm(None).contains("team"));
     }
 }
