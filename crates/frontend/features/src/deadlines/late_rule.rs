@@ -81,7 +81,7 @@ fn describe_cost(rule: &v1::LateRule, budget: Option<String>) -> Option<String> 
     };
     let terms = [
         (rule.unit_seconds > 0).then(|| format!("each covers {}", text::span(rule.unit_seconds.into()))),
-        (rule.max_units > 0).then(|| format!("at most {} here", rule.max_units)),
+        (rule.max_units > 0).then(|| format!("at most {} per assignment", rule.max_units)),
         rule.all_members_pay.then(|| "all team members pay".into()),
     ];
     let terms: Vec<String> = terms.into_iter().flatten().collect();
