@@ -6,6 +6,7 @@ pub mod classroom;
 mod contents;
 pub mod discovery;
 pub mod expected_tests;
+mod helpers;
 pub mod plan;
 pub mod preparation;
 pub mod project;
@@ -131,6 +132,12 @@ impl Bundle {
         if let (Some(solution), Some(restored)) = (choices.solution.as_deref(), &restored) {
             let folders = Folders { bundle: path, solution, starter: choices.starter.as_deref() };
             comparison = solution::compare(&zip.path, &contents, project, restored, folders)?;
+
+            if matches!(&route, Some(Route::UnitTests { doctests, .. }) if doctests.is_empty()) {
+                let unused = helpers::unused(&zip.path, restored, &comparison.helpers);
+                let unused = unused.map_err(|error| Error::io(path, error))?;
+                comparison.helpers.retain(|helper| !unused.contains(helper));
+            }
         }
 
         let mut edits = std::mem::take(&mut comparison.edits);

@@ -115,8 +115,23 @@ fn solution_is_never_uploaded_with_the_tests() {
 }
 
 #[test]
+fn students_may_extend_code_that_unit_tests_do_not_use() {
+    let given = &[
+        ("test_a.py", "def test_a(): import check, task"),
+        ("check/__init__.py", "import same"),
+        ("same.py", ""),
+        ("util.py", ""),
+        ("task.py", "import util"),
+    ];
+    let bundle = solved(given, &[("task.py", "done")], None);
+
+    let notes = bundle.file_notes();
+    assert!(notes[0].ends_with("copies: check/__init__.py, same.py, test_a.py."), "{notes:?}");
+}
+
+#[test]
 fn unit_tests_restore_helpers_through_their_list() {
-    let given = &[("test_a.py", "def test_a(): assert 1"), ("helper.py", "same"), ("task.py", "stub")];
+    let given = &[("test_a.py", "def test_a(): import helper"), ("helper.py", "same"), ("task.py", "stub")];
     let bundle = solved(given, &[("helper.py", "same"), ("task.py", "done")], None);
 
     assert!(bundle.file_notes()[0].ends_with("copies: helper.py, test_a.py."), "{:?}", bundle.file_notes());

@@ -1,0 +1,49 @@
+//! Decides which helpers of unit tests a student may still extend.
+//!
+//! Release 0.5 tested the student's copy of every such file. That gave a wrong score only if the tests relied on it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::{self, Read as _};
+use std::path::Path;
+
+use zip::ZipArchive;
+
+use crate::archive::list_files;
+use crate::project::names;
+use crate::test_files::file_name;
+
+/// Returns the `helpers` with source code that the `tests` in `zip` don't name, directly or through another helper.
+pub(crate) fn unused(zip: &Path, tests: &BTreeSet<&str>, helpers: &BTreeSet<String>) -> io::Result<BTreeSet<String>> {
+    let mut archive = ZipArchive::new(File::open(zip)?)?;
+    let indices: BTreeMap<_, _> = list_files(&mut archive)?.into_iter().map(|(index, path)| (path, index)).collect();
+
+    let mut by_module: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for path in helpers.iter().filter(|path| names::is_source(path)) {
+        by_module.entry(module_name(path)).or_default().push(path);
+    }
+
+    let mut pending: Vec<&str> = tests.iter().copied().filter(|path| names::is_source(path)).collect();
+    while let Some(path) = pending.pop() {
+        let Some(&index) = indices.get(path) else { continue };
+        let entry = archive.by_index(index)?;
+        let size = entry.size();
+        let mut code = Vec::new();
+        entry.take(size).read_to_end(&mut code)?;
+
+        for word in String::from_utf8_lossy(&code).split(is_separator) {
+            pending.extend(by_module.remove(word).unwrap_or_default());
+        }
+    }
+    Ok(by_module.into_values().flatten().map(str::to_owned).collect())
+}
+
+/// Returns the first word of the name by which code imports or includes a file.
+fn module_name(path: &str) -> &str {
+    let module = path.strip_suffix("/__init__.py").unwrap_or(path);
+    file_name(module).split(is_separator).next().unwrap_or_default()
+}
+
+fn is_separator(letter: char) -> bool {
+    !letter.is_alphanumeric() && letter != '_'
+}
