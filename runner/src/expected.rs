@@ -3,7 +3,7 @@
 //! A tool reports whichever tests it finds in the submission. Counting those would reward adding tests, and would give
 //! no grade to code that doesn't build.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -186,6 +186,9 @@ fn list(tests: &[Test]) -> ExpectedTests {
 pub(crate) fn score(mut report: Report, expected: &ExpectedTests, bundle: &Bundle, submission: &Path) -> Report {
     // The list has the names as they are shown.
     report.remove_escapes();
+    if bundle.contract.project().is_none() {
+        restore_names(expected, &mut report.tests);
+    }
     let (found, others) = pair(expected, std::mem::take(&mut report.tests));
     let has_run = found.iter().any(Option::is_some);
 
@@ -222,6 +225,24 @@ pub(crate) fn score(mut report: Report, expected: &ExpectedTests, bundle: &Bundl
         limit_reached: report.limit_reached,
         origin: if has_run { Origin::TestTool } else { Origin::NoTests },
         ..Report::from_tests(tests)
+    }
+}
+
+/// Gives a script's tests their listed names, if the report differs from the list only in the later words of names.
+///
+/// Scripts for release 0.5 could put the student's file or result there, as in `style of main.py`.
+fn restore_names(expected: &ExpectedTests, reported: &mut [Test]) {
+    let listed: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
+    let corresponds = |(wanted, found): (&ExpectedTest, &Test)| {
+        let has_same_start = wanted.name.split(' ').next() == found.name.split(' ').next();
+        let is_other_test = wanted.name != found.name && listed.contains(found.name.as_str());
+        wanted.suite == found.suite && has_same_start && !is_other_test
+    };
+
+    if reported.len() == expected.0.len() && expected.0.iter().zip(&*reported).all(corresponds) {
+        for (wanted, found) in expected.0.iter().zip(reported) {
+            found.name.clone_from(&wanted.name);
+        }
     }
 }
 
@@ -312,6 +333,22 @@ mod tests {
             Test { suite: suite.into(), ..Test::new(name.replace('_', " "), POINT, status, "") }
         };
         words.split_whitespace().map(test).collect()
+    }
+
+    #[test]
+    fn name_may_end_differently_if_the_tests_are_the_same() {
+        let expected = list(&tests("style_main+ style_util+"));
+        for (submission, first_name) in [
+            ("style_mine+ style_util-", "style main"),
+            ("style_util+ style_main-", "style util"),
+            ("style_mine+ own+", "style mine"),
+            ("Own.style_mine+ style_util+", "style mine"),
+            ("style_mine+ style_more+ style_util+", "style mine"),
+        ] {
+            let mut reported = tests(submission);
+            restore_names(&expected, &mut reported);
+            assert_eq!(reported[0].name, first_name, "{submission}");
+        }
     }
 
     #[test]
