@@ -43,7 +43,8 @@ public final class Prepare {
     private static final int USUAL_JDK = 21;
     private static final String COMPILER = "//project/build//plugin[artifactId='maven-compiler-plugin']/configuration";
     private static final Pattern GRADLE_LIBRARY = Pattern.compile(
-            "(?im)^\\s*(?:test)?(?:implementation|api|compile|compileOnly|runtimeOnly)[ (]+(?:group: *)?"
+            "(?im)^\\s*(?:dependencies\\s*\\{\\s*)?"
+                    + "(?:test)?(?:implementation|api|compile|compileOnly|runtimeOnly)[ (]+(?:group: *)?"
                     + "['\"]([\\w.-]+)(?::|['\"], *name: *['\"])([\\w.-]+)(?::|['\"], *version: *['\"])([\\w.-]+)['\"]");
 
     private final XPath xpath = XPathFactory.newInstance().newXPath();
