@@ -127,12 +127,8 @@ fn assignment(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         );
         if let Some(grade) = row.grade.filter(|it| !it.marks.is_empty() && !it.automatic && !it.frozen) {
             let sum = grade.marks.iter().map(|it| it.points).sum::<i64>() + grade.adjustment;
-            judge.equal(
-                "rubric",
-                cell,
-                &grade.entered_score,
-                &sum.clamp(0, grade.entered_score.max(2 * grade.points_possible)),
-            );
+            let raw_score = grade.entered_score - grade.curve_points;
+            judge.equal("rubric", cell, &raw_score, &sum.clamp(0, raw_score.max(2 * grade.points_possible)));
         }
     }
     for row in read!(term, who, list_attendance { assignment }).unwrap_or_default().rows {

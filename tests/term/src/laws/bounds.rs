@@ -138,7 +138,9 @@ fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         term.groups().into_iter().filter_map(|it| it.settings).all(|it| it.weight == 0 || it.bonus).then_some(())?;
         Some(term.row(user)?.cells.iter().map(|it| (it.dropped, it.dropped_in_final)).collect::<Vec<_>>())
     };
+    let loses_only_curve = (grade.score - grade.curved..grade.score).contains(&raised.grade(cell)?.score);
     let holds = (new.current >= old.current && new.last >= old.last)
+        || judge.except(loses_only_curve, "a typed score replaces the curve, unless the grader keeps it")
         || judge.except(
             dropped(&event.after) != dropped(&raised),
             "a group drops what is best for its own percentage, even in a course without weights",

@@ -1,6 +1,7 @@
 //! Things that several laws do to a copy of the term.
 
 use lectern_lms::Table;
+use lectern_proto::POINT;
 use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::v1::{self, SubmissionType};
 
@@ -96,7 +97,13 @@ impl Term {
     pub(super) fn scored(&self, cell: Cell, percent: u32, waive_late: bool) -> Option<Self> {
         let Cell { assignment, user } = cell;
         let score = self.settings(assignment)?.points_possible * i64::from(percent) / 100;
-        let after = self.with(command!(SetGrade { assignment, user, score, waive_late, only_this_student: true }))?;
+        let typed = |score: i64| command!(SetGrade { assignment, user, score, waive_late, only_this_student: true });
+        let mut after = self.with(typed(score))?;
+
+        // Repeating the raw score has kept its curve, which only a different score removes.
+        if after.grade(cell)?.entered != score {
+            after = after.with(typed(score + POINT / 8))?.with(typed(score))?;
+        }
         if after.grade(cell)?.posted {
             return Some(after);
         }

@@ -2,7 +2,9 @@
 //! laws.
 
 use lectern_grading::points;
+use lectern_lms::Table;
 use lectern_proto::POINT;
+use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
@@ -134,15 +136,10 @@ fn curve_and_new_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
     // A fraction, so that it isn't the curved score.
     let score = curved.raw() + POINT / 8;
-    let typed = command!(SetGrade {
-        assignment,
-        user,
-        attempt,
-        score,
-        waive_late: waived,
-        only_this_student: own,
-        keep_curve: true
-    });
+    // On a grade without a curve, the option would bring back one that an earlier score has replaced.
+    let keep_curve = event.before.records_of::<GradeRecord>(Table::Grades, cell).pop()?.curved.is_some();
+    let typed =
+        command!(SetGrade { assignment, user, attempt, score, waive_late: waived, only_this_student: own, keep_curve });
     let typed_first = event.before.with(typed)?.after_step(event.step)?.grade(cell)?;
 
     let route = judge.dice.below(3);
