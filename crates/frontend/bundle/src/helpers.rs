@@ -23,7 +23,7 @@ pub(crate) fn unused(zip: &Path, tests: &BTreeSet<&str>, helpers: &BTreeSet<Stri
         by_module.entry(module_name(path)).or_default().push(path);
     }
 
-    let mut pending: Vec<&str> = tests.iter().copied().filter(|path| names::is_source(path)).collect();
+    let mut pending: Vec<&str> = tests.iter().copied().collect();
     while let Some(path) = pending.pop() {
         let Some(&index) = indices.get(path) else { continue };
         let entry = archive.by_index(index)?;

@@ -133,7 +133,11 @@ impl Bundle {
             let folders = Folders { bundle: path, solution, starter: choices.starter.as_deref() };
             comparison = solution::compare(&zip.path, &contents, project, restored, folders)?;
 
-            if matches!(&route, Some(Route::UnitTests { doctests, .. }) if doctests.is_empty()) {
+            // In C, the linker finds a helper that nothing names. Doctests are in the files that students write.
+            if let Some(Route::UnitTests { framework, doctests, .. }) = &route
+                && *framework != Framework::C
+                && doctests.is_empty()
+            {
                 let unused = helpers::unused(&zip.path, restored, &comparison.helpers);
                 let unused = unused.map_err(|error| Error::io(path, error))?;
                 comparison.helpers.retain(|helper| !unused.contains(helper));
