@@ -9,6 +9,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
+use lectern_bundle::project::names::is_source;
 use lectern_session::{Error, Result};
 use lectern_text as text;
 
@@ -228,15 +229,17 @@ pub(crate) fn score(mut report: Report, expected: &ExpectedTests, bundle: &Bundl
     }
 }
 
-/// Gives a script's tests their listed names, if the report differs from the list only in the later words of names.
+/// Gives a script's tests their listed names, if the report differs from the list only in names of source files.
 ///
-/// Scripts for release 0.5 could put the student's file or result there, as in `style of main.py`.
+/// Scripts for release 0.5 could name a test after the student's file, as in `style of main.py`.
 fn restore_names(expected: &ExpectedTests, reported: &mut [Test]) {
     let listed: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
     let corresponds = |(wanted, found): (&ExpectedTest, &Test)| {
-        let has_same_start = wanted.name.split(' ').next() == found.name.split(' ').next();
+        // A test that has only a file's name is that file, which may be the student's own test.
+        let has_words = wanted.name == found.name || wanted.name.contains(' ');
+        let has_same_words = has_words && without_files(&wanted.name).eq(without_files(&found.name));
         let is_other_test = wanted.name != found.name && listed.contains(found.name.as_str());
-        wanted.suite == found.suite && has_same_start && !is_other_test
+        wanted.suite == found.suite && has_same_words && !is_other_test
     };
 
     if reported.len() == expected.0.len() && expected.0.iter().zip(&*reported).all(corresponds) {
@@ -244,6 +247,10 @@ fn restore_names(expected: &ExpectedTests, reported: &mut [Test]) {
             found.name.clone_from(&wanted.name);
         }
     }
+}
+
+fn without_files(name: &str) -> impl Iterator<Item = &str> {
+    name.split([' ', ':']).filter(|word| !is_source(word))
 }
 
 /// Returns the result of each expected test, if there is one, and the other results.
@@ -336,14 +343,14 @@ mod tests {
     }
 
     #[test]
-    fn name_may_end_differently_if_the_tests_are_the_same() {
-        let expected = list(&tests("style_main+ style_util+"));
+    fn name_may_have_the_students_file() {
+        let expected = list(&tests("A.style_main.py+ A.style_util.py+"));
         for (submission, first_name) in [
-            ("style_mine+ style_util-", "style main"),
-            ("style_util+ style_main-", "style util"),
-            ("style_mine+ own+", "style mine"),
-            ("Own.style_mine+ style_util+", "style mine"),
-            ("style_mine+ style_more+ style_util+", "style mine"),
+            ("A.style_mine.py+ A.style_util.py-", "style main.py"),
+            ("A.style_util.py+ A.style_main.py-", "style util.py"),
+            ("A.style_is_fine+ A.style_util.py+", "style is fine"),
+            ("Own.style_mine.py+ A.style_util.py+", "style mine.py"),
+            ("A.style_mine.py+ A.style_more.py+ A.style_util.py+", "style mine.py"),
         ] {
             let mut reported = tests(submission);
             restore_names(&expected, &mut reported);
