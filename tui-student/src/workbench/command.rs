@@ -52,7 +52,7 @@ pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
         return session.show(value, || format!("{time}\nTo get your files: git clone {address}"));
     }
 
-    let folder = args.dir.unwrap_or_else(|| default_folder(name, &found.slug, args.force.force));
+    let folder = args.dir.unwrap_or_else(|| default_folder(name, &found.slug, args.force.force, session));
     let resumes = time.is_some() && !args.force.force && found.mine.is_some_and(|mine| mine.attempts_used > 0);
     let mut replaced = Vec::new();
     if args.force.force {
@@ -87,14 +87,18 @@ pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
 }
 
 /// Returns the folder to use without `--dir`. Inside the working folder, a new one would be submitted with the work.
-fn default_folder(name: &AssignmentRef, slug: &str, is_forced: bool) -> PathBuf {
-    let below = transfer::local_name(slug);
-
-    // Releases up to 0.5 always used this folder, so their `--force` never replaced a file outside it.
-    if is_forced || matches!(starter::at(&below, name), Ok(Some(_))) {
-        return below;
+fn default_folder(name: &AssignmentRef, slug: &str, is_forced: bool, session: &Session) -> PathBuf {
+    match enclosing_folder(name) {
+        Some(folder) if !is_forced => return folder,
+        // Up to release 0.5, `--force` never replaced a file in the enclosing folder.
+        Some(folder) => session.note(&format!(
+            "warning: this puts a second folder inside your working folder. Delete it before you submit. To replace \
+             your own files instead, add --dir {}",
+            folder.display()
+        )),
+        None => {}
     }
-    enclosing_folder(name).unwrap_or(below)
+    transfer::local_name(slug)
 }
 
 /// Returns the assignment's working folder, if the current directory is in it.
