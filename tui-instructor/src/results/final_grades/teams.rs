@@ -31,13 +31,15 @@ pub(super) fn unequal(work: &[v1::SubmissionSummary]) -> Vec<String> {
     for row in work {
         let (Some(team), Some(student), Some(grade)) = (&row.team, &row.submitter, &row.grade) else { continue };
         if !grade.own && !row.excused {
-            let members = teams.entry((&row.assignment_slug, &team.name, &team.team_id)).or_default();
+            // Somebody who joined after the team had submitted doesn't share its score.
+            let has_submitted = row.attempts > 0;
+            let members = teams.entry((&row.assignment_slug, &team.name, &team.team_id, has_submitted)).or_default();
             members.push((&student.username, grade.entered_score - grade.curve_points));
         }
     }
 
     let mut found = Vec::new();
-    for ((slug, team, _), members) in teams {
+    for ((slug, team, ..), members) in teams {
         if members.iter().any(|(_, score)| *score != members[0].1) {
             let scores: Vec<_> =
                 members.iter().map(|(name, score)| format!("{name} {}", text::points(*score))).collect();
@@ -70,7 +72,8 @@ mod tests {
 
     #[test]
     fn intended_differences_are_not_listed() {
-        let reasons: [fn(&mut v1::SubmissionSummary); 5] = [
+        let reasons: [fn(&mut v1::SubmissionSummary); 6] = [
+            |row| row.attempts = 1,
             |row| row.excused = true,
             |row| row.assignment_slug = "hw2".into(),
             |row| row.team.as_mut().unwrap().name = "blue".into(),
