@@ -149,11 +149,11 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
 /// Runs `grade post` for one assignment.
 pub async fn post(assignment: &AssignmentRef, users: Vec<String>, yes: bool, session: &Session) -> Result<()> {
     let slugs = vec![assignment.assignment.clone()];
-    super::above_total::warn(&assignment.course, &slugs, &users, session).await?;
-    if !yes && !may_post(&assignment.course, slugs, session).await? {
+    if !yes && !may_post(&assignment.course, slugs.clone(), session).await? {
         return session.show(json!({ "changed": 0 }), || "Nothing was changed.".into());
     }
 
+    super::above_total::warn(&assignment.course, &slugs, &users, session).await?;
     post_or_hide(assignment, users, false, session).await
 }
 

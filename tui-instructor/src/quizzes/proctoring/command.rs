@@ -36,20 +36,19 @@ pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
             show(&done.examinees, done.now_ms, &message, session)
         }
         ProctorCommand::Reopen { quiz, whom, seconds, include_finished, include_earlier, reason } => {
-            // A question would stop a released script that runs at a terminal.
-            if whom.students.is_empty() && seconds.is_none() && !include_finished {
-                session.note(&format!(
-                    "warning: without --time, this reopens {quiz} for the students who finished and may have left. \
-                     To undo that, use `quiz end`."
-                ));
-            }
-
+            let may_surprise = whom.students.is_empty() && seconds.is_none() && !include_finished;
             let leave_out = LeaveOut {
                 finished: seconds.is_some() && !include_finished,
                 earlier_sittings: seconds.is_some() && !include_earlier,
             };
             let change = Reopen::new(&quiz, selection(whom), seconds.unwrap_or(0), leave_out, reason.reason);
-            show_reopened(&change.apply(session).await?, session)
+            let done = change.apply(session).await?;
+
+            // Asking first would stop a released script that runs at a terminal.
+            if may_surprise {
+                session.note("warning: these students had finished, and may have left. To undo this, use `quiz end`.");
+            }
+            show_reopened(&done, session)
         }
     }
 }

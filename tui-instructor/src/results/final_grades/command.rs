@@ -73,11 +73,11 @@ pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
 /// Posts the hidden grades of all of a course's assignments.
 pub async fn post_all(course: &str, yes: bool, session: &Session) -> Result<()> {
     let assignments = list_assignments(course, session).await?;
-    above_total::warn(course, &tested_to_post(&assignments), &[], session).await?;
     if !yes && !may_post(course, exams_to_post(&assignments), session).await? {
         return session.show(json!({"changed": 0, "skipped": []}), || "Nothing was changed.".into());
     }
 
+    above_total::warn(course, &tested_to_post(&assignments), &[], session).await?;
     let posted = PostAll { course: course.into() }.apply(session).await?;
     session.show(json!({"changed": posted.changed, "skipped": posted.skipped}), || posted.describe())
 }
