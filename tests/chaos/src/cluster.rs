@@ -392,9 +392,18 @@ impl Cluster {
         }
         let slot = self.addresses.slot(node);
         let disk = self.disk(slot);
-        let stat = rustix::fs::statvfs(&disk).map_err(|error| format!("{}: {error}", disk.display()))?;
         self.node(node).may_exit = true;
-        self.mount(slot, (stat.f_blocks - stat.f_bfree) * stat.f_frsize + SLACK_BYTES, true)
+
+        // A tmpfs can't shrink below its content, and a busy node may use up the slack before `mount` runs.
+        let mut slack = SLACK_BYTES;
+        loop {
+            let stat = rustix::fs::statvfs(&disk).map_err(|error| format!("{}: {error}", disk.display()))?;
+            let shrunk = self.mount(slot, (stat.f_blocks - stat.f_bfree) * stat.f_frsize + slack, true);
+            if shrunk.is_ok() || slack >= 8 * SLACK_BYTES {
+                return shrunk;
+            }
+            slack += SLACK_BYTES;
+        }
     }
 
     /// Restores the normal size of a node's disk. The node doesn't have to be running.
