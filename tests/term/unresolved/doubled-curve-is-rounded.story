@@ -1,0 +1,9 @@
+# bounds: doubling a rubric doubles its totals (Rubric)
+# (survey/eli, 5.5522 of 100, Rubric 5.5522, attempt 1, waived, 11.0968 of 200, Rubric 11.0968, attempt 1, waived)
+5348 +0h ines create_assignment {"slug":"survey","settings":{"title":"survey","points_possible":1000000,"due_at_ms":1788438600000,"submission_types":[1,2],"post_manually":true,"points_for_submitting":true}}
+5055 ~0h ines update_assignment {"assignment":"survey","settings":{"title":"survey","points_possible":1000000,"due_at_ms":1788438600000,"submission_types":[1,2],"post_manually":true,"published":true,"points_for_submitting":true}}
+4416 +0h tom submit_for_student {"assignment":"survey","user":"eli","text":"11","reason":"in hospital"}
+2221 +0h ines set_rubric {"assignment":"survey","criteria":[{"key":"works","title":"works","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":200000}]},{"key":"style","title":"style","points":400000,"scoring":3,"levels":[{"key":"full","title":"full","points":400000},{"key":"part","title":"part","points":200000}]},{"key":"docs","title":"docs","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":100000}]}],"reason":"fairer"}
+9713 +0h ines change_grades {"assignment":"survey","rule":{"mean":777000}}
+3156 ~0h ines set_rubric {"assignment":"survey","criteria":[{"key":"works","title":"works","points":500000,"scoring":1,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":100000}]},{"key":"style","title":"style","points":500000,"scoring":3,"levels":[{"key":"full","title":"full","points":500000},{"key":"part","title":"part","points":200000}]}],"reason":"fairer"}
+8171 ~0h tom set_marks {"assignment":"survey","user":"eli","marks":[{"criterion":"works","levels":["part"]},{"criterion":"style","levels":["full"]}],"overall":{"waive_late":true}}
