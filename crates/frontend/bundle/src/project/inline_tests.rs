@@ -67,7 +67,7 @@ fn test_items(code: &str) -> Vec<TestItem> {
     while let Some((at, mark)) = marks.next() {
         match mark {
             b'#' if marks.next_if(|(_, next)| *next == b'[').is_some() => {
-                let end = skip_to(&mut marks, b"]", 1).unwrap_or(code.len());
+                let Some(end) = skip_to(&mut marks, b"]", 1) else { break };
                 let attribute: String = code[at..end].split_whitespace().collect();
                 if attribute.starts_with("#!") {
                     item_start = end;
@@ -207,6 +207,7 @@ mod tests {
             ("//! Mine.\n#![allow(x)]\n/// A test.\n#[ignore] #[test] fn b() { '}'; }", "//! Mine.\n#![allow(x)]"),
             ("#[cfg(test)] use a::{b, c};fn f<'a>(x: [u8; 2]) {}", "fn f<'a>(x: [u8; 2]) {}"),
             ("#[test] fn b() { r#\"}\"\"#; \"\\\"}\"; /* /* } */ } */ }fn f() {}", "fn f() {}"),
+            ("#![a)] #[test] fn b() {} fn f() {}", "#![a)] #[test] fn b() {} fn f() {}"),
             ("mod tests { #[test] fn a() {} }", "mod tests { }"),
             ("const A: &str = \"#[test] fn a() {}\"; // #[test]", "const A: &str = \"#[test] fn a() {}\"; // #[test]"),
         ] {
