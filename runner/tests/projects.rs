@@ -205,7 +205,9 @@ fn rust_tests_beside_the_code_are_restored() {
         fixture = fixture.submission("lib.rs", &code(body, 6));
         let run = fixture.check_with_solution(&[]);
 
-        assert!(run.score() == "1" && run.feedback().contains(message), "{}", run.last_line);
+        // Debian 12's Rust puts the values in backticks.
+        let feedback = run.feedback().replace('`', "");
+        assert!(run.score() == "1" && feedback.contains(message), "{}", run.last_line);
     }
 }
 
