@@ -15,6 +15,8 @@ pub enum Release {
     V0_5,
     /// Version 0.6.
     V0_6,
+    /// Version 0.7.
+    V0_7,
 }
 
 impl Release {
@@ -26,6 +28,7 @@ impl Release {
             Self::V0_4 => 11,
             Self::V0_5 => 12,
             Self::V0_6 => 13,
+            Self::V0_7 => 14,
         }
     }
 }
@@ -38,6 +41,7 @@ impl fmt::Display for Release {
             Self::V0_4 => "0.4",
             Self::V0_5 => "0.5",
             Self::V0_6 => "0.6",
+            Self::V0_7 => "0.7",
         })
     }
 }
