@@ -98,6 +98,7 @@ fn course_summary(
         unread_messages: counts.unread_messages,
         term: term::find(view.store, &access.course.term)?,
         done: access.has_completed(),
+        limited: access.is_limited(),
         ..HomeCourse::default()
     };
     if let Some(standing) = standing {
