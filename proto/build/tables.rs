@@ -15,6 +15,7 @@ const CALLBACK: &str = "$callback:path, { $($extra:tt)* }";
 pub fn generate(contract: &Contract) -> String {
     [
         command_rules(contract),
+        write_rules(contract),
         commands(contract),
         unary_methods(contract),
         keyed_writes(contract),
@@ -47,6 +48,19 @@ pub fn course(&self) -> &str {{ match self {{\n{courses} _ => \"\" }} }}
 pub fn rules(&self) -> CommandRules {{ match self {{\n{arms}}} }}
 }}\n"
     )
+}
+
+/// Implements `WriteRules` for each request that is stored in the log.
+fn write_rules(contract: &Contract) -> String {
+    let mut code = String::new();
+    for method in &contract.methods {
+        let Some(command) = contract.command_of(method) else { continue };
+        let Rules { role, reach, .. } = contract.rules_of(command);
+        let request = short(&method.request);
+        let constants = format!("const ROLE: i32 = {role}; const REACH: i32 = {reach};");
+        let _ = writeln!(code, "impl crate::WriteRules for crate::v1::{request} {{ {constants} }}");
+    }
+    code
 }
 
 fn commands(contract: &Contract) -> String {

@@ -47,6 +47,14 @@ mod tables {
     include!(concat!(env!("OUT_DIR"), "/tables.rs"));
 }
 
+/// The access rules that the contract declares for a write's request. The apps use them to offer only what is allowed.
+pub trait WriteRules {
+    /// Who may make the write, as a [`v1::method_rules::Role`].
+    const ROLE: i32;
+    /// Whose coursework it may change, as a [`v1::method_rules::Reach`].
+    const REACH: i32;
+}
+
 /// The encoded `FileDescriptorSet` of the public package, for server reflection.
 pub const V1_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/lectern_v1_descriptors.bin"));
 
