@@ -11,7 +11,7 @@ use http::Uri;
 use lectern_tls::Connector;
 use tonic::Status;
 use tonic::codegen::Service;
-use tonic::transport::Endpoint;
+use tonic::transport::{Channel, Endpoint};
 
 use crate::connection::{Connection, PingTimes};
 use crate::failure::root_cause;
@@ -42,6 +42,8 @@ pub(crate) struct Node {
     pub(crate) address: String,
     endpoint: Endpoint,
     connector: Connector,
+    /// See [`ClientOptions::channel`].
+    channel: Option<Channel>,
     /// The connection of each [`Lane`].
     slots: [Arc<Slot>; 2],
     /// When the node last failed to answer.
@@ -91,6 +93,7 @@ impl Node {
             address: address.into(),
             endpoint,
             connector,
+            channel: options.channel.clone(),
             slots: Default::default(),
             lost_at: Mutex::default(),
             connect_timeout: options.connect_timeout,
@@ -132,9 +135,14 @@ impl Node {
         let connector =
             TimedConnector { inner: self.connector.clone(), limit: self.connect_timeout * CONNECTING_FACTOR };
         let ping_times = Arc::clone(&self.ping_times);
+        let channel = self.channel.clone();
         let connecting = tokio::spawn(async move {
             let _turn = turn;
-            let connection = Arc::new(Connection::new(endpoint.connect_with_connector(connector).await?, ping_times));
+            let channel = match channel {
+                Some(channel) => channel,
+                None => endpoint.connect_with_connector(connector).await?,
+            };
+            let connection = Arc::new(Connection::new(channel, ping_times));
             *slot.connection() = Some(Arc::clone(&connection));
             Ok(connection)
         });

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use lectern_tls::{OwnCertificate, Trust};
+use tonic::transport::Channel;
 
 use crate::{Issuer, OperatorKey, Secret};
 
@@ -27,6 +28,8 @@ pub struct ClientOptions {
     pub issuer: Issuer,
     /// The local address to connect from. With `None`, the system picks one.
     pub source_address: Option<IpAddr>,
+    /// A channel that replaces the connections to all nodes and tutors, for a server in the same process.
+    pub channel: Option<Channel>,
     /// How long a call waits for its connection before it tries another node. Connecting goes on in the background.
     pub connect_timeout: Duration,
     /// The total timeout for a call, including retries. It should be long enough to outlast an election.
@@ -57,6 +60,7 @@ impl ClientOptions {
             token: None,
             issuer: Issuer::Current,
             source_address: None,
+            channel: None,
             connect_timeout: Duration::from_secs(2),
             call_deadline: Duration::from_secs(30),
             first_contact_deadline: Duration::from_secs(5),

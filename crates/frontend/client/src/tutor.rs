@@ -179,6 +179,10 @@ impl Client {
     /// Connects to a tutor. Requests carry a token, so a tutor on another machine must use TLS with a certificate from
     /// the cluster's CA.
     async fn connect_to_tutor(&self, tutor: &v1::Tutor) -> Result<Channel, ClientError> {
+        if let Some(channel) = &self.options().channel {
+            return Ok(channel.clone());
+        }
+
         let address = &tutor.address;
         let unreachable = |message: String| {
             ClientError::unavailable(Reason::TutorAway, format!("cannot reach the tutor at {address}: {message}"))

@@ -233,12 +233,15 @@ impl Session {
         self.run_state().uploads.push((id.to_owned(), hasher.finalize()));
     }
 
-    /// Prints a result: `value` with `--json`, and otherwise the text that `human` returns.
+    /// Prints a result: `value` with `--json`, and otherwise the text that `human` returns. A screen's session prints
+    /// nothing.
     pub fn show(&self, mut value: Value, human: impl FnOnce() -> String) -> Result<()> {
         if let (Some(from_ms), Some(fields)) = (self.run_state().continued_from_ms, value.as_object_mut()) {
             fields.insert("continued_from".into(), format::rfc3339(from_ms).into());
         }
-        output::show(self.as_json, value, human);
+        if self.screen.is_none() {
+            output::show(self.as_json, value, human);
+        }
         Ok(())
     }
 
