@@ -5,7 +5,7 @@ FROM docker.io/library/rust:1.95-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends libclang-dev
 WORKDIR /src
 COPY . .
-RUN cargo build --release --locked --workspace --features lectern-server/jemalloc \
+RUN cargo build --release --locked --workspace --exclude lectern-walk --features lectern-server/jemalloc \
       --bin lectern-server --bin lectern-extract --bin lectern-monitor --bin lectern-tutor \
  && cd target/release \
  && install -D --strip -t /programs lectern-server lectern-extract lectern-monitor lectern-tutor

@@ -201,7 +201,11 @@ build_targets() {
 }
 
 # `--workspace` has shared crates compiled with the same features each time, whichever targets are wanted.
-compile() { run_cargo build --workspace --features "$BUILD_FEATURES" "$@"; }
+compile() {
+  # The apps' simulator would add tokio's virtual clock to the programs that we ship.
+  [ "$BUILD_PROFILE" = dev ] || set -- --exclude lectern-walk "$@"
+  run_cargo build --workspace --features "$BUILD_FEATURES" "$@"
+}
 
 # Compilers run faster on huge pages, which most systems give only on request. rustc reads the first variable (`opt.thp` in
 # jemalloc's manual), and GCC the second ("Memory Allocation Tunables" in glibc's). Servers must not inherit them.

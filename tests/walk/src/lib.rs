@@ -1,0 +1,1 @@
+//! A simulator for the full-screen apps.
