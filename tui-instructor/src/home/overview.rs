@@ -58,7 +58,8 @@ impl Default for Overview {
         ];
         Self {
             tasks: tasks::table(),
-            assignments: Table::new(columns, |it: &v1::Assignment| it.slug.clone(), "No assignments yet."),
+            assignments: Table::new(columns, |it: &v1::Assignment| it.slug.clone(), "No assignments yet.")
+                .dated(assignment::screen::timing),
             course: String::new(),
             agendas: BTreeMap::new(),
             charts: BTreeMap::new(),

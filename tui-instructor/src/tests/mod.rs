@@ -10,6 +10,7 @@ pub mod fake;
 mod flows;
 mod forms;
 mod guide;
+mod lists;
 mod menu;
 pub mod pictures;
 mod previews;

@@ -8,7 +8,7 @@ use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::table::{Column, Table, Timing, Width};
 use ratatui::text::Line;
 
 use super::keys::ASSIGNMENTS_SCOPE;
@@ -88,6 +88,20 @@ impl Listing<Student> for Assignments {
     }
 }
 
+/// Work is finished once it has closed, or is done and no longer due. Until then, the student may improve it.
+fn timing(assignment: &v1::Assignment, now_ms: i64) -> Timing {
+    let mine = assignment.mine.unwrap_or_default();
+    if mine.under_way {
+        return Timing { is_finished: false, date_ms: Some(now_ms) };
+    }
+
+    let date_ms = labels::due_or_closing_date(assignment);
+    let has_attempts = mine.allowed_attempts == 0 || mine.attempts_used < mine.allowed_attempts;
+    let can_improve = has_attempts && !mine.excused && date_ms.is_some_and(|due| due >= now_ms);
+    let is_closed = mine.lock_at_ms.is_some_and(|closes| closes < now_ms);
+    Timing { is_finished: is_closed || (labels::is_done(&mine) && !can_improve), date_ms }
+}
+
 fn table() -> Table<v1::Assignment> {
     let due = |assignment: &v1::Assignment, ctx: &RenderContext| {
         let done = assignment.mine.as_ref().is_some_and(labels::is_done);
@@ -109,5 +123,26 @@ fn table() -> Table<v1::Assignment> {
             Line::from(labels::assignment_status(assignment, ctx))
         }),
     ];
-    Table::new(columns, |assignment| assignment.slug.clone(), "This course has no assignments yet.")
+    Table::new(columns, |assignment: &v1::Assignment| assignment.slug.clone(), "This course has no assignments yet.")
+        .dated(timing)
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_tui_kit::list_screen::ListScreen;
+
+    use super::*;
+    use crate::tests::{NOW_MS, fixtures, open};
+
+    #[test]
+    fn opens_on_work_that_can_still_be_submitted() {
+        for (overdue_closes_at, expected) in [(NOW_MS + 1, "▸ Hello, world"), (NOW_MS - 1, "▸ Sorting a list")] {
+            let mut all = fixtures::assignments();
+            all[1].mine.as_mut().unwrap().lock_at_ms = Some(overdue_closes_at);
+
+            let mut program = open(ListScreen::new(Assignments::new("cs101")));
+            program.answer_query::<AssignmentList>(Ok(all));
+            program.assert_shows(expected);
+        }
+    }
 }

@@ -16,7 +16,7 @@ use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::live_table::LiveTable;
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::table::{Column, Table, Timing, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -297,6 +297,11 @@ fn rows(grades: &Grades) -> Vec<Row> {
     grades.rows.iter().map(row).collect()
 }
 
+/// The list opens on the newest grade. No row is dimmed, because grades are what the student came to read.
+fn timing(row: &Row, _now_ms: i64) -> Timing {
+    Timing { is_finished: false, date_ms: row.mine.grade.as_ref().and_then(|grade| grade.posted_at_ms) }
+}
+
 fn table() -> Table<Row> {
     let score = |row: &Row, ctx: &RenderContext| {
         if let Some(grade) = &row.mine.grade {
@@ -323,4 +328,5 @@ fn table() -> Table<Row> {
         .drop_order(1),
     ];
     Table::new(columns, |row: &Row| row.mine.assignment_slug.clone(), "This course has no assignments yet.")
+        .dated(timing)
 }

@@ -7,7 +7,7 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::table::{Column, Table, Timing, Width};
 use ratatui::text::Line;
 
 use super::keys::TERMS_SCOPE;
@@ -36,7 +36,8 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let empty = "No terms yet. Press a to add one.";
-        LiveTable::new(Terms, Table::new(columns(), |term: &v1::Term| term.term_id.clone(), empty), "the terms")
+        let table = Table::new(columns(), |term: &v1::Term| term.term_id.clone(), empty).dated(timing);
+        LiveTable::new(Terms, table, "the terms")
     }
 
     fn title(&self) -> String {
@@ -85,6 +86,10 @@ fn form(term: Option<&v1::Term>) -> FormScreen {
     })
     .zone(zone)
     .note("Type its name in a course's settings. After its end, its courses are folded on the home screen.")
+}
+
+fn timing(term: &v1::Term, now_ms: i64) -> Timing {
+    Timing { is_finished: term.ends_at_ms.is_some_and(|end| end < now_ms), date_ms: term.ends_at_ms }
 }
 
 fn columns() -> Vec<Column<v1::Term>> {

@@ -15,7 +15,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 
 #[test]
 fn deleting_a_term_asks_first() {
-    let (mut program, mut fake) = start_and_press("L t x");
+    let (mut program, mut fake) = start_and_press("L t g x");
     assert!(!program.operations().iter().any(Operation::is_change));
     keys(&mut program, &mut fake, "y");
     assert_eq!(program.last::<v1::DeleteTermRequest>(), delete(&terms()[0].term_id));

@@ -9,7 +9,7 @@ use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::Form;
 use lectern_tui_kit::widgets::live_table::LiveTable;
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::table::{Column, Table, Timing, Width};
 use ratatui::text::{Line, Span};
 
 use super::keys::{ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, DUPLICATE, MEETING, MOVE_DATES, OVERRIDES, QUIZ};
@@ -100,7 +100,7 @@ impl Listing<Instructor> for Assignments {
 
     fn list(&self) -> Rows<Self> {
         let empty = "No assignments yet. Press a to add one, or Q for a quiz.";
-        let table = Table::new(columns(), |it: &v1::Assignment| it.slug.clone(), empty);
+        let table = Table::new(columns(), |it: &v1::Assignment| it.slug.clone(), empty).dated(timing);
         LiveTable::new(super::Assignments { course: self.course.clone() }, table, "the assignments")
     }
 
@@ -170,6 +170,16 @@ impl Listing<Instructor> for Assignments {
         let dues = rows.table().shown().filter_map(|it| it.settings.as_ref()?.due_at_ms);
         dues.map(|due| text::relative_time_changes_at(due, now_ms)).min()
     }
+}
+
+/// An assignment is finished once it is past due, and all of its work is graded and posted.
+pub fn timing(assignment: &v1::Assignment, now_ms: i64) -> Timing {
+    let counts = assignment.counts.unwrap_or_default();
+    let awaits_scores = is_on_paper(assignment) && counts.graded == 0;
+    let has_work = awaits_scores || counts.needs_grading > 0 || counts.posted < counts.graded;
+
+    let date_ms = due_at_ms(assignment).filter(|_| is_published(assignment));
+    Timing { is_finished: !has_work && date_ms.is_some_and(|due| due < now_ms), date_ms }
 }
 
 fn columns() -> Vec<Column<v1::Assignment>> {

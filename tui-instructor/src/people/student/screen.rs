@@ -10,7 +10,7 @@ use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::live_table::LiveTable;
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::table::{Column, Table, Timing, Width};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
@@ -40,7 +40,8 @@ pub struct StudentScreen {
 impl StudentScreen {
     /// Creates the page of a student in the course with the given slug.
     pub fn new(course: &str, student: &v1::PersonRef) -> Self {
-        let table = Table::new(work_columns(), |work: &StudentWork| work.column.slug.clone(), "No assignments yet.");
+        let table = Table::new(work_columns(), |work: &StudentWork| work.column.slug.clone(), "No assignments yet.")
+            .dated(timing);
         Self {
             course: course.to_owned(),
             student: student.clone(),
@@ -202,6 +203,12 @@ pub fn status_style(work: &StudentWork, ctx: &RenderContext) -> Style {
         "to grade" => ctx.theme.accent,
         _ => ctx.theme.dim,
     }
+}
+
+fn timing(work: &StudentWork, _now_ms: i64) -> Timing {
+    let cell = &work.cell;
+    let is_finished = cell.excused || cell.not_assigned || (cell.posted && !cell.needs_grading);
+    Timing { is_finished, date_ms: work.dates.due_at_ms }
 }
 
 fn work_columns() -> Vec<Column<StudentWork>> {

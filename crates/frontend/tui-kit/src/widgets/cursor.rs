@@ -33,6 +33,11 @@ impl Cursor {
         self.selected = row.min(count.saturating_sub(1));
     }
 
+    /// Makes `row` the first visible row, as far as the selection stays visible and the window full.
+    pub fn scroll_to(&mut self, row: usize) {
+        self.first.set(row);
+    }
+
     /// Moves the selection down by `rows`, or up if `rows` is negative.
     pub fn move_by(&mut self, rows: isize, count: usize) {
         self.select(self.selected.saturating_add_signed(rows), count);

@@ -21,6 +21,8 @@ pub struct LiveTable<Q: Query, T> {
     table: Table<T>,
     description: &'static str,
     rows: RowsFn<Q::Output, T>,
+    /// Whether the table has had rows, and so has chosen the one to open on.
+    has_opened: bool,
 }
 
 impl<Q: Query<Output = Vec<T>>, T: Clone + 'static> LiveTable<Q, T> {
@@ -45,7 +47,7 @@ impl<Q: Query, T> LiveTable<Q, T> {
         description: &'static str,
         rows: impl Fn(&Q::Output) -> Vec<T> + 'static,
     ) -> Self {
-        Self { live: Live::new(query), table, description, rows: Box::new(rows) }
+        Self { live: Live::new(query), table, description, rows: Box::new(rows), has_opened: false }
     }
 
     /// Shows an earlier result, if there is one, until the next arrives.
@@ -125,6 +127,11 @@ impl<P: SharedScreens, Q: Query, T> LiveData<P> for LiveTable<Q, T> {
         if received == Some(true) {
             self.update_rows();
         }
+        if !self.has_opened && !self.table.rows().is_empty() {
+            self.has_opened = true;
+            self.table.select_current(cx.now_ms);
+        }
+
         self.live.poll(cx);
         received.is_some()
     }

@@ -19,6 +19,7 @@ mod details;
 mod sort_key;
 #[cfg(test)]
 mod tests;
+mod timing;
 mod view;
 
 use std::cell::{Cell, RefCell};
@@ -39,6 +40,7 @@ use crate::text;
 use crate::theme::ThemeName;
 
 pub use column::{Column, Width};
+pub use timing::Timing;
 
 type RowStyleFn<R> = Box<dyn Fn(&R, &RenderContext) -> Style>;
 /// Decides whether a row is shown.
@@ -57,6 +59,7 @@ pub struct Table<R> {
     key: Box<dyn Fn(&R) -> String>,
     empty: String,
     row_style: Option<RowStyleFn<R>>,
+    timing: Option<timing::TimingFn<R>>,
     /// Returns extra text for the filter to search, in addition to the row's cells.
     extra_filter_text: fn(&R) -> String,
     /// Hides rows, in addition to the filter that the user types.
@@ -92,6 +95,7 @@ impl<R> Table<R> {
             key: Box::new(key),
             empty: empty.into(),
             row_style: None,
+            timing: None,
             extra_filter_text: |_| String::new(),
             restriction: None,
             rows: Vec::new(),

@@ -272,3 +272,34 @@ proptest! {
         prop_assert!(!(screen.contains("t…") && screen.contains(ctx.glyphs.dash)), "{screen}");
     }
 }
+
+/// Returns a table whose numbers are dates. Rows before the date 5 are finished, except `old`.
+fn dated(rows: &[Row]) -> Table<Row> {
+    table(rows).dated(|row, _| Timing { is_finished: row.0 < 5 && row.1 != "old", date_ms: Some(row.0.into()) })
+}
+
+#[test]
+fn opens_on_closest_unfinished_row() {
+    let mut table = dated(&[(0, "old"), (2, "b"), (3, "c"), (4, "d"), (7, "now"), (8, "next"), (9, "last")]);
+    table.select_current(5);
+    assert_eq!(table.selected(), Some(&(7, "now")));
+
+    let shown = render_table(&table, 40, 5);
+    assert!(shown.contains("next") && !shown.contains(" old"), "{shown}");
+}
+
+#[test]
+fn finished_table_is_dimmed_and_opens_on_latest_row() {
+    let rows = [(1, "a"), (2, "b")];
+    let mut finished = dated(&rows);
+    finished.select_current(5);
+
+    let mut dimmed = table(&rows).row_style(|_, ctx| ctx.theme.dim);
+    dimmed.select_key("b");
+
+    // Dim text looks plain until the terminal has reported its colours.
+    let mut ctx = RenderContext::new(ThemeName::Dark, false);
+    ctx.theme.dim = ctx.theme.warn;
+    let draw = |table: &Table<Row>| render(40, 5, &ctx, |area, canvas| table.view(area, canvas, true));
+    assert_eq!(draw(&finished), draw(&dimmed));
+}

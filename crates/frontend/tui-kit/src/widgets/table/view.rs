@@ -131,7 +131,13 @@ impl<R> Table<R> {
             spans.push(Span::raw(std::mem::replace(&mut before, " ".repeat(GAP.into()))));
             spans.extend(fit_cell(cell, *width, self.columns[*column].align_right, ctx));
         }
-        let style = self.row_style.as_ref().map_or_else(Style::new, |style| style(&self.rows[self.shown[at]], ctx));
+
+        let row = &self.rows[self.shown[at]];
+        let style = match &self.row_style {
+            _ if self.is_finished(row, ctx.now_ms) => ctx.theme.dim,
+            Some(style) => style(row, ctx),
+            None => Style::new(),
+        };
         canvas.line(area, Line::from(spans).style(style));
         if is_selected {
             canvas.style(area, ctx.theme.selected);

@@ -1,0 +1,34 @@
+//! Tests of where a list puts its cursor.
+
+use lectern_proto::v1;
+use lectern_tui_kit::testkit::Harness;
+
+use super::at_home;
+use super::fake::{DAY, Fake, NOW, Scenario, data};
+use crate::app::Instructor;
+use crate::assignments::assignment::Assignments;
+use crate::home::{Agenda, CourseAgenda};
+
+/// Presses keys in a course whose first homework is graded and posted.
+fn after_first_homework(pressed: &str) -> Harness<Instructor> {
+    let mut all = data::assignments();
+    all[0].settings.as_mut().unwrap().due_at_ms = Some(NOW - DAY);
+    all[0].counts = Some(v1::AssignmentCounts { graded: 19, posted: 19, ..Default::default() });
+
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = at_home();
+    for key in ["f5"].into_iter().chain(pressed.split(' ')) {
+        program.keys(key);
+        program.serve_with(&mut fake, |call| {
+            call.query(|_: &Assignments| all.clone());
+            call.query(|_: &Agenda| CourseAgenda { assignments: all.clone(), time_requests: 0 });
+        });
+    }
+    program
+}
+
+#[test]
+fn assignments_open_on_current_work() {
+    after_first_homework("enter").assert_shows("▸ Homework 2");
+    after_first_homework("enter k f5").assert_shows("▸ Homework 1");
+}
