@@ -43,7 +43,7 @@ fn choosing_task_on_home_screen_opens_it() {
 
 #[test]
 fn extension_is_given_to_all_selected_students() {
-    let (program, _) = start_and_press("enter 6 l space j space o 2 d tab f l u ctrl-s");
+    let (program, _) = start_and_press("enter 6 space j space o 2 d tab f l u ctrl-s");
     let Several(sent) = program.last::<Several<v1::PostponeDatesRequest>>();
     let given: Vec<_> = sent.iter().map(|it| format!("{} {}", it.user, it.seconds)).collect();
     assert_eq!(given, ["u00 172800", "u02 172800"]);

@@ -303,7 +303,7 @@ fn edits_announcement_and_shows_latest_version() {
 
 #[test]
 fn gradebook_opens_selected_cell_for_grading() {
-    let (program, fake) = start_and_press("enter 6 l l j enter 9 ctrl-s");
+    let (program, fake) = start_and_press("enter 6 l j enter 9 ctrl-s");
     program.assert_shows("cs101 / hw2/grading");
     let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.assignment.as_str(), request.user.as_str(), request.score), ("hw2", "blaise", 9 * POINT));

@@ -32,3 +32,9 @@ fn assignments_open_on_current_work() {
     after_first_homework("enter").assert_shows("▸ Homework 2");
     after_first_homework("enter k f5").assert_shows("▸ Homework 1");
 }
+
+#[test]
+fn gradebook_opens_on_current_work() {
+    assert_eq!(after_first_homework("enter 6").app().selection().assignment, "hw2");
+    assert_eq!(after_first_homework("enter 6 h f5").app().selection().assignment, "hw1");
+}

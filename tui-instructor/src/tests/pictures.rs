@@ -249,7 +249,7 @@ fn renders_groups_and_weights() {
 
 #[test]
 fn renders_statistics() {
-    snapshot_states("statistics", "enter 6 t");
+    snapshot_states("statistics", "enter 6 0 t");
 }
 
 #[test]
@@ -393,12 +393,12 @@ fn renders_grade_and_request_forms() {
     snapshot_ready("new_group_form", "enter 6 w a");
     snapshot_ready("group_form", "enter 6 w e");
     snapshot_ready("policy_form", "enter 6 w S");
-    snapshot_ready("override_form", "enter 6 l o");
+    snapshot_ready("override_form", "enter 6 o");
     snapshot_ready("final_grade_form", "enter 6 M");
     snapshot_ready("import_grades_form", "enter 6 i");
-    snapshot_ready("curve_form", "enter 6 l ~");
+    snapshot_ready("curve_form", "enter 6 ~");
     snapshot_ready("undo", "enter 6 u enter");
-    snapshot_ready("statistics_of_one", "enter 6 l t");
+    snapshot_ready("statistics_of_one", "enter 6 t");
     snapshot_ready("grant_regrade", "R y");
     snapshot_ready("deny_regrade", "R x");
     snapshot_ready("route_regrade", "R m");

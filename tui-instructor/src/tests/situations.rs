@@ -49,7 +49,7 @@ fn duplicate_names_are_shown_with_usernames() {
     with_duplicate_names("enter 6").assert_shows("Ada Lovelace (ada1)");
     with_duplicate_names("enter enter / a d a 1 enter enter").assert_shows("Ada Lovelace (ada1) · 1 of 1");
     with_duplicate_names("enter enter / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
-    with_duplicate_names("enter 6 l / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
+    with_duplicate_names("enter 6 / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
 }
 
 #[test]
@@ -146,7 +146,7 @@ fn score_above_maximum_needs_confirming() {
 #[test]
 fn jump_to_next_ungraded_student_skips_missing_submissions() {
     // Fatima submitted nothing.
-    for path in ["enter enter j j j j enter N", "enter 6 l j j j j enter N"] {
+    for path in ["enter enter j j j j enter N", "enter 6 j j j j enter N"] {
         start_and_press(path).0.assert_shows("Gerda Philipsborn");
     }
 }

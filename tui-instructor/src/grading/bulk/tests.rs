@@ -39,7 +39,7 @@ fn preview(query: &PreviewChange, plan: u8) -> Preview<BulkChange> {
 
 #[test]
 fn curve_can_subtract_points() {
-    let (mut program, _) = start_and_press("enter 6 l l ~");
+    let (mut program, _) = start_and_press("enter 6 l ~");
     program.type_text("-2");
     program.keys("shift-tab");
     program.type_text("question 3 was published before");

@@ -192,7 +192,7 @@ fn exports_gradebook_to_csv_file() {
 
 #[test]
 fn exports_scores_as_workbook() {
-    let (mut program, _) = start_and_press("enter 6 l l Q");
+    let (mut program, _) = start_and_press("enter 6 l Q");
     program.keys("backspace backspace backspace");
     program.type_text("xlsx");
     program.keys("ctrl-s");

@@ -1,7 +1,7 @@
 //! A table widget whose columns are defined by the server. The columns may not all fit on the screen.
 //!
-//! The name column is fixed, and the other columns scroll horizontally to follow the selection. Only the visible cells
-//! are rendered.
+//! The name column is fixed, and so is the first value column if there is room. The others scroll horizontally to follow
+//! the selection. Only the visible cells are rendered.
 
 use std::cell::{Cell, RefCell};
 use std::cmp::Reverse;
@@ -34,6 +34,8 @@ const BAR_WIDTH: u8 = 10;
 const MIN_WIDTH_FOR_BAR: u16 = 96;
 /// The minimum table width at which ids and sections are shown.
 const MIN_WIDTH_FOR_DETAILS: u16 = 140;
+/// The minimum table width at which the first value column stays in place.
+const MIN_WIDTH_FOR_PINNING: u16 = 70;
 /// The maximum width of a row's id and section.
 const MAX_DETAILS_WIDTH: u16 = 26;
 /// The number of rows to measure when sizing the name and details columns. The limit keeps drawing fast in a large
@@ -137,8 +139,10 @@ pub struct Grid<R> {
     sorting: Option<(usize, bool)>,
     filter: LineInput,
     filtering: bool,
-    /// The position of the leftmost value column on the screen. Set while drawing.
-    first_column: Cell<usize>,
+    /// The number of columns that have scrolled out on the left. Set while drawing.
+    scrolled: Cell<usize>,
+    /// The number of value columns that don't scroll. Set while drawing.
+    pinned: Cell<usize>,
     /// The x coordinate at which each column on the screen starts, and the column's index. Set while drawing.
     drawn_columns: RefCell<Vec<(u16, usize)>>,
     /// The widths of each column that has been drawn. They never shrink, so that columns don't jump while scrolling.
@@ -165,7 +169,8 @@ impl<R> Default for Grid<R> {
             sorting: None,
             filter: LineInput::default(),
             filtering: false,
-            first_column: Cell::default(),
+            scrolled: Cell::default(),
+            pinned: Cell::default(),
             drawn_columns: RefCell::default(),
             shapes: RefCell::default(),
             section: None,
@@ -241,7 +246,8 @@ impl<R: GridRow> Grid<R> {
     /// Selects the first column for which `is_wanted` returns true. The search starts at the leftmost column on the
     /// screen, and wraps around.
     pub fn select_column(&mut self, is_wanted: impl Fn(usize) -> bool) {
-        let (before, rest) = self.visible_columns.split_at(self.first_column.get().min(self.visible_columns.len()));
+        let first = self.scrolled.get() + self.pinned.get();
+        let (before, rest) = self.visible_columns.split_at(first.min(self.visible_columns.len()));
         self.column = rest.iter().chain(before).copied().find(|at| is_wanted(*at)).unwrap_or(self.column);
     }
 
@@ -358,9 +364,10 @@ impl<R: GridRow> Grid<R> {
         self.drawn_columns.borrow().iter().rfind(|(start, _)| *start <= x).map_or(self.column, |(_, column)| *column)
     }
 
-    /// Returns the number of columns on the screen.
+    /// Returns the number of scrolling columns on the screen.
     fn page_columns(&self) -> isize {
-        isize::try_from(self.drawn_columns.borrow().len()).unwrap_or(1).max(1)
+        let scrolling = self.drawn_columns.borrow().len().saturating_sub(self.pinned.get());
+        isize::try_from(scrolling).unwrap_or(1).max(1)
     }
 
     fn cell(&self, row: &R, column: usize) -> GridCell {
@@ -387,23 +394,26 @@ impl<R: GridRow> Grid<R> {
 
     /// Returns the columns that fit into `width`, with their shapes. Scrolls as little as needed to show the selection.
     fn on_screen_columns(&self, width: u16) -> Vec<(usize, Shape)> {
+        let all = &self.visible_columns;
+        let pinned = self.pinned.get();
         let fitting = |columns: &mut dyn Iterator<Item = &usize>| {
             let (mut found, mut used) = (Vec::new(), 0);
-            for column in columns {
-                let shape = self.shape(*column);
+            for column in all[..pinned].iter().copied().chain(columns.copied()) {
+                let shape = self.shape(column);
                 used += shape.width() + usize::from(GAP);
-                if used > usize::from(width) && !found.is_empty() {
+                if used > usize::from(width) && found.len() > pinned {
                     break;
                 }
-                found.push((*column, shape));
+                found.push((column, shape));
             }
             found
         };
-        let (all, selected) = (&self.visible_columns, self.column_position());
-        let Some(up_to_selected) = all.get(..=selected) else { return Vec::new() };
-        let lowest = selected + 1 - fitting(&mut up_to_selected.iter().rev()).len();
-        let first = self.first_column.get().clamp(lowest, selected);
-        self.first_column.set(first);
+
+        let selected = self.column_position().max(pinned);
+        let Some(up_to_selected) = all.get(pinned..=selected) else { return Vec::new() };
+        let lowest = selected + 1 + pinned - fitting(&mut up_to_selected.iter().rev()).len();
+        let first = (self.scrolled.get() + pinned).clamp(lowest, selected);
+        self.scrolled.set(first - pinned);
         fitting(&mut all[first..].iter())
     }
 
@@ -417,6 +427,8 @@ impl<R: GridRow> Grid<R> {
         let details = if details > 0 { details + GAP } else { 0 };
         let bar = if width >= MIN_WIDTH_FOR_BAR && !ctx.plain { u16::from(BAR_WIDTH) + GAP } else { 0 };
         let start = POINTER_WIDTH + name + details + bar;
+
+        self.pinned.set(usize::from(width >= MIN_WIDTH_FOR_PINNING && self.visible_columns.len() > 1));
         RowLayout { columns: self.on_screen_columns(width.saturating_sub(start)), name, details, bar, start }
     }
 
@@ -481,14 +493,16 @@ impl<R: GridRow> Grid<R> {
             drawn.push((x, *column));
             x = x.saturating_add(u16::try_from(shape.width()).unwrap_or(0) + GAP);
         }
+        let pinned = self.pinned.get();
+        let scrolling_x = drawn.get(pinned).map_or(area.right(), |(x, _)| *x);
         self.drawn_columns.replace(drawn);
         canvas.line(area, Line::from(spans));
-        let (first, width) = (self.first_column.get(), 1.min(area.width));
+        let (first, width) = (self.scrolled.get(), 1.min(area.width));
         if first + layout.columns.len() < self.visible_columns.len() {
             canvas.line(Rect { x: area.right() - width, width, ..area }, Line::styled(">", ctx.theme.dim));
         }
-        if first > 0 && layout.start < area.width {
-            canvas.line(Rect { x: area.x + layout.start - 1, width, ..area }, Line::styled("<", ctx.theme.dim));
+        if first > 0 && scrolling_x < area.right() {
+            canvas.line(Rect { x: scrolling_x - 1, width, ..area }, Line::styled("<", ctx.theme.dim));
         }
     }
 

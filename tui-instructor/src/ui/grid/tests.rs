@@ -72,6 +72,18 @@ fn columns_scroll_while_names_stay_fixed() {
 }
 
 #[test]
+fn first_column_stays_on_a_wide_screen() {
+    let mut grid = grid(20, 3);
+    grid.act(&LAST_COLUMN);
+    let screen = draw(&grid, 80);
+    assert!(screen.contains("hw0 <") && screen.contains("hw19") && !screen.contains('>'), "{screen}");
+
+    grid.act(&FIRST_COLUMN);
+    let screen = draw(&grid, 80);
+    assert!(screen.contains("hw1 ") && !screen.contains('<'), "{screen}");
+}
+
+#[test]
 fn first_click_selects_a_cell_and_second_click_opens_it() {
     let mut grid = grid(20, 3);
     let screen = draw(&grid, 60);

@@ -115,7 +115,8 @@ impl GradebookSection {
     }
 
     /// Inserts a loaded page into the grid.
-    fn insert_page(&mut self, mut page: v1::GetGradebookResponse, model: &Model) {
+    fn insert_page(&mut self, mut page: v1::GetGradebookResponse, cx: &Cx<'_>) {
+        let is_opening = self.grid.columns().is_empty();
         let rows = self.grid.rows_mut().iter_mut().chain(&mut page.rows);
         names::disambiguate(rows.filter_map(|row| row.student.as_mut()));
         let columns = columns(&page);
@@ -131,13 +132,30 @@ impl GradebookSection {
         let old_rows = self.pages.mark_loaded(self.requested_page, page.rows.len(), &page.next_page_token);
         self.uncounted = final_grades::uncounted_slugs(&page);
         (self.columns, self.summary_count) = (page.columns, page.calculated_columns.len() + page.groups.len());
-        let ranks = self.column_ranks(model);
+        let ranks = self.column_ranks(cx.model);
         self.grid.set_columns(columns, |column| ranks.get(column).copied());
         self.grid.replace(all_rows.unwrap_or(old_rows), page.rows);
+        if is_opening {
+            self.select_current_work(cx);
+        }
         if self.selected_cell() != selected {
             self.suspend_typing();
         }
         self.show_typed();
+    }
+
+    /// Selects the column of the assignment on which the list of assignments opens.
+    fn select_current_work(&mut self, cx: &Cx<'_>) {
+        let known = cx.model.cache.assignments.get(&self.course).into_iter().flatten();
+        let ranked = known.filter_map(|it| {
+            let index = self.columns.iter().position(|column| column.slug == it.slug)?;
+            Some((assignment::screen::timing(it, cx.now_ms).rank(cx.now_ms), index))
+        });
+
+        if let Some((_, index)) = ranked.min() {
+            let current = self.first_assignment_column() + index;
+            self.grid.select_column(|column| column == current);
+        }
     }
 
     /// Returns a sort key for each column: the totals first, then the assignments by due date, then the groups.
@@ -274,7 +292,7 @@ impl Screen<Instructor> for GradebookSection {
     fn opened(&mut self, cx: &mut Cx<'_>) {
         if let Some(page) = cx.model.cache.gradebooks.get(&self.course) {
             self.page.put(page.clone());
-            self.insert_page(page.clone(), cx.model);
+            self.insert_page(page.clone(), cx);
         }
         self.load_next_page(cx);
     }
@@ -377,7 +395,7 @@ impl Screen<Instructor> for GradebookSection {
         if self.requested_page == 0 {
             cx.model.cache.gradebooks.insert(self.course.clone(), page.clone());
         }
-        self.insert_page(page, cx.model);
+        self.insert_page(page, cx);
         self.load_next_page(cx);
     }
 
