@@ -3,8 +3,8 @@
 use lectern_proto::v1;
 use lectern_tui_kit::testkit::Harness;
 
-use super::at_home;
 use super::fake::{DAY, Fake, NOW, Scenario, data};
+use super::{at_home, start_and_press};
 use crate::app::Instructor;
 use crate::assignments::assignment::Assignments;
 use crate::home::{Agenda, CourseAgenda};
@@ -37,4 +37,26 @@ fn assignments_open_on_current_work() {
 fn gradebook_opens_on_current_work() {
     assert_eq!(after_first_homework("enter 6").app().selection().assignment, "hw2");
     assert_eq!(after_first_homework("enter 6 h f5").app().selection().assignment, "hw1");
+}
+
+fn with_copies(slugs: &[&str]) -> Vec<v1::Assignment> {
+    let mut all = data::assignments();
+    for slug in slugs {
+        all.push(v1::Assignment { slug: (*slug).into(), ..all[0].clone() });
+    }
+    all
+}
+
+#[test]
+fn duplicating_selects_the_first_copy() {
+    let (mut program, mut fake) = start_and_press("enter d");
+    program.keys("ctrl-s");
+    program.serve_with(&mut fake, |call| call.query(|_: &Assignments| with_copies(&["hw3", "hw4"])));
+    assert_eq!(program.app().selection().assignment, "hw3");
+
+    // A colleague's assignment doesn't take the cursor.
+    program.change(super::fake::event(v1::EventKind::Assignment));
+    program.serve_with(&mut fake, |call| call.query(|_: &Assignments| with_copies(&["other", "hw3", "hw4"])));
+    program.assert_shows("other");
+    assert_eq!(program.app().selection().assignment, "hw3");
 }

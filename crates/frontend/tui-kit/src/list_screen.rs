@@ -1,8 +1,6 @@
 //! A generic screen that shows one list. It loads the list on opening, reloads it after its own changes and those
 //! of others, and draws the loading and error states. Implement [`Listing`] to define a specific list.
 
-use std::collections::BTreeSet;
-
 use ratatui::layout::Rect;
 
 use crate::action::{Action, OPEN, REFRESH, Scope};
@@ -120,15 +118,13 @@ pub struct ListScreen<P: SharedScreens, L: Listing<P>> {
     listing: L,
     rows: Rows<P, L>,
     previews: Previews<P>,
-    /// The keys of the rows when the user began to add one. They identify the new row after the next reload.
-    keys_before_add: Option<BTreeSet<String>>,
 }
 
 impl<P: SharedScreens, L: Listing<P>> ListScreen<P, L> {
     /// Creates the screen. The list is loaded when the screen opens.
     pub fn new(listing: L) -> Self {
         let rows = listing.list();
-        Self { listing, rows, previews: Previews::default(), keys_before_add: None }
+        Self { listing, rows, previews: Previews::default() }
     }
 }
 
@@ -176,11 +172,13 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
             self.previews.reload();
         }
 
-        // Each list has its own action for adding a row, but its default key is always `a`.
-        let is_adding = action.keys.first() == Some(&"a");
-        self.keys_before_add = is_adding.then(|| self.rows.table().keys());
+        let is_handled = self.listing.act(action, &mut self.rows, cx) || self.rows.act(action);
 
-        self.listing.act(action, &mut self.rows, cx) || self.rows.act(action)
+        // Messages are sent as effects, which the table doesn't see. The default key for writing one is always `a`.
+        if action.keys.first() == Some(&"a") {
+            self.rows.expect_save();
+        }
+        is_handled
     }
 
     fn part(&self) -> Option<&dyn Part> {
@@ -198,9 +196,6 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
     fn answered(&mut self, cx: &mut Cx<'_, P>) {
         if let Some(value) = self.rows.live().arrived() {
             self.listing.store_in_cache(value, cx.model);
-            if let Some(earlier) = self.keys_before_add.take() {
-                self.rows.table_mut().select_added(&earlier);
-            }
         }
         self.listing.answered(&mut self.rows, cx);
     }

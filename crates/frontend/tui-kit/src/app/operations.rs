@@ -38,6 +38,11 @@ impl<P: Program> Operations<P> {
         self.held.insert(dialog, started);
     }
 
+    /// Returns true if any screen waits for the outcome of a change.
+    pub(crate) fn is_saving(&self) -> bool {
+        self.running.values().any(|started| started.operation.is_change())
+    }
+
     /// Ignores the answer to a read.
     pub(super) fn forget(&mut self, request: RequestId) {
         if let Some(started) = self.running.remove(&request) {

@@ -1,4 +1,8 @@
 //! A table whose rows come from a live query. Most screens are built on this widget.
+//!
+//! The cursor moves to a row that appears after the user saves something, whichever screen saved it.
+
+use std::collections::BTreeSet;
 
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_client::WatchItem;
@@ -23,6 +27,8 @@ pub struct LiveTable<Q: Query, T> {
     rows: RowsFn<Q::Output, T>,
     /// Whether the table has had rows, and so has chosen the one to open on.
     has_opened: bool,
+    /// The keys of the rows when the user began to save. They are kept until the outcome has loaded, or the next input.
+    keys_before_save: Option<BTreeSet<String>>,
 }
 
 impl<Q: Query<Output = Vec<T>>, T: Clone + 'static> LiveTable<Q, T> {
@@ -47,7 +53,14 @@ impl<Q: Query, T> LiveTable<Q, T> {
         description: &'static str,
         rows: impl Fn(&Q::Output) -> Vec<T> + 'static,
     ) -> Self {
-        Self { live: Live::new(query), table, description, rows: Box::new(rows), has_opened: false }
+        Self {
+            live: Live::new(query),
+            table,
+            description,
+            rows: Box::new(rows),
+            has_opened: false,
+            keys_before_save: None,
+        }
     }
 
     /// Shows an earlier result, if there is one, until the next arrives.
@@ -64,7 +77,29 @@ impl<Q: Query, T> LiveTable<Q, T> {
         self.update_rows();
     }
 
+    /// Remembers the rows, to recognise the one that the user is about to add.
+    pub(crate) fn expect_save(&mut self) {
+        if self.keys_before_save.is_none() && self.live.value().is_some() {
+            self.keys_before_save = Some(self.table.keys());
+        }
+    }
+
+    /// Shows a result that has just arrived, and moves the cursor if it follows a save.
+    fn show_loaded(&mut self, is_saving: bool) {
+        let earlier = self.keys_before_save.take();
+        self.update_rows();
+        let Some(earlier) = earlier else { return };
+
+        self.table.select_added(&earlier);
+
+        // This result may be older than the save.
+        if is_saving || self.live.is_reloading() {
+            self.keys_before_save = Some(earlier);
+        }
+    }
+
     fn update_rows(&mut self) {
+        self.keys_before_save = None;
         if let Some(value) = self.live.value() {
             self.table.set_rows((self.rows)(value));
         }
@@ -123,9 +158,15 @@ impl<P: SharedScreens, Q: Query, T> LiveData<P> for LiveTable<Q, T> {
     }
 
     fn poll(&mut self, cx: &mut Cx<'_, P>) -> bool {
+        // An event can bring the new row before the save is answered.
+        let is_saving = cx.out.operations.is_saving();
+        if is_saving {
+            self.expect_save();
+        }
+
         let received = self.live.receive();
         if received == Some(true) {
-            self.update_rows();
+            self.show_loaded(is_saving);
         }
         if !self.has_opened && !self.table.rows().is_empty() {
             self.has_opened = true;
@@ -140,6 +181,7 @@ impl<P: SharedScreens, Q: Query, T> LiveData<P> for LiveTable<Q, T> {
 /// Forwards all input to the table.
 impl<Q: Query, T> Part for LiveTable<Q, T> {
     fn act(&mut self, action: &Action) -> bool {
+        self.keys_before_save = None;
         self.table.act(action)
     }
 
@@ -148,6 +190,7 @@ impl<Q: Query, T> Part for LiveTable<Q, T> {
     }
 
     fn key(&mut self, key: KeyEvent) -> Outcome {
+        self.keys_before_save = None;
         self.table.key(key)
     }
 
@@ -156,6 +199,7 @@ impl<Q: Query, T> Part for LiveTable<Q, T> {
     }
 
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
+        self.keys_before_save = None;
         self.table.mouse(event)
     }
 }

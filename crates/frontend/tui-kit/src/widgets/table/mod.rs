@@ -195,12 +195,11 @@ impl<R> Table<R> {
         self.rows.iter().map(|row| (self.key)(row)).collect()
     }
 
-    /// Selects the row whose key is not among `earlier`, if there is exactly one.
-    pub fn select_added(&mut self, earlier: &BTreeSet<String>) {
-        let keys = self.keys();
-        let mut added = keys.difference(earlier);
-        if let (Some(key), None) = (added.next(), added.next()) {
-            self.select_key(key);
+    /// Selects the first row whose key is not among `earlier`, if there is one.
+    pub(super) fn select_added(&mut self, earlier: &BTreeSet<String>) {
+        let added = self.shown().position(|row| !earlier.contains(&(self.key)(row)));
+        if let Some(position) = added {
+            self.cursor.select(position, self.shown.len());
         }
     }
 
