@@ -2,7 +2,7 @@
 
 pub mod keys;
 mod overview;
-mod queries;
+pub mod queries;
 pub mod screen;
 mod summary;
 mod tasks;

@@ -49,7 +49,7 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::TimeRequest| format!("{} {}", it.assignment_slug, labels::username(it.student.as_ref()));
-        let table = Table::new(columns(), key, NO_REQUESTS);
+        let table = Table::new(columns(), key, NO_REQUESTS).queue(is_pending);
         LiveTable::new(ExtensionRequests { course: self.course.clone() }, table, "the requests")
     }
 

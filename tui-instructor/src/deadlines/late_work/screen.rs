@@ -52,7 +52,7 @@ impl Listing<Instructor> for List {
         let key = |it: &LateWork| it.request_id.clone();
         LiveTable::new(
             AllLateWork { course: self.course.clone() },
-            Table::new(columns(), key, NO_REQUESTS),
+            Table::new(columns(), key, NO_REQUESTS).queue(is_pending),
             "the late-work requests",
         )
     }

@@ -53,7 +53,7 @@ impl Listing<Instructor> for Regrades {
         let key = |it: &v1::Thread| it.number.to_string();
         LiveTable::new(
             RegradeRequests { course: self.course.clone() },
-            Table::new(columns(), key, NO_REQUESTS),
+            Table::new(columns(), key, NO_REQUESTS).queue(|thread| open_regrade(thread).is_some()),
             "the regrade requests",
         )
     }
@@ -116,10 +116,10 @@ impl Listing<Instructor> for Regrades {
     }
 }
 
-/// Returns the page of the selected request. From there, the user can go on to the open requests below it.
+/// Returns the page of the selected request. From there, the user can go on to the other open requests.
 fn page(selected: &v1::Thread, rows: &Rows<Regrades>) -> RegradePage {
-    let below = rows.table().shown().skip(rows.table().position() + 1);
-    RegradePage::new(selected.clone(), below.filter(|thread| open_regrade(thread).is_some()).cloned().collect())
+    let others = rows.table().following();
+    RegradePage::new(selected.clone(), others.filter(|thread| open_regrade(thread).is_some()).cloned().collect())
 }
 
 /// Returns the requester's name, followed by the number of teammates who share the grade, such as `Ada +2`.

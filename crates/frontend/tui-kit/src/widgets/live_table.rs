@@ -1,6 +1,7 @@
 //! A table whose rows come from a live query. Most screens are built on this widget.
 //!
-//! The cursor moves to a row that appears after the user saves something, whichever screen saved it.
+//! The cursor moves to a row that appears after the user saves something, whichever screen saved it. In a
+//! [queue](Table::queue), it moves to the next pending row.
 
 use std::collections::BTreeSet;
 
@@ -87,10 +88,13 @@ impl<Q: Query, T> LiveTable<Q, T> {
     /// Shows a result that has just arrived, and moves the cursor if it follows a save.
     fn show_loaded(&mut self, is_saving: bool) {
         let earlier = self.keys_before_save.take();
+        let pending = self.table.pending_keys();
         self.update_rows();
         let Some(earlier) = earlier else { return };
 
-        self.table.select_added(&earlier);
+        if !self.table.select_pending(&pending) {
+            self.table.select_added(&earlier);
+        }
 
         // This result may be older than the save.
         if is_saving || self.live.is_reloading() {

@@ -1,6 +1,7 @@
 //! The thread screen, which shows a thread's messages with a reply editor below them.
 
 use std::cell::Cell;
+use std::collections::VecDeque;
 use std::marker::PhantomData;
 
 use crossterm::event::{KeyEvent, MouseEvent};
@@ -46,6 +47,8 @@ pub const RESOLVE: Action = Action::new(
     "Close the thread as resolved, or reopen it. A regrade request is withdrawn.",
 )
 .in_bar();
+/// Replaces the thread with the next one that waits for an answer.
+const NEXT: Action = Action::new("next", &["n"], "next", "Go to the next unanswered question.").in_bar();
 
 /// The actions of the thread screen.
 pub const THREAD: Group = Group {
@@ -56,6 +59,7 @@ pub const THREAD: Group = Group {
         REPLY,
         EDIT,
         RESOLVE,
+        NEXT,
         CITED,
         WITH_EXAMPLE,
         LONGER,
@@ -103,6 +107,8 @@ pub struct ThreadScreen<P> {
     citations_opened: usize,
     /// The number of the last message that was marked as read.
     read_through: u32,
+    /// The unanswered threads that the user can go on to.
+    following: VecDeque<v1::Thread>,
     program: PhantomData<fn() -> P>,
 }
 
@@ -131,6 +137,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
             loading_correction: None,
             citations_opened: 0,
             read_through: 0,
+            following: VecDeque::new(),
             program: PhantomData,
         }
     }
@@ -139,6 +146,24 @@ impl<P: SharedScreens> ThreadScreen<P> {
     #[must_use]
     pub fn replying(self) -> Self {
         Self { writing: true, ..self }
+    }
+
+    /// Lets the user go on to other threads.
+    pub(super) fn followed_by(self, following: VecDeque<v1::Thread>) -> Self {
+        Self { following, ..self }
+    }
+
+    fn open_next(&mut self, cx: &mut Cx<'_, P>) {
+        if let Some(next) = self.following.pop_front() {
+            cx.replace(Self::new(next, self.role).followed_by(std::mem::take(&mut self.following)));
+        }
+    }
+
+    /// Reports a success, and offers the staff the next question.
+    fn report(&self, done: &str, cx: &mut Cx<'_, P>) {
+        let has_next = self.role == Role::Staff && !self.following.is_empty();
+        let offer = if has_next { " Press n for the next question." } else { "" };
+        cx.toast(Tone::Good, format!("{done}{offer}"));
     }
 
     fn on_loaded(&mut self, cx: &mut Cx<'_, P>) {
@@ -218,13 +243,13 @@ impl<P: SharedScreens> ThreadScreen<P> {
                 ChangeResult::Endorsed(_) => "The answer is no longer endorsed.",
                 _ => "Your instructor gets the question now.",
             };
-            cx.toast(Tone::Good, done);
+            self.report(done, cx);
             self.apply_result(made);
         } else if let Some(made) = self.reply_draft.finish(request, result.clone()) {
             self.reply_editor.set_text("");
             self.reply_editor.set_read_only(false);
             self.apply_result(made);
-            cx.toast(Tone::Good, "Your answer is posted.");
+            self.report("Your answer is posted.", cx);
         } else if let Err(failure) = result {
             // Keep the typed text, so that it can be sent again with the same idempotency key.
             self.reply_editor.set_read_only(false);
@@ -457,7 +482,9 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
         let busy = self.reply_draft.is_under_way();
         match *action {
-            REPLY | EDIT if busy => Some("Your answer is being sent.".into()),
+            REPLY | EDIT | NEXT if busy => Some("Your answer is being sent.".into()),
+            NEXT if self.following.is_empty() => Some("No other unanswered question is listed.".into()),
+            NEXT if !self.reply_editor.is_empty() => Some("Send or delete your answer first.".into()),
             SEND if self.reply_editor.is_empty() => Some("Write something first.".into()),
             MODERATE if self.role == Role::Student => Some("Only the staff can hide messages.".into()),
             RESOLVE | MODERATE if self.conversation.value().is_none() => Some("The thread is not loaded yet.".into()),
@@ -506,6 +533,7 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             SEND => self.send(cx),
             BACK if self.writing => self.writing = false,
             RESOLVE => self.resolve(cx),
+            NEXT => self.open_next(cx),
             CITED => self.open_cited(cx),
             WITH_EXAMPLE => self.restyle("With an example, please.", cx),
             LONGER => self.restyle("In full, please.", cx),

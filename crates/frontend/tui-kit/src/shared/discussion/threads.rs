@@ -54,15 +54,16 @@ impl Threads {
 
     fn filter(&self, rows: &mut LiveTable<ThreadList, v1::Thread>) {
         let only = self.open_only;
-        let is_staff = self.role == Role::Staff;
-        // For the staff, these are the threads that the home screen counts. Regrade requests have their own list.
-        let needs_answer = move |thread: &v1::Thread| {
-            let is_open = thread.state() == v1::ThreadState::Open && thread.asked_of() != v1::AskedOf::Tutor;
-            if is_staff { thread.held_answers > 0 || (is_open && thread.regrade.is_none()) } else { is_open }
-        };
+        let role = self.role;
         let empty = if only { "No unanswered questions." } else { NO_QUESTIONS };
-        rows.keep_only(move |thread| !only || needs_answer(thread), empty);
+        rows.keep_only(move |thread| !only || needs_answer(thread, role), empty);
     }
+}
+
+/// For the staff, these are the threads that the home screen counts. Regrade requests have their own list.
+fn needs_answer(thread: &v1::Thread, role: Role) -> bool {
+    let is_open = thread.state() == v1::ThreadState::Open && thread.asked_of() != v1::AskedOf::Tutor;
+    if role == Role::Staff { thread.held_answers > 0 || (is_open && thread.regrade.is_none()) } else { is_open }
 }
 
 impl<P: SharedScreens> Listing<P> for Threads {
@@ -96,7 +97,10 @@ impl<P: SharedScreens> Listing<P> for Threads {
         match (*action, rows.selected()) {
             (ASK, _) => cx.push(WriteScreen::question(&self.course, "", self.role)),
             (OPEN_ONLY, _) => self.toggle_open_only(rows),
-            (OPEN, Some(thread)) => cx.push(ThreadScreen::new(thread.clone(), self.role)),
+            (OPEN, Some(thread)) => {
+                let unanswered = rows.table().following().filter(|it| needs_answer(it, self.role));
+                cx.push(ThreadScreen::new(thread.clone(), self.role).followed_by(unanswered.cloned().collect()));
+            }
             _ => return false,
         }
         true

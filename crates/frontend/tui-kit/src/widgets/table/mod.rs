@@ -60,6 +60,8 @@ pub struct Table<R> {
     empty: String,
     row_style: Option<RowStyleFn<R>>,
     timing: Option<timing::TimingFn<R>>,
+    /// In a queue, returns true for the rows that wait for the user.
+    is_pending: Option<fn(&R) -> bool>,
     /// Returns extra text for the filter to search, in addition to the row's cells.
     extra_filter_text: fn(&R) -> String,
     /// Hides rows, in addition to the filter that the user types.
@@ -96,6 +98,7 @@ impl<R> Table<R> {
             empty: empty.into(),
             row_style: None,
             timing: None,
+            is_pending: None,
             extra_filter_text: |_| String::new(),
             restriction: None,
             rows: Vec::new(),

@@ -32,6 +32,37 @@ impl<R> Table<R> {
         self
     }
 
+    /// Makes the rows a queue. A live table opens on the first pending row, and goes on when the user has finished one.
+    #[must_use]
+    pub fn queue(mut self, is_pending: fn(&R) -> bool) -> Self
+    where
+        R: 'static,
+    {
+        self.is_pending = Some(is_pending);
+        self.dated(move |row, _| Timing { is_finished: !is_pending(row), date_ms: None })
+    }
+
+    /// Returns the rows that follow the selected one, and then those before it.
+    pub fn following(&self) -> impl Iterator<Item = &R> {
+        self.shown().skip(self.position() + 1).chain(self.shown().take(self.position()))
+    }
+
+    /// Returns the keys of a queue's pending rows, starting with the selected one. If that isn't pending, returns none.
+    pub(crate) fn pending_keys(&self) -> Vec<String> {
+        let Some(is_pending) = self.is_pending else { return Vec::new() };
+        let Some(selected) = self.selected().filter(|row| is_pending(row)) else { return Vec::new() };
+
+        let rows = [selected].into_iter().chain(self.following());
+        rows.filter(|row| is_pending(row)).map(|row| (self.key)(row)).collect()
+    }
+
+    /// Selects the first of `keys` whose row is still pending. Returns false if there is none.
+    pub(crate) fn select_pending(&mut self, keys: &[String]) -> bool {
+        let Some(is_pending) = self.is_pending else { return false };
+        let next = keys.iter().find(|key| self.shown().any(|row| is_pending(row) && (self.key)(row) == **key));
+        next.is_some_and(|key| self.select_key(key))
+    }
+
     pub(super) fn is_finished(&self, row: &R, now_ms: i64) -> bool {
         self.timing.as_ref().is_some_and(|timing| timing(row, now_ms).is_finished)
     }
