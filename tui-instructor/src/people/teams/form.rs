@@ -5,12 +5,12 @@ use lectern_proto::v1;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
-use super::Teams;
 use super::import::PreviewImport;
+use super::{Teams, screen};
 use crate::app::Job;
 use crate::ui::course_fields::check_slug;
 use crate::ui::fields::{check_number, number, toggle};
-use crate::ui::form::FormScreen;
+use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
 use crate::ui::labels;
 
@@ -31,12 +31,10 @@ pub fn set(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
         let (size, sign_up) = (number(form, "size"), form.toggle("sign-up"));
         let course = course.clone();
         let job = if existing.set_id.is_empty() {
-            Job::save(v1::CreateTeamSetRequest {
-                course,
-                name: form.text("name"),
-                max_size: size,
-                self_sign_up: sign_up,
-            })
+            let name = form.text("name");
+            let teams = screen::teams_of(&course, &name, size);
+            let request = v1::CreateTeamSetRequest { course, name, max_size: size, self_sign_up: sign_up };
+            Job::change(request, |_, cx| cx.push(teams))
         } else {
             let team_set = existing.set_id.clone();
             Job::save(v1::UpdateTeamSetRequest { course, team_set, max_size: Some(size), self_sign_up: Some(sign_up) })
@@ -72,11 +70,21 @@ pub(super) fn team(teams: &Teams, team: Option<&v1::Team>) -> FormScreen {
     .note("Students leave their other team of this set. They share the submissions made from now on.")
 }
 
-pub(super) fn draw(teams: &Teams) -> FormScreen {
-    let size = Field::text("size", "Team size").required().value("4").check(check_number);
+/// The team size that a draw proposes if the set has no limit.
+const DEFAULT_SIZE: u32 = 4;
+
+/// Builds the form that draws teams of at most `max_size` students, or of any size if that is 0.
+pub(super) fn draw(teams: &Teams, max_size: u32) -> FormScreen {
+    let proposed = if max_size == 0 { DEFAULT_SIZE } else { max_size };
+    let size = Field::text("size", "Team size").required().value(&proposed.to_string()).suggested().check(check_number);
     let teams = teams.clone();
     FormScreen::new("Random teams", "this", Form::new([size]), move |form| {
-        Ok(Job::change(teams.draw(number(form, "size")), |drawn, cx| cx.toast(Tone::Good, describe_draw(&drawn))))
+        let size = number(form, "size");
+        if max_size > 0 && size > max_size {
+            return Err(FieldError { field: "size", message: format!("This set allows at most {max_size}.") });
+        }
+
+        Ok(Job::change(teams.draw(size), |drawn, cx| cx.toast(Tone::Good, describe_draw(&drawn))))
     })
     .note("For each student without a team in this set.")
 }

@@ -53,10 +53,7 @@ impl Listing<Instructor> for SetList {
         let course = &self.course;
         match (*action, rows.selected()) {
             (EDIT, Some(set)) => cx.push(form::set(course, Some(set))),
-            (OPEN, Some(set)) => {
-                let list = TeamList { teams: Teams::of(course, &set.name), filter: SectionFilter::new(course) };
-                cx.push(ListScreen::new(list));
-            }
+            (OPEN, Some(set)) => cx.push(teams_of(course, &set.name, set.max_size)),
             (DELETE, Some(set)) => {
                 let question = Confirm {
                     question: format!("Delete the set {} with its {} teams?", set.name, set.teams),
@@ -89,9 +86,16 @@ fn set_columns() -> Vec<Column<v1::TeamSet>> {
     ]
 }
 
+/// Returns the screen that lists the teams of a set.
+pub(super) fn teams_of(course: &str, set: &str, max_size: u32) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(TeamList { teams: Teams::of(course, set), max_size, filter: SectionFilter::new(course) })
+}
+
 /// The list of the teams in one set.
 struct TeamList {
     teams: Teams,
+    /// The most members that a team should have, or 0 for any number.
+    max_size: u32,
     filter: SectionFilter<v1::Team>,
 }
 
@@ -146,7 +150,7 @@ impl Listing<Instructor> for TeamList {
             (MOVE_MEMBER, Some(team)) => {
                 cx.push(form::move_member(teams, team, rows.value().map(Vec::as_slice).unwrap_or_default(), None));
             }
-            (ASSIGN_RANDOM_TEAMS, _) => cx.push(form::draw(teams)),
+            (ASSIGN_RANDOM_TEAMS, _) => cx.push(form::draw(teams, self.max_size)),
             (IMPORT_TEAMS, _) => cx.push(form::import(teams)),
             _ => return self.filter.act(action, rows.table_mut(), cx),
         }

@@ -137,3 +137,13 @@ fn form_switches_to_editing_if_new_team_already_exists() {
         ("Team 1", &["zoe".to_owned()][..], Some(3))
     );
 }
+
+#[test]
+fn new_set_opens_and_limits_its_draw() {
+    let (mut program, mut fake) = start_and_press("enter 2 T a t r i o s tab tab ctrl-u 3 ctrl-s");
+    program.assert_shows("Teams of trios");
+
+    keys(&mut program, &mut fake, "D ctrl-s D 4 ctrl-s");
+    program.assert_shows("This set allows at most 3.");
+    assert_eq!(program.last::<v1::DrawTeamsRequest>().size, 3);
+}
