@@ -2,18 +2,30 @@
 
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
+use lectern_tui_kit::list_screen::ListScreen;
 
 use super::course_screen::{CourseScreen, Section};
 use crate::app::Cx;
 use crate::assignments::assignment::{self, batch};
 use crate::assignments::builder::{BuilderScreen, Part};
 use crate::assignments::{attendance, builder};
+use crate::courses::course::screen::Courses;
 use crate::people::student::screen::StudentScreen;
 use crate::quizzes::bank::SelectedQuestions;
+
+/// Opens the administrator's list of all courses.
+pub fn all_courses(cx: &mut Cx<'_>) {
+    cx.push(ListScreen::new(Courses));
+}
 
 /// Opens the form for editing an assignment.
 pub fn assignment_form(assignment: &v1::Assignment, cx: &mut Cx<'_>) {
     cx.push(assignment::form::edit(assignment, cx.model));
+}
+
+/// Opens a course at its audit log.
+pub fn audit_log(course: &str, cx: &mut Cx<'_>) {
+    cx.push(CourseScreen::new(course, Section::Audit));
 }
 
 /// Opens the builder at a new question.

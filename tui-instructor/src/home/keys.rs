@@ -16,9 +16,9 @@ pub const WAITING: Action =
     Action::new("waiting", &["w"], "to grade", "Show work to grade in all your courses.").in_bar();
 /// Lists all accounts. For administrators only.
 pub const ACCOUNTS: Action = Action::new("accounts", &["A"], "accounts", "Show all accounts (administrators).");
-/// Opens the audit trail of all courses. For administrators only.
+/// Opens the audit log of the server. For administrators only.
 pub const ALL_AUDIT: Action =
-    Action::new("audit", &["U"], "audit", "Show the audit log of all courses (administrators).");
+    Action::new("audit", &["U"], "audit", "Show the audit log of the server (administrators).");
 /// Lists all courses. For administrators only.
 pub const ALL_COURSES: Action = Action::new("all-courses", &["L"], "all courses", "Show all courses (administrators).");
 /// Creates a course.

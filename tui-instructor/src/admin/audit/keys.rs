@@ -15,5 +15,9 @@ pub const AUDIT_SCOPE: Scope = Scope { name: "audit", title: "Course: audit", gr
 pub const ACCESSES_SCOPE: Scope =
     Scope { name: "accesses", title: "Submissions read by staff", groups: &[&BY_SECTION, &ROWS] };
 
-/// Key bindings for the audit trail of all courses.
-pub const ALL_AUDIT_SCOPE: Scope = Scope { name: "all-audit", title: "Audit", groups: &[&LIST] };
+/// Opens the list of all courses, which leads to their audit logs.
+pub const COURSE_LOGS: Action =
+    Action::new("course-logs", &["L"], "courses", "Choose a course, to see who changed its grades.").in_bar();
+const SERVER_AUDIT: Group = Group { name: "server-audit", title: "Audit log of the server", actions: &[COURSE_LOGS] };
+/// Key bindings for the audit log of what belongs to no course.
+pub const ALL_AUDIT_SCOPE: Scope = Scope { name: "all-audit", title: "Audit", groups: &[&SERVER_AUDIT, &LIST] };

@@ -3,20 +3,25 @@
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{ALL_AUDIT_SCOPE, AUDIT_SCOPE};
+use super::keys::{ALL_AUDIT_SCOPE, AUDIT_SCOPE, COURSE_LOGS};
 use super::{AuditTrail, MAX_SHOWN};
 use crate::app::previews::Pane;
-use crate::app::{Cx, Instructor, Rows};
+use crate::app::{Cx, Instructor, Rows, open};
 use crate::ui::detail::DetailScreen;
 use crate::ui::labels;
 
-/// Returns the screen that lists the audit trail of a course, or of the whole server if `course` is empty.
+const COURSES_NOTE: &str = "Grades are in each course's own log. Press L for the courses, then U on one.";
+
+/// Returns the screen that lists the audit log of a course, or the entries outside all courses if `course` is empty.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
     ListScreen::new(List { course: course.to_owned() })
 }
@@ -48,15 +53,24 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        if self.course.is_empty() { "Audit log of all courses" } else { "Audit" }.into()
+        if self.course.is_empty() { "Audit log of the server" } else { "Audit" }.into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(entry)) => cx.push(details(entry)),
+            (COURSE_LOGS, _) => open::all_courses(cx),
             _ => return false,
         }
         true
+    }
+
+    fn view(&self, rows: &Rows<Self>, mut area: Rect, canvas: &mut Canvas<'_>) {
+        if self.course.is_empty() {
+            let note: Vec<_> = text::wrapped(COURSES_NOTE, area.width, canvas.ctx.theme.dim).collect();
+            area = canvas.header(area, note);
+        }
+        rows.view(area, canvas);
     }
 
     fn preview(&self, entry: &v1::AuditEntry, pane: &Pane<'_>) -> Option<Preview> {

@@ -19,3 +19,11 @@ fn trail_reloads_after_a_new_entry() {
         assert_eq!(courses, [course; 2]);
     }
 }
+
+#[test]
+fn server_log_leads_to_the_log_of_any_course() {
+    start_and_press("U").0.assert_shows("Grades are in each course's own log.");
+
+    let (program, _) = start_and_press("U L U");
+    assert_eq!(program.last::<AuditTrail>().filter.course, "cs101");
+}

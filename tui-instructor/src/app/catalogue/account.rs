@@ -64,10 +64,10 @@ pub const ENTRIES: &[Entry] = &[
         .shows(&[&ACCOUNTS_SCOPE])
         .page("accounts", "All accounts")
         .unless(unless_admin),
-    Entry::new("Show the audit log of all courses", NOTHING, |_, cx| cx.push(audit::screen::list("")))
+    Entry::new("Show the audit log of the server", NOTHING, |_, cx| cx.push(audit::screen::list("")))
         .keys(&[ALL_AUDIT])
         .shows(&[&ALL_AUDIT_SCOPE])
-        .page("audit", "Audit log of all courses")
+        .page("audit", "Audit log of the server")
         .unless(unless_admin),
     Entry::new("Edit the terms", NOTHING, |_, cx| cx.push(terms::screen::list()))
         .words("semesters")

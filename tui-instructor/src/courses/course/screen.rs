@@ -8,7 +8,7 @@ use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::keys::COURSES_SCOPE;
+use super::keys::{COURSE_AUDIT, COURSES_SCOPE};
 use super::{AllCourses, form};
 use crate::app::{Cx, Instructor, Rows, open};
 use crate::people::roster;
@@ -21,7 +21,7 @@ impl Listing<Instructor> for Courses {
     type Row = v1::Course;
     type Query = AllCourses;
 
-    const ROW_ACTIONS: &'static [Action] = &[OPEN, DELETE_COURSE];
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, COURSE_AUDIT, DELETE_COURSE];
     const NO_SELECTION_MESSAGE: &'static str = "No course is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -48,6 +48,7 @@ impl Listing<Instructor> for Courses {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(course)) => open::course(&course.slug, cx),
+            (COURSE_AUDIT, Some(course)) => open::audit_log(&course.slug, cx),
             (IMPORT, _) => cx.push(roster::form::import("")),
             (DELETE_COURSE, Some(course)) => cx.push(form::deletion(&course.slug, &course.title)),
             _ => return false,
