@@ -1,16 +1,18 @@
 //! Previews and describes how a change to the grading rules would affect a course's grades.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
 use lectern_client::Reason;
 use lectern_features::json;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::{Release, v1};
-use lectern_session::{Error, Result, Session};
+use lectern_session::{Error, OptionalRead as _, Result, Session};
 use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
+use super::review::{self, LetterKind};
 use super::writes;
+use crate::ui::records;
 
 /// The effect of a change on all students. See `PreviewRuleChangesResponse` for the fields.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -24,6 +26,8 @@ pub struct Impact {
     pub scores: Vec<v1::ScoreChange>,
     pub letter_changes: Vec<v1::LetterChange>,
     pub total_changes: Vec<v1::TotalChange>,
+    /// The course grades before the change, by username. They are loaded only if a letter changes.
+    pub totals_before: BTreeMap<String, v1::CourseTotal>,
 }
 
 impl Impact {
@@ -107,10 +111,15 @@ impl Impact {
     /// current grade. A row holds the student, the assignment or the kind of grade, and the change.
     pub fn rows(&self) -> Vec<[String; 3]> {
         let name = |student: Option<&v1::PersonRef>| username(student).to_owned();
-        let letter = |letter: &str| if letter.is_empty() { "none".into() } else { text::clean(letter) };
-        let letters = self.letter_changes.iter().map(|it| {
-            let change = format!("{} becomes {}", letter(&it.before), letter(&it.after));
-            [name(it.student.as_ref()), "course grade".into(), change]
+        let letters = review::students(self).into_iter().filter_map(|(username, student)| {
+            let (kind, it) = student.letter()?;
+            let grade = match kind {
+                LetterKind::Current => "current letter",
+                LetterKind::Final => "final letter",
+                LetterKind::Unknown => "current or final letter",
+            };
+            let change = format!("{} becomes {}", letter_text(&it.before), letter_text(&it.after));
+            Some([username.to_owned(), grade.into(), change])
         });
         let scores = self.scores.iter().map(|it| [name(it.student.as_ref()), it.assignment_slug.clone(), describe(it)]);
         let totals =
@@ -146,22 +155,29 @@ impl Impact {
     }
 }
 
-fn username(student: Option<&v1::PersonRef>) -> &str {
+pub(super) fn username(student: Option<&v1::PersonRef>) -> &str {
     student.map_or("", |student| &student.username)
 }
 
-fn describe_total(change: &v1::TotalChange) -> String {
-    let grade = |hundredths: Option<i64>, is_calculated: bool| match hundredths {
+pub(super) fn letter_text(letter: &str) -> String {
+    if letter.is_empty() { "none".into() } else { text::clean(letter) }
+}
+
+pub(super) fn total_text(hundredths: Option<i64>, is_calculated: bool) -> String {
+    match hundredths {
         None => "no grade".to_owned(),
         Some(value) if is_calculated => format::percent_number(value),
         Some(_) => format::percent(hundredths),
-    };
-    let before = grade(change.before, change.before_is_calculated);
-    let after = grade(change.after, change.after_is_calculated);
+    }
+}
+
+fn describe_total(change: &v1::TotalChange) -> String {
+    let before = total_text(change.before, change.before_is_calculated);
+    let after = total_text(change.after, change.after_is_calculated);
     format!("{before} becomes {after}")
 }
 
-fn describe(change: &v1::ScoreChange) -> String {
+pub(super) fn describe(change: &v1::ScoreChange) -> String {
     let score = |score: Option<i64>, possible: i64| match score {
         None => "no score".to_owned(),
         Some(score) if change.possible_before == change.possible_after => text::points(score),
@@ -198,9 +214,16 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
         request.page_token = std::mem::take(&mut page.next_page_token);
         impact.add(page);
         if request.page_token.is_empty() {
-            return Ok(Some(impact));
+            break;
         }
     }
+
+    if !impact.letter_changes.is_empty() {
+        let book = records::gradebook(&request.course, session).await.if_available()?.unwrap_or_default();
+        let totals = book.rows.into_iter().filter_map(|row| Some((row.student?.username, row.total?)));
+        impact.totals_before = totals.collect();
+    }
+    Ok(Some(impact))
 }
 
 /// Returns true if a preview failed because the server is too old. A server without the preview RPC gives the same

@@ -12,6 +12,7 @@ mod intercept;
 pub mod keys;
 mod old_servers;
 mod question;
+mod review;
 pub mod screen;
 mod writes;
 

@@ -11,16 +11,14 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{ANSWER_NO, ANSWER_YES, CONSENT_SCOPE};
+use super::review::{self, Row};
 use crate::app::effects::Message;
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
 use crate::rule_change::{Answer, Prompt};
 
-/// Explains why a student with an A can be listed as `F becomes D`.
-const LETTERS_NOTE: &str = "If the current grade stays, a row shows the final grade, with missing work as 0.";
-
-/// The student, the assignment or the kind of grade, and the change, such as `9 becomes 7`.
-type Row = [String; 3];
+/// Explains why a student with an A can have an F, and why a final grade can be blank although it changes.
+const FINAL_NOTE: &str = "Final grades count missing work as 0. Not all their changes are listed.";
 
 /// Asks the user to confirm a pending change to the grading rules. Leaving the screen cancels the change.
 pub struct ConsentScreen {
@@ -32,17 +30,30 @@ pub struct ConsentScreen {
 impl ConsentScreen {
     /// Creates the screen.
     pub fn new(prompt: Prompt) -> Self {
-        let columns = vec![
-            Column::new("student", Width::Fill(2), |row: &Row, _| Line::raw(row[0].clone())),
-            Column::new("grade", Width::Fixed(13), |row: &Row, _| Line::raw(row[1].clone())).drop_order(1),
-            Column::new("change", Width::Fill(3), |row: &Row, _| Line::raw(row[2].clone())),
-        ];
-        let mut table = Table::new(columns, |row: &Row| format!("{} {}", row[0], row[1]), "No row matches.");
-        let rows = prompt.question.impact.as_ref().map(crate::rule_change::Impact::rows).unwrap_or_default();
+        let key = |row: &Row| format!("{} {}", row.username, row.detail);
+        let mut table = Table::new(columns(), key, "No row matches.").extra_filter_text(|row| row.username.clone());
+        let rows = prompt.question.impact.as_ref().map(review::rows).unwrap_or_default();
         let has_rows = !rows.is_empty();
         table.set_rows(rows);
         Self { prompt, table, has_rows }
     }
+}
+
+fn columns() -> Vec<Column<Row>> {
+    vec![
+        Column::new("student", Width::Fixed(12), |row: &Row, _| {
+            if row.is_continuation { Line::default() } else { Line::raw(row.username.clone()) }
+        }),
+        Column::new("current grade", Width::Fill(2), |row: &Row, _| Line::raw(row.current_grade.clone()))
+            .min_width(13)
+            .shown_if(|rows| rows.iter().any(|row| !row.current_grade.is_empty())),
+        Column::new("final grade", Width::Fill(1), |row: &Row, _| Line::raw(row.final_grade.clone()))
+            .min_width(11)
+            .shown_if(|rows| rows.iter().any(|row| !row.final_grade.is_empty())),
+        Column::new("change", Width::Fill(3), |row: &Row, _| Line::raw(row.detail.clone()))
+            .min_width(20)
+            .shown_if(|rows| rows.iter().any(|row| !row.detail.is_empty())),
+    ]
 }
 
 impl Screen<Instructor> for ConsentScreen {
@@ -97,7 +108,7 @@ impl Screen<Instructor> for ConsentScreen {
             [Some(format!("y {}", question.yes)), question.no.map(|no| format!("n {no}")), Some("esc cancel".into())];
         lines.extend(canvas.ctx.facts(choices.into_iter().flatten(), inner.width));
         if question.impact.as_ref().is_some_and(|impact| impact.letters > 0) {
-            lines.extend(text::wrapped(LETTERS_NOTE, inner.width, theme.dim));
+            lines.extend(text::wrapped(FINAL_NOTE, inner.width, theme.dim));
         }
         // Don't use `Canvas::header`, which limits the text to half of the area. On a small screen, the question
         // matters more than the table.

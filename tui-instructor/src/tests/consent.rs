@@ -38,7 +38,7 @@ fn ask(question: Question) -> (Harness<Instructor>, Receiver<Answer>) {
 fn prompt_shows_grade_changes_before_saving() {
     let (program, mut answers) = ask(Question::lower(3, impact()));
     program.assert_shows("Grades: 12 up, 3 down, 2 letters change.");
-    program.assert_shows("a row shows the final grade");
+    program.assert_shows("Final grades count missing work as 0.");
     program.assert_shows("3 posted grades would fall.");
     program.assert_shows("9 becomes 7 (posted)");
     assert_eq!(answers.try_recv(), Err(TryRecvError::Empty));
@@ -57,4 +57,20 @@ fn prompt_can_be_confirmed_declined_or_cancelled() {
         program.keys(key);
         assert_eq!(answers.try_recv(), expected, "{key}");
     }
+}
+
+#[test]
+fn review_has_one_row_for_a_student() {
+    let student = Some(person(0));
+    let before = v1::CourseTotal { current_level: "A".into(), final_level: "F".into(), ..Default::default() };
+    let (program, _) = ask(Question::save(Impact {
+        letter_changes: vec![v1::LetterChange { student: student.clone(), before: "F".into(), after: "D".into() }],
+        total_changes: vec![v1::TotalChange { student, before: Some(9725), after: Some(9875), ..Default::default() }],
+        totals_before: [(person(0).username, before)].into(),
+        ..impact()
+    }));
+
+    let words = program.screen().split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains("student current grade final grade change"), "{words}");
+    assert!(words.contains("ada 97.25% to 98.75% F to D hw1: 9 becomes 7 (posted)"), "{words}");
 }
