@@ -276,6 +276,10 @@ fn adds_new_people_by_name_and_email() {
     assert!(add(&["jo", "--name", "Jo", "--email", "jo@example.org"]).stderr.contains("already in the course"));
     assert!(add(&["ada", "--name", "Ada King", "--email", "king@example.org"]).stderr.contains("is taken"));
 
+    // A mistyped id must not enrol its owner.
+    add(&["amy@example.org", "--name", "Amy March", "--sis-id", "s77"]).ok();
+    assert!(add(&["beth@example.org", "--name", "Beth March", "--sis-id", "s77"]).stderr.contains("student id s77"));
+
     // Somebody from another of the instructor's courses keeps their account.
     for (course, user) in [("second", "meg"), ("third", "meg@example.org")] {
         class.admin.run(&["course", "create", course, "--title", "More", "--instructor", "noether"]).ok();

@@ -139,6 +139,9 @@ pub enum RosterCommand {
         /// The new person's email address, if it isn't their username.
         #[arg(long, requires = "name")]
         email: Option<String>,
+        /// The new person's student id, for the registrar's export.
+        #[arg(long, requires = "name")]
+        sis_id: Option<String>,
         /// The role.
         #[arg(long, default_value = "student")]
         role: Role,

@@ -8,7 +8,7 @@ use lectern_session::{Change as _, Error, Result, Session, output};
 use lectern_text as text;
 
 use super::args::RosterCommand;
-use super::new_person::AddNewPerson;
+use super::new_person::{AddNewPerson, unused_id_warning};
 use super::registrar::{self, RosterImportOptions, RosterImportPlan};
 use super::{latecomers, own_sections, section_of, update};
 use crate::admin::codes;
@@ -48,7 +48,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
         RosterCommand::Codes { course, users, renew, output, force } => {
             codes::command::issue(codes::for_course(&course, users, renew), output.as_deref(), force, session).await
         }
-        RosterCommand::Add { course, user, name, email, role, section, only_section, invite } => {
+        RosterCommand::Add { course, user, name, email, sis_id, role, section, only_section, invite } => {
             let mut sections = section.into_iter();
             let request = v1::EnrollRequest {
                 course: course.to_string(),
@@ -59,7 +59,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
                 only_sections: (!only_section.is_empty()).then_some(v1::SectionLimit { sections: only_section }),
                 invite,
             };
-            let enrollment = add(request, name, email, session).await?;
+            let enrollment = add(request, name, email, &sis_id.unwrap_or_default(), session).await?;
             show(&enrollment, session)?;
             if enrollment.r#type() == v1::EnrollmentType::Student {
                 let username = enrollment.person.unwrap_or_default().username;
@@ -117,6 +117,7 @@ async fn add(
     enroll: v1::EnrollRequest,
     name: Option<String>,
     email: Option<String>,
+    student_id: &str,
     session: &Session,
 ) -> Result<v1::Enrollment> {
     let Some(name) = name else { return Ok(session.call(enroll).await?.enrollment.unwrap_or_default()) };
@@ -126,7 +127,10 @@ async fn add(
     }
 
     let advice = format!("To create their one-time code, run: roster codes {} {}", enroll.course, enroll.user);
-    let enrollment = AddNewPerson { name, email, enroll }.apply(session).await?;
+    let enrollment = AddNewPerson { name, email, student_id: student_id.into(), enroll }.apply(session).await?;
+    if let Some(warning) = unused_id_warning(student_id, &enrollment) {
+        output::note(&warning);
+    }
     if !enrollment.activated {
         output::note(&advice);
     }

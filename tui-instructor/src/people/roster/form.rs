@@ -5,7 +5,7 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::import::PreviewImport;
-use super::new_person::AddNewPerson;
+use super::new_person::{AddNewPerson, unused_id_warning};
 use super::registrar::RosterImportOptions;
 use super::{state_label, update};
 use crate::admin::codes;
@@ -56,6 +56,7 @@ pub fn add(course: &str) -> FormScreen {
         Field::picker("user", "Username", Kind::KnownPeople.of(course)).or_new().hint("empty: the email address"),
         choice("role", "Role", &ROLES, v1::EnrollmentType::Student),
         section_field(course).hint("pick one, or name a new one; empty: the default section"),
+        Field::text("id", "Student id").hint("for the registrar's export").shown_if(is_student),
         section_limit_field(course, &[]).shown_if(is_ta),
     ];
     let more = vec![Field::toggle("invite", "Invite").hint("they are enrolled once they accept")];
@@ -63,6 +64,10 @@ pub fn add(course: &str) -> FormScreen {
     let course = course.to_owned();
     FormScreen::new("Add a person", "the new person", Form::folded(main, more), move |form| add_job(&course, form))
         .note("For somebody who already has an account, pick or type only the username.")
+}
+
+fn is_student(form: &Form) -> bool {
+    chosen(form, "role", &ROLES) == v1::EnrollmentType::Student
 }
 
 fn is_ta(form: &Form) -> bool {
@@ -73,6 +78,7 @@ fn add_job(course: &str, form: &Form) -> Result<Job, FieldError> {
     let name = form.text("name");
     let email = form.text("email");
     let username = form.text("user");
+    let student_id = if is_student(form) { form.text("id") } else { String::new() };
     let enroll = v1::EnrollRequest {
         course: course.to_owned(),
         user: if username.is_empty() { email.clone() } else { username },
@@ -84,6 +90,12 @@ fn add_job(course: &str, form: &Form) -> Result<Job, FieldError> {
     };
 
     if name.is_empty() && email.is_empty() && !enroll.user.is_empty() {
+        if !student_id.is_empty() {
+            return Err(FieldError {
+                field: "id",
+                message: "An existing account keeps its id. Leave this empty.".into(),
+            });
+        }
         return Ok(Job::change(enroll, |enrolled, cx| report_added(&enrolled.enrollment.unwrap_or_default(), cx)));
     }
     if name.is_empty() {
@@ -94,8 +106,11 @@ fn add_job(course: &str, form: &Form) -> Result<Job, FieldError> {
     }
 
     let code = codes::for_course(course, vec![enroll.user.clone()], false);
-    Ok(Job::change(AddNewPerson { name, email, enroll }, |enrollment, cx| {
-        report_added(&enrollment, cx);
+    Ok(Job::change(AddNewPerson { name, email, student_id: student_id.clone(), enroll }, move |enrollment, cx| {
+        match unused_id_warning(&student_id, &enrollment) {
+            Some(warning) => cx.toast(Tone::Bad, warning),
+            None => report_added(&enrollment, cx),
+        }
         if !enrollment.activated {
             cx.start_for_model(codes::screen::issue(code).failing("Added, but without a one-time code"));
         }

@@ -18,6 +18,8 @@ pub struct AddNewPerson {
     pub name: String,
     /// The email address.
     pub email: String,
+    /// The id in the registrar's system. It may be empty, and an existing account keeps its own.
+    pub student_id: String,
     /// The course, role and sections. Its `user` is the new username, which may be the email address.
     pub enroll: v1::EnrollRequest,
 }
@@ -45,12 +47,19 @@ impl Change for AddNewPerson {
         }
 
         let by_hand = session.supports(Release::V0_6).await?;
-        let response = session.call(v1::ImportRosterRequest { by_hand, ..self.import_request() }).await?;
+        // The server looks for an account with the same address only if the row has no id.
+        let has_id = !self.student_id.is_empty();
+        let request = v1::ImportRosterRequest { by_hand, preview: has_id, ..self.import_request() };
+        let response = session.call(request).await?;
         if let Some(row) = response.rows.iter().find(|row| is_refused(row)) {
             let has_username = !username.eq_ignore_ascii_case(&self.email);
             let known = if has_username { None } else { self.known_username(session).await? };
             let Some(user) = known else { return Err(Error::usage(row.message.clone())) };
             return Ok(session.call(v1::EnrollRequest { user, ..self.enroll }).await?.enrollment.unwrap_or_default());
+        }
+
+        if has_id {
+            self.import_with_id(session).await?;
         }
 
         if self.enroll.only_sections.is_some() {
@@ -65,7 +74,32 @@ impl Change for AddNewPerson {
     }
 }
 
+/// Returns a warning if the person already had an account, which therefore didn't get `student_id`.
+pub fn unused_id_warning(student_id: &str, added: &v1::Enrollment) -> Option<String> {
+    let is_unused = !student_id.is_empty() && added.sis_user_id != student_id;
+    is_unused.then(|| format!("Added the existing account {}. Ask an administrator to set its id.", username_of(added)))
+}
+
 impl AddNewPerson {
+    /// Creates the account with its id. It previews first, because a mistyped id would enrol the id's owner.
+    async fn import_with_id(&self, session: &Session) -> Result<()> {
+        let id = &self.student_id;
+        for preview in [true, false] {
+            let request = v1::ImportRosterRequest { users_csv: self.users_csv(id), preview, ..self.import_request() };
+            let response = session.call(request).await?;
+
+            if let Some(row) = response.rows.iter().find(|row| is_refused(row)) {
+                return Err(Error::usage(row.message.clone()));
+            }
+            if preview && response.invited == 0 {
+                return Err(Error::usage(format!(
+                    "another account has the student id {id}; correct it, or give only that account's username"
+                )));
+            }
+        }
+        Ok(())
+    }
+
     /// Refuses a limit that couldn't be set after the import, which would leave a TA who sees every student.
     async fn check_section_limit(&self, session: &Session) -> Result<()> {
         let Some(limit) = &self.enroll.only_sections else { return Ok(()) };
@@ -122,16 +156,17 @@ impl AddNewPerson {
         v1::ImportRosterRequest {
             course: self.enroll.course.clone(),
             enrollments_csv: self.enrollments_csv(),
-            users_csv: self.users_csv(),
+            users_csv: self.users_csv(""),
             // Only a partial import accepts a person without an id from the registrar.
             partial: true,
             ..Default::default()
         }
     }
 
-    fn users_csv(&self) -> Vec<u8> {
+    fn users_csv(&self, student_id: &str) -> Vec<u8> {
         let person = Person {
             line: FIRST_LINE,
+            user_id: student_id.to_owned(),
             login: self.enroll.user.clone(),
             name: self.name.clone(),
             email: self.email.clone(),

@@ -122,6 +122,15 @@ fn new_person_needs_name_and_email_and_gets_a_code() {
 }
 
 #[test]
+fn only_a_new_person_takes_a_student_id() {
+    let (program, _) = start_and_press("enter 2 a J o tab j @ x tab tab tab tab s 7 ctrl-s");
+    assert_eq!(program.last::<AddNewPerson>().student_id, "s7");
+
+    let (program, _) = start_and_press("enter 2 a tab tab j o tab tab tab s 7 ctrl-s");
+    program.assert_shows("An existing account keeps its id.");
+}
+
+#[test]
 fn username_alone_enrols_an_existing_account() {
     let (program, _) = start_and_press("enter 2 a tab tab j o ctrl-s");
     assert_eq!(program.last::<v1::EnrollRequest>().user, "jo");
