@@ -31,8 +31,10 @@ pub type Counts = Vec<(u32, &'static str)>;
 
 /// A change that is previewed row by row before it is made.
 pub trait Import: Change + Send {
-    /// The preview's name in the title line.
-    const TITLE: &str = "import";
+    /// Returns the preview's name in the title line.
+    fn title(&self) -> &'static str {
+        "import"
+    }
 
     /// Tells the user the result. The preview has closed.
     fn finished(output: Self::Output, cx: &mut Cx<'_>);
@@ -106,7 +108,7 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
     }
 
     fn title(&self, _model: &Model) -> String {
-        C::TITLE.into()
+        self.preview.change.title().into()
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {

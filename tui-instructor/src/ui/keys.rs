@@ -154,9 +154,9 @@ pub const PICKER_SCOPE: Scope = Scope { name: "picker", title: "Choosing a file"
 
 /// Saves the changes shown in the import preview.
 pub const APPLY: Action = Action::new("apply", &["ctrl-s"], "apply", "Save the changes that are shown.").in_bar();
-const IMPORTING: Group = Group { name: "preview", title: "Import", actions: &[APPLY] };
+const IMPORTING: Group = Group { name: "preview", title: "Preview", actions: &[APPLY] };
 /// Key bindings for the import preview.
-pub const IMPORT_SCOPE: Scope = Scope { name: "import", title: "Import: preview", groups: &[&IMPORTING, &ROWS] };
+pub const IMPORT_SCOPE: Scope = Scope { name: "import", title: "Preview of changes", groups: &[&IMPORTING, &ROWS] };
 
 /// Key bindings for the detail view of one item, such as a late-work request or an audit entry.
 pub const DETAIL_SCOPE: Scope = Scope { name: "detail", title: "Details", groups: &[&READER_MOVES] };

@@ -35,7 +35,9 @@ impl Change for SaveFile {
 }
 
 impl Import for SaveFile {
-    const TITLE: &str = "export";
+    fn title(&self) -> &'static str {
+        "export"
+    }
 
     fn finished(path: PathBuf, cx: &mut Cx<'_>) {
         report(&path, None, cx);

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Query, Result, Session};
 use lectern_sis::Excuse;
@@ -44,6 +45,14 @@ impl Query for PreviewChange {
 }
 
 impl Import for BulkChange {
+    fn title(&self) -> &'static str {
+        match self.import.what {
+            Some(What::Rule(_)) => "curve",
+            Some(What::Undo(_)) => "undo",
+            _ => "import",
+        }
+    }
+
     fn finished(response: v1::ChangeGradesResponse, cx: &mut Cx<'_>) {
         import::report(&counts(&response), cx);
     }

@@ -62,3 +62,12 @@ fn stale_curve_preview_is_reloaded() {
     assert_eq!(program.last::<BulkChange>().planned.unwrap().plan, [2]);
     program.assert_shows("Done: 18 changed, 0 unchanged.");
 }
+
+#[test]
+fn preview_is_named_after_its_change() {
+    for (pressed, title) in [("enter 6 ~ 2 shift-tab x ctrl-s", "/ curve"), ("enter 6 u enter", "/ undo")] {
+        let (program, _) = start_and_press(pressed);
+        program.assert_shows("Preview, not saved yet");
+        program.assert_shows(title);
+    }
+}
