@@ -28,6 +28,11 @@ pub fn audit_log(course: &str, cx: &mut Cx<'_>) {
     cx.push(CourseScreen::new(course, Section::Audit));
 }
 
+/// Opens the builder at a quiz's question or draw, whose position counts from 0.
+pub fn builder_at_entry(hw: &AssignmentRef, position: usize, entry: &v1::QuizEntry, cx: &mut Cx<'_>) {
+    cx.push(BuilderScreen::new(hw.clone(), Part::of_entry(position, entry)));
+}
+
 /// Opens the builder at a new question.
 pub fn builder_at_new_question(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     cx.push(BuilderScreen::new(hw.clone(), Part::NewQuestion));

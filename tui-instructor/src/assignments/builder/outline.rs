@@ -36,13 +36,7 @@ pub fn parts(blueprint: &Blueprint) -> Vec<Part> {
     let mut parts = vec![Part::Task, Part::Dates];
     if blueprint.quiz.is_some() {
         parts.extend((!blueprint.entries().is_empty()).then_some(Part::Rules));
-        parts.extend(
-            blueprint
-                .entries()
-                .iter()
-                .enumerate()
-                .map(|(at, entry)| entry.pool.clone().map_or(Part::Question(entry.item), |pool| Part::Pool(at, pool))),
-        );
+        parts.extend(blueprint.entries().iter().enumerate().map(|(at, entry)| Part::of_entry(at, entry)));
         parts.extend([Part::NewQuestion, Part::FromBank, Part::NewPool]);
         return parts;
     }
@@ -76,6 +70,11 @@ pub fn effect_of_tests(blueprint: &Blueprint) -> Option<String> {
 }
 
 impl Part {
+    /// Returns the part for a quiz's entry at this position.
+    pub fn of_entry(position: usize, entry: &v1::QuizEntry) -> Self {
+        entry.pool.clone().map_or(Self::Question(entry.item), |pool| Self::Pool(position, pool))
+    }
+
     pub(super) fn section(&self) -> &'static str {
         match self {
             Self::Task => "Task",

@@ -88,6 +88,23 @@ impl QuizScreen {
         }
     }
 
+    /// Returns the quiz's entry for the selected row, with its position. A drawn question leads to the draw that lists
+    /// it, or else to the first draw.
+    fn selected_entry(&self) -> Option<(usize, &v1::QuizEntry)> {
+        if self.showing_attempts {
+            return None;
+        }
+        let row = self.items.selected()?;
+        let mut entries = self.results.value()?.quiz.settings.as_ref()?.entries.iter().enumerate();
+        if row.item == 0 {
+            return entries.nth((row.version as usize).checked_sub(1)?);
+        }
+
+        let lists_it = |entry: &v1::QuizEntry| entry.pool.as_ref().is_some_and(|pool| pool.items.contains(&row.item));
+        let exact = entries.clone().find(|(_, entry)| entry.item == row.item || lists_it(entry));
+        exact.or_else(|| entries.find(|(_, entry)| entry.pool.is_some()))
+    }
+
     fn edit(&mut self, cx: &mut Cx<'_>) {
         let Some(results) = self.results.value() else { return };
         let text_of = |quiz: &v1::Quiz| {
@@ -177,7 +194,10 @@ impl Screen<Instructor> for QuizScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
-            EDIT => open::builder_at_rules(&self.hw, cx),
+            EDIT => match self.selected_entry() {
+                Some((position, entry)) => open::builder_at_entry(&self.hw, position, entry, cx),
+                None => open::builder_at_rules(&self.hw, cx),
+            },
             EDIT_TOML => self.edit(cx),
             SWITCH_RESULTS => self.showing_attempts = !self.showing_attempts,
             OPEN if self.showing_attempts => self.open(cx),

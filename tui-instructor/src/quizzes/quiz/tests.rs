@@ -145,3 +145,14 @@ fn percentages_and_decimals_round_half_up() {
 fn rounded_zero_has_no_sign() {
     assert_eq!(format_two_decimals(-49), "0.00");
 }
+
+#[test]
+fn editing_keeps_the_selected_question() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = open_quiz_results(&mut fake);
+    keys(&mut program, &mut fake, "j e");
+
+    program.assert_shows("Build quiz1");
+    let screen = program.screen();
+    assert!(screen.lines().any(|line| line.contains('▸') && line.contains("How long is a circle")), "{screen}");
+}
