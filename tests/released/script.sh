@@ -245,6 +245,20 @@ if since 0.5.0; then
   step post-during-exam emmy grade post cs1/timed --yes
 fi
 
+if since 0.6.0; then
+  step group-dry-run emmy group create cs1/labs --weight 10 --dry-run
+  step set-keep-curve emmy grade set cs1/exam ada 40 --keep-curve --reason recounted
+  lines curved.csv student,exam ada,41
+  step import-keep-curve emmy grade import cs1 curved.csv --keep-curve --reason recounted
+  step start-no-folder cleo start cs1/timed --code walnut --yes --no-folder
+  step end-timed emmy quiz end cs1/timed --student cleo --reason 'left the room'
+  step quiz-start-cleo cleo quiz start cs1/quiz --code swordfish
+  step quiz-end emmy quiz end cs1/quiz --student cleo --reason 'fire alarm'
+  step quiz-reopen emmy quiz reopen cs1/quiz --all --include-finished --include-earlier --reason 'fire alarm'
+  step quiz-end-several emmy quiz end cs1/quiz --student ada --student cleo --reason 'time is up'
+  step trace-without-tests ada test trace cs1/hw
+fi
+
 step choose-after-posting ada submission choose cs1/hw 1
 step roster-remove emmy roster remove cs1 dan
 step course-complete emmy course complete cs1

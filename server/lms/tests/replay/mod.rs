@@ -182,3 +182,8 @@ fn same_bytes_as_0_4_0() {
 fn same_bytes_as_0_5_0() {
     check("0.5.0", 130, &GRADING_COMMANDS);
 }
+
+#[test]
+fn same_bytes_as_0_6_0() {
+    check("0.6.0", 130, &GRADING_COMMANDS);
+}
