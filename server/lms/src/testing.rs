@@ -20,6 +20,7 @@ use crate::store::tables::{Key, Keyed};
 use crate::store::{StoreExt, encode, levels, limits, lookup, phrases, refusal, tables};
 
 /// An in-memory state machine with a clock and a log index that tests control.
+#[derive(Clone)]
 pub struct World {
     /// The tables.
     pub store: MemoryStore,
