@@ -251,7 +251,7 @@ impl Screen<Instructor> for QueueScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        self.hw.assignment.clone()
+        self.hw.to_string()
     }
 
     fn selection(&self, _model: &Model, _opened_for: Selection) -> Selection {

@@ -425,6 +425,10 @@ impl Screen<Student> for Workbench {
         format!("{}/tests", self.assignment_ref)
     }
 
+    fn is_exclusive(&self) -> bool {
+        true
+    }
+
     fn bar_label(&self, action: &Action) -> &'static str {
         if *action == START && self.exam.clock.is_running() { "create folder" } else { action.label }
     }

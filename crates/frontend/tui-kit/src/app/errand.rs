@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{App, ERROR_TOAST_MS};
+use super::{App, ConfirmDialog, ERROR_TOAST_MS, Overlay};
 use crate::action::Action;
 use crate::catalogue::{self, Entry, Needs, Start};
 use crate::guest;
@@ -72,14 +72,17 @@ impl<P: Program> App<P> {
                 self.with_top(|_, cx| run(&selection, cx));
                 self.errand.selection = Some(selection);
             }
-            Start::AtHome(action) => {
-                self.go_back_to(0);
-                match self.disabled(action) {
-                    _ if self.layers.len() > 1 => self.show_toast(Tone::Bad, "Save or close this screen first.".into()),
-                    Some(reason) => self.show_toast(Tone::Bad, reason),
-                    None => _ = self.with_top(|screen, cx| screen.act(action, cx)),
-                }
-            }
+            Start::AtHome(action) => self.act_at_home(action),
+        }
+    }
+
+    /// Lets the first screen perform `action`. Its question appears over the current screen, which a "no" keeps.
+    fn act_at_home(&mut self, action: &Action) {
+        let Some(home) = self.layers.first().map(|layer| layer.id) else { return };
+        self.with_screen(home, |screen, cx| screen.try_act(action, cx));
+
+        if let Some(prompt) = self.out.confirm.take() {
+            self.overlay = Some(Overlay::Confirm(ConfirmDialog::of_prompt(prompt)));
         }
     }
 

@@ -245,7 +245,9 @@ fn breadcrumbs(titles: &[String], ctx: &RenderContext) -> Line<'static> {
         if depth > 0 {
             spans.push(Span::styled(" / ", ctx.theme.dim));
         }
-        spans.push(Span::styled(title.replacen(&prefix, "", 1), style));
+        let last_part = prefix.split_once('/').map_or("", |(_, rest)| rest);
+        let short = title.strip_prefix(last_part).unwrap_or(title).replacen(&prefix, "", 1);
+        spans.push(Span::styled(short, style));
         prefix = format!("{title}/");
     }
     Line::from(spans)
@@ -368,6 +370,7 @@ mod tests {
         };
         assert_eq!(render(&["home", "cs101", "cs101/hw2", "draft"]), "home / cs101 / hw2 / draft");
         assert_eq!(render(&["home", "cs101", "grade of cs101/hw2"]), "home / cs101 / grade of hw2");
+        assert_eq!(render(&["cs101", "cs101/hw2", "hw2/grading"]), "cs101 / hw2 / grading");
         assert_eq!(render(&["home", "cs101/hw2"]), "home / cs101/hw2");
     }
 }

@@ -16,6 +16,7 @@ mod operations;
 mod option_key;
 mod overlay;
 mod popup;
+mod stack;
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -654,10 +655,7 @@ impl<P: Program> App<P> {
         let selection = self.errand.selection.clone().or_else(of_source).unwrap_or_default();
 
         match (step, at) {
-            (Navigation::Push(screen), at) => match self.depth_of_copy(&*screen, &selection) {
-                Some(depth) => self.go_back_to(depth),
-                None => self.open(at.map_or(self.layers.len(), |at| at + 1), screen, selection),
-            },
+            (Navigation::Push(screen), at) => self.push(at.map_or(self.layers.len(), |at| at + 1), screen, selection),
             (Navigation::Pop, Some(at)) if self.layers.len() > 1 => {
                 self.close(at);
                 if at == top {
@@ -681,16 +679,6 @@ impl<P: Program> App<P> {
             (Navigation::FocusDock, _) => self.focus_dock(),
             (Navigation::Quit, _) => self.begin_quit(false),
         }
-    }
-
-    /// Returns the depth at which an exclusive screen is already open.
-    fn depth_of_copy(&self, screen: &dyn Screen<P>, opened_for: &Selection) -> Option<usize> {
-        let is_copy = |layer: &Layer<P>| {
-            layer.screen.scope().name == screen.scope().name
-                && layer.screen.title(&self.model) == screen.title(&self.model)
-                && layer.selection(&self.model) == screen.selection(&self.model, opened_for.clone())
-        };
-        if screen.is_exclusive() { self.layers.iter().position(is_copy) } else { None }
     }
 
     fn open(&mut self, at: usize, screen: Box<dyn Screen<P>>, opened_for: Selection) {

@@ -14,7 +14,7 @@ use crate::screen::{Navigation, Tone, Unsaved};
 
 /// The maximum number of Esc presses needed to close a screen. The first presses might only exit a text field or a
 /// filter.
-const MAX_ESC_PRESSES: usize = 3;
+pub(super) const MAX_ESC_PRESSES: usize = 3;
 
 /// A dialog that captures the keyboard while it is open.
 pub(super) enum Overlay {
@@ -75,7 +75,11 @@ impl<P: Program> App<P> {
         let Some(outcome) = question.outcome(reply) else { return };
         match outcome {
             OnConfirm::Confirmed(screen, request) => {
-                self.accept_dialog(screen, request);
+                // The first screen can ask from below the others, which must save their work before a sign-out.
+                let is_from_home = self.layers.first().is_some_and(|home| home.id == screen);
+                if !is_from_home || self.return_to(0) {
+                    self.accept_dialog(screen, request);
+                }
             }
             // Pop by id, because the screen may have closed since the dialog opened.
             OnConfirm::Pop(screen) => self.out.moves.push((Some(screen), Navigation::Pop)),
