@@ -10,6 +10,7 @@ use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::Cx;
+use lectern_tui_kit::signpost::Signpost;
 use lectern_tui_kit::text;
 
 use crate::connection::describe_failure;
@@ -107,6 +108,8 @@ impl Program for Monitor {
     // The monitor shows each node's reachability itself, so it doesn't need the connection warnings of
     // `lectern_tui_kit`.
     const REPORTS_CONNECTION: bool = false;
+    const SIGNPOSTS: &'static [Signpost] = screens::SIGNPOSTS;
+    const SHELL_ONLY: &'static [(&'static str, &'static str)] = screens::SHELL_ONLY;
     const DEMO_TIPS: &'static [(Action, &'static str)] = screens::DEMO_TIPS;
     const RELATED_COMMANDS: &'static [(&'static str, &'static str)] = &[
         ("Back up the cluster, on one of its nodes", "lectern-server backup --to DIR --passphrase-file FILE"),

@@ -3,7 +3,7 @@
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::{Query, Result, Session};
-use lectern_tui_kit::place::{ASSIGNMENT, COURSE, PERSON, Place, STUDENT, THREAD};
+use lectern_tui_kit::place::{ASSIGNMENT, COURSE, PERSON, Place, STUDENT, TAB, THREAD};
 use lectern_tui_kit::shared::SharedScreens;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
@@ -25,7 +25,6 @@ pub const QUIZ: &str = "quiz";
 /// The tag of an assignment that staff can proctor: a quiz, or one with a time limit.
 pub const PROCTORED: &str = "exam";
 const MATERIAL: &str = "material";
-const TAB: &str = "tab";
 /// The maximum number of courses whose people and materials the menu loads.
 const MAX_COURSES: usize = 30;
 /// How many of a course's latest threads the menu offers. The full-text search finds the others.
@@ -161,12 +160,7 @@ pub fn all(model: &Model) -> Vec<Place> {
 pub fn visit(place: &Place, cx: &mut Cx<'_>) {
     let (course, rest) = place.split();
     match place.kind {
-        ASSIGNMENT => {
-            Instructor::open_assignment(cx, course, rest);
-            // Open the course screen first and the assignment screen on top of it, so that the title line names the
-            // course.
-            cx.push(CourseScreen::new(course, Section::Assignments));
-        }
+        ASSIGNMENT => Instructor::open_assignment(cx, course, rest),
         COURSE => cx.push(CourseScreen::new(course, Section::Assignments)),
         TAB => {
             let section = Section::ALL.into_iter().find(|section| section.long_name().to_lowercase() == rest);

@@ -12,6 +12,7 @@ use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{self, Unsaved};
 use lectern_tui_kit::shared::discussion::Role;
 use lectern_tui_kit::shared::{self, SharedScreens, account};
+use lectern_tui_kit::signpost::Signpost;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::preview::Preview;
 
@@ -43,6 +44,8 @@ impl Program for Instructor {
     const NAME: &'static str = "lectern-instructor";
     const SCOPES: &'static [Scope] = SCOPES;
     const CATALOGUE: &'static [&'static [Entry<Self>]] = super::catalogue::CATALOGUE;
+    const SIGNPOSTS: &'static [Signpost] = super::catalogue::SIGNPOSTS;
+    const SHELL_ONLY: &'static [(&'static str, &'static str)] = super::catalogue::SHELL_ONLY;
     const DEMO_TIPS: &'static [(Action, &'static str)] = &[(WAITING, "grade homework"), (THREADS, "answer students")];
 
     async fn perform(env: Self::Env, effect: Effect, reply: Reply<Self>) {

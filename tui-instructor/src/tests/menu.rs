@@ -2,7 +2,7 @@
 
 use lectern_tui_kit::catalogue::{self, Needs};
 use lectern_tui_kit::operation::Operation;
-use lectern_tui_kit::testkit::{Harness, check_catalogue, check_menu};
+use lectern_tui_kit::testkit::{Harness, check_catalogue, check_menu, check_phrases, check_subcommands};
 
 use super::fake::{Fake, data};
 use super::{click_on, keys, position_of, start_and_press};
@@ -15,7 +15,7 @@ const STUDENT_SCREENS: [&str; 5] = ["enter 2 j j", "enter 6 I", "enter enter", "
 /// Searches for `query`, and chooses the first result.
 fn choose(program: &mut Harness<Instructor>, fake: &mut Fake, query: &str) {
     keys(program, fake, ":");
-    program.type_text(query);
+    program.input(lectern_tui_kit::app::Input::Paste(query.into()));
     keys(program, fake, "enter");
 }
 
@@ -42,30 +42,14 @@ fn find(query: &str) -> (Harness<Instructor>, Fake) {
 }
 
 #[test]
-fn everyday_words_find_their_task() {
-    for (query, title) in [
-        ("rubric", "Edit a rubric"),
-        ("attendance", "Take attendance"),
-        ("new quiz", "Create a quiz"),
-        ("remind", "Remind students"),
-        ("upload", "Upload a material"),
-        ("publish", "Publish or hide"),
-        ("export", "Export the gradebook"),
-        ("tests", "Edit tests"),
-        ("postpone deadline", "Move a deadline"),
-        ("release the marks", "Post grades"),
-        ("post announcement", "Write an announcement"),
-        ("student scores", "Show a student's scores"),
-        ("drop student", "Remove a person"),
-        ("create a section", "Change a role or section"),
-        ("waive late penalty", "Waive a student's penalty"),
-        ("late penalty", "Edit the late rules"),
-        ("programming exam", "Create a programming exam"),
-        ("create an exam", "Create a programming exam"),
-        ("proctor exam", "Watch a running quiz or exam"),
-    ] {
-        find(query).0.assert_shows(&format!("▸ {title}"));
-    }
+fn everyday_phrases_find_their_job_first() {
+    let (program, _) = start_and_press(":");
+    check_phrases(&program, concat!(env!("CARGO_MANIFEST_DIR"), "/src/tests/phrases.tsv"));
+}
+
+#[test]
+fn every_subcommand_has_a_row_or_is_shell_only() {
+    check_subcommands::<Instructor>(&["connect", "activate", "sign-in", "whoami", "status", "course accept"]);
 }
 
 #[test]
@@ -167,9 +151,9 @@ fn every_screen_with_a_student_offers_all_actions_for_students() {
         assert!(selection.is_student, "{route}");
 
         keys(&mut program, &mut fake, "?");
-        let mut applicable = vec![Needs::STUDENT, Needs::PERSON, Needs::COURSE];
+        let mut applicable = vec![Needs::STUDENT, Needs::PERSON];
         if !selection.assignment.is_empty() {
-            applicable.extend([Needs::WORK, Needs::ASSIGNMENT]);
+            applicable.extend([Needs::WORK, Needs::WORK_OR_ASSIGNMENT]);
         }
         let listed = program.menu_titles();
         for entry in catalogue::entries::<Instructor>().filter(|entry| applicable.contains(&entry.needs)) {
@@ -297,4 +281,86 @@ fn finds_thread_by_title() {
     program.type_text("does 23:59 count");
     keys(&mut program, &mut fake, "enter");
     program.assert_shows("thread 12");
+}
+
+#[test]
+fn list_of_keys_leaves_the_rest_of_the_selection_to_the_search() {
+    let (mut program, _) = start_and_press("enter enter ?");
+    let keys = program.menu_titles();
+    assert!(keys.len() <= 50, "{keys:?}");
+
+    program.keys(":");
+    for title in ["Delete a course", "Duplicate an assignment"].map(String::from) {
+        assert!(!keys.contains(&title) && program.menu_titles().contains(&title), "{title}");
+    }
+}
+
+#[test]
+fn search_lists_no_generic_keys() {
+    let (mut program, _) = find("teams");
+    program.size = (160, 40);
+    program.assert_hides("selected item");
+    assert!(program.menu_titles().len() <= 10, "{:?}", program.menu_titles());
+}
+
+#[test]
+fn partial_match_is_labelled() {
+    find("take attendance").0.assert_hides("Guesses");
+    find("take attendance outdoors").0.assert_shows("Guesses");
+}
+
+#[test]
+fn extension_takes_a_student_or_an_assignment() {
+    let student = data::person(3);
+    for (name, title) in
+        [(&*student.username, format!("Extension for {}", student.name)), ("hw1", "Extension in hw1".into())]
+    {
+        let (mut program, mut fake) = start_and_press("");
+        choose(&mut program, &mut fake, &format!("extension {name}"));
+        answer_questions(&mut program, &mut fake);
+        program.assert_shows(&title);
+    }
+}
+
+#[test]
+fn esc_returns_from_whatever_the_menu_opened() {
+    for query in ["hw1", "cs101", "cs101/people", "cs101/teams", "s7001", "create an account", "sign out"] {
+        let (mut program, mut fake) = start_and_press("enter enter j enter");
+        let position =
+            |program: &Harness<Instructor>| (program.app().scope().map(|it| it.name), program.app().selection());
+        let before = position(&program);
+
+        choose(&mut program, &mut fake, query);
+        keys(&mut program, &mut fake, "esc");
+        assert_eq!(position(&program), before, "{query}");
+    }
+}
+
+/// Presses Esc until the home screen shows, and returns the names of the screens on the way.
+fn way_home(program: &mut Harness<Instructor>, fake: &mut Fake) -> Vec<&'static str> {
+    let leave = |_| {
+        let name = program.app().scope().map(|scope| scope.name).filter(|name| *name != "home")?;
+        keys(program, fake, "esc");
+        Some(name)
+    };
+    (0..30).map_while(leave).collect()
+}
+
+#[test]
+fn many_jumps_close_the_oldest_screens_but_not_the_grading() {
+    let (mut program, mut fake) = start_and_press("enter enter enter");
+    for _ in 0..14 {
+        choose(&mut program, &mut fake, "calendar");
+    }
+
+    let way = way_home(&mut program, &mut fake);
+    assert_eq!((way.len(), way.last()), (11, Some(&"grading")));
+}
+
+#[test]
+fn assignment_is_graded_on_one_screen_at_a_time() {
+    let (mut program, mut fake) = start_and_press("enter enter enter");
+    choose(&mut program, &mut fake, "hw1");
+    keys(&mut program, &mut fake, "j enter");
+    assert_eq!(way_home(&mut program, &mut fake), ["grading", "queue", "queue", "assignments"]);
 }

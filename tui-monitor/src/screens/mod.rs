@@ -3,6 +3,7 @@
 mod demo;
 mod findings;
 mod labels;
+mod menu;
 mod node;
 mod orders;
 mod overview;
@@ -14,6 +15,7 @@ use lectern_tui_kit::action::Scope;
 
 pub use demo::DEMO_TIPS;
 pub use labels::non_member_warning;
+pub use menu::{SHELL_ONLY, SIGNPOSTS};
 pub use orders::show_result;
 pub use overview::Overview;
 

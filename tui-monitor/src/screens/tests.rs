@@ -100,9 +100,13 @@ fn menu_finds_every_action_and_names_shell_commands() {
     let mut monitor = dark();
     let screens = [super::overview::SCOPE.name, super::overview::DEMO_SCOPE.name, super::node::SCOPE.name];
     lectern_tui_kit::testkit::check_menu(&monitor, &screens);
+    lectern_tui_kit::testkit::check_subcommands::<Monitor>(&["status", "watch"]);
 
-    for (query, command) in [("backup", "$ lectern-server backup"), ("correct time", "$ lectern-monitor correct-time")]
-    {
+    for (query, command) in [
+        ("backup", "$ lectern-server backup"),
+        ("correct time", "$ lectern-monitor correct-time"),
+        ("transfer leader", "▸ Make a node the leader"),
+    ] {
         monitor.keys(":");
         monitor.type_text(query);
         monitor.assert_shows(command);

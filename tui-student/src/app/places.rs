@@ -8,7 +8,7 @@ use lectern_features::courses::material::{MaterialPages, Materials};
 use lectern_proto::v1;
 use lectern_text as text;
 use lectern_tui_kit::operation::Job;
-use lectern_tui_kit::place::{ASSIGNMENT, COURSE, PAGE, Place};
+use lectern_tui_kit::place::{ASSIGNMENT, COURSE, PAGE, Place, TAB};
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::material;
 use lectern_tui_kit::shared::material::ReaderScreen;
@@ -28,7 +28,6 @@ pub const QUIZ: &str = "quiz";
 /// The tag of an assignment that students submit in teams.
 pub const TEAM_WORK: &str = "team assignment";
 const UNREAD: &str = "unread";
-const TAB: &str = "tab";
 
 /// The data that only the menu loads.
 #[derive(Debug, Default)]

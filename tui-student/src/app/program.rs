@@ -13,6 +13,7 @@ use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
 use lectern_tui_kit::shared::discussion::Role;
 use lectern_tui_kit::shared::{SharedScreens, account};
+use lectern_tui_kit::signpost::Signpost;
 use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::{placeholders, shared};
 
@@ -48,6 +49,8 @@ impl Program for Student {
     const GATHERS_CHANGES: bool = true;
     const CATALOGUE: &'static [&'static [Entry<Self>]] = super::catalogue::CATALOGUE;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = NOT_FOR_GUESTS;
+    const SIGNPOSTS: &'static [Signpost] = super::catalogue::SIGNPOSTS;
+    const SHELL_ONLY: &'static [(&'static str, &'static str)] = super::catalogue::SHELL_ONLY;
     const DEMO_TIPS: &'static [(Action, &'static str)] =
         &[(TESTS, "trace your bug"), (CHAT, "ask the tutor"), (PALETTE, "find anything")];
 

@@ -1,12 +1,19 @@
 //! Tests for the menu and the catalogue.
 
-use lectern_tui_kit::testkit::{Harness, check_catalogue, check_menu};
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::shared::account;
+use lectern_tui_kit::testkit::{Harness, check_catalogue, check_menu, check_phrases, check_subcommands};
+use lectern_tui_kit::theme::ThemeName;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
 
 use super::server::ServerMode;
 use super::{open, sample_assignment};
+use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::home::screen::Home;
+use crate::quizzes::screen::take::QuizAttemptScreen;
 
 #[test]
 fn catalogue_is_consistent() {
@@ -16,6 +23,52 @@ fn catalogue_is_consistent() {
 #[test]
 fn every_action_is_found_by_its_label_from_the_home() {
     check_menu(&open(Home::default()), &["sign-in", "browser", "home", "add-key", "exam-questions"]);
+}
+
+#[test]
+fn everyday_phrases_find_their_job_first() {
+    let mut harness = open(Home::default());
+    harness.serve(&mut ServerMode::Ready);
+    harness.keys(":");
+    harness.serve(&mut ServerMode::Ready);
+    check_phrases(&harness, concat!(env!("CARGO_MANIFEST_DIR"), "/src/tests/phrases.tsv"));
+}
+
+#[test]
+fn every_subcommand_has_a_row_or_is_shell_only() {
+    check_subcommands::<Student>(&[
+        "connect",
+        "activate",
+        "sign-in",
+        "whoami",
+        "status",
+        "course accept",
+        "course list",
+    ]);
+}
+
+#[test]
+fn options_of_a_question_share_one_row() {
+    let mut harness = open(QuizAttemptScreen::new(crate::quizzes::tests::place(), 2));
+    harness.serve(&mut ServerMode::Ready);
+    harness.keys("g p p p ?");
+
+    let options = harness.menu_titles().into_iter().filter(|title| title.starts_with("option"));
+    assert_eq!(options.count(), 1, "{}", harness.screen());
+}
+
+#[test]
+fn cursor_follows_the_selection_for_screen_readers() {
+    for keys in ["? down down", ": g r a d e down"] {
+        let ctx = RenderContext::new(ThemeName::Mono, true);
+        let model = Model::new(account::State::signed_in("zoe"));
+        let mut harness = Harness::with_render_context(model, Home::default(), super::NOW_MS, ctx);
+        harness.keys(keys);
+
+        let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
+        let cursor = harness.app().view(&mut buffer).expect("the cursor is shown");
+        assert_eq!(buffer[cursor].symbol(), ">", "{keys}");
+    }
 }
 
 /// Two editors of one draft would overwrite each other's text.

@@ -18,11 +18,12 @@ pub struct Needs {
     pub(crate) assignment: Option<&'static str>,
     /// The kind of person.
     pub(crate) person: Option<&'static str>,
+    pub(crate) is_person_optional: bool,
 }
 
 impl Needs {
     /// Nothing, as for signing out.
-    pub const NOTHING: Self = Self { course: false, assignment: None, person: None };
+    pub const NOTHING: Self = Self { course: false, assignment: None, person: None, is_person_optional: false };
     /// A course.
     pub const COURSE: Self = Self { course: true, ..Self::NOTHING };
     /// Any assignment.
@@ -33,10 +34,17 @@ impl Needs {
     pub const STUDENT: Self = Self { person: Some(STUDENT), ..Self::COURSE };
     /// A student in an assignment.
     pub const WORK: Self = Self { person: Some(STUDENT), ..Self::ASSIGNMENT };
+    /// An assignment, and a student if one is selected or named.
+    pub const WORK_OR_ASSIGNMENT: Self = Self { is_person_optional: true, ..Self::WORK };
 
     /// An assignment whose place has the tag `kind`.
     pub const fn assignment(kind: &'static str) -> Self {
         Self { assignment: Some(kind), ..Self::COURSE }
+    }
+
+    /// Drops an optional student whom `selection` lacks.
+    pub(crate) fn given(self, selection: &Selection) -> Self {
+        if self.is_person_optional && !selection.is_student { Self { person: None, ..self } } else { self }
     }
 
     /// Returns the kinds of places that it takes, in the order in which the menu asks for them.
@@ -54,7 +62,7 @@ impl Needs {
             STUDENT => selection.is_student,
             tag => places.iter().any(|place| place.is(tag) && selection.contains(place)),
         };
-        self.kinds().into_iter().find(|kind| !has(kind))
+        self.given(selection).kinds().into_iter().find(|kind| !has(kind))
     }
 }
 
@@ -66,7 +74,7 @@ pub type ReasonFn<P> = fn(&Selection, &<P as Program>::Model) -> Option<String>;
 /// How an entry starts.
 pub(crate) enum Start<P: Program> {
     Run(RunFn<P>),
-    /// Every screen closes, and the first one performs this action.
+    /// The first screen performs this action.
     AtHome(&'static Action),
 }
 
@@ -79,6 +87,8 @@ pub struct Entry<P: Program> {
     pub(crate) start: Start<P>,
     pub(crate) words: &'static str,
     pub(crate) command: &'static str,
+    pub(crate) covers: &'static [&'static str],
+    pub(crate) tab: Option<&'static str>,
     keys: &'static [Action],
     local_key: Option<(&'static Scope, &'static Action)>,
     pub(crate) screens: &'static [&'static Scope],
@@ -93,7 +103,7 @@ impl<P: Program> Entry<P> {
         Self::starting(title, needs, Start::Run(run))
     }
 
-    /// Creates an entry that closes every screen, and leaves `action` to the first one.
+    /// Creates an entry that leaves `action` to the first screen. The others close once the user confirms it.
     pub const fn at_home(title: &'static str, action: &'static Action) -> Self {
         Self::starting(title, Needs::NOTHING, Start::AtHome(action)).keys(std::slice::from_ref(action))
     }
@@ -105,6 +115,8 @@ impl<P: Program> Entry<P> {
             start,
             words: "",
             command: "",
+            covers: &[],
+            tab: None,
             keys: &[],
             local_key: None,
             screens: &[],
@@ -113,7 +125,7 @@ impl<P: Program> Entry<P> {
         }
     }
 
-    /// Adds other everyday words that find it.
+    /// Adds everyday phrases that find it, separated by commas. The search knows their forms and common synonyms.
     #[must_use]
     pub const fn words(mut self, words: &'static str) -> Self {
         self.words = words;
@@ -124,6 +136,20 @@ impl<P: Program> Entry<P> {
     #[must_use]
     pub const fn command(mut self, command: &'static str) -> Self {
         self.command = command;
+        self
+    }
+
+    /// Names other subcommands, or groups of them, whose jobs it also does.
+    #[must_use]
+    pub const fn covers(mut self, subcommands: &'static [&'static str]) -> Self {
+        self.covers = subcommands;
+        self
+    }
+
+    /// Names the course's tab that it opens, so that a search lists only one of the two.
+    #[must_use]
+    pub const fn tab(mut self, name: &'static str) -> Self {
+        self.tab = Some(name);
         self
     }
 

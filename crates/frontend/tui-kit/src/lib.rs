@@ -59,6 +59,7 @@ pub mod screen;
 pub mod selection;
 pub mod settings;
 pub mod shared;
+pub mod signpost;
 pub mod subject;
 mod tasks;
 pub mod terminal;

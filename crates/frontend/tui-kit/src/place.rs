@@ -10,6 +10,8 @@ pub const PERSON: &str = "person";
 pub const STUDENT: &str = "student";
 /// The kind of the program's own screens.
 pub const SCREEN: &str = "screen";
+/// The kind of a course's tab.
+pub const TAB: &str = "tab";
 /// The kind of a thread. The menu lists threads last, so that a title that a student wrote never displaces an action.
 pub const THREAD: &str = "thread";
 /// The kind of a course's materials in the student app.

@@ -21,6 +21,7 @@ use crate::operation::Answer;
 use crate::place::Place;
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Screen, ScreenId, Unsaved};
+use crate::signpost::Signpost;
 
 /// A full-screen terminal program. Defines the program's shared state and how its effects are performed.
 pub trait Program: Debug + Sized + 'static {
@@ -40,6 +41,10 @@ pub trait Program: Debug + Sized + 'static {
     const SCOPES: &'static [Scope];
     /// Everything that can be done from any screen, in parts.
     const CATALOGUE: &'static [&'static [Entry<Self>]] = &[];
+    /// The jobs that are done on a screen's own rows.
+    const SIGNPOSTS: &'static [Signpost] = &[];
+    /// The subcommands, or groups of them, whose jobs the app can't do. Each has phrases that find it in the menu.
+    const SHELL_ONLY: &'static [(&'static str, &'static str)] = &[];
     /// Other programs' commands that the menu names, each after what it does.
     const RELATED_COMMANDS: &'static [(&'static str, &'static str)] = &[];
     /// Whether this crate should report connection problems and the cluster's health. Set it to false in a program
@@ -114,7 +119,7 @@ pub trait Program: Debug + Sized + 'static {
         None
     }
 
-    /// Opens a place returned by `places`. Screens without unsaved text have already been closed.
+    /// Opens a place returned by `places`, as one screen over the current one.
     fn visit(_place: &Place, _cx: &mut Cx<'_, Self>) {}
 
     /// Returns the text that identifies the current user and context in the title line, such as `ada`.

@@ -91,7 +91,7 @@ impl Selection {
         if needs.assignment.is_none() {
             selection.assignment.clear();
         }
-        if needs.person.is_none() {
+        if needs.given(self).person.is_none() {
             selection = selection.with_student(None);
         }
         selection

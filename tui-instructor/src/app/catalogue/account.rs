@@ -27,39 +27,44 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Show work to grade", NOTHING, |_, cx| {
         cx.push(waiting::list(cx.model.cache.home.as_ref().map(|home| &*home.courses).unwrap_or_default()));
     })
-    .words("see all waiting ungraded")
+    .words("what needs grading, left to grade, ungraded submissions, unmarked, grading queue, waiting, todo")
+    .covers(&["next"])
     .keys(&[WAITING])
     .shows(&[&WAITING_SCOPE])
     .page("to-grade", "Work to grade"),
     Entry::new("Show notifications", NOTHING, |_, cx| cx.push(ListScreen::new(NotificationList::default())))
-        .words("see news unread")
+        .words("what is new, unread")
         .command("notification list")
         .keys(&[notifications::NOTIFICATIONS])
         .shows(&[&notifications::SCOPE])
         .page("notifications", "Notifications"),
     Entry::new("Show the calendar", NOTHING, |_, cx| cx.push(CalendarScreen::default()))
-        .words("see due dates ics")
+        .words("upcoming deadlines, what is due this week, schedule")
         .command("calendar list")
         .keys(&[CALENDAR])
         .shows(&[&calendar::SCOPE])
         .page("calendar", "Calendar"),
     Entry::new("Search all courses", NOTHING, |_, cx| cx.push(SearchScreen::new("")))
-        .words("find text")
+        .words("search, find text")
+        .covers(&["search"])
         .keys(&[search::SEARCH])
         .shows(&[&search::SCOPE])
         .page("search", "Search all courses"),
     Entry::new("Create a course", NOTHING, |_, cx| cx.push(course::form::create()))
-        .words("new add class")
+        .words("start a new course")
         .command("course create NAME --title TEXT")
         .keys(&[NEW_COURSE])
         .unless(unless_creator),
     Entry::new("Show all courses", NOTHING, |_, cx| cx.push(ListScreen::new(Courses)))
+        .words("every course on the server")
+        .covers(&["course list"])
         .keys(&[ALL_COURSES])
         .shows(&[&COURSES_SCOPE])
         .page("courses", "All courses")
         .unless(unless_admin),
     Entry::new("Show all accounts", NOTHING, |_, cx| cx.push(accounts::screen::list()))
-        .words("users")
+        .words("manage users, find a user")
+        .covers(&["account list", "account show"])
         .keys(&[ACCOUNTS])
         .shows(&[&ACCOUNTS_SCOPE])
         .page("accounts", "All accounts")
@@ -70,27 +75,32 @@ pub const ENTRIES: &[Entry] = &[
         .page("audit", "Audit log of the server")
         .unless(unless_admin),
     Entry::new("Edit the terms", NOTHING, |_, cx| cx.push(terms::screen::list()))
-        .words("semesters")
+        .words("academic year, term dates")
         .command("term list")
+        .covers(&["term edit"])
         .keys(&[TERMS])
         .shows(&[&TERMS_SCOPE])
         .unless(unless_admin),
     Entry::new("Link accounts to the institution's sign-in", NOTHING, |_, cx| cx.push(links::screen::list()))
-        .words("ldap openid sso")
+        .words("set up single sign-on, sso, ldap, openid, university sign in")
+        .covers(&["account links", "account link"])
         .keys(&[LINKS])
         .shows(&[&LINKS_SCOPE])
         .unless(unless_admin),
     Entry::new("Change your password", NOTHING, |_, cx| cx.push(account::NewPassword::default()))
-        .words("account reset")
+        .words("reset my password, new password")
         .command("password change")
         .keys(&[account::CHANGE_PASSWORD]),
     Entry::new("Change your time zone", NOTHING, |_, cx| cx.push(account::Zone::new(cx.model.cache.home.as_ref())))
+        .words("clock, local time")
+        .covers(&["time-zone"])
         .keys(&[account::TIME_ZONE]),
     Entry::new("Show your signed-in devices", NOTHING, |_, cx| cx.push(ListScreen::new(account::Tokens::default())))
+        .words("active sessions, where I am signed in, my tokens")
         .command("token list")
         .keys(&[account::TOKENS])
         .shows(&[&account::TOKENS_SCOPE]),
-    Entry::at_home("Sign out", &SIGN_OUT).words("logout log").command("sign-out"),
+    Entry::at_home("Sign out", &SIGN_OUT).words("switch account").command("sign-out"),
 ];
 
 fn unless_admin(_selection: &Selection, model: &Model) -> Option<String> {

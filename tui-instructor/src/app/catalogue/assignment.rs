@@ -42,53 +42,81 @@ use crate::results::formulas::admissions::Admissions;
 use crate::results::formulas::keys::{ADMISSIONS_SCOPE, WAIVE_PREREQUISITE};
 use crate::results::gradebook::statistics::StatisticsScreen;
 use crate::results::gradebook::{exports, keys as gradebook};
-use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH};
+use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, OVERRIDE, PUBLISH};
 use crate::ui::records;
 
 const ANY: Needs = Needs::ASSIGNMENT;
 
 pub const ENTRIES: &[Entry] = &[
     Entry::new("Grade submissions", ANY, open_submissions)
-        .words("mark marking grading correct score feedback comment homework work essay")
+        .words(
+            "start grading, grade homework, correct essays, give feedback, read what students submitted, \
+             speedgrader, grade papers, grade with the rubric",
+        )
         .command("submission list {}")
+        .covers(&["submission show", "submission read", "grade mark"])
         .shows(&[&QUEUE_SCOPE, &GRADING_SCOPE, &STUDENTS_SCOPE, &ATTEMPT_CHANGES_SCOPE, &COMMENTS_SCOPE]),
     Entry::new("Post grades", ANY, |it, cx| post(it, false, cx))
-        .words("release return publish show marks scores")
+        .words(
+            "release grades to students, return graded homework, make grades visible, let students see their \
+             grades, release exam grades, hand back graded work, share grades with students, release feedback, \
+             send out grades, let the class see their grades",
+        )
         .command("grade post {}")
         .keys(&[queue::POST]),
     Entry::new("Edit an assignment", ANY, |it, cx| build(it, Part::Task, cx))
-        .words("build change rename task instructions points starter attach homework")
+        .words("edit the instructions, edit the description, attach a file, add starter code, typo, build")
         .command("assignment edit {}")
         .keys(&[BUILD])
         .shows(&[&BUILDER_SCOPE, &PICK_QUESTIONS_SCOPE]),
     Entry::new("Change an assignment's settings", ANY, |it, cx| {
         with_assignment(it, cx, |found, cx| cx.push(assignment::form::edit(&found, cx.model)));
     })
-    .words("edit title points group weight submission types anonymous")
+    .words(
+        "rename an assignment, change the points that it is worth, maximum points, allowed file types, \
+             submission types, anonymous grading, hide names, number of attempts, team assignment, prerequisite, \
+             extra credit, title, allow resubmissions, limit the attempts",
+    )
     .command("assignment edit {}")
+    .covers(&["allowance charge"])
     .keys(&[queue::EDIT_ASSIGNMENT])
     .key_on(&ASSIGNMENTS_SCOPE, &EDIT),
     Entry::new("Edit a rubric", ANY, |it, cx| build(it, Part::NewCriterion, cx))
-        .words("new add create write criterion criteria levels marking scheme")
+        .words(
+            "create a rubric, add a criterion, grading criteria, levels, marking scheme, rubric, add a rubric to \
+             an assignment",
+        )
         .command("rubric edit {}")
+        .covers(&["rubric set", "rubric export"])
         .key_on(&RUBRIC_SCOPE, &EDIT),
     Entry::new("Edit tests", ANY, |it, cx| build(it, Part::NewTest, cx))
-        .words("new add create write upload automatic autograder input output cases")
+        .words(
+            "add test cases, set up the autograder, upload unit tests, automatic grading, hidden tests, input and \
+             output",
+        )
         .command("test set {} FOLDER")
+        .covers(&["test new"])
         .key_on(&CHECKER_SCOPE, &ADD),
     Entry::new("Edit a quiz's questions", Needs::assignment(QUIZ), |it, cx| build(it, Part::NewQuestion, cx))
-        .words("new add write change exam time limit access code shuffle")
-        .command("quiz edit {}"),
+        .words(
+            "add a question to a quiz, set a quiz's time limit, quiz access code, quiz password, shuffle \
+             questions, timer, duration",
+        )
+        .command("quiz edit {}")
+        .covers(&["quiz export", "quiz show"]),
     Entry::new("Try as a student", ANY, rehearse)
-        .words("preview rehearse see view page homework")
+        .words("student view, view as a student, preview an assignment, what students see, rehearse")
         .command("assignment show {}")
         .keys(&[REHEARSE]),
     Entry::new("Try a quiz", Needs::assignment(QUIZ), rehearse)
-        .words("preview rehearse take test exam as student")
+        .words("preview a quiz, take a quiz as a student, rehearse")
         .command("quiz try {}")
         .shows(&[&REHEARSAL_SCOPE]),
     Entry::new("Publish or hide an assignment", ANY, publish)
-        .words("unpublish release visible draft quiz")
+        .words(
+            "publish an assignment, hide an assignment, publish a quiz, hide a quiz, make it visible to students, \
+             available, draft, open an assignment to students, make an assignment live",
+        )
         .command("assignment edit {} --published")
         .keys(&[PUBLISH]),
     Entry::new("Move a deadline by some days", ANY, |it, cx| {
@@ -97,92 +125,124 @@ pub const ENTRIES: &[Entry] = &[
             cx.push(batch::move_dates(&course, vec![found], cx.model));
         });
     })
-    .words("postpone push back shift delay extend due dates week later everybody")
+    .words(
+        "postpone an assignment, push back a deadline, extend the deadline for everyone, extend the deadline \
+             for the whole class, shift all dates, reschedule a quiz, a week later, make an assignment due later, \
+             give everyone more time, give everyone an extension",
+    )
     .command("assignment edit {} --due fri")
     .keys(&[list::MOVE_DATES]),
     Entry::new("Change a due date", ANY, |it, cx| {
         with_assignment(it, cx, |found, cx| cx.push(assignment::form::edit_dates(&found, cx.model)));
     })
-    .words("set deadline opens closes attempts")
+    .words(
+        "set an assignment's deadline, change when it opens or closes, closing date, lock submissions, reopen \
+             an assignment",
+    )
     .command("assignment edit {} --due fri"),
-    Entry::new("Give an extension", ANY, |it, cx| {
-        cx.push(extensions::form::edit(&it.hw(), &lectern_proto::v1::Override::default(), cx.model));
-    })
-    .words("grant more time deadline student section attempt")
-    .command("extend set {} --student NAME --by 2d --reason TEXT")
-    .key_on(&EXTENSIONS_SCOPE, &ADD),
+    Entry::new("Give an extension", Needs::WORK_OR_ASSIGNMENT, give_extension)
+        .words(
+            "extend a deadline, give a student more time, extend for one student, give more days, allow another \
+             attempt, let a student resubmit, let a student submit late, retake a quiz, sick, extension, extend \
+             for a section, more time on an assignment, a student needs more days, later deadline for a student, \
+             individual deadline, give somebody an extra day, reopen an assignment for one student, change one \
+             student's deadline, makeup exam",
+        )
+        .command("extend set {} --student {user} --by 2d --reason TEXT")
+        .keys(&[OVERRIDE])
+        .key_on(&EXTENSIONS_SCOPE, &ADD),
     Entry::new("Show the extensions", ANY, |it, cx| {
         cx.push(extensions::screen::list(&it.hw()));
     })
-    .words("list overrides excused")
+    .words("who has an extension, overrides, who is excused")
     .command("extend list {}")
     .keys(&[list::OVERRIDES, WAIVE_PREREQUISITE])
     .shows(&[&EXTENSIONS_SCOPE]),
     Entry::new("Check off a lab", ANY, |it, cx| cx.push(AttendanceScreen::new(it.hw())))
-        .words("present absent")
+        .words("mark a lab as completed, lab checkoff")
         .command("attendance mark {} STUDENT")
+        .covers(&["attendance list"])
         .keys(&[list::ATTENDANCE])
         .shows(&[&ATTENDANCE_SCOPE]),
     Entry::new("Duplicate an assignment", ANY, duplicate)
-        .words("copy clone repeat weekly last week's lab quiz homework")
+        .words("copy a quiz, copy last week's homework, repeat weekly")
         .command("assignment duplicate {}")
         .keys(&[list::DUPLICATE]),
     Entry::new("Delete an assignment", ANY, |it, cx| {
         with_assignment(it, cx, |found, cx| cx.push(assignment::screen::delete_form(&found)));
     })
-    .words("quiz homework")
+    .words("delete a quiz")
     .command("assignment delete {} --reason TEXT")
     .key_on(&ASSIGNMENTS_SCOPE, &DELETE),
     Entry::new("Show who has submitted", ANY, open_submissions)
-        .words("see hasn't not missing late work students")
-        .command("submission list {}"),
+        .words(
+            "who hasn't submitted, missing submissions, students with missing work, who is late, who submitted \
+             late, list the submissions, how many have submitted, late submissions, overdue work",
+        )
+        .command("submission list {}")
+        .covers(&["assignment activity"]),
     Entry::new("Remind students to submit", ANY, |it, cx| reminders::screen::remind(&it.hw(), None, cx))
-        .words("send reminder nudge chase email message who haven't hasn't not submitted missing")
+        .words("send a reminder, email students who haven't submitted, remind of the deadline, missing work")
         .command("assignment remind {}")
         .keys(&[queue::REMIND])
         .unless(|it, model| {
             records::is_on_paper(cached(it, model)?).then(|| "Students don't submit this online.".into())
         }),
     Entry::new("Hide grades", ANY, |it, cx| post(it, true, cx))
-        .words("unpost marks scores")
+        .words("hide grades from students, take back grades, retract grades")
         .command("grade hide {}")
         .keys(&[queue::HIDE]),
     Entry::new("Download submissions", ANY, |it, cx| cx.push(offline::form::download(&it.hw())))
-        .words("export save work files offline")
+        .words("download all students' files, download homework, zip, grade offline, get everyone's code")
         .command("submission download {}")
         .keys(&[queue::FETCH_WORK]),
     Entry::new("Assign graders", ANY, |it, cx| cx.push(ListScreen::new(Graders { hw: it.hw() })))
-        .words("split share grading ta assistants progress")
+        .words(
+            "split the grading between TAs, divide, distribute, share the grading, who grades what, grading \
+             progress, allocate markers, hand out grading to TAs, assign submissions to TAs, delegate",
+        )
         .command("grader list {}")
+        .covers(&["grader assign"])
         .keys(&[queue::GRADERS])
         .shows(&[&GRADERS_SCOPE]),
     Entry::new("Check for plagiarism", ANY, |it, cx| cx.push(similar::screen::form(&it.hw())))
-        .words("find similar submissions cheating copying similarity jplag moss")
+        .words(
+            "detect cheating, who copied, students copied code from each other, similar submissions, similarity \
+             report, compare submissions, academic integrity, collusion, jplag, moss, turnitin, catch cheaters, \
+             plagiarised, plagiarized, duplicate submissions",
+        )
         .command("similar check {}")
+        .covers(&["similar show", "similar case"])
         .keys(&[queue::SIMILAR])
         .shows(&[&SIMILAR_SCOPE, &PASSAGES_SCOPE]),
     Entry::new("Show the rubric", ANY, |it, cx| cx.push(RubricScreen::new(it.hw())))
-        .words("see criteria levels")
+        .words("criteria, levels")
         .command("rubric show {}")
         .keys(&[queue::RUBRIC])
         .shows(&[&RUBRIC_SCOPE]),
     Entry::new("Show test results", ANY, |it, cx| cx.push(ListScreen::new(TestResults::new(it.hw()))))
-        .words("see failed autograder")
+        .words("failed tests, who passed the tests, autograder output")
         .command("test results {}")
         .keys(&[RESULTS])
         .shows(&[&TEST_RESULTS_SCOPE]),
     Entry::new("Show the autograder's settings and queue", ANY, |it, cx| cx.push(CheckerScreen::new(it.hw())))
-        .words("see tests limits waiting")
+        .words("autograder status, test timeout, memory limit, runners")
         .command("test show {}")
         .keys(&[queue::TESTS])
         .shows(&[&CHECKER_SCOPE]),
     Entry::new("Rerun tests", ANY, |it, cx| cx.push(RerunScreen::new(it.hw())))
-        .words("run again autograder")
+        .words(
+            "run the tests again, rerun on all submissions, regrade with the autograder, retest, run the \
+             autograder",
+        )
         .command("test rerun {}")
         .keys(&[RERUN])
         .shows(&[&RERUN_SCOPE]),
     Entry::new("Show an assignment's statistics", ANY, |it, cx| cx.push(StatisticsScreen::new(it.hw())))
-        .words("see class average mean median histogram")
+        .words(
+            "assignment average, average score, quiz average, score distribution, how the class did on an \
+             assignment",
+        )
         .command("gradebook statistics {}")
         .keys(&[gradebook::STATISTICS]),
     Entry::new("Curve scores", ANY, |it, cx| {
@@ -191,15 +251,19 @@ pub const ENTRIES: &[Entry] = &[
             cx.push(bulk::screen::curve(&hw, found.settings.unwrap_or_default().points_possible));
         });
     })
-    .words("scale bonus points exam")
+    .words(
+        "add points to everyone, give everyone bonus points, give everyone extra points, curve an exam, \
+             scale, raise all grades, bump, boost, zero for missing work, adjust all scores, curve the grades, \
+             extra credit for everyone",
+    )
     .command("grade curve {} --add 2 --reason TEXT")
     .keys(&[gradebook::CURVE]),
     Entry::new("Save the scores by question", ANY, |it, cx| _ = cx.start(exports::scores(it.hw())))
-        .words("export download criterion criteria csv")
+        .words("export rubric scores, criterion")
         .command("grade export {}")
         .keys(&[gradebook::EXPORT_SCORES]),
     Entry::new("Show who is admitted", ANY, |it, cx| cx.push(ListScreen::new(Admissions::new(it.hw()))))
-        .words("prerequisite admission")
+        .words("prerequisite, admission, eligible")
         .command("admission list {}")
         .keys(&[list::ADMISSIONS])
         .shows(&[&ADMISSIONS_SCOPE])
@@ -210,25 +274,37 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Watch a running quiz or exam", Needs::assignment(PROCTORED), |it, cx| {
         cx.push(LiveQuizScreen::new(it.hw()));
     })
-    .words("proctor monitor programming add time end reopen")
+    .words("proctor an exam, monitor an exam, invigilate, who is taking the quiz now, live, in progress")
     .command("quiz live {}")
     .keys(&[LIVE_QUIZ])
     .shows(&[&LIVE_QUIZ_SCOPE]),
     Entry::new("Tell students during a quiz", Needs::assignment(PROCTORED), |it, cx| {
         proctoring::correction::open(it.hw(), None, cx);
     })
-    .words("announce message correction running exam writing")
+    .words("announce during an exam, exam correction, clarification, running")
     .command("announcement create {} --title TEXT --body TEXT")
     .keys(&[proctoring::keys::ANNOUNCE_DURING_QUIZ]),
     Entry::new("Show quiz results", Needs::assignment(QUIZ), |it, cx| cx.push(QuizScreen::new(it.hw())))
-        .words("see exam attempts statistics regrade question fix correct answer key")
+        .words(
+            "quiz attempts, quiz statistics, students' quiz answers, item analysis, hardest questions, how the \
+             class did on a quiz, which questions students got wrong",
+        )
         .command("quiz results {}")
+        .covers(&["quiz attempt", "quiz statistics"])
         .keys(&[list::QUIZ])
         .shows(&[&QUIZ_SCOPE]),
 ];
 
 fn open_submissions(selection: &Selection, cx: &mut Cx<'_>) {
     Instructor::open_assignment(cx, &selection.course, &selection.assignment);
+}
+
+/// Without a selected student, the form asks for a student or a section.
+fn give_extension(selection: &Selection, cx: &mut Cx<'_>) {
+    match selection.person.clone() {
+        Some(student) => extensions::form::open(selection.hw(), student, cx),
+        None => cx.push(extensions::form::edit(&selection.hw(), &lectern_proto::v1::Override::default(), cx.model)),
+    }
 }
 
 fn build(selection: &Selection, part: Part, cx: &mut Cx<'_>) {

@@ -40,34 +40,48 @@ const COURSE: Needs = Needs::COURSE;
 
 pub const ENTRIES: &[Entry] = &[
     Entry::new("Create an assignment", COURSE, |it, cx| cx.push(assignment::form::create(&it.course, cx.model)))
-        .words("new add make set homework lab project essay exercise")
+        .words("assign homework, post new homework, programming assignment, set up an assignment")
         .command("assignment create {}/NAME")
         .key_on(&ASSIGNMENTS_SCOPE, &ADD)
         .page("new-assignment", "New assignment"),
     Entry::new("Create a quiz", COURSE, |it, cx| cx.push(assignment::form::create_quiz(&it.course, cx.model)))
-        .words("new add make write exam midterm test")
+        .words("online quiz, multiple choice quiz, schedule a quiz, timed quiz")
         .command("quiz create {}/NAME FILE")
         .keys(&[ADD_QUIZ]),
     Entry::new("Create a programming exam", COURSE, |it, cx| {
         cx.push(assignment::form::create_exam(&it.course, cx.model));
     })
-    .words("new add make set up timed coding midterm")
+    .words("create an exam, timed coding exam")
     .command("assignment create {}/NAME --time-limit 60m --exam"),
     Entry::new("Take attendance", COURSE, |it, cx| {
         let course = it.course.clone();
         let all = assignment::Assignments { course: course.clone() };
         with(all, cx, move |all, cx| attendance::meeting::open(&course, &all, cx));
     })
-    .words("roll call register meeting lecture present absent room code")
+    .words(
+        "roll call, take the register, mark present, mark absent, record attendance, who came to class, room \
+             code, check in code, lecture meeting, record who showed up, who was absent, attendance report",
+    )
     .command("attendance open {}")
+    .covers(&["attendance close"])
     .keys(&[MEETING]),
     Entry::new("Write an announcement", COURSE, |it, cx| cx.push(WriteScreen::announcement(&it.course)))
-        .words("new make post publish send tell email message class students news")
+        .words(
+            "post an announcement, send an announcement, message the class, email all students, send a message to \
+             everyone, class is cancelled, announce, post an update for students, notify students, let the class \
+             know, inform students, email everyone in the course",
+        )
         .command("announcement create {} --title TEXT --body TEXT")
+        .key_on(&ANNOUNCEMENTS_SCOPE, &discussion::ANNOUNCE)
         .shows(&[&discussion::WRITE_SCOPE]),
     Entry::new("Answer questions", COURSE, |it, cx| cx.push(CourseScreen::open_threads(&it.course)))
-        .words("reply forum discussion unanswered open students")
+        .words(
+            "reply to a student, students' questions, unanswered questions, read the forum, reply to a thread, \
+             forum posts, messages, message a student privately, what students are asking, answer forum questions",
+        )
         .command("thread list {}")
+        .covers(&["thread show", "thread reply"])
+        .tab("threads")
         .keys(&[THREADS])
         .shows(&[&THREADS_SCOPE, &discussion::THREAD_SCOPE, &discussion::MODERATION_SCOPE]),
     Entry::new("Upload a material", COURSE, |it, cx| {
@@ -76,96 +90,136 @@ pub const ENTRIES: &[Entry] = &[
             cx.push(materials::form::add(&course, &library.modules, zone_of(&course, cx.model)));
         });
     })
-    .words("new share post lecture slides notes pdf file handout reading")
+    .words(
+        "add a material, upload a file, share lecture slides, post lecture notes, video, put slides online, \
+             add course content, share a file with students",
+    )
     .command("material upload {} FILE")
     .key_on(&MATERIALS_SCOPE, &ADD),
     Entry::new("Create a module", COURSE, |it, cx| {
         cx.push(materials::form::module(&it.course, None, zone_of(&it.course, cx.model)));
     })
-    .words("new add week chapter")
+    .words("add a week, chapter, unit, organise materials, folder")
     .command("module create {} NAME")
     .keys(&[NEW_MODULE]),
     Entry::new("Decide extension requests", COURSE, |it, cx| cx.push(extensions::requests::list(&it.course)))
-        .words("grant decline approve more time")
+        .words("approve an extension, decline an extension, who asked for more time, pending")
         .command("extend requests {}")
+        .covers(&["extend grant", "extend decline"])
         .keys(&[TIME_REQUESTS])
         .shows(&[&TIME_REQUESTS_SCOPE])
         .page("extension-requests", "Extension requests"),
     Entry::new("Decide regrade requests", COURSE, |it, cx| cx.push(ListScreen::new(Regrades::new(&it.course))))
-        .words("grant decline answer appeal remark")
+        .words(
+            "answer a regrade request, review regrades, grade appeals, grade complaints, pending, a student wants \
+             a regrade",
+        )
         .command("regrade list {}")
+        .covers(&["regrade"])
         .keys(&[REGRADES])
         .shows(&[&REGRADES_SCOPE, &REGRADE_SCOPE])
         .page("regrade-requests", "Regrade requests"),
     Entry::new("Decide on late work", COURSE, |it, cx| open_tab(it, Section::Requests, cx))
-        .words("grant decline accept requests submissions")
+        .words("accept a late submission, late work requests, after closing")
         .command("late-work list {}")
+        .covers(&["late-work"])
+        .tab("requests")
         .keys(&[REQUESTS])
         .shows(&[&REQUESTS_SCOPE, &REQUEST_SCOPE]),
     Entry::new("Add a question to the bank", COURSE, |it, cx| cx.push(bank::form::add(&it.course)))
-        .words("new create write multiple choice numeric essay")
+        .words("write a question, multiple choice question, numeric")
         .command("question create {} FILE")
         .key_on(&BANK_SCOPE, &ADD),
     Entry::new("Import questions", COURSE, |it, cx| cx.push(bank::form::import(&it.course)))
-        .words("upload quiz canvas moodle qti gift")
+        .words("import a quiz from canvas or moodle, qti, gift")
         .command("question import {} FILE")
         .keys(&[IMPORT_ITEMS]),
     Entry::new("Show the question bank", COURSE, |it, cx| cx.push(BankScreen::new(&it.course)))
-        .words("see quiz items")
+        .words("question pool, item bank, all quiz questions")
         .command("question list {}")
+        .covers(&["question show"])
         .keys(&[BANK])
         .shows(&[&BANK_SCOPE])
         .page("question-bank", "Question bank"),
     Entry::new("Show which topics are difficult", COURSE, |it, cx| cx.push(mastery::screen::list(&it.course)))
-        .words("see mastery")
+        .words("mastery, weak topics, hard concepts, what the class struggles with, understand")
+        .covers(&["mastery"])
         .keys(&[TOPICS])
         .shows(&[&TOPICS_SCOPE])
         .page("topics", "Topics"),
     Entry::new("Show where students are stuck", COURSE, |it, cx| cx.push(tutor::screen::list(&it.course)))
-        .words("see tutor failed tests")
+        .words(
+            "struggling students, who needs help, common mistakes, what students ask the tutor, confused, \
+             students who are falling behind, at risk, which students are struggling",
+        )
+        .covers(&["thread stuck"])
         .keys(&[STUCK])
         .shows(&[&STUCK_SCOPE])
         .page("where-students-are-stuck", "Where students are stuck"),
     Entry::new("Preview the tutor", COURSE, |it, cx| cx.push(tutor::preview::form(&it.course, "", "")))
-        .words("weak strong student")
+        .words("try the AI tutor, chatbot")
+        .covers(&["thread preview"])
         .keys(&[PREVIEW])
         .page("preview-the-tutor", "Preview the tutor"),
     Entry::new("Extend dates after an outage", COURSE, |it, cx| cx.push(outages::screen::list(&it.course)))
-        .words("server down")
+        .words("the server was down, downtime, extend deadlines after a crash")
+        .covers(&["outage"])
         .keys(&[OUTAGES])
         .shows(&[&OUTAGES_SCOPE, &EXTENDING_SCOPE])
         .page("outages", "Outages"),
     Entry::new("Search the course's text", COURSE, |it, cx| cx.push(SearchScreen::new(&it.course)))
-        .words("find materials threads")
+        .words("search the materials, search the forum, keyword")
         .keys(&[SEARCH_COURSE]),
     Entry::new("List the assignments", COURSE, |it, cx| open_tab(it, Section::Assignments, cx))
+        .words("list the quizzes")
         .command("assignment list {}")
+        .covers(&["quiz list"])
+        .tab("assignments")
         .shows(&[&ASSIGNMENTS_SCOPE]),
     Entry::new("List the materials", COURSE, |it, cx| open_tab(it, Section::Materials, cx))
+        .words("course files, course content, modules")
         .command("material list {}")
+        .covers(&["material read", "material download", "module list"])
+        .tab("materials")
         .shows(&[&MATERIALS_SCOPE, &OPENINGS_SCOPE, &material::READER_SCOPE, &material::LINKS_SCOPE]),
     Entry::new("List the announcements", COURSE, |it, cx| open_tab(it, Section::Announcements, cx))
+        .words("past announcements")
         .command("announcement list {}")
+        .covers(&["announcement show"])
+        .tab("announcements")
         .shows(&[&ANNOUNCEMENTS_SCOPE, &discussion::STAFF_ANNOUNCEMENT_SCOPE]),
     Entry::new("Show the audit log", COURSE, |it, cx| open_tab(it, Section::Audit, cx))
-        .words("see history who changed")
+        .words(
+            "who changed a grade, grade history, history of changes, audit trail, activity log, who did what, \
+             logs",
+        )
+        .covers(&["audit list"])
+        .tab("audit")
         .shows(&[&AUDIT_SCOPE]),
     Entry::new("Show who opened which work", COURSE, |it, cx| cx.push(accesses::list(&it.course)))
-        .words("see access log staff")
+        .words("access log, which staff viewed a submission")
+        .covers(&["audit accesses"])
         .keys(&[ACCESSES])
         .shows(&[&ACCESSES_SCOPE]),
     Entry::new("Edit or publish a course", COURSE, |it, cx| {
         with(course::Course::of(&it.course), cx, |found, cx| cx.push(course::form::edit(&found)));
     })
-    .words("settings rename complete time zone")
+    .words(
+        "course settings, publish a course, hide a course, rename a course, edit the syllabus, upload the \
+             syllabus, complete a course, archive a course, close a course, conclude, course time zone, make the \
+             course visible to students, close the course at the end of term, end a course, open the course to \
+             students",
+    )
     .command("course edit {}")
+    .covers(&["course publish", "course unpublish", "course complete", "course show"])
     .keys(&[COURSE_SETTINGS]),
     Entry::new("Copy a course", COURSE, |it, cx| cx.push(course::form::copy(&it.course, &title(it, cx))))
-        .words("duplicate next term semester")
+        .words("reuse last term's course, copy to next term, roll over, next year, copy content from an old course")
         .command("course copy {} NAME")
         .keys(&[COPY_COURSE])
         .unless(unless_creator),
     Entry::new("Delete a course", COURSE, |it, cx| cx.push(course::form::deletion(&it.course, &title(it, cx))))
+        .covers(&["course delete"])
         .keys(&[DELETE_COURSE]),
 ];
 

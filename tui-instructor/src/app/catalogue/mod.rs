@@ -6,6 +6,8 @@ mod assignment;
 mod course;
 mod people;
 mod results;
+mod shell_only;
+mod signposts;
 mod student;
 
 use lectern_proto::v1;
@@ -16,6 +18,8 @@ use lectern_tui_kit::selection::Selection;
 
 use crate::app::{Cx, Instructor, Job, Model};
 use crate::ui::records;
+pub use shell_only::SHELL_ONLY;
+pub use signposts::SIGNPOSTS;
 
 type Entry = catalogue::Entry<Instructor>;
 

@@ -21,44 +21,67 @@ const COURSE: Needs = Needs::COURSE;
 
 pub const ENTRIES: &[Entry] = &[
     Entry::new("Add a person", COURSE, |it, cx| cx.push(form::add(&it.course)))
-        .words("new enroll invite student ta teaching assistant")
+        .words(
+            "add a student, add a TA, enrol a student, invite a student, add somebody to the course, add staff to \
+             the course, add a grader, co-instructor, add to the roster, add a student who joins late, add an \
+             auditor, give a TA access to the course",
+        )
         .command("roster add {} USERNAME")
         .key_on(&PEOPLE_SCOPE, &ADD),
     Entry::new("Change a role or section", Needs::PERSON, |it, cx| open_form(it, form::edit, cx))
-        .words("move student ta create second")
+        .words(
+            "move a student to another section, switch sections, make a student a TA, promote, TA permissions, \
+             limit a TA to a section, create a section, inactive, put a student in a section",
+        )
         .command("roster move {} {user} SECTION")
+        .covers(&["roster role", "roster limit", "roster state", "section create"])
         .keys(&[ROLE]),
     Entry::new("Remove a person", Needs::PERSON, |it, cx| open_form(it, form::remove, cx))
-        .words("drop unenroll student ta from course")
+        .words(
+            "remove a student from the course, drop a student, unenrol, unenroll, kick out, remove a TA, withdraw \
+             a student, remove from the course, take a student off the roster, a student left the course, drop \
+             from the class",
+        )
         .command("roster remove {} {user}")
         .keys(&[REMOVE]),
     Entry::new("Import a class list", COURSE, |it, cx| cx.push(form::import(&it.course)))
-        .words("upload enroll students people csv")
+        .words("import the roster, import students from a spreadsheet, bulk enrol students, add many students, sis")
         .command("roster import {} --enrollments FILE")
         .key_on(&PEOPLE_SCOPE, &IMPORT),
     Entry::new("Create sign-in codes", COURSE, |it, cx| cx.push(form::codes(&it.course, None)))
-        .words("activate login students")
+        .words("activation codes, first sign in of students, invitations")
         .command("roster codes {} --output FILE")
         .keys(&[CODES]),
-    Entry::new("Create or revoke a join code", COURSE, |it, cx| cx.push(join_codes::screen::list(&it.course)))
-        .words("new enroll enrol invite")
+    Entry::new("Create a join code", COURSE, |it, cx| cx.push(join_codes::screen::list(&it.course)))
+        .words("enrolment code, invite link, invite code, course code, let students join, self enrol")
         .command("join-code create {}")
+        .covers(&["join-code list"])
         .keys(&[JOIN_CODES])
         .shows(&[&JOIN_CODES_SCOPE])
         .page("join-codes", "Join codes"),
     Entry::new("Create teams", COURSE, |it, cx| cx.push(teams::form::set(&it.course, None)))
-        .words("new add make groups partners pairs")
+        .words(
+            "put students into groups, split the class into teams, project groups, form pairs, make project \
+             groups, create student groups, group work, pair up students, assign lab partners, divide students \
+             into groups",
+        )
         .command("team create {} NAME")
         .key_on(&TEAM_SETS_SCOPE, &ADD),
     Entry::new("Show the teams", COURSE, |it, cx| cx.push(teams::screen::list(&it.course)))
-        .words("see change groups partners pairs")
+        .words("who is in which team, team members, manage teams")
         .command("team list {}")
+        .covers(&["team edit", "team set"])
         .keys(&[TEAM_SETS])
         .shows(&[&TEAM_SETS_SCOPE, &TEAMS_SCOPE])
         .page("teams", "Teams"),
     Entry::new("List the people", COURSE, |it, cx| open_tab(it, Section::People, cx))
-        .words("see roster class students")
+        .words(
+            "roster, class list, list the students, who is enrolled, who is in my course, participants, sections, \
+             staff, email addresses, how many students are enrolled",
+        )
         .command("roster list {}")
+        .covers(&["section list"])
+        .tab("people")
         .shows(&[&PEOPLE_SCOPE, &CODES_SCOPE]),
 ];
 

@@ -33,73 +33,93 @@ const COURSE: Needs = Needs::COURSE;
 
 pub const ENTRIES: &[Entry] = &[
     Entry::new("Type scores", COURSE, |it, cx| open_tab(it, Section::Gradebook, cx))
-        .words("enter record change marks points paper exam")
+        .words(
+            "enter grades, gradebook, show all grades, record paper exam scores, input grades manually, clear a \
+             score, grade table",
+        )
         .command("grade set {}/NAME STUDENT 10")
+        .covers(&["gradebook show", "grade list", "grade clear"])
+        .tab("gradebook")
         .shows(&[&GRADEBOOK_SCOPE]),
     Entry::new("Export the gradebook", COURSE, export)
-        .words("download save grades marks csv excel spreadsheet")
+        .words("export grades, download grades as a spreadsheet, save grades to a file, back up the grades")
         .command("gradebook export {}")
         .keys(&[EXPORT]),
     Entry::new("Import grades", COURSE, |it, cx| cx.push(bulk::screen::import(&it.course)))
-        .words("upload marks scores csv excel spreadsheet")
+        .words("upload grades from a spreadsheet, bulk upload a file of grades")
         .command("grade import {} FILE --reason TEXT")
         .keys(&[IMPORT_GRADES]),
     Entry::new("Send scores back to Canvas or Moodle", COURSE, |it, cx| {
         cx.push(gradebook::form::export_like(&it.course));
     })
-    .words("export fill gradebook file")
+    .words("export grades to canvas, export grades to moodle, sync, lms")
     .keys(&[EXPORT_LIKE]),
     Entry::new("Undo an import or curve", COURSE, |it, cx| cx.push(bulk::screen::changes(&it.course)))
-        .words("revert")
+        .words("undo a curve, undo a grade import, undo grade changes")
         .command("grade changes {}")
+        .covers(&["grade undo"])
         .keys(&[CHANGES])
         .shows(&[&CHANGES_SCOPE]),
     Entry::new("Export final grades", COURSE, |it, cx| _ = final_grades::screen::export(&it.course, cx))
-        .words("submit file end term")
+        .words("submit final grades, send grades to the registrar, end of term")
         .command("gradebook registrar {}")
         .keys(&[REGISTRAR, EXPORT_FINAL_GRADES]),
     Entry::new("Check the final grades", COURSE, |it, cx| cx.push(FinalGradesScreen::new(&it.course)))
-        .words("show registrar end of term")
+        .words("who is failing the course, who passes, finalise, finalize, end of term, calculate final grades")
         .command("gradebook final {}")
         .keys(&[FINAL_GRADES])
         .shows(&[&FINAL_GRADES_SCOPE])
         .page("final-grades", "Final grades"),
     Entry::new("Edit weights", COURSE, |it, cx| cx.push(ListScreen::new(Groups { course: it.course.clone() })))
-        .words("change set categories groups drop lowest")
+        .words(
+            "grade weights, category weights, assignment groups, drop the lowest score, drop the lowest quiz, \
+             drop the worst homework, how much exams count, percent of the final grade, make exams worth a \
+             percent, ignore the worst quiz, weight exams and homework, set homework to 30% of the grade",
+        )
         .command("group list {}")
+        .covers(&["group edit"])
         .keys(&[GROUPS])
         .shows(&[&GROUPS_SCOPE])
         .page("groups-and-weights", "Groups and weights"),
     Entry::new("Add a weighted group", COURSE, |it, cx| cx.push(groups::form::create(&it.course)))
-        .words("new create category")
+        .words("add a grade category, create an assignment group")
         .command("group create {}/NAME")
         .key_on(&GROUPS_SCOPE, &ADD),
     Entry::new("Edit letter grades", COURSE, |it, cx| {
         let course = it.course.clone();
         with(policy::Policy::of(&course), cx, move |current, cx| cx.push(policy::form::edit(&course, &current)));
     })
-    .words("change grading scheme policy boundaries cutoffs missing")
+    .words(
+        "grading scheme, grading scale, grading policy, grade boundaries, grade cutoffs, thresholds, \
+             rounding, what counts as an A or a B, passing grade",
+    )
     .command("policy set {}")
+    .covers(&["policy show"])
     .keys(&[POLICY]),
     Entry::new("Edit the late rules", COURSE, |it, cx| cx.push(late_rules::screen::list(&it.course)))
-        .words("change set penalty policy deduction")
+        .words(
+            "late penalty, set the late policy, deduct points for late work, percent per day, grace period, \
+             lateness, allow late submissions",
+        )
         .command("late show {}")
+        .covers(&["late set"])
         .keys(&[LATE_RULES])
         .shows(&[&LATE_RULES_SCOPE])
         .page("late-rules", "Late rules"),
     Entry::new("Show everybody's late days", COURSE, |it, cx| cx.push(late_rules::balances::list(&it.course)))
-        .words("see allowances left")
+        .words("late days left, late days that students used, slip days, allowances")
         .command("allowance list {}")
         .keys(&[BALANCES])
         .shows(&[&BALANCES_SCOPE])
         .page("late-days", "Late days"),
     Entry::new("Edit the formulas", COURSE, |it, cx| cx.push(ListScreen::new(Formulas::new(&it.course))))
-        .words("calculated columns result table cap hurdle")
+        .words("add a calculated column, grade formula, result table")
+        .covers(&["column list", "column set", "column rename", "result show", "result set"])
         .keys(&[FORMULAS])
         .shows(&[&FORMULAS_SCOPE])
         .page("formulas", "Formulas"),
     Entry::new("Show the course's statistics", COURSE, |it, cx| cx.push(StatisticsScreen::new(it.hw())))
-        .words("see histogram distribution")
+        .words("class average, grade distribution, how the class is doing, performance")
         .command("gradebook statistics {}")
         .shows(&[&STATISTICS_SCOPE])
         .page("statistics", "Statistics"),
@@ -107,7 +127,7 @@ pub const ENTRIES: &[Entry] = &[
         let request = v1::RecalculateGradesRequest { course: it.course.clone(), ..Default::default() };
         cx.start(Job::save(request).saying("Grades recalculated."));
     })
-    .words("apply current rules")
+    .words("recompute grades, apply the current rules")
     .command("grade recalculate {}")
     .keys(&[RECALCULATE]),
 ];

@@ -8,7 +8,6 @@ use lectern_tui_kit::selection::Selection;
 use super::{Entry, cached, refuse, with, with_assignment};
 use crate::app::{Cx, Model};
 use crate::assignments::assignment::batch;
-use crate::deadlines::extensions;
 use crate::deadlines::late_rules::keys::GIVE_UNITS;
 use crate::deadlines::late_rules::{Allowances, balances};
 use crate::grading::marking::keys::{POST_ONE, SUBMIT_FOR_STUDENT, WAIVE};
@@ -23,76 +22,92 @@ use crate::results::formulas::course_grade::CourseGradeScreen;
 use crate::results::formulas::keys::COURSE_GRADE_SCOPE;
 use crate::results::gradebook::keys::{EXPLAIN_SCORES, FINAL_GRADE};
 use crate::results::{final_grades, gradebook};
-use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, STUDENT_PAGE};
+use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, STUDENT_PAGE};
 
 const ANONYMOUS: &str = "This is graded anonymously.";
 
 pub const ENTRIES: &[Entry] = &[
     Entry::new("Show a student's scores", Needs::STUDENT, |it, cx| cx.push(StudentScreen::new(&it.course, &it.who())))
-        .words("see look up view page grades marks record")
+        .words(
+            "look up a student, find a student, student profile, student record, student progress, details, how a \
+             student is doing",
+        )
         .command("roster show {} {user}")
         .keys(&[STUDENT_PAGE])
         .shows(&[&STUDENT_SCOPE]),
-    Entry::new("Give a student more time", Needs::WORK, |it, cx| extensions::form::open(it.hw(), it.who(), cx))
-        .words("grant extension extend deadline another attempt")
-        .command("extend set {} --student {user} --by 2d --reason TEXT")
-        .keys(&[OVERRIDE]),
     Entry::new("Excuse a student", Needs::WORK, |it, cx| {
         cx.push(batch::excuse(&it.course, vec![it.assignment.clone()], &[it.who()], ""));
     })
-    .words("sick ill exempt absence work")
+    .words(
+        "excuse from an assignment, exempt, excuse an absence, sick, ill, medical, missed quiz, waive an \
+             assignment, skip an assignment, doctor's note",
+    )
     .keys(&[EXCUSE]),
     Entry::new("Grade a student's work", Needs::WORK, |it, cx| grade(it, None, cx))
-        .words("open change score feedback submission")
+        .words(
+            "change a grade, change a student's score, fix a wrong grade, override a score, open a student's \
+             submission, leave feedback",
+        )
         .command("grade set {} {user} 10")
         .unless(unless_anonymous),
     Entry::new("Waive a student's penalty", Needs::WORK, |it, cx| {
         grade(it, Some("Press w to waive the late penalty, and ctrl-s to save."), cx);
     })
-    .words("forgive remove late deduction")
+    .words(
+        "waive the late penalty, remove the late penalty, forgive a late submission, cancel a student's late \
+             penalty, excuse lateness, mark as on time, don't penalise a late submission",
+    )
     .command("grade set {} {user} 10 --waive-late true")
     .keys(&[WAIVE])
     .unless(unless_anonymous),
     Entry::new("Submit for a student", Needs::WORK, submit)
-        .words("upload mailed work behalf")
+        .words("upload on behalf of a student, upload work that a student emailed")
         .command("submission create {} {user} FILE --reason TEXT")
         .keys(&[SUBMIT_FOR_STUDENT]),
     Entry::new("Post or hide a student's grade", Needs::WORK, post)
-        .words("release return one")
+        .words("release one student's grade")
         .keys(&[POST_ONE])
         .unless(unless_anonymous),
     Entry::new("Give extra time in all quizzes", Needs::STUDENT, |it, cx| {
         with_report(it, cx, |it, report, cx| cx.push(batch::extra_time(&it.course, &report.enrollment)));
     })
-    .words("accommodation disability exams student")
+    .words(
+        "accommodation, disability, give a student extra time on exams, extended time, time and a half, \
+             double time, accessibility, set up testing accommodations, more time on tests, special needs",
+    )
     .command("roster extra-time {} {user} 50")
     .keys(&[EXTRA_TIME]),
     Entry::new("Give a student more late days", Needs::STUDENT, give_late_days)
-        .words("add allowance units retake")
+        .words("add late days, extra slip days, allowance units")
+        .covers(&["allowance give"])
         .keys(&[GIVE_UNITS]),
     Entry::new("Excuse the work due before a student joined", Needs::STUDENT, |it, cx| {
         with_report(it, cx, excuse_latecomer);
     })
-    .words("missed earlier latecomer")
+    .words("joined late, latecomer, enrolled late")
+    .covers(&["roster excuse"])
     .keys(&[EXCUSE_LATE_JOINER]),
     Entry::new("Explain a student's grade", Needs::STUDENT, |it, cx| {
         cx.push(CourseGradeScreen::new(&it.course, &it.who()));
     })
-    .words("why total")
+    .words("why this grade, how the grade is calculated, grade breakdown, total")
     .command("grade explain {} {user}")
     .keys(&[EXPLAIN_GRADE])
     .shows(&[&COURSE_GRADE_SCOPE]),
     Entry::new("Explain each of a student's scores", Needs::STUDENT, |it, cx| {
         cx.start(gradebook::screen::explain_scores(&it.course, &it.who().username));
     })
-    .words("why calculated")
     .keys(&[EXPLAIN_SCORES]),
     Entry::new("Set a final grade by hand", Needs::STUDENT, |it, cx| {
         with_report(it, cx, |it, report, cx| {
             cx.push(final_grades::form::form(&it.course, it.who(), &report.total, None));
         });
     })
-    .words("override incomplete withdrawn pass fail student")
+    .words(
+        "override the final grade, change a student's letter grade, give an incomplete, withdrawn, pass or \
+             fail, manually",
+    )
+    .covers(&["grade final"])
     .keys(&[FINAL_GRADE, SET_FINAL_GRADE]),
 ];
 

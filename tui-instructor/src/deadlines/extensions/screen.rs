@@ -17,7 +17,7 @@ use super::form::target_label;
 use super::keys::EXTENSIONS_SCOPE;
 use super::{Extensions, Target, form};
 use crate::app::{Cx, Instructor, Job, Rows};
-use crate::ui::keys::{DELETE, EDIT};
+use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::names;
 use crate::ui::section_filter::SectionFilter;
 
@@ -62,6 +62,7 @@ impl Listing<Instructor> for List {
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
+            (ADD, _) => cx.push(form::edit(&self.hw, &v1::Override::default(), cx.model)),
             (OPEN | EDIT, Some(extension)) => cx.push(form::edit(&self.hw, extension, cx.model)),
             (DELETE, Some(extension)) => {
                 let question = Confirm {

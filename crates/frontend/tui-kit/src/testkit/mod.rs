@@ -14,7 +14,7 @@ mod picture;
 mod previews;
 mod svg;
 
-pub use catalogue::{check_catalogue, check_menu};
+pub use catalogue::{check_catalogue, check_menu, check_phrases, check_subcommands};
 pub use cluster::cluster_status;
 pub use fake_server::{FakeCall, FakeServer};
 pub use features::check_features;

@@ -5,7 +5,7 @@ use crossterm::event::{KeyEvent, MouseEvent};
 use super::contents::way_to;
 use super::item::{Choice, Item};
 use super::sections::is_menu_key;
-use super::{Intent, Menu, Mode, Outcome, Question, search};
+use super::{Extent, Intent, Menu, Mode, Outcome, Question};
 use crate::action::{Action, HELP, Scope};
 use crate::app::{App, Overlay};
 use crate::catalogue;
@@ -23,7 +23,9 @@ impl<P: Program> App<P> {
         if is_search || !self.selection().assignment.is_empty() {
             self.with_model(|cx| P::menu_opened(cx));
         }
-        self.overlay = Some(Overlay::Menu(Box::new(Menu::new(mode, self.menu_contents(is_search)))));
+
+        let contents = self.menu_contents(if is_search { Extent::Selection } else { Extent::Keys });
+        self.overlay = Some(Overlay::Menu(Box::new(Menu::new(mode, contents))));
     }
 
     pub(in crate::app) fn menu_key(&mut self, key: KeyEvent) {
@@ -74,6 +76,7 @@ impl<P: Program> App<P> {
     }
 
     fn choose(&mut self, item: &Item, menu: &Menu) {
+        let names = menu.names_in(menu.cursor.selected()).to_vec();
         match (&item.choice, &menu.mode, &item.reason) {
             (Choice::Place(place), Mode::Ask(question), _) => {
                 let mut intent = question.intent.clone();
@@ -81,14 +84,17 @@ impl<P: Program> App<P> {
                 intent.names.retain(|(kind, _)| *kind != question.kind);
                 self.pursue(intent);
             }
-            (Choice::Entry(index), ..) => self.choose_entry(*index, item, &menu.query),
+            (Choice::Entry(index), ..) => self.choose_entry(*index, names),
             (_, _, Some(reason)) => self.show_toast(Tone::Bad, reason.clone()),
             (Choice::Action(action), ..) => self.act(action),
-            (Choice::Elsewhere(scope, action), ..) => self.lead_to(scope, action),
-            (Choice::Home, ..) => self.go_back_to(0),
+            (Choice::Elsewhere(scope, action), ..) => {
+                let purpose = item.signpost.map_or_else(|| action.help.to_owned(), |it| format!("{}.", it.title));
+                self.lead_to(scope, action, &purpose, names);
+            }
+            (Choice::Numbered(_), ..) => self.show_toast(Tone::Plain, format!("Press one of the keys {}.", item.key)),
+            (Choice::Home(_), ..) => _ = self.return_to(0),
             (Choice::Page(index, place), ..) => self.pursue(intent(*index, Selection::default().with_place(place))),
             (Choice::Place(place), ..) => {
-                self.go_back_to(0);
                 self.errand.selection = Some(Selection::default().with_place(place));
                 self.with_top(|_, cx| P::visit(place, cx));
             }
@@ -98,10 +104,9 @@ impl<P: Program> App<P> {
         }
     }
 
-    fn choose_entry(&mut self, index: usize, item: &Item, query: &str) {
+    fn choose_entry(&mut self, index: usize, names: Vec<(&'static str, String)>) {
         let (Some(entry), Some(situation)) = (catalogue::entries::<P>().nth(index), self.situation()) else { return };
-        let mut intent = intent(index, situation.selection.limited_to(entry.needs));
-        intent.names = self.names_in(query, item, &entry.needs.kinds(), &intent.selection);
+        let intent = Intent { names, ..intent(index, situation.selection.limited_to(entry.needs)) };
 
         match self.own_action(entry, &situation) {
             // The screen may know more than the selection, such as which rows are marked.
@@ -110,45 +115,24 @@ impl<P: Program> App<P> {
         }
     }
 
-    /// Returns the words at the end of `query` that name a place of each of the `kinds`.
-    fn names_in(
-        &self,
-        query: &str,
-        entry: &Item,
-        kinds: &[&'static str],
-        selection: &Selection,
-    ) -> Vec<(&'static str, String)> {
-        let mut names = Vec::new();
-        for kind in kinds {
-            let targets = self.targets(kind, selection);
-            let words = search::words_that_match(search::name_after(query, entry, &targets), &targets);
-            names.extend((!words.is_empty()).then_some((*kind, words)));
-        }
-
-        // A name that matches nothing must not fall back to the selection.
-        let unknown = search::name_after(query, entry, &[]);
-        if names.is_empty() && !unknown.is_empty() {
-            names.extend(kinds.first().filter(|kind| **kind != COURSE).map(|kind| (*kind, unknown.to_owned())));
-        }
-        names
-    }
-
     /// Opens the screen that has `action`, and says which key to press there.
-    fn lead_to(&mut self, scope: &'static Scope, action: &'static Action) {
+    fn lead_to(&mut self, scope: &'static Scope, action: &Action, purpose: &str, names: Vec<(&'static str, String)>) {
         let key = self.keymap.display_key(scope, action);
-        let mut help = action.help.chars();
-        let purpose: String = help.next().into_iter().flat_map(char::to_lowercase).chain(help).collect();
+        let mut letters = purpose.chars();
+        let purpose: String = letters.next().into_iter().flat_map(char::to_lowercase).chain(letters).collect();
 
         let Some((index, entry)) = way_to::<P>(scope) else {
-            self.go_back_to(0);
-            return self.show_advice(format!("Press {key} to {purpose}"));
+            if self.return_to(0) {
+                self.show_advice(format!("Press {key} to {purpose}"));
+            }
+            return;
         };
         let advice = if entry.screens.first().is_some_and(|first| first.name == scope.name) {
             format!("Press {key} to {purpose}")
         } else {
             format!("Open \"{}\" from here. There, press {key} to {purpose}", scope.title)
         };
-        self.pursue(Intent { advice: Some(advice), ..intent(index, self.selection().limited_to(entry.needs)) });
+        self.pursue(Intent { names, advice: Some(advice), ..intent(index, self.selection().limited_to(entry.needs)) });
     }
 
     /// Asks for the next place that an entry needs, or starts the entry.
@@ -167,8 +151,7 @@ impl<P: Program> App<P> {
         }
 
         let missing = entry.needs.missing(&intent.selection, &places);
-        let named = |kind: &str| intent.names.iter().find(|(it, _)| *it == kind).map(|(_, name)| name.clone());
-        let Some(kind) = entry.needs.kinds().into_iter().find(|it| missing == Some(it) || named(it).is_some()) else {
+        let Some((kind, name)) = intent.names.first().cloned().or(missing.map(|kind| (kind, String::new()))) else {
             self.start_errand(entry, &intent.selection);
             if let Some(advice) = intent.advice {
                 self.show_advice(advice);
@@ -181,7 +164,6 @@ impl<P: Program> App<P> {
             self.with_model(|cx| P::menu_opened(cx));
         }
 
-        let name = named(kind).unwrap_or_default();
         let question = Question { intent, kind };
         let contents = self.question_contents(&question);
         let mut menu = Menu::new(Mode::Ask(question), contents);
@@ -193,11 +175,11 @@ impl<P: Program> App<P> {
     /// place.
     pub(in crate::app) fn sync_menu(&mut self, has_new_data: bool) {
         let Some(Overlay::Menu(menu)) = &self.overlay else { return };
-        let starts_search = menu.contents.is_partial && !menu.takes_keys();
-        let contents = (has_new_data || starts_search).then(|| match &menu.mode {
+        let starts_search = menu.contents.extent == Extent::Keys && !menu.takes_keys();
+        let extent = menu.needed_extent();
+        let contents = (has_new_data || menu.contents.extent < extent).then(|| match &menu.mode {
             Mode::Ask(question) => self.question_contents(question),
-            Mode::Search => self.menu_contents(true),
-            Mode::Keys(_) => self.menu_contents(false),
+            _ => self.menu_contents(extent),
         });
         if starts_search {
             self.with_model(|cx| P::menu_opened(cx));

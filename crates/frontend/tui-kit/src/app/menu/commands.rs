@@ -2,8 +2,15 @@
 
 use clap::Command;
 
-use crate::catalogue;
 use crate::program::Program;
+
+/// The options that change how the app looks, each with what it does and the phrases that find it.
+const OPTIONS: [(&str, &str, &str); 4] = [
+    ("--theme light", "Use the light theme", "light mode, white terminal background, change colours, settings"),
+    ("--theme dark", "Use the dark theme", "dark mode, black terminal background, change colours, app settings"),
+    ("--theme high-contrast", "Use the high-contrast theme", "appearance, unreadable, change colours, app settings"),
+    ("--plain", "Draw for a screen reader", "plain text mode, accessibility, app settings"),
+];
 
 /// A command that the user can run in a shell.
 #[derive(Clone, Debug)]
@@ -11,11 +18,12 @@ pub(in crate::app) struct ShellCommand {
     /// The subcommand, such as `course pull`.
     pub(super) name: String,
     pub(super) about: String,
+    pub(super) words: &'static str,
     /// The command line, with placeholders for its required arguments.
     pub(in crate::app) line: String,
 }
 
-/// Returns the subcommands that no entry of the catalogue stands for.
+/// Returns the commands whose jobs the app can't do.
 pub(super) fn all<P: Program>() -> Vec<ShellCommand> {
     let mut commands = Vec::new();
     // Guests have no shell on this machine.
@@ -24,32 +32,31 @@ pub(super) fn all<P: Program>() -> Vec<ShellCommand> {
     }
 
     if let Some(program) = P::command_line() {
-        collect::<P>(&program, "", &mut commands);
+        commands.extend(P::SHELL_ONLY.iter().filter_map(|(name, words)| describe::<P>(&program, name, words)));
     }
-    let covered: Vec<String> = catalogue::entries::<P>().map(catalogue::Entry::command_name).collect();
-    commands.retain(|command| !covered.contains(&command.name));
-
+    commands.extend(OPTIONS.map(|(option, about, words)| ShellCommand {
+        name: option.into(),
+        about: about.into(),
+        words,
+        line: format!("{} {option}", P::NAME),
+    }));
     commands.extend(P::RELATED_COMMANDS.iter().map(|(about, line)| ShellCommand {
         name: (*line).into(),
         about: (*about).into(),
+        words: "",
         line: (*line).into(),
     }));
     commands
 }
 
-fn collect<P: Program>(parent: &Command, path: &str, commands: &mut Vec<ShellCommand>) {
-    for command in parent.get_subcommands().filter(|command| !command.is_hide_set()) {
-        let name = format!("{path} {}", command.get_name()).trim_start().to_owned();
-        if command.has_subcommands() {
-            collect::<P>(command, &name, commands);
-            continue;
-        }
+fn describe<P: Program>(program: &Command, name: &str, words: &'static str) -> Option<ShellCommand> {
+    let command = name.split(' ').try_fold(program, |parent, word| parent.find_subcommand(word))?;
+    let about = command.get_about().map(ToString::to_string).unwrap_or_default();
 
-        let about = command.get_about().map(ToString::to_string).unwrap_or_default();
-        let required = command.get_arguments().filter(|argument| argument.is_required_set()).map(placeholder);
-        let words: Vec<String> = [P::NAME.to_owned(), name.clone()].into_iter().chain(required).collect();
-        commands.push(ShellCommand { name, about, line: words.join(" ") });
-    }
+    let mut line = vec![P::NAME.to_owned(), name.to_owned()];
+    line.extend(command.get_arguments().filter(|argument| argument.is_required_set()).map(placeholder));
+    line.extend(command.is_subcommand_required_set().then(|| "--help".to_owned()));
+    Some(ShellCommand { name: name.into(), about, words, line: line.join(" ") })
 }
 
 /// Returns how an argument is written, such as `--reason TEXT`.

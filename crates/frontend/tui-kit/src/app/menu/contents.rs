@@ -1,22 +1,20 @@
 //! Collects what the menu offers on the current screen.
 
-use std::collections::BTreeSet;
-
 use super::item::{Choice, Item, label};
-use super::{Contents, Question, commands};
-use crate::action::{Action, GLOBAL, Group, NAVIGATION_ACTIONS, Scope};
+use super::{Contents, Extent, Question, commands};
+use crate::action::{Action, GLOBAL, Group, Scope};
 use crate::app::App;
 use crate::catalogue::{self, Entry, Needs};
-use crate::place::{ASSIGNMENT, COURSE, Place, SCREEN};
+use crate::place::{ASSIGNMENT, COURSE, Place, SCREEN, TAB};
 use crate::program::Program;
 use crate::selection::Selection;
-use crate::{guest, text};
+use crate::text;
 
 /// The current screen, as the menu sees it.
 pub(super) struct Situation {
     pub(super) scope: &'static Scope,
     pub(super) selection: Selection,
-    /// The program's places. Those of the selected course come first, because several courses can have an `hw1`.
+    /// The places that are selected.
     places: Vec<Place>,
 }
 
@@ -27,6 +25,7 @@ impl Situation {
 
     /// Names the part of the selection that `needs` takes, such as `Ada Lovelace in Essay`.
     pub(super) fn describe(&self, needs: Needs) -> String {
+        let needs = needs.given(&self.selection);
         let title = |kind: &str, slug: &str| {
             let place = self.places.iter().find(|place| place.is(kind) && self.selection.contains(place));
             place.map(|place| &*place.title).filter(|title| !title.is_empty()).unwrap_or(slug).to_owned()
@@ -52,45 +51,61 @@ pub(in crate::app) fn way_to<P: Program>(scope: &Scope) -> Option<(usize, &'stat
     ways.min_by_key(|(_, entry)| depth(entry))
 }
 
+fn entry_of_tab<P: Program>(name: &str) -> Option<usize> {
+    catalogue::entries::<P>().position(|entry| entry.tab == Some(name))
+}
+
 impl<P: Program> App<P> {
     pub(super) fn situation(&self) -> Option<Situation> {
         let selection = self.selection();
-        let places = self.nearest_places(&selection);
+        let mut places = P::places(&self.model);
+        places.retain(|place| selection.contains(place));
         Some(Situation { scope: self.scope()?, selection, places })
     }
 
+    /// Returns the program's places. The selected course's come first, because several courses can have an `hw1`.
     fn nearest_places(&self, selection: &Selection) -> Vec<Place> {
         let mut places = P::places(&self.model);
         places.sort_by_key(|place| place.split().0 != selection.course);
         places
     }
 
-    /// Returns the actions that the menu lists. With `is_search`, adds everything else that it can find.
-    ///
-    /// Among equal matches, the screen's own actions come first. Movements come late, because users know those keys.
-    pub(super) fn menu_contents(&self, is_search: bool) -> Contents {
+    /// Returns the menu's items, in the order in which equal matches are listed.
+    pub(super) fn menu_contents(&self, extent: Extent) -> Contents {
         let Some(situation) = self.situation() else { return Contents::default() };
-        let is_move = |item: &Item| matches!(item.choice, Choice::Action(it) if NAVIGATION_ACTIONS.contains(it));
-        let (moves, mut items): (Vec<_>, Vec<_>) = self.action_items(&situation).into_iter().partition(is_move);
         let is_signed_in = P::is_signed_in(&self.model);
+        let is_search = extent == Extent::Everything;
+        let mut items = self.action_items(&situation);
 
         if is_search && is_signed_in {
-            let home = Item { choice: Choice::Home, ..Item::place(&Place::new("home", "Home", SCREEN)) };
-            items.extend((self.layers.len() > 1).then_some(home));
-            items.extend(situation.places.iter().map(Item::place));
-            items.extend(self.page_items(&situation));
+            items.extend(self.place_items(&situation.selection));
         }
         if is_signed_in {
             items.extend(catalogue::entries::<P>().enumerate().map(|(at, it)| self.entry_item(at, it, &situation)));
         }
-        items.extend(moves);
         if is_search && is_signed_in {
-            items.extend(self.items_elsewhere(situation.scope));
+            items.extend(self.items_elsewhere(&items));
             items.extend(self.commands.get_or_init(commands::all::<P>).iter().map(Item::command));
         }
 
-        let sections = self.menu_sections(&items, &situation);
-        Contents { items, sections, is_partial: !is_search }
+        let sections = self.menu_sections(&items, &situation, extent);
+        Contents { items, sections, extent }
+    }
+
+    fn place_items(&self, selection: &Selection) -> Vec<Item> {
+        let mut items = Vec::new();
+        if self.layers.len() > 1 {
+            let home = Place::new("home", "Home", SCREEN);
+            items.push(Item { choice: Choice::Home(home.clone()), ..Item::place(&home) });
+        }
+
+        let places = self.nearest_places(selection);
+        for place in &places {
+            let entry = if place.is(TAB) { entry_of_tab::<P>(place.split().1) } else { None };
+            items.push(Item { entry, ..Item::place(place) });
+        }
+        items.extend(self.page_items(&places));
+        items
     }
 
     /// Returns the groups of actions whose keys work now, each with the scope that binds them.
@@ -110,13 +125,41 @@ impl<P: Program> App<P> {
 
         let mut items = Vec::new();
         for (scope, group) in self.active_groups(situation.scope) {
-            for action in group.actions.iter().filter(|action| !is_entry(action)) {
-                let reason = self.disabled_in_menu(action);
-                items.push(Item { reason, ..Item::action(action, group.title, self.key_in_menu(scope, action)) });
+            for alike in group.actions.chunk_by(|a, b| a.help == b.help) {
+                match alike {
+                    [action] if is_entry(action) => {}
+                    [action] => items.push(self.action_item(scope, group, action)),
+                    numbered => items.extend(self.numbered_item(scope, group, numbered)),
+                }
             }
         }
         items.extend(self.demo_bindings().into_iter().map(|(key, action)| Item::action(action, "Demo", key.into())));
         items
+    }
+
+    fn action_item(&self, scope: &Scope, group: &Group, action: &'static Action) -> Item {
+        let mut item = Item::action(action, group.title, self.key_in_menu(scope, action));
+        item.reason = self.disabled_in_menu(action);
+        item.entry =
+            catalogue::run_by::<P>(scope, action).map(|(index, _)| index).or_else(|| entry_of_tab::<P>(action.label));
+
+        match P::SIGNPOSTS.iter().find(|signpost| signpost.points_at(scope, group, action)) {
+            Some(signpost) => item.with_signpost(signpost),
+            None => item,
+        }
+    }
+
+    /// Returns one row for those of the `actions` that are available, with keys such as `1-4`.
+    fn numbered_item(&self, scope: &Scope, group: &Group, actions: &'static [Action]) -> Option<Item> {
+        let mut available = actions.iter().filter(|action| self.disabled_in_menu(action).is_none());
+        let first = available.next()?;
+        let mut item = self.action_item(scope, group, first);
+
+        if let Some(last) = available.next_back() {
+            item.choice = Choice::Numbered(first);
+            item.key = format!("{}-{}", item.key, self.key_in_menu(scope, last));
+        }
+        Some(item)
     }
 
     fn key_in_menu(&self, scope: &Scope, action: &Action) -> String {
@@ -148,16 +191,21 @@ impl<P: Program> App<P> {
     fn entry_item(&self, index: usize, entry: &Entry<P>, situation: &Situation) -> Item {
         let command = entry.command_name();
         let detail = if command.is_empty() { String::new() } else { format!("$ {command}") };
-        let mut item = Item::new(Choice::Entry(index), entry.title, &detail, [entry.title, &command, entry.words]);
+        let mut help = entry.covers.to_vec();
+        help.extend(entry.actions().map(label).chain(entry.help()));
+        let help = format!("{command} {}", help.join(" "));
+        let mut item = Item::new(Choice::Entry(index), entry.title, &detail, [entry.title, entry.words, &help]);
 
         item.kind = "task".into();
-        item.labels = entry.actions().map(|action| text::folded(label(action))).collect();
+        item.entry = Some(index);
+        item.needs = entry.needs;
         if situation.satisfies(entry.needs) {
             item.target = situation.describe(entry.needs);
         }
         item.reason = match self.own_action(entry, situation) {
             Some(action) => {
                 item.key = self.key_in_menu(situation.scope, action);
+                item.label = label(action);
                 self.disabled(action)
             }
             None if situation.satisfies(entry.needs) => self.unavailable(entry, &situation.selection),
@@ -167,8 +215,8 @@ impl<P: Program> App<P> {
     }
 
     /// Returns the places that entries open, such as each course's teams.
-    fn page_items(&self, situation: &Situation) -> Vec<Item> {
-        let courses: Vec<&Place> = situation.places.iter().filter(|place| place.is(COURSE)).collect();
+    fn page_items(&self, places: &[Place]) -> Vec<Item> {
+        let courses: Vec<&Place> = places.iter().filter(|place| place.is(COURSE)).collect();
         let mut items = Vec::new();
         for (index, entry) in catalogue::entries::<P>().enumerate() {
             let is_available = || self.unavailable(entry, &Selection::default()).is_none();
@@ -182,50 +230,13 @@ impl<P: Program> App<P> {
             } else {
                 vec![Place::new(name, title, SCREEN)]
             };
-            items.extend(places.iter().map(|it| Item { choice: Choice::Page(index, it.clone()), ..Item::place(it) }));
+            items.extend(places.iter().map(|it| Item::page(index, it)));
         }
         items
-    }
-
-    /// Returns the actions that only other screens have, each once.
-    fn items_elsewhere(&self, here: &'static Scope) -> Vec<Item> {
-        let mut seen = BTreeSet::new();
-        for (_, group) in self.active_groups(here) {
-            seen.extend(group.actions.iter().map(|action| (group.name, action.name, action.label)));
-        }
-
-        // A group that several screens share is found on one that the menu can open.
-        let mut scopes: Vec<_> = P::SCOPES.iter().map(|scope| (scope, self.out_of_reach(scope))).collect();
-        scopes.sort_by_key(|(_, reason)| reason.is_some());
-
-        let mut items = Vec::new();
-        for (scope, reason) in scopes {
-            for (group, action) in scope.groups.iter().flat_map(|it| it.actions.iter().map(move |action| (it, action)))
-            {
-                let is_new = seen.insert((group.name, action.name, action.label));
-                if !is_new || catalogue::run_by::<P>(scope, action).is_some() {
-                    continue;
-                }
-                let reason = guest::disabled_reason::<P>(action).map(str::to_owned).or_else(|| reason.clone());
-                items.push(Item { reason, ..Item::elsewhere(scope, group, action) });
-            }
-        }
-        items
-    }
-
-    /// Returns the reason why the menu can't open the screen `scope`.
-    fn out_of_reach(&self, scope: &Scope) -> Option<String> {
-        if self.layers.first().is_some_and(|home| home.screen.scope().name == scope.name) {
-            return None;
-        }
-        match way_to::<P>(scope) {
-            Some((_, entry)) => self.unavailable(entry, &Selection::default()),
-            None => Some(format!("This works only on the screen \"{}\".", scope.title)),
-        }
     }
 
     /// Returns the places of one kind that could complete `selection`. A selected one comes first.
-    pub(super) fn targets(&self, kind: &str, selection: &Selection) -> Vec<Item> {
+    fn targets(&self, kind: &str, selection: &Selection) -> Vec<Item> {
         let mut places = self.nearest_places(selection);
         places.retain(|place| place.is(kind));
         places.sort_by_key(|place| !selection.contains(place));
@@ -238,8 +249,11 @@ impl<P: Program> App<P> {
 
         // A student and an assignment must be in the same course.
         let needs = catalogue::entries::<P>().nth(intent.entry).map_or(Needs::NOTHING, |entry| entry.needs);
-        let has_other_part =
-            if needs.person == Some(kind) { needs.assignment.is_some() } else { intent.selection.person.is_some() };
+        let has_other_part = if needs.person == Some(kind) {
+            !intent.selection.assignment.is_empty()
+        } else {
+            intent.selection.person.is_some()
+        };
         if has_other_part {
             let is_in_course = |place: &Place| place.split().0 == intent.selection.course;
             items.retain(|item| matches!(&item.choice, Choice::Place(place) if is_in_course(place)));

@@ -1,24 +1,27 @@
-//! A row of the menu, and how well it matches a query.
+//! A row of the menu.
+
+use std::cell::OnceCell;
 
 use super::commands::ShellCommand;
-use crate::action::{Action, Group, Scope};
+use super::search::Wording;
+use crate::action::{Action, Group, NAVIGATION_ACTIONS, Scope};
+use crate::catalogue::Needs;
 use crate::place::Place;
+use crate::signpost::Signpost;
 use crate::text;
-
-/// Words that say nothing about what the user means.
-const FILLERS: [&str; 15] =
-    ["a", "an", "the", "my", "to", "for", "of", "in", "on", "i", "do", "how", "is", "are", "was"];
 
 /// What happens when the user chooses an item.
 #[derive(Clone, Debug)]
 pub(in crate::app) enum Choice {
     /// An action of the current screen.
     Action(&'static Action),
+    /// The first of several actions that differ only in their number, such as the options of a question.
+    Numbered(&'static Action),
     /// An entry of the catalogue, by index.
     Entry(usize),
     /// An action of another screen, which is opened.
     Elsewhere(&'static Scope, &'static Action),
-    Home,
+    Home(Place),
     Place(Place),
     /// A place that an entry of the catalogue opens.
     Page(usize, Place),
@@ -41,32 +44,33 @@ pub(in crate::app) struct Item {
     pub(super) target: String,
     /// Why it can't be chosen now.
     pub(in crate::app) reason: Option<String>,
-    /// The title, name and keywords, in lower case and without accents.
+    /// The entry whose job it does, by index. A search lists each job once.
+    pub(super) entry: Option<usize>,
+    pub(super) signpost: Option<&'static Signpost>,
+    /// What a query can name for it.
+    pub(super) needs: Needs,
+    /// A place's title, path and keywords, or a job's title, other words and help. In lower case and without accents.
     pub(super) folded: [String; 3],
-    /// The folded labels of the actions that run an entry.
-    pub(super) labels: Vec<String>,
+    /// The label of its key on the current screen, or empty.
+    pub(super) label: &'static str,
+    /// Computed by the first search.
+    pub(super) wording: OnceCell<Wording>,
 }
 
-/// How well an item matches the query, best first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Rank {
-    Exact,
-    Prefix,
-    EntryTitle,
-    /// The whole label of an action on another screen.
-    Label,
-    /// A prefix of a page's title or name, if the query is also whole words of an entry's title.
-    SharedPrefix,
-    Words,
-    EntryWords,
-    Keywords,
-    ElsewhereWords,
-    CommandWords,
+/// Returns true if the action only moves the cursor. Nobody searches for those.
+pub(super) fn is_move(action: &Action) -> bool {
+    NAVIGATION_ACTIONS.contains(action)
+        || ["Go to the next", "Go to the previous"].iter().any(|it| action.help.starts_with(it))
 }
 
 /// Returns an action's label without the dots that announce a dialog.
 pub(in crate::app) fn label(action: &Action) -> &'static str {
     action.label.trim_end_matches([' ', '…'])
+}
+
+/// Folds a text. Most are ASCII, for which normalising would be the bulk of the time that the menu takes to open.
+fn folded(text: &str) -> String {
+    if text.is_ascii() { text.to_ascii_lowercase() } else { text::folded(text) }
 }
 
 impl Item {
@@ -79,8 +83,12 @@ impl Item {
             key: String::new(),
             target: String::new(),
             reason: None,
-            folded: searched.map(text::folded),
-            labels: Vec::new(),
+            folded: searched.map(folded),
+            entry: None,
+            signpost: None,
+            needs: Needs::NOTHING,
+            label: "",
+            wording: OnceCell::new(),
         }
     }
 
@@ -90,21 +98,26 @@ impl Item {
         Self { kind: place.kind.into(), ..Self::new(Choice::Place(place.clone()), title, &place.name, searched) }
     }
 
+    pub(super) fn page(entry: usize, place: &Place) -> Self {
+        Self { choice: Choice::Page(entry, place.clone()), entry: Some(entry), ..Self::place(place) }
+    }
+
     pub(super) fn action(action: &'static Action, group: &str, key: String) -> Self {
         let keywords = format!("{} {group}", action.help);
-        Self { key, ..Self::new(Choice::Action(action), label(action), action.help, [label(action), "", &keywords]) }
+        let label = label(action);
+        Self { key, label, ..Self::new(Choice::Action(action), label, action.help, [label, "", &keywords]) }
     }
 
     pub(super) fn elsewhere(scope: &'static Scope, group: &Group, action: &'static Action) -> Self {
-        let searched = [label(action), group.title, action.help];
+        let searched = [label(action), &action.help.replace(',', ""), group.title];
         let item = Self::new(Choice::Elsewhere(scope, action), label(action), action.help, searched);
         Self { kind: group.title.into(), ..item }
     }
 
     pub(super) fn command(command: &ShellCommand) -> Self {
         let detail = format!("$ {}", command.name);
-        let item =
-            Self::new(Choice::Command(command.clone()), &command.about, &detail, [&command.name, &command.about, ""]);
+        let words = format!("{}, {}", command.name, command.words);
+        let item = Self::new(Choice::Command(command.clone()), &command.about, &detail, [&command.about, &words, ""]);
         Self { kind: "shell".into(), ..item }
     }
 
@@ -112,60 +125,52 @@ impl Item {
         matches!(self.choice, Choice::Entry(_))
     }
 
-    /// Returns true if this is an entry whose title has each word of `query` as a whole word.
-    pub(super) fn is_entry_with_words(&self, query: &str) -> bool {
-        let has = |word: &str| self.folded[0].split(' ').any(|it| it == word);
-        self.is_entry() && query.split_whitespace().all(has)
+    /// Gives an action's row the signpost's title and words.
+    pub(super) fn with_signpost(self, signpost: &'static Signpost) -> Self {
+        let help = format!("{} {} {}", self.title, self.detail, signpost.covers.join(" "));
+        let folded = [signpost.title, signpost.words, &help].map(folded);
+        Self { title: signpost.title.into(), detail: String::new(), signpost: Some(signpost), folded, ..self }
     }
 
-    /// Returns how well the item matches `query`, which must be in lower case and without accents.
-    pub(super) fn rank(&self, query: &str) -> Option<Rank> {
+    pub(super) fn as_place(&self) -> Option<&Place> {
+        match &self.choice {
+            Choice::Home(place) | Choice::Place(place) | Choice::Page(_, place) => Some(place),
+            _ => None,
+        }
+    }
+
+    pub(super) fn as_action(&self) -> Option<&'static Action> {
         match self.choice {
-            Choice::Entry(_) => self.rank_entry(query),
-            Choice::Elsewhere(..) | Choice::Command(_) if self.folded[0] == query => Some(Rank::Label),
-            Choice::Elsewhere(..) => starts_words(query, &self.folded).then_some(Rank::ElsewhereWords),
-            Choice::Command(_) => starts_words(query, &self.folded).then_some(Rank::CommandWords),
-            _ => self.rank_by_name(query),
+            Choice::Action(action) | Choice::Numbered(action) | Choice::Elsewhere(_, action) => Some(action),
+            _ => None,
         }
     }
 
-    fn rank_entry(&self, query: &str) -> Option<Rank> {
-        let is_label = self.labels.iter().any(|label| label == query);
-        if self.folded[0] == query || (is_label && !self.key.is_empty()) {
-            Some(Rank::Exact)
-        } else if starts_words(query, &self.folded[..1]) {
-            Some(Rank::EntryTitle)
-        } else if is_label {
-            Some(Rank::Label)
-        } else {
-            starts_words(query, &self.folded).then_some(Rank::EntryWords)
+    /// Returns true if it does something that people search for.
+    pub(super) fn is_job(&self) -> bool {
+        match self.choice {
+            Choice::Action(action) => !is_move(action),
+            Choice::Numbered(_) => false,
+            _ => self.as_place().is_none(),
         }
     }
 
-    /// Ranks a place or an action. The last segment of a name also counts as the name, so `hw2` is an exact match for
-    /// `cs101/hw2`.
-    fn rank_by_name(&self, query: &str) -> Option<Rank> {
-        let [title, name, keywords] = self.folded.each_ref().map(String::as_str);
-        let names = [title, name, name.rsplit('/').next().unwrap_or(name)];
-        let has_words =
-            |fields: &[&str]| query.split_whitespace().all(|word| fields.iter().any(|field| field.contains(word)));
-
-        if names.contains(&query) {
-            Some(Rank::Exact)
-        } else if names.iter().any(|it| it.starts_with(query)) {
-            Some(Rank::Prefix)
-        } else if has_words(&[title, name]) {
-            Some(Rank::Words)
-        } else {
-            has_words(&[title, name, keywords]).then_some(Rank::Keywords)
-        }
+    /// Returns true for another screen's action that has no signpost.
+    pub(super) fn is_plain_key_elsewhere(&self) -> bool {
+        matches!(self.choice, Choice::Elsewhere(..)) && self.signpost.is_none()
     }
-}
 
-/// Returns true if each word of `query`, or its singular, starts a word in `fields`.
-fn starts_words(query: &str, fields: &[String]) -> bool {
-    let has = |stem: &str| fields.iter().flat_map(|field| field.split(' ')).any(|word| word.starts_with(stem));
-    let mut words = query.split_whitespace().filter(|word| !FILLERS.contains(word)).peekable();
-    words.peek().is_some()
-        && words.all(|word| has(word.strip_suffix('s').filter(|stem| stem.len() > 2).unwrap_or(word)))
+    /// Returns true if `folded` is a job's whole title, or the label of a key that works now.
+    pub(super) fn is_called(&self, folded: &str) -> bool {
+        let is_title = (self.is_entry() || self.signpost.is_some()) && self.folded[0] == folded;
+        is_title || (self.reason.is_none() && self.label.eq_ignore_ascii_case(folded))
+    }
+
+    pub(super) fn is_destructive(&self) -> bool {
+        self.is_job() && self.wording().is_destructive()
+    }
+
+    pub(super) fn wording(&self) -> &Wording {
+        self.wording.get_or_init(|| Wording::new(&self.folded))
+    }
 }

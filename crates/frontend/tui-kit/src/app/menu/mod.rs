@@ -4,6 +4,7 @@
 mod choose;
 mod commands;
 mod contents;
+mod elsewhere;
 mod inspect;
 mod item;
 mod search;
@@ -11,6 +12,7 @@ mod sections;
 mod view;
 
 use std::cell::Cell;
+use std::collections::HashMap;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
 use ratatui::layout::{Position, Rect};
@@ -29,6 +31,7 @@ pub(super) struct Menu {
     query: String,
     contents: Contents,
     rows: Vec<Row>,
+    found: search::Found,
     cursor: Cursor,
     /// Whether the user has moved the cursor since the query last changed.
     has_moved: bool,
@@ -73,8 +76,19 @@ pub(super) struct Contents {
     items: Vec<Item>,
     /// What it lists while the query is empty. If there are none, it lists all items.
     sections: Vec<Section>,
-    /// Whether it lacks what only a search can find. Leaving that out keeps `?` instant.
-    is_partial: bool,
+    extent: Extent,
+}
+
+/// How much the menu has collected. It opens at once because it collects no more than it shows.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Extent {
+    /// The screen's keys, and what can be done to the row under the cursor.
+    Keys,
+    /// Also what can be done to the rest of the selection.
+    Selection,
+    /// Also what only a search can find.
+    #[default]
+    Everything,
 }
 
 struct Section {
@@ -87,6 +101,8 @@ struct Section {
 enum Row {
     /// The heading of the section with this index.
     Heading(usize),
+    /// The heading of the partial matches.
+    Guesses,
     Item(usize),
 }
 
@@ -105,6 +121,7 @@ impl Menu {
             query: String::new(),
             contents,
             rows: Vec::new(),
+            found: search::Found::default(),
             cursor: Cursor::default(),
             has_moved: false,
             announced: None,
@@ -116,6 +133,20 @@ impl Menu {
 
     pub(super) fn takes_keys(&self) -> bool {
         matches!(self.mode, Mode::Keys(_))
+    }
+
+    fn needed_extent(&self) -> Extent {
+        match self.mode {
+            Mode::Keys(_) => Extent::Keys,
+            Mode::Search if self.query.is_empty() => Extent::Selection,
+            _ => Extent::Everything,
+        }
+    }
+
+    /// Returns the places that the query names for the item in this row, by kind.
+    fn names_in(&self, row: usize) -> &[(&'static str, String)] {
+        let Some(Row::Item(at)) = self.rows.get(row) else { return &[] };
+        self.found.names.get(at).map_or(&[], Vec::as_slice)
     }
 
     /// Returns true if the menu lists sections rather than search results.
@@ -138,13 +169,17 @@ impl Menu {
 
     fn list_rows(&mut self) {
         self.rows.clear();
+        self.found = search::Found::default();
         if self.shows_sections() {
             for (at, section) in self.contents.sections.iter().enumerate() {
                 self.rows.push(Row::Heading(at));
                 self.rows.extend(section.items.iter().copied().map(Row::Item));
             }
-        } else {
-            self.rows.extend(search::search(&self.query, &self.contents.items).into_iter().map(Row::Item));
+        } else if self.contents.extent == Extent::Everything {
+            self.found = search::search(&self.query, &self.contents.items);
+            self.rows.extend(self.found.matches.iter().copied().map(Row::Item));
+            self.rows.extend(self.found.guesses.first().map(|_| Row::Guesses));
+            self.rows.extend(self.found.guesses.iter().copied().map(Row::Item));
         }
 
         self.cursor.select(0, self.rows.len());
@@ -181,9 +216,15 @@ impl Menu {
     }
 
     /// Replaces the contents. If the user has moved the cursor, it stays on its item.
-    fn set_contents(&mut self, contents: Contents) {
+    fn set_contents(&mut self, mut contents: Contents) {
         let identity = |item: &Item| (item.title.clone(), item.detail.clone(), item.kind.clone());
         let selected = self.selected().filter(|_| self.has_moved).map(identity);
+
+        // New data changes the places, so the jobs' words needn't be analysed again.
+        let mut known: HashMap<_, _> = self.contents.items.drain(..).map(|item| (item.folded, item.wording)).collect();
+        for item in &mut contents.items {
+            item.wording = known.remove(&item.folded).unwrap_or_default();
+        }
         self.contents = contents;
         self.list_rows();
 

@@ -1,8 +1,8 @@
 //! Arranges the actions that the menu lists before anything is typed.
 
-use super::Section;
 use super::contents::Situation;
 use super::item::{Choice, Item};
+use super::{Extent, Section};
 use crate::action::{Action, BACK, EDITING, GLOBAL, Group, HELP, NAVIGATION_ACTIONS, PALETTE};
 use crate::app::App;
 use crate::catalogue::{self, Needs};
@@ -26,24 +26,28 @@ impl<P: Program> App<P> {
     /// Returns the sections: the selection's, the screen's, the course's, and last what works everywhere.
     ///
     /// The first two kinds start with the sections that have keys, so that `?` always shows keys first.
-    pub(super) fn menu_sections(&self, items: &[Item], situation: &Situation) -> Vec<Section> {
-        let mut unlisted = Unlisted { items, left: (0..items.len()).collect() };
-        let entry = |item: &Item| match item.choice {
-            Choice::Entry(index) => catalogue::entries::<P>().nth(index).filter(|it| situation.satisfies(it.needs)),
-            _ => None,
-        };
+    pub(super) fn menu_sections(&self, items: &[Item], situation: &Situation, extent: Extent) -> Vec<Section> {
+        let mut unlisted = Unlisted::new(items);
+        let satisfied: Vec<_> =
+            catalogue::entries::<P>().map(|it| situation.satisfies(it.needs).then_some(it)).collect();
+        let entry = |item: &Item| if let Choice::Entry(index) = item.choice { satisfied[index] } else { None };
         let takes = |item: &Item, part: Needs| {
             let shape = |needs: Needs| (needs.course, needs.assignment.is_some(), needs.person.is_some());
-            entry(item).is_some_and(|entry| shape(entry.needs) == shape(part))
+            entry(item).is_some_and(|entry| shape(entry.needs.given(&situation.selection)) == shape(part))
         };
         let runs = |item: &Item, action: &Action| match item.choice {
-            Choice::Action(own) => own == action,
+            Choice::Action(own) | Choice::Numbered(own) => own == action,
             _ => entry(item).is_some_and(|entry| entry.is_run_by(situation.scope, action)),
+        };
+
+        let is_listed = |item: &Item, part: Needs| {
+            let matters = || !item.key.is_empty() || (item.reason.is_none() && self.is_in_focus(part, situation));
+            takes(item, part) && (extent != Extent::Keys || matters())
         };
 
         let mut sections = Vec::new();
         for part in PARTS {
-            let mut listed = unlisted.take(|item| takes(item, part));
+            let mut listed = unlisted.take(|item| is_listed(item, part));
             listed.sort_by_key(|at| items[*at].key.is_empty());
             sections.push(Section { heading: situation.describe(part), items: listed });
         }
@@ -52,19 +56,32 @@ impl<P: Program> App<P> {
         for (_, group) in self.active_groups(situation.scope) {
             let actions = group.actions.iter().filter(|action| **action != HELP);
             let listed = actions.flat_map(|action| unlisted.take(|item| runs(item, action))).collect();
-            let section = Section { heading: group.title.into(), items: without_missing_digits(listed, items) };
+            let section = Section { heading: group.title.into(), items: listed };
             if is_general(group) { general.push(section) } else { sections.push(section) }
         }
         sections.sort_by_key(|section| section.items.iter().all(|at| items[*at].key.is_empty()));
 
         let demo = unlisted.take(|item| self.demo_bindings().iter().any(|(_, action)| runs(item, action)));
-        let course = unlisted.take(|item| takes(item, Needs::COURSE));
+        let course = unlisted.take(|item| is_listed(item, Needs::COURSE));
         sections.push(Section { heading: "Demo".into(), items: demo });
         sections.push(Section { heading: situation.describe(Needs::COURSE), items: course });
         sections.extend(general);
 
         sections.retain(|section| !section.items.is_empty());
         sections
+    }
+
+    /// Returns true if `part` is what the cursor points at. Only then does `?` list its entries that have no key.
+    fn is_in_focus(&self, part: Needs, situation: &Situation) -> bool {
+        if self.text_focus() {
+            return false;
+        }
+        if situation.selection.person.is_some() {
+            return part.person.is_some();
+        }
+
+        let is_at_work = self.layers.last().is_some_and(|layer| layer.screen.is_exclusive());
+        part == Needs::ASSIGNMENT && !is_at_work
     }
 }
 
@@ -74,17 +91,14 @@ struct Unlisted<'a> {
     left: Vec<usize>,
 }
 
-impl Unlisted<'_> {
-    fn take(&mut self, belongs: impl Fn(&Item) -> bool) -> Vec<usize> {
-        let is_listable = |item: &Item| matches!(item.choice, Choice::Action(_) | Choice::Entry(_));
-        self.left.extract_if(.., |at| is_listable(&self.items[*at]) && belongs(&self.items[*at])).collect()
+impl<'a> Unlisted<'a> {
+    fn new(items: &'a [Item]) -> Self {
+        let is_listable =
+            |at: &usize| matches!(items[*at].choice, Choice::Action(_) | Choice::Numbered(_) | Choice::Entry(_));
+        Self { items, left: (0..items.len()).filter(is_listable).collect() }
     }
-}
 
-/// Drops the unavailable ones of numbered actions, such as the panels that a screen doesn't have.
-fn without_missing_digits(mut listed: Vec<usize>, items: &[Item]) -> Vec<usize> {
-    let all = listed.clone();
-    let is_numbered = |at: usize| all.iter().any(|other| *other != at && items[*other].detail == items[at].detail);
-    listed.retain(|at| items[*at].reason.is_none() || !is_numbered(*at));
-    listed
+    fn take(&mut self, belongs: impl Fn(&Item) -> bool) -> Vec<usize> {
+        self.left.extract_if(.., |at| belongs(&self.items[*at])).collect()
+    }
 }

@@ -98,9 +98,10 @@ impl<P: Program> App<P> {
 
     /// Returns why an item is unavailable, what it does, and how to do the same in a shell.
     fn explain(&self, item: &Item, menu: &Menu, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let is_for_selection = menu.is_for_selection(menu.cursor.selected());
         let mut lines = Vec::new();
         let mut say = |sentence: &str, style: Style| lines.extend(text::wrapped(&text::clean(sentence), width, style));
-        if let Some(reason) = item.reason.as_ref().filter(|_| menu.is_for_selection(item)) {
+        if let Some(reason) = item.reason.as_ref().filter(|_| is_for_selection) {
             say(&ctx.key_hint(reason), ctx.theme.warn);
         }
 
@@ -129,7 +130,7 @@ impl<P: Program> App<P> {
                 if let Some(help) = help.filter(|_| !is_brief || item.detail.is_empty()) {
                     say(help, ctx.theme.text);
                 }
-                let is_selected = !item.target.is_empty() && menu.is_for_selection(item);
+                let is_selected = !item.target.is_empty() && is_for_selection;
                 if is_selected && !is_brief {
                     say(&format!("For {}. To choose another, type its name too.", item.target), ctx.theme.dim);
                 }
@@ -140,7 +141,8 @@ impl<P: Program> App<P> {
                 say(&format!("{}.", item.title.trim_end_matches('.')), ctx.theme.text);
                 lines.extend(shell_lines(&command.line, width, ctx));
             }
-            Choice::Home => say("Go to the home screen.", ctx.theme.text),
+            Choice::Numbered(action) => say(action.help, ctx.theme.text),
+            Choice::Home(_) => say("Go to the home screen.", ctx.theme.text),
             Choice::Place(place) | Choice::Page(_, place) => {
                 let facts = std::iter::once(&place.name).chain(&place.facts);
                 lines = ctx.facts(facts.map(|fact| Span::styled(text::clean(fact), ctx.theme.dim)), width);
@@ -204,14 +206,14 @@ impl Menu {
         pointer.map_or(window, |at| Rect { x: at.x, y: at.y, ..window }.clamp(area))
     }
 
-    /// Returns false if the end of the query names another place for an entry.
-    fn is_for_selection(&self, item: &Item) -> bool {
-        !item.is_entry() || super::search::name_after(&self.query, item, &[]).is_empty()
+    /// Returns false if the query names another place for the entry in this row.
+    fn is_for_selection(&self, row: usize) -> bool {
+        self.names_in(row).is_empty() || !self.item_in(self.rows[row]).is_some_and(Item::is_entry)
     }
 
     fn view_prompt(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
-        let count = format!("{}/{}", self.listed().count(), self.contents.items.len());
+        let count = if self.shows_sections() { String::new() } else { format!("{} found", self.listed().count()) };
         let prompt = right_aligned(area, &count, theme.dim, canvas);
         canvas.line(prompt, Line::from(vec![Span::styled(": ", theme.key), Span::raw(self.query.clone())]));
 
@@ -226,7 +228,8 @@ impl Menu {
         let theme = canvas.ctx.theme;
         if self.rows.is_empty() {
             self.cursor.hide();
-            return canvas.line(area, Line::styled("No results.", theme.dim));
+            let advice = if self.query.is_empty() { "" } else { " Press ctrl-u to clear the search." };
+            return canvas.line(area, Line::styled(format!("No results.{advice}"), theme.dim));
         }
 
         let window = self.cursor.window_with_row_above(area, self.rows.len());
@@ -240,15 +243,20 @@ impl Menu {
                     canvas
                         .line(line, Line::styled(format!(" {}", self.contents.sections[section].heading), theme.title));
                 }
+                Row::Guesses => canvas.line(line, Line::styled(" Guesses: these match only in part", theme.warn)),
                 Row::Item(item) if self.shows_sections() => {
                     let mut spans = vec![marker];
                     spans.extend(action_spans(&self.contents.items[item], self.key_width(item), canvas.ctx));
                     canvas.line(line, Line::from(spans));
                 }
-                Row::Item(item) => self.view_result(&self.contents.items[item], marker, line, canvas),
+                Row::Item(item) => self.view_result(&self.contents.items[item], at, marker, line, canvas),
             }
             if is_selected {
                 canvas.style(line, theme.selected);
+                // Screen readers read the cursor's line. While the user types, that is the query.
+                if canvas.ctx.plain && (self.takes_keys() || self.has_moved) {
+                    canvas.cursor = Some(line.as_position());
+                }
             }
         }
     }
@@ -261,9 +269,9 @@ impl Menu {
         keys.max().unwrap_or(0).max(1)
     }
 
-    fn view_result(&self, item: &Item, marker: Span<'static>, area: Rect, canvas: &mut Canvas<'_>) {
+    fn view_result(&self, item: &Item, row: usize, marker: Span<'static>, area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
-        let is_for_selection = self.is_for_selection(item);
+        let is_for_selection = self.is_for_selection(row);
         let is_unavailable = item.reason.is_some() && is_for_selection;
         let (hint, hint_style) = match &*item.key {
             _ if is_unavailable => ("unavailable", theme.dim),
@@ -284,7 +292,7 @@ impl Menu {
 
 /// Returns an action's row in a section: its key and what it does.
 fn action_spans(item: &Item, key_width: usize, ctx: &RenderContext) -> Vec<Span<'static>> {
-    let sentence = if item.is_entry() { &item.title } else { &item.detail };
+    let sentence = if item.is_entry() || item.signpost.is_some() { &item.title } else { &item.detail };
     let sentence = sentence.split(". ").next().unwrap_or_default().trim_end_matches('.');
     let key = format!("{}  ", text::pad(&item.key, key_width, ""));
 

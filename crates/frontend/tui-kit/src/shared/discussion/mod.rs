@@ -29,12 +29,12 @@ use crate::program::Reply;
 use crate::remote::{Failure, RequestId};
 use crate::screen::Cx;
 
-pub use announcements::{ANNOUNCEMENT, AnnouncementScreen, Announcements, STAFF_ANNOUNCEMENTS};
+pub use announcements::{ANNOUNCE, ANNOUNCEMENT, AnnouncementScreen, Announcements, STAFF_ANNOUNCEMENTS};
 pub use compose_drafts::Unsent;
 pub use lectern_features::messages::threads::Conversation;
 pub use moderation::{MODERATION, Moderation};
 pub use thread::{THREAD, ThreadScreen};
-pub use threads::{THREADS, Threads};
+pub use threads::{ASK, THREADS, Threads};
 pub use tutor::{PendingAnswer, TutorUpdate};
 pub use write::{WRITE, WriteScreen};
 

@@ -1,5 +1,8 @@
 //! Everything that a student can do from any screen. If a word finds several entries, the earlier one comes first.
 
+mod shell_only;
+mod signposts;
+
 use lectern_features::coursework::timed;
 use lectern_proto::v1;
 use lectern_tui_kit::catalogue::{self, Needs};
@@ -46,6 +49,8 @@ use crate::ui::keys::{ATTEMPT_TEXT_SCOPE, MORE_TIME, PRACTISE, START, SYLLABUS, 
 use crate::ui::labels;
 use crate::workbench::keys::WORKBENCH_SCOPE;
 use crate::workbench::screen::Workbench;
+pub use shell_only::SHELL_ONLY;
+pub use signposts::SIGNPOSTS;
 
 type Entry = catalogue::Entry<Student>;
 type Cx<'a> = screen::Cx<'a, Student>;
@@ -55,25 +60,37 @@ pub const CATALOGUE: &[&[Entry]] = &[FOR_AN_ASSIGNMENT, FOR_A_COURSE, FOR_THE_AC
 
 const FOR_AN_ASSIGNMENT: &[Entry] = &[
     Entry::new("Submit files", Needs::ASSIGNMENT, |it, cx| cx.push(FilesScreen::new(it.hw(), AfterPick::Submit)))
-        .words("hand turn upload send resubmit homework work assignment")
+        .words(
+            "submit homework, upload an assignment, upload a file, send my work, submit my code, submit again, \
+             replace the wrong file, new version, attach a pdf, submit late, solution, update my submission",
+        )
         .command("submit {} FILE")
         .keys(&[PICK_FILES])
         .shows(&[&FILES_SCOPE, &SUBMISSION_SCOPE, &RECEIPT_SCOPE])
         .unless(unless_files_are_refused),
     Entry::new("Write and submit an answer", Needs::ASSIGNMENT, |it, cx| cx.push(Draft::new(it.hw())))
-        .words("hand turn draft essay answer")
+        .words("write an essay, type my answer, text entry, continue my draft, save a draft")
         .command("submit {} --text FILE")
+        .covers(&["draft save", "draft show"])
         .keys(&[WRITE])
         .shows(&[&DRAFT_SCOPE, &HISTORY_SCOPE, &VERSION_SCOPE])
         .unless(|it, model| labels::text_not_accepted_message(cached(it, model)?.settings.as_ref()?)),
     Entry::new("Start working in a folder", Needs::ASSIGNMENT, start)
-        .words("download get starter code files homework")
+        .words(
+            "download the starter code, starter files, start an assignment, download an assignment's files, \
+             template, skeleton",
+        )
         .command("start {}")
+        .covers(&["assignment download"])
         .keys(&[START])
         .unless(|it, model| labels::no_folder_message(cached(it, model).filter(|it| !timed::awaits_start(it))?)),
     Entry::new("Run the tests", Needs::ASSIGNMENT, |it, cx| cx.push(Workbench::new(it.hw())))
-        .words("autograder results failed why")
+        .words(
+            "test my code, check my code, run my program, test results, did my code pass, test before submitting, \
+             try my code before handing in",
+        )
         .command("test run {}")
+        .covers(&["test show"])
         .keys(&[TESTS])
         .shows(&[&WORKBENCH_SCOPE, &DIAGNOSIS_SCOPE, &TRACE_SCOPE])
         .unless(|it, model| match cached(it, model)? {
@@ -81,23 +98,40 @@ const FOR_AN_ASSIGNMENT: &[Entry] = &[
             assignment => timed::awaits_start(assignment).then(|| labels::START_FIRST.into()),
         }),
     Entry::new("Take a quiz", Needs::assignment(QUIZ), open_assignment)
-        .words("begin continue exam midterm")
+        .words(
+            "start an exam, continue a quiz, take a test, retake a quiz, quiz results, review my quiz answers, \
+             sit, quiz attempt",
+        )
         .command("quiz start {}")
+        .covers(&["quiz show", "quiz attempt", "quiz answer"])
         .shows(&[&QUIZ_SCOPE, &TAKE_QUIZ_SCOPE]),
     Entry::new("Read feedback", Needs::ASSIGNMENT, |it, cx| cx.push(GradeScreen::new(it.hw())))
-        .words("see comments rubric score mark")
+        .words(
+            "comments on my work, the instructor's comments, what the grader said, rubric, why I lost points, \
+             assignment grade, what I got wrong, feedback on my assignment, graded work",
+        )
         .command("grade show {}")
+        .covers(&["grade download"])
         .keys(&[FEEDBACK])
         .shows(&[&GRADE_SCOPE]),
     Entry::new("Request a regrade", Needs::ASSIGNMENT, request_regrade)
-        .words("ask appeal remark wrong grade")
+        .words(
+            "dispute a grade, my grade is wrong, grading mistake, unfair mark, complain, disagree, challenge, \
+             recheck, regrade an assignment, graded incorrectly, ask to review my grade, the grader made a \
+             mistake",
+        )
         .command("regrade request {} --body TEXT")
+        .covers(&["regrade list"])
         .keys(&[REGRADE]),
     Entry::new("Request an extension", Needs::ASSIGNMENT, |it, cx| {
         with_assignment(it, cx, MoreTimeScreen::open);
     })
-    .words("ask more time late days sick deadline")
+    .words(
+        "ask for more time, need more days, extend a deadline, postpone, sick, ill, more time on an \
+             assignment, miss a deadline, ask to hand in later, extra time",
+    )
     .command("extend request {} --by 2d --reason TEXT")
+    .covers(&["extend list"])
     .keys(&[MORE_TIME])
     .unless(|it, model| MoreTimeScreen::unavailable(Some(cached(it, model)?))),
     Entry::new("Join a team", Needs::assignment(TEAM_WORK), |it, cx| {
@@ -105,119 +139,191 @@ const FOR_AN_ASSIGNMENT: &[Entry] = &[
             cx.push(ListScreen::new(TeamSignUp::new(&assignment.course_slug, &assignment.team_set)));
         });
     })
-    .words("leave group partner")
+    .words("find a partner, show my team, who is in my group, project group, choose a team, team members")
     .command("team list COURSE")
+    .covers(&["team join"])
     .keys(&[TEAM])
     .shows(&[&TEAM_SCOPE]),
     Entry::new("Show submissions and receipts", Needs::ASSIGNMENT, open_assignment)
-        .words("see attempts proof")
+        .words(
+            "what I submitted, did my submission go through, submission status, submission history, previous \
+             attempts, proof of submission, confirmation, received, past submissions, check if my homework was \
+             submitted, confirm that my upload worked",
+        )
         .command("submission list {}")
+        .covers(&["submission show", "submission read", "receipt show", "receipt list"])
         .shows(&[&ASSIGNMENT_SCOPE, &ATTEMPT_SCOPE, &ATTEMPT_TEXT_SCOPE]),
 ];
 
 const FOR_A_COURSE: &[Entry] = &[
     Entry::new("Ask the staff", Needs::COURSE, |it, cx| cx.push(WriteScreen::private_question(&it.course)))
-        .words("new post question forum message instructor teacher ta help")
+        .words(
+            "ask a question, message the instructor, send a private message, write to the teacher, talk to a TA, \
+             help from staff, office hours, ask a question about an assignment, reach my instructor",
+        )
         .command("thread ask {} --title TEXT --body TEXT")
+        .covers(&["ask"])
         .shows(&[&discussion::WRITE_SCOPE]),
+    Entry::new("Post in the forum", Needs::COURSE, |it, cx| {
+        cx.push(WriteScreen::question(&it.course, "", Role::Student));
+    })
+    .words("post a question, new thread, start a discussion, ask the class, ask classmates, ask a question anonymously")
+    .keys(&[discussion::ASK]),
     Entry::new("Ask the tutor", Needs::COURSE, |it, cx| {
         cx.model.chat_course.clone_from(&it.course);
         cx.focus_dock();
     })
-    .words("question help chat")
+    .words(
+        "AI tutor, chat, chatbot, bot, get a hint, I am stuck, help with homework, explain a concept, don't \
+             understand, get help",
+    )
+    .covers(&["tutor"])
     .shows(&[&crate::chat::keys::CHAT_SCOPE])
     .page("tutor", "Ask the tutor"),
     Entry::new("Show your grades", Needs::COURSE, |it, cx| open_tab(it, "Grades", cx))
-        .words("see marks scores total what if")
+        .words(
+            "current grade, course grade, how I am doing in the course, gradebook, total, overall average, am I \
+             passing, quiz score, progress, what I got on the exam, has it been graded, my standing in the \
+             course, final grade, letter grade",
+        )
         .command("grade list {}")
+        .tab("grades")
         .shows(&[&GRADES_SCOPE]),
     Entry::new("Explain your course grade", Needs::COURSE, |it, cx| cx.push(CourseGradeScreen::new(&it.course)))
-        .words("why total next needs")
+        .words(
+            "what I need for an A or a B or a C, what I need to pass, what I need on the final, how my grade is \
+             calculated, grade breakdown, weights, worth",
+        )
+        .covers(&["grade explain"])
         .keys(&[EXPLAIN_GRADE]),
     Entry::new("Show the late rule and your late days", Needs::COURSE, |it, cx| open_tab(it, "Grades", cx))
-        .words("see how many left penalty balance")
+        .words(
+            "how many late days are left, late penalty, late policy, use a late day, slip days, grace days, \
+             balance, what happens if I submit late",
+        )
         .command("grade list {}"),
     Entry::new("Read the materials", Needs::COURSE, |it, cx| open_tab(it, "Materials", cx))
-        .words("download lecture slides handouts")
+        .words(
+            "lecture slides, lecture notes, course materials, course files, modules, textbook, this week's \
+             reading",
+        )
         .command("material list {}")
+        .covers(&["material read"])
+        .tab("materials")
         .shows(&[&MATERIALS_SCOPE, &material::READER_SCOPE, &material::LINKS_SCOPE]),
     Entry::new("Read the forum", Needs::COURSE, |it, cx| open_tab(it, "Threads", cx))
-        .words("discussion answers")
+        .words(
+            "discussion board, other students' questions, answers to my question, classmates' posts, my messages, \
+             did anybody reply",
+        )
         .command("thread list {}")
+        .covers(&["thread show"])
+        .tab("threads")
         .shows(&[&THREADS_SCOPE, &discussion::THREAD_SCOPE]),
     Entry::new("Read the announcements", Needs::COURSE, |it, cx| open_tab(it, "Announcements", cx))
-        .words("news")
+        .words("latest course news, updates from the instructor")
         .command("announcement list {}")
+        .covers(&["announcement show"])
+        .tab("announcements")
         .shows(&[&ANNOUNCEMENTS_SCOPE]),
     Entry::new("List the assignments", Needs::COURSE, |it, cx| open_tab(it, "Assignments", cx))
+        .words(
+            "assignment instructions, description, list the quizzes, missing work, overdue, what homework I have, \
+             what I haven't submitted, read the task",
+        )
         .command("assignment list {}")
+        .covers(&["assignment show", "quiz list"])
+        .tab("assignments")
         .shows(&[&ASSIGNMENTS_SCOPE]),
     Entry::new("Practise a topic", Needs::COURSE, |it, cx| cx.push(ListScreen::new(Mastery::new(&it.course))))
-        .words("practice study revise exercises")
+        .words(
+            "practice questions, practice problems, practice quiz, study for an exam, revise, prepare, quiz \
+             myself, my weak topics, mastery, flashcards, drill, review for an exam, sample questions, mock exam",
+        )
         .command("practice next {}")
+        .covers(&["practice answer", "mastery show"])
         .keys(&[PRACTISE])
         .shows(&[&MASTERY_SCOPE, &PRACTICE_SCOPE])
         .page("practice", "Practice"),
     Entry::new("Read the syllabus", Needs::COURSE, |it, cx| cx.push(SyllabusScreen::new(&it.course)))
+        .words("course outline, course information, course policies, overview")
+        .covers(&["course show"])
         .keys(&[SYLLABUS])
         .shows(&[&SYLLABUS_SCOPE])
         .page("syllabus", "Syllabus"),
     Entry::new("Search the course's text", Needs::COURSE, |it, cx| cx.push(SearchScreen::new(&it.course)))
+        .words("search the notes, search the forum, keyword")
         .keys(&[search::SEARCH_COURSE]),
 ];
 
 const FOR_THE_ACCOUNT: &[Entry] = &[
     Entry::new("Check in to a class", Needs::NOTHING, |_, cx| cx.push(AttendScreen::default()))
-        .words("attendance present room code")
+        .words(
+            "mark my attendance, enter the attendance code, mark myself present, room code, attend a lecture, \
+             roll call, sign in to a lecture, say that I am in class",
+        )
         .command("attend 123456")
         .keys(&[ATTEND]),
     Entry::new("Show deadlines", Needs::NOTHING, |_, cx| cx.push(CalendarScreen::default()))
-        .words("see due dates export ics")
+        .words(
+            "what is due this week, due next, due soon, when is homework due, when is the exam, upcoming \
+             assignments, calendar, schedule, dates, todo, my to do list, how much time is left, agenda",
+        )
         .command("calendar list")
+        .covers(&["next"])
         .keys(&[calendar::CALENDAR])
         .shows(&[&calendar::SCOPE])
         .page("calendar", "Calendar"),
     Entry::new("Show notifications", Needs::NOTHING, |_, cx| cx.push(ListScreen::new(NotificationList::default())))
+        .words("what is new, unread, recent activity")
         .command("notification list")
         .keys(&[notifications::NOTIFICATIONS])
         .shows(&[&notifications::SCOPE])
         .page("notifications", "Notifications"),
     Entry::new("Search all courses", Needs::NOTHING, |_, cx| cx.push(SearchScreen::new("")))
+        .words("search")
+        .covers(&["search"])
         .keys(&[search::SEARCH])
         .shows(&[&search::SCOPE])
         .page("search", "Search all courses"),
     Entry::new("Show the outbox", Needs::NOTHING, |_, cx| {
         cx.push(ListScreen::new(OutboxListing::new(&cx.model.account.username)));
     })
-    .words("queued unsent work")
+    .words("queued submissions, unsent work, pending uploads, offline")
     .command("outbox list")
     .keys(&[OUTBOX])
     .shows(&[&OUTBOX_SCOPE])
     .page("outbox", "Outbox of queued work"),
     Entry::new("Join a course", Needs::NOTHING, |_, cx| cx.push(account::Join::default()))
-        .words("enrol code")
+        .words("add a course, enter a join code, enrolment code, invite code")
+        .covers(&["course join"])
         .keys(&[account::JOIN])
         .page("join", "Join a course"),
     Entry::new("Change your password", Needs::NOTHING, |_, cx| cx.push(account::NewPassword::default()))
+        .words("reset my password, new password, forgot")
         .command("password change")
         .keys(&[account::CHANGE_PASSWORD])
         .page("password", "Change your password"),
     Entry::new("Change your time zone", Needs::NOTHING, |_, cx| cx.push(account::Zone::new(cx.model.home.as_ref())))
+        .words("wrong times, clock, local time")
+        .covers(&["time-zone"])
         .keys(&[account::TIME_ZONE])
         .page("time-zone", "Time zone"),
     Entry::new("Show your signed-in devices", Needs::NOTHING, |_, cx| {
         cx.push(ListScreen::new(account::Tokens::default()));
     })
+    .words("active sessions, where I am signed in, my tokens")
     .command("token list")
     .keys(&[account::TOKENS])
     .shows(&[&account::TOKENS_SCOPE])
     .page("tokens", "Signed-in devices"),
     Entry::new("Show your ssh keys", Needs::NOTHING, |_, cx| cx.push(ListScreen::new(Keys::default())))
+        .words("public keys")
         .command("key list")
         .keys(&[SSH_KEYS])
         .shows(&[&KEYS_SCOPE])
         .page("ssh-keys", "SSH keys"),
-    Entry::at_home("Sign out", &SIGN_OUT).words("logout log").command("sign-out"),
+    Entry::at_home("Sign out", &SIGN_OUT).words("switch account").command("sign-out"),
 ];
 
 fn cached<'m>(selection: &Selection, model: &'m Model) -> Option<&'m v1::Assignment> {
