@@ -60,7 +60,7 @@ fn has_phrase(typed: &str, phrases: &str) -> bool {
 
 #[derive(Default)]
 pub(super) struct Quiz {
-    /// The questions and results in Markdown, each with the number of the message that it follows.
+    /// The questions and results, each with the number of the message that it follows.
     pub notes: Vec<(u32, String)>,
     /// The question that waits for an answer.
     pub open: Option<v1::PracticeQuestion>,
@@ -88,14 +88,16 @@ impl Quiz {
         let Some(result) = self.fetching.take() else { return };
         self.open = result.as_ref().ok().cloned();
         if let Some(question) = self.open.as_ref().and_then(|asked| asked.question.as_ref()) {
-            let option = |(number, text): (u32, &String)| format!("{number}. {}", text.replace('\n', "\n   "));
+            let option = |(number, text): (u32, &String)| {
+                // A fence only counts at the start of a line.
+                let separator = if text.starts_with("```") { '\n' } else { ' ' };
+                format!("{number}.{separator}{}", text.replace('\n', "\n   "))
+            };
             let options: Vec<String> = (1..).zip(&question.options).map(option).collect();
             self.notes.push((self.after_message, format!("{}\n\n{}", question.prompt, options.join("\n"))));
         } else if !self.request.topic.is_empty() {
-            self.notes.push((
-                self.after_message,
-                "*That topic has no practice questions, so the tutor tries another.*".into(),
-            ));
+            self.notes
+                .push((self.after_message, "That topic has no practice questions, so the tutor tries another.".into()));
             self.start(v1::PractiseRequest { topic: String::new(), ..self.request.clone() }, self.after_message, cx);
         } else if let Err(failure) = result {
             self.notes.push((self.after_message, format!("No practice question: {}", failure.sentence())));
@@ -139,7 +141,7 @@ impl Quiz {
         let options = self.open.take()?.question?.options;
         let lines = describe_result(&answered.result.unwrap_or_default(), &options, false);
         let lines: Vec<&str> = lines.iter().map(|line| line.trim()).collect();
-        self.notes.push((self.after_message, format!("`{typed}` is {}", lines.join("  \n"))));
+        self.notes.push((self.after_message, format!("`{typed}` is {}", lines.join("\n"))));
         Some(answered.topics)
     }
 }

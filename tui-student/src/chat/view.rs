@@ -47,7 +47,7 @@ pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'
     canvas.lines(header, level);
     let lines = match &chat.dialogue {
         Some(dialogue) => transcript(chat, dialogue, body.width, ctx),
-        None => markdown::message(WELCOME, body.width, ctx),
+        None => markdown::generated(WELCOME, body.width, ctx),
     };
     chat.scroll.view(lines.len(), |at| lines[at].clone(), body, canvas);
     canvas.lines(hints, keys);
@@ -142,6 +142,8 @@ fn transcript(chat: &Chat, dialogue: &Dialogue, width: u16, ctx: &RenderContext)
         if message.tutor.is_none() && !message.from_staff {
             last_question = lines.len();
             let words = TestQuestion::parse(&message.body).map_or_else(|| message.body.clone(), |test| test.words);
+            // Later lines are indented like the first, so that pasted code stays aligned.
+            let words = words.trim_end().replace('\n', "\n  ");
             for line in text::clean_body(&format!("{PROMPT}{words}")).lines() {
                 lines.extend(text::wrapped(line, width, theme.accent));
             }
@@ -153,13 +155,13 @@ fn transcript(chat: &Chat, dialogue: &Dialogue, width: u16, ctx: &RenderContext)
         let labels: String = labels.iter().flat_map(|label| [" ", ctx.glyphs.separator, " ", label.as_str()]).collect();
         lines.push(Line::from(vec![Span::styled(text::clean(name), theme.title), Span::styled(labels, theme.dim)]));
         let notes = dialogue.quiz.notes.iter().filter(|(after, _)| *after == message.number);
-        let notes: Vec<&str> = notes.map(|(_, note)| note.trim_end()).collect();
-        let body = match message.held {
-            true => HELD.into(),
-            false if notes.is_empty() => message.body.clone(),
-            false => notes.join("\n\n"),
-        };
-        lines.extend(markdown::message(body.trim_end(), width, ctx));
+        let notes: Vec<_> = notes.map(|(_, note)| markdown::question(note, width.into(), theme.text, ctx)).collect();
+        lines.extend(match message.held {
+            true => markdown::generated(HELD, width, ctx),
+            false if !notes.is_empty() => notes.join(&Line::default()),
+            false if message.tutor.is_some() => markdown::generated(message.body.trim_end(), width, ctx),
+            false => markdown::message(&message.body, width, ctx),
+        });
     }
     if dialogue.messages().last().is_some_and(|last| last.tutor.is_none()) && !dialogue.is_with_staff() {
         lines.extend(dialogue.answer.lines("Press enter to ask again, or ask a person.", width, ctx));

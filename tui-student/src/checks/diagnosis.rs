@@ -133,7 +133,7 @@ impl Screen<Student> for DiagnosisScreen {
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let area = canvas.pane(area, &format!("Why \"{}\" failed", text::clean(&self.failed.test.name)), true);
         let Some(area) = placeholders::draw_load_state(self.files.remote(), "your files", area, canvas) else { return };
-        let mut lines = markdown::message(&self.diagnosis, area.width, canvas.ctx);
+        let mut lines = markdown::generated(&self.diagnosis, area.width, canvas.ctx);
         lines.push(Line::default());
         lines.extend(text::wrapped("Diagnosed without the tutor. Nothing was sent.", area.width, canvas.ctx.theme.dim));
         self.scroll.view(lines.len(), |at| lines[at].clone(), area, canvas);

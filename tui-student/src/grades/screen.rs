@@ -155,7 +155,7 @@ impl GradeScreen {
         // The rubric panel already shows the scores, so the feedback lists only criteria with a level or a comment.
         let mut written = grade.clone();
         written.marks.retain(|mark| !mark.level_titles.is_empty() || !mark.comment.trim().is_empty());
-        self.feedback.set(&rubric::feedback_markdown(&written));
+        self.feedback.set_messages(&rubric::feedback_sections(&written));
         let mut marks: Vec<v1::CriterionMark> = grade.marks.iter().filter(|mark| !mark.cleared).cloned().collect();
         if !marks.is_empty() {
             let (title, points) = ("Total".into(), grade.score);

@@ -99,7 +99,7 @@ fn grade_screen_shows_line_comments() {
             Attempts { attempts: vec![graded], ..Default::default() }
         });
     });
-    harness.assert_shows("Test the empty list, too.");
+    harness.assert_shows("*Test* the empty list, too.");
     harness.assert_shows("line 3: Why *60*?");
 }
 

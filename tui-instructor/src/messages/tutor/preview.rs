@@ -101,7 +101,7 @@ impl Screen<Instructor> for PreviewScreen {
 
             match answer {
                 Some(Ok(message)) => {
-                    lines.extend(markdown::message(preview_text(message, previous), area.width, ctx));
+                    lines.extend(markdown::generated(preview_text(message, previous), area.width, ctx));
                     previous = Some(message);
                 }
                 Some(Err(failure)) => {

@@ -141,7 +141,7 @@ impl PracticeScreen {
     /// Draws the passage in at most the lower half of `area`, and returns the area above it.
     fn view_passage(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         let Some(passage) = &self.passage else { return area };
-        let lines = markdown::message(&passage.text, area.width.saturating_sub(PANE_COLUMNS), canvas.ctx);
+        let lines = markdown::generated(&passage.text, area.width.saturating_sub(PANE_COLUMNS), canvas.ctx);
         let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(PANE_ROWS).min(area.height / 2);
         let above = Rect { height: area.height - height, ..area };
         let title = format!("Read again: {}", passage_location(passage));

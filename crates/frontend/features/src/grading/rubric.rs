@@ -92,22 +92,25 @@ pub fn describe_marks(marks: &[CriterionMark], adjustment: i64) -> Vec<String> {
     lines
 }
 
-/// Formats a grade's rubric scores and feedback as Markdown for the student.
-pub fn feedback_markdown(grade: &v1::Grade) -> String {
-    let mut parts: Vec<String> = Vec::new();
+/// Returns a grade's rubric scores and feedback for the student. Each section has a heading in Markdown, and the text
+/// that the grader typed. Either may be empty.
+pub fn feedback_sections(grade: &v1::Grade) -> Vec<(String, String)> {
+    let mut sections = Vec::new();
     for mark in grade.marks.iter().filter(|mark| !mark.cleared) {
-        let comment = if mark.comment.trim().is_empty() { String::new() } else { format!("\n\n{}", mark.comment) };
-        parts.push(format!("**{}** {}{comment}", escape_markdown(&mark.title), escape_markdown(&describe_mark(mark))));
+        let heading = format!("**{}** {}", escape_markdown(&mark.title), escape_markdown(&describe_mark(mark)));
+        sections.push((heading, mark.comment.clone()));
     }
+
     let adjustment = super::score_parts::adjustment(grade);
     if adjustment != 0 {
-        parts.push(format!("**Adjustment** {}", escape_markdown(&format_adjustment(adjustment))));
+        sections.push((format!("**Adjustment** {}", escape_markdown(&format_adjustment(adjustment))), String::new()));
     }
-    if !parts.is_empty() && !grade.feedback.trim().is_empty() {
-        parts.push("---".into());
+
+    if !grade.feedback.trim().is_empty() {
+        let rule = if sections.is_empty() { "" } else { "---" };
+        sections.push((rule.to_owned(), grade.feedback.clone()));
     }
-    parts.push(grade.feedback.clone());
-    parts.join("\n\n").trim_end().into()
+    sections
 }
 
 /// Formats each line comment with its location, such as `minutes.py, line 3 (Tom Thumb): Why?`. In a notebook the
@@ -174,9 +177,10 @@ mod tests {
         let lines = describe_marks(&[mark.clone(), cleared], -10_000);
         assert_eq!(lines, ["Right: 4 of 6: Mostly", "    Try 0.", "    And -1.", "Adjustment: -1"]);
         let grade = v1::Grade { marks: vec![mark], feedback: "*Good.*".into(), ..v1::Grade::default() };
-        let output = feedback_markdown(&grade);
-        assert_eq!(output, "**Right** 4 of 6: Mostly\n\nTry 0.\nAnd -1.\n\n---\n\n*Good.*");
-        assert_eq!(feedback_markdown(&v1::Grade { feedback: "Good.".into(), ..v1::Grade::default() }), "Good.");
+        let section = |heading: &str, text: &str| (heading.to_owned(), text.to_owned());
+        let expected = [section("**Right** 4 of 6: Mostly", "Try 0.\nAnd -1."), section("---", "*Good.*")];
+        assert_eq!(feedback_sections(&grade), expected);
+        assert_eq!(feedback_sections(&v1::Grade { marks: Vec::new(), ..grade }), [section("", "*Good.*")]);
     }
 
     #[test]

@@ -33,7 +33,7 @@ pub(super) fn lines(conversation: &Conversation, role: Role, width: u16, ctx: &R
     for message in &conversation.messages {
         lines.push(Line::default());
         lines.push(message_header(message, thread, ctx));
-        lines.extend(markdown::message(body(message), width, ctx));
+        lines.extend(body_lines(message, &message.body, width, ctx));
     }
     if let Some(advice) = tutor::key_hints(conversation, role, ctx) {
         lines.push(Line::default());
@@ -42,9 +42,20 @@ pub(super) fn lines(conversation: &Conversation, role: Role, width: u16, ctx: &R
     lines
 }
 
-/// Returns a message's text, or a notice if it awaits the staff's approval.
-pub(super) fn body(message: &v1::ThreadMessage) -> &str {
-    if message.held && message.body.is_empty() { HELD } else { message.body.trim_end() }
+/// Renders `body`, which is all or the start of a message's text, or a notice if it awaits the staff's approval.
+pub(super) fn body_lines(
+    message: &v1::ThreadMessage,
+    body: &str,
+    width: u16,
+    ctx: &RenderContext,
+) -> Vec<Line<'static>> {
+    if message.held && body.is_empty() {
+        markdown::generated(HELD, width, ctx)
+    } else if message.tutor.is_some() {
+        markdown::generated(body.trim_end(), width, ctx)
+    } else {
+        markdown::message(body, width, ctx)
+    }
 }
 
 /// Describes who can see the thread, and whether it is anonymous. Staff always see who asked.

@@ -31,7 +31,8 @@ pub(crate) fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_,
                     break;
                 }
                 let header = messages::message_header(message, thread, ctx);
-                groups.push([fitted(header, pane.width), pane.message(messages::body(message))].concat());
+                let body = messages::body_lines(message, pane.excerpt(&message.body), pane.width, ctx);
+                groups.push([fitted(header, pane.width), body].concat());
             }
             if thread.updated_at_ms > conversation.thread.updated_at_ms {
                 groups.push(pane.note("This thread has changed. Press enter to read it."));

@@ -126,7 +126,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
             shown_messages: None,
             scroll,
             scrolls_to_answer: Cell::new(false),
-            reply_editor: Editor::new("").max_bytes(MAX_MESSAGE_BYTES).placeholder("Your answer (Markdown)"),
+            reply_editor: Editor::new("").max_bytes(MAX_MESSAGE_BYTES).placeholder("Your answer"),
             writing: false,
             reply_draft: ComposeDraft::default(),
             state_change: Mutation::default(),

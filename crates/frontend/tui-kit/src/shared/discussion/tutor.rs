@@ -157,7 +157,7 @@ impl PendingAnswer {
                 self.excerpts.iter().filter_map(|excerpt| excerpt.citation.clone()).collect();
             lines.extend(merge_citations(&found).iter().map(|citation| Line::styled(place(citation), theme.dim)));
         } else {
-            lines.extend(markdown::message(self.text.trim_end(), width, ctx));
+            lines.extend(markdown::generated(self.text.trim_end(), width, ctx));
         }
         if let Some(seconds) = self.wait_seconds {
             let note = format!("The language model needs {}. You can go on working.", describe_wait(seconds.into()));

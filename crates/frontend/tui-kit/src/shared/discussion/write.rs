@@ -186,7 +186,7 @@ impl<P: SharedScreens> WriteScreen<P> {
             course: course.to_owned(),
             kind,
             title: LineInput::default(),
-            body: Editor::new("").max_bytes(MAX_BODY_BYTES).placeholder("The text (Markdown)"),
+            body: Editor::new("").max_bytes(MAX_BODY_BYTES).placeholder("The text"),
             initial: (String::new(), String::new()),
             theirs: None,
             focus: Focus::Title,

@@ -18,6 +18,7 @@ mod math;
 mod parse;
 mod question;
 mod table;
+mod typed;
 mod view;
 
 use pulldown_cmark::{Event, Parser};
@@ -39,10 +40,15 @@ pub fn lines(markdown: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'stati
     render_blocks(&parse::blocks(markdown, Style::Document), width, ctx)
 }
 
-/// Renders a user's message as lines of at most `width` columns. Unlike `lines`, this keeps line breaks within
+/// Renders what a person wrote, such as a post or feedback. Pasted code stays as it was typed.
+pub fn message(body: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    render_blocks(&typed::blocks(body), width, ctx)
+}
+
+/// Renders Markdown that a program wrote, such as the tutor's answer. Unlike `lines`, this keeps line breaks within
 /// paragraphs.
-pub fn message(markdown: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    render_blocks(&parse::blocks(markdown, Style::Message), width, ctx)
+pub fn generated(markdown: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    render_blocks(&parse::blocks(markdown, Style::Generated), width, ctx)
 }
 
 /// Removes the backticks around inline code, and leaves all other text as typed. This suits comments on lines of code,
@@ -53,6 +59,7 @@ pub fn without_backticks(comment: &str) -> String {
     for (event, range) in Parser::new(comment).into_offset_iter() {
         if let Event::Code(code) = event
             && code.trim() == &*code
+            && !comment[range.clone()].contains('\n')
         {
             shown.push_str(&comment[copied..range.start]);
             shown.push_str(&code);

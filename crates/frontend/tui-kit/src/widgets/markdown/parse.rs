@@ -117,15 +117,15 @@ pub enum Style {
     Document,
     /// A document whose links can be followed, so their addresses are hidden.
     Hypertext,
-    /// A message keeps its line breaks and indentation, since they are deliberate and may be part of pasted code.
-    Message,
+    /// A program's text keeps its line breaks and indentation, since they are deliberate.
+    Generated,
 }
 
 /// Parses Markdown into blocks.
 pub fn blocks(markdown: &str, style: Style) -> Vec<Block> {
     let has_huge_table = table::exceeds_limits(markdown);
     // A huge table is drawn as plain text, so keep the line breaks between its rows.
-    let keeps_breaks = has_huge_table || style == Style::Message;
+    let keeps_breaks = has_huge_table || style == Style::Generated;
     let mut options = Options::ENABLE_STRIKETHROUGH
         | Options::ENABLE_GFM
         | Options::ENABLE_TASKLISTS

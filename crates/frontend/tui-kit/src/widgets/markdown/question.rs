@@ -46,7 +46,7 @@ pub fn question(source: &str, width: usize, style: Style, ctx: &RenderContext) -
 }
 
 /// Returns the lines of the first code block, with its fences. Returns `None` if the block is never closed.
-fn next_block(lines: &[&str]) -> Option<Range<usize>> {
+pub(super) fn next_block(lines: &[&str]) -> Option<Range<usize>> {
     let ticks = |line: &str| line.trim_start().bytes().take_while(|byte| *byte == b'`').count();
     let start = lines.iter().position(|line| ticks(line) >= 3 && line.matches('`').count() == ticks(line))?;
     let closes = |line: &&str| ticks(line) >= ticks(lines[start]) && line.trim().len() == ticks(line);

@@ -233,23 +233,23 @@ proptest::proptest! {
 }
 
 #[test]
-fn message_keeps_line_breaks() {
+fn generated_text_keeps_line_breaks() {
     let text = "First line\nsecond **line**\n\n- an item\n- another";
     let ctx = RenderContext::new(ThemeName::Mono, false);
-    let shown: Vec<String> = message(text, 40, &ctx).iter().map(ToString::to_string).collect();
+    let shown: Vec<String> = generated(text, 40, &ctx).iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["First line", "second line", "", "• an item", "• another"]);
     assert_eq!(text_lines(text, 40, false)[0], "First line second line");
 }
 
 #[test]
-fn message_keeps_code_indentation() {
+fn generated_text_keeps_code_indentation() {
     let text = "while n != 1:\n    if n % 2 == 0:\n\tn = n // 2\n\n- an item\n  goes on";
-    let shown: Vec<String> = message(text, 40, &dark()).iter().map(ToString::to_string).collect();
+    let shown: Vec<String> = generated(text, 40, &dark()).iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["while n != 1:", "    if n % 2 == 0:", "    n = n // 2", "", "• an item", "  goes on"]);
 }
 
-fn message_lines(markdown: &str) -> Vec<String> {
-    message(markdown, 80, &RenderContext::new(ThemeName::Dark, false)).iter().map(ToString::to_string).collect()
+fn generated_lines(markdown: &str) -> Vec<String> {
+    generated(markdown, 80, &RenderContext::new(ThemeName::Dark, false)).iter().map(ToString::to_string).collect()
 }
 
 fn table_of(columns: usize, row: &str, rows: usize) -> String {
@@ -259,7 +259,7 @@ fn table_of(columns: usize, row: &str, rows: usize) -> String {
 #[test]
 fn huge_tables_are_drawn_as_text() {
     for (columns, rows) in [(400, 1_590), (400, 1), (90, 1_590)] {
-        let lines = message_lines(&table_of(columns, "|b", rows));
+        let lines = generated_lines(&table_of(columns, "|b", rows));
         assert!(lines.len() < rows + 30 && lines.last().unwrap() == "|b", "{columns} columns: {}", lines.len());
     }
     // The limit on cells applies to all tables of a document together, so many small tables can exceed the limit.
@@ -270,13 +270,13 @@ fn huge_tables_are_drawn_as_text() {
 #[test]
 fn long_table_does_not_fall_back_to_text() {
     let markdown = table_of(8, "|1|2|3|4|5|6|7|8|", 3_000);
-    assert_eq!(message_lines(&markdown).last().unwrap(), "1  2  3  4  5  6  7  8");
+    assert_eq!(generated_lines(&markdown).last().unwrap(), "1  2  3  4  5  6  7  8");
 }
 
 #[test]
 fn nested_images_are_shown_as_one_placeholder() {
     let markdown = format!("{}a{}", "![".repeat(2_000), "](c)".repeat(2_000));
-    assert_eq!(message_lines(&markdown), ["[picture: a <c>]"]);
+    assert_eq!(generated_lines(&markdown), ["[picture: a <c>]"]);
 }
 
 /// Guards against quadratic running time. If all styles were scanned again for each image, this test would take 10
@@ -284,7 +284,7 @@ fn nested_images_are_shown_as_one_placeholder() {
 #[test]
 #[ignore = "slow"]
 fn styles_are_kept_in_a_document_with_many_images() {
-    let blocks = parse::blocks(&"*a*![*b*](c)".repeat(100_000), Style::Message);
+    let blocks = parse::blocks(&"*a*![*b*](c)".repeat(100_000), Style::Generated);
     assert_eq!(blocks[0].runs.len(), 200_000);
 }
 

@@ -7,8 +7,8 @@ use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 use ratatui::layout::{Position, Rect, Size};
 use ratatui::text::Line;
 
-use super::block_rows;
 use super::parse::{self, Block, Kind, Style};
+use super::{block_rows, typed};
 use crate::action::Action;
 use crate::render_context::Canvas;
 use crate::text;
@@ -123,7 +123,28 @@ impl MarkdownView {
             return;
         }
         self.source = Some(markdown.to_owned());
-        let blocks = parse::blocks(markdown, self.style);
+        self.show(parse::blocks(markdown, self.style));
+    }
+
+    /// Replaces the document with pairs of a heading in Markdown and a message, which stays as it was typed.
+    pub fn set_messages(&mut self, messages: &[(String, String)]) {
+        let mut blocks = Vec::new();
+        for (heading, message) in messages {
+            for mut part in [parse::blocks(heading, self.style), typed::blocks(message)] {
+                if let Some(first) = part.first_mut() {
+                    first.gap = (!blocks.is_empty()).then_some(0);
+                }
+                blocks.append(&mut part);
+            }
+        }
+
+        self.source = None;
+        if blocks != self.document.blocks {
+            self.show(blocks);
+        }
+    }
+
+    fn show(&mut self, blocks: Vec<Block>) {
         self.document.headings = (0..blocks.len()).filter(|at| matches!(blocks[*at].kind, Kind::Heading(_))).collect();
         self.document.blocks = blocks;
         self.entries.borrow_mut().clear();
