@@ -15,6 +15,9 @@ pub(crate) fn thread<P: SharedScreens>(thread: &v1::Thread, pane: &PreviewCx<'_,
     let ctx = pane.ctx;
     let dim = |fact: String| Line::from(Span::styled(fact, ctx.theme.dim));
     let mut facts = vec![threads::state(thread, ctx), dim(text::count(thread.message_count, "message"))];
+    if let Some(label) = threads::privacy(thread) {
+        facts.insert(0, Span::styled(label, ctx.theme.info).into());
+    }
     if !thread.assignment_slug.is_empty() {
         facts.push(dim(format!("on {}", text::clean(&thread.assignment_slug))));
     }

@@ -115,9 +115,7 @@ fn columns() -> Vec<Column<v1::Thread>> {
         Column::new("#", Width::Fixed(4), |thread: &v1::Thread, _| Line::raw(thread.number.to_string()))
             .right()
             .sorted_by(|a, b| a.number.cmp(&b.number)),
-        Column::new("question", Width::Fill(3), |thread: &v1::Thread, _| Line::raw(thread.title.clone()))
-            .min_width(26)
-            .sorted_by(|a, b| a.title.cmp(&b.title)),
+        Column::new("question", Width::Fill(3), title).min_width(26).sorted_by(|a, b| a.title.cmp(&b.title)),
         Column::new("state", Width::Fixed(8), |thread: &v1::Thread, ctx| state(thread, ctx))
             .sorted_by(|a, b| a.state.cmp(&b.state)),
         Column::new("asked by", Width::Fixed(14), |thread: &v1::Thread, _| Line::raw(labels::asker(thread)))
@@ -151,11 +149,46 @@ pub(super) fn state(thread: &v1::Thread, ctx: &RenderContext) -> Line<'static> {
     Line::from(Span::styled(word, style))
 }
 
+/// Renders the title behind its privacy label, which no lack of width can then hide.
+fn title(thread: &v1::Thread, ctx: &RenderContext) -> Line<'static> {
+    let label = privacy(thread).map(|label| Span::styled(format!("[{label}] "), ctx.theme.info));
+    label.into_iter().chain([Span::raw(thread.title.clone())]).collect()
+}
+
+/// Returns the label of a thread that the course can't read.
+pub(super) fn privacy(thread: &v1::Thread) -> Option<&'static str> {
+    (thread.visibility() == v1::ThreadVisibility::Private || thread.awaits_exam_end).then_some("private")
+}
+
 fn audience(thread: &v1::Thread) -> &'static str {
-    match thread.visibility() {
+    match privacy(thread) {
         _ if thread.asked_of() == v1::AskedOf::Tutor => "tutor",
-        v1::ThreadVisibility::Private => "staff",
-        _ if thread.awaits_exam_end => "staff",
-        _ => "course",
+        Some(_) => "staff",
+        None => "course",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testkit::render;
+    use crate::theme::ThemeName;
+
+    #[test]
+    fn private_thread_is_labelled_at_every_width() {
+        let thread = |number, visibility: v1::ThreadVisibility| v1::Thread {
+            number,
+            title: "Why? ".repeat(30),
+            visibility: visibility.into(),
+            ..Default::default()
+        };
+        let mut table = Table::new(columns(), |thread: &v1::Thread| thread.number.to_string(), "");
+        table.set_rows(vec![thread(1, v1::ThreadVisibility::Private), thread(2, v1::ThreadVisibility::Course)]);
+
+        let ctx = RenderContext::new(ThemeName::Mono, false);
+        for width in [38, 78, 123] {
+            let screen = render(width, 3, &ctx, |area, canvas| table.view(area, canvas, false));
+            assert_eq!(screen.matches("[private]").count(), 1, "{screen}");
+        }
     }
 }
