@@ -15,6 +15,7 @@ mod random;
 mod reading;
 pub mod server;
 pub mod tutor;
+mod typing;
 
 use std::path::Path;
 

@@ -280,7 +280,8 @@ impl<P: Program> App<P> {
         match input {
             Input::Key(key) if key.kind == KeyEventKind::Release => {}
             Input::Key(key) => self.key(key),
-            Input::Paste(text) => self.paste(&text),
+            // Most terminals paste a line break as a carriage return.
+            Input::Paste(text) => self.paste(&text.replace("\r\n", "\n").replace('\r', "\n")),
             Input::Mouse(event) if is_click_or_wheel(event.kind) => self.mouse(event),
             Input::Incoming(incoming) => self.incoming(incoming),
             Input::Done(request) => _ = self.pending_writes.remove(&request),

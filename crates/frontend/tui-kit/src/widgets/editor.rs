@@ -272,6 +272,17 @@ impl Editor {
         }
     }
 
+    /// Pastes on a new line below the text.
+    pub(crate) fn paste_below(&mut self, pasted: &str) {
+        let area = self.area.get_mut();
+        area.cancel_selection();
+        area.move_cursor(CursorMove::Bottom);
+        area.move_cursor(CursorMove::End);
+
+        let line_break = if area.cursor().1 == 0 { "" } else { "\n" };
+        self.paste(&format!("{line_break}{pasted}"));
+    }
+
     /// Handles a mouse event: a click moves the cursor, dragging selects, and the wheel scrolls.
     pub fn mouse(&mut self, event: MouseEvent) -> Outcome {
         let drawn = self.drawn.get();

@@ -151,15 +151,21 @@ impl Part for LineInput {
         Outcome::Changed
     }
 
-    /// Inserts the first line of the pasted text and drops the rest.
+    /// Inserts the pasted text. Several lines are joined with spaces.
     fn paste(&mut self, pasted: &str) {
-        let first = pasted.lines().next().unwrap_or_default();
-        self.insert(&text::clean(first));
+        let lines: Vec<&str> = pasted.lines().filter(|line| !line.is_empty()).collect();
+        self.insert(&text::clean(&lines.join(" ").replace('\t', " ")));
     }
 
     fn mouse(&mut self, _event: MouseEvent) -> Outcome {
         Outcome::Ignored
     }
+}
+
+/// Splits text that was pasted into a title into its first line and the rest. Returns `None` for a single line.
+pub(crate) fn split_title(pasted: &str) -> Option<(&str, &str)> {
+    let (title, rest) = pasted.trim().split_once('\n')?;
+    Some((title, rest.trim_start_matches('\n')))
 }
 
 /// Returns the longest suffix of `text` that fits in `width` columns.
@@ -204,10 +210,10 @@ mod tests {
     }
 
     #[test]
-    fn paste_strips_control_characters() {
+    fn paste_joins_lines_and_strips_control_characters() {
         let mut line = LineInput::default();
         line.paste("q\u{1b}[2J\nsecond line");
-        assert_eq!(line.text(), "q[2J");
+        assert_eq!(line.text(), "q[2J second line");
     }
 
     #[test]

@@ -21,7 +21,7 @@ use crate::render_context::Canvas;
 use crate::screen::{Cx, KitWork, Screen, Tone, Unsaved};
 use crate::shared::SharedScreens;
 use crate::widgets::editor::Editor;
-use crate::widgets::line::LineInput;
+use crate::widgets::line::{LineInput, split_title};
 use crate::widgets::{Outcome, Part as _};
 use crate::{shared, text};
 
@@ -523,7 +523,14 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
 
     fn paste(&mut self, text: &str, _cx: &mut Cx<'_, P>) {
         match self.focus {
-            Focus::Title => self.title.paste(text),
+            Focus::Title => match split_title(text) {
+                Some((title, rest)) => {
+                    self.title.paste(title);
+                    self.body.paste_below(rest);
+                    self.focus = Focus::Body;
+                }
+                None => self.title.paste(text),
+            },
             Focus::Body => self.body.paste(text),
             Focus::Theirs | Focus::Nothing => {}
         }

@@ -427,9 +427,6 @@ impl Field {
             self.set("");
         }
         match &mut self.input {
-            Input::Line(LineKind::Paths, line) => {
-                line.paste(&pasted.lines().collect::<Vec<_>>().join(" "));
-            }
             Input::Line(_, line) => line.paste(pasted),
             Input::Body(editor) => editor.paste(pasted),
             Input::Picker(picker) => picker.paste(pasted),

@@ -58,6 +58,7 @@ pub(super) use field::split_paths;
 pub use fold::MAX_OPEN_FIELDS;
 
 use super::editor::Editor;
+use super::line::split_title;
 use super::{Outcome, Part};
 use crate::action::{Action, NEXT_FIELD, PREVIOUS_FIELD};
 use crate::operation::LiveData;
@@ -429,9 +430,19 @@ impl Part for Form {
         }
     }
 
-    /// Pastes into the focused field.
+    /// Pastes into the focused field. A title takes the first line, and leaves the rest to the next multi-line field.
     fn paste(&mut self, pasted: &str) {
-        if let Some(field) = self.fields.get_mut(self.focused) {
+        let body = self.stops().find(|at| *at > self.focused && matches!(self.fields[*at].input, Input::Body(_)));
+        if self.focused() == "title"
+            && let Some((title, rest)) = split_title(pasted)
+            && let Some(body) = body
+            && let Input::Body(editor) = &mut self.fields[body].input
+        {
+            editor.paste_below(rest);
+            self.fields[body].error = None;
+            self.fields[self.focused].paste(title);
+            self.focus_at(body);
+        } else if let Some(field) = self.fields.get_mut(self.focused) {
             field.paste(pasted);
         }
     }

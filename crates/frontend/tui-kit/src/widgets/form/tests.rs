@@ -394,3 +394,12 @@ fn picker_ticks_several() {
         assert_eq!(form.picked("who").join(" "), expected, "{keys}");
     }
 }
+
+#[test]
+fn lines_pasted_into_a_title_move_to_the_body() {
+    let mut form = form();
+    form.set("statement", "Read this.");
+    form.paste("Loops\n\n  one\ntwo\n");
+    assert_eq!([form.text("title"), form.text("statement")], ["Loops", "Read this.\n  one\ntwo"]);
+    assert_eq!(form.focused(), "statement");
+}
