@@ -343,7 +343,7 @@ impl Screen<Student> for Chat {
             }
             (CHAT_UP, _) => return self.scroll.act(&PAGE_UP),
             (CHAT_DOWN, _) => return self.scroll.act(&PAGE_DOWN),
-            _ => return self.input.act(action),
+            _ => return false,
         }
         true
     }

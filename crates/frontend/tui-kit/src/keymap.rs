@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use lectern_platform::System;
 
-use crate::action::{Action, SUSPEND, Scope, UNDO};
+use crate::action::{Action, EDITING, SUSPEND, Scope, UNDO};
 use crate::chord::Chord;
 use crate::multiplexer;
 
@@ -55,6 +55,8 @@ pub struct Keymap {
     bound: HashMap<(&'static str, Chord), &'static Action>,
     /// Maps a screen name and an action name to the action's keys. The first key is the one to display.
     keys: HashMap<(&'static str, &'static str), Vec<Chord>>,
+    /// The keys for undo and redo, which work in the text fields of every screen.
+    editing: HashMap<Chord, &'static Action>,
 }
 
 impl Keymap {
@@ -64,7 +66,10 @@ impl Keymap {
         let overrides: Overrides = toml::from_str(overrides)
             .map_err(|error| KeymapError::Syntax { message: error.to_string().trim_end().to_owned() })?;
         check_names(scopes, &overrides)?;
-        let mut keymap = Self { bound: HashMap::new(), keys: HashMap::new() };
+        let mut keymap = Self { bound: HashMap::new(), keys: HashMap::new(), editing: HashMap::new() };
+        for action in EDITING.actions {
+            keymap.editing.extend(chords(EDITING.name, action, &overrides)?.into_iter().map(|chord| (chord, action)));
+        }
         for scope in scopes {
             keymap.bind(scope, &overrides)?;
             keymap.bind_second_keys(scope, &overrides);
@@ -123,6 +128,11 @@ impl Keymap {
     /// Returns the action that a key is bound to on the given screen.
     pub fn action(&self, scope: &Scope, chord: Chord) -> Option<&'static Action> {
         self.bound.get(&(scope.name, chord)).copied()
+    }
+
+    /// Returns undo or redo, if a key is bound to one of them in text fields.
+    pub(crate) fn editing_action(&self, chord: Chord) -> Option<&'static Action> {
+        if chord.edits_text() { None } else { self.editing.get(&chord).copied() }
     }
 
     /// Returns an action's keys on the given screen. The first key is the one to display.

@@ -164,7 +164,7 @@ impl Screen<Instructor> for RehearsalScreen {
                         self.input.as_mut().map(|field| field.paste(&(option + 1).to_string())).is_some()
                     }
                     Some(option) => self.pick(option),
-                    None => self.input.as_mut().is_some_and(|field| field.act(action)),
+                    None => false,
                 };
             }
         }

@@ -9,7 +9,7 @@ use lectern_client::{Reason, WatchItem, new_key};
 use lectern_features::quizzes::quiz::non_numeric_warning;
 use lectern_proto::v1;
 use lectern_proto::v1::{Answer, ItemKind};
-use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, REDO, Scope, TOP, UNDO, UP};
+use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, Scope, TOP, UP};
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::operation::{Live, LiveData};
@@ -370,7 +370,6 @@ impl Screen<Student> for QuizAttemptScreen {
                 self.set_answer(Answer::default(), cx);
             }
             FINISH => self.ask_to_finish(cx),
-            UNDO | REDO => return self.input.as_mut().is_some_and(|field| field.act(action)),
             _ => match OPTIONS.iter().position(|option| option == action) {
                 // For a typed answer, the digit key starts the text instead of picking an option.
                 Some(option) if self.question().is_some_and(is_typed) => {

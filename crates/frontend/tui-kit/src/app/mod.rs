@@ -25,7 +25,7 @@ use jiff::tz::TimeZone;
 use lectern_client::{Link, WatchItem};
 use ratatui::layout::{Position, Rect};
 
-use crate::action::{Action, BACK, CLUSTER, HELP, PALETTE, QUIT, REDRAW, REFRESH, SUSPEND, Scope};
+use crate::action::{Action, BACK, CLUSTER, HELP, PALETTE, QUIT, REDO, REDRAW, REFRESH, SUSPEND, Scope, UNDO};
 use crate::chord::Chord;
 use crate::cluster::history::History;
 use crate::demo::DemoApp;
@@ -39,6 +39,7 @@ use crate::render_context::RenderContext;
 use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, UpdateOutput};
 use crate::selection::Selection;
 use crate::theme::Theme;
+use crate::widgets::undo;
 use changes::{Backlog, Gathering};
 use confirm::{ConfirmDialog, OnConfirm};
 use dock::DockState;
@@ -387,12 +388,18 @@ impl<P: Program> App<P> {
         if let Some(action) = self.demo_action(chord) {
             return self.act(action);
         }
-        match self.keymap.action(scope, chord).or_else(|| self.dock_action(chord)).or_else(|| self.banner_action(chord))
-        {
+        match self.bound_action(chord) {
             Some(&QUIT) if self.text_focus() && !chord.is_character() => self.copy_or_quit(key),
             Some(action) if !self.text_focus() || (action.in_text && !chord.edits_text()) => self.act(action),
             _ => self.with_focused(|screen, cx| screen.key(key, cx)),
         }
+    }
+
+    /// Returns the action that `chord` is bound to on the focused screen.
+    fn bound_action(&self, chord: Chord) -> Option<&'static Action> {
+        let of_screen = self.keymap.action(self.scope()?, chord);
+        let of_field = if self.text_focus() { self.keymap.editing_action(chord) } else { None };
+        of_screen.or_else(|| self.dock_action(chord)).or_else(|| self.banner_action(chord)).or(of_field)
     }
 
     /// Handles the quit key in a text field: copies the selection if there is one, and quits otherwise.
@@ -474,6 +481,9 @@ impl<P: Program> App<P> {
                 screen.queries().into_iter().for_each(LiveData::expire);
                 screen.act(action, cx);
             }),
+            UNDO | REDO if self.text_focus() => {
+                self.with_focused(|screen, cx| screen.key(undo::key_for(action).into(), cx));
+            }
             BACK if self.is_dock_focused() => self.dock_state = DockState::Hidden,
             BACK => {
                 if self.with_top(|screen, cx| screen.act(action, cx)) == Some(false) {

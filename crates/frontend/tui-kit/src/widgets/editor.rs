@@ -24,6 +24,7 @@ use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
 use tui_textarea::{CursorMove, TextArea, WrapMode};
 
+use super::undo::{REDO_KEY, UNDO_KEY};
 use super::{Outcome, Part};
 use crate::action::{Action, REDO, UNDO};
 use crate::render_context::Canvas;
@@ -226,6 +227,12 @@ impl Editor {
         if key.code == KeyCode::Esc {
             return Outcome::Left;
         }
+        if matches!(key.code, UNDO_KEY | REDO_KEY) {
+            let before = self.revision;
+            self.act(if key.code == UNDO_KEY { &UNDO } else { &REDO });
+            return if self.revision == before { Outcome::Ignored } else { Outcome::Changed };
+        }
+
         let is_unsafe_char =
             matches!(key.code, KeyCode::Char(letter) if text::clean_body(letter.encode_utf8(&mut [0; 4])).is_empty());
         if is_unsafe_char || (self.read_only && !is_read_only_key(&key)) {

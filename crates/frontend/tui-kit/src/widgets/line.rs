@@ -10,11 +10,14 @@
 //! assert_eq!(line.key("enter".parse::<Chord>().unwrap().event()), Outcome::Chosen);
 //! ```
 
+use std::ops::Range;
+
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 use unicode_segmentation::UnicodeSegmentation;
 
+use super::undo::{History, REDO_KEY, UNDO_KEY};
 use super::{Outcome, Part};
 use crate::action::Action;
 use crate::render_context::Canvas;
@@ -27,13 +30,15 @@ pub struct LineInput {
     /// The cursor's byte offset in `text`. Always on a character boundary.
     cursor: usize,
     masked: bool,
+    /// The text and the cursor around each edit.
+    history: History<(String, usize)>,
 }
 
 impl LineInput {
     /// Creates an input containing `text`, with the cursor at the end.
     pub fn new(text: &str) -> Self {
         let text = text::clean(text);
-        Self { cursor: text.len(), text, masked: false }
+        Self { cursor: text.len(), text, ..Self::default() }
     }
 
     /// Creates an empty input that masks its text, e.g. for a password.
@@ -46,20 +51,31 @@ impl LineInput {
         &self.text
     }
 
-    /// Replaces the text and moves the cursor to the end.
+    /// Replaces the text, moves the cursor to the end, and clears the undo history.
     pub fn set(&mut self, text: &str) {
-        self.text = text::clean(text);
-        self.cursor = self.text.len();
+        *self = Self { masked: self.masked, ..Self::new(text) };
+    }
+
+    /// Replaces the text as an edit that can be undone.
+    pub fn replace(&mut self, text: &str) {
+        self.edit(0..self.text.len(), &text::clean(text));
+    }
+
+    /// Replaces `range` with `text`, and moves the cursor behind it.
+    fn edit(&mut self, range: Range<usize>, text: &str) {
+        if self.text[range.clone()] != *text {
+            self.history.record((self.text.clone(), self.cursor));
+        }
+        self.cursor = range.start + text.len();
+        self.text.replace_range(range, text);
     }
 
     fn insert(&mut self, text: &str) {
-        self.text.insert_str(self.cursor, text);
-        self.cursor += text.len();
+        self.edit(self.cursor..self.cursor, text);
     }
 
-    fn delete_to(&mut self, start: usize) {
-        self.text.replace_range(start..self.cursor, "");
-        self.cursor = start;
+    fn delete_to(&mut self, other_end: usize) {
+        self.edit(self.cursor.min(other_end)..self.cursor.max(other_end), "");
     }
 
     fn prev_boundary(&self) -> usize {
@@ -126,8 +142,8 @@ impl Part for LineInput {
             KeyCode::Esc => return Outcome::Left,
             KeyCode::Char('a') if control => self.cursor = 0,
             KeyCode::Char('e') if control => self.cursor = self.text.len(),
-            KeyCode::Char('u') if control => drop(self.text.drain(..std::mem::take(&mut self.cursor))),
-            KeyCode::Char('k') if control => self.text.truncate(self.cursor),
+            KeyCode::Char('u') if control => self.delete_to(0),
+            KeyCode::Char('k') if control => self.delete_to(self.text.len()),
             KeyCode::Char('w') if control => self.delete_to(self.word_start()),
             // Some terminals send Ctrl-H for Backspace.
             KeyCode::Char('h') if control => self.delete_to(self.prev_boundary()),
@@ -142,9 +158,12 @@ impl Part for LineInput {
             KeyCode::End => self.cursor = self.text.len(),
             KeyCode::Backspace if control || alt => self.delete_to(self.word_start()),
             KeyCode::Backspace => self.delete_to(self.prev_boundary()),
-            KeyCode::Delete => {
-                let end = self.next_boundary();
-                self.text.replace_range(self.cursor..end, "");
+            KeyCode::Delete => self.delete_to(self.next_boundary()),
+            UNDO_KEY | REDO_KEY => {
+                let current = (self.text.clone(), self.cursor);
+                let state = if key.code == UNDO_KEY { self.history.undo(current) } else { self.history.redo(current) };
+                let Some(state) = state else { return Outcome::Ignored };
+                (self.text, self.cursor) = state;
             }
             _ => return Outcome::Ignored,
         }

@@ -22,6 +22,7 @@ pub mod scroll;
 pub mod series;
 pub mod table;
 pub mod timeline;
+pub(crate) mod undo;
 
 use crossterm::event::{KeyEvent, MouseEvent};
 

@@ -47,7 +47,7 @@ impl Fields {
 
     fn drop_default(&mut self) {
         if std::mem::take(&mut self.has_default[self.focus]) {
-            self.lines[self.focus].1.set("");
+            self.lines[self.focus].1.replace("");
         }
     }
 

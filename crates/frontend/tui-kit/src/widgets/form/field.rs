@@ -366,7 +366,7 @@ impl Field {
             Input::Line(_, line) => {
                 let before = line.text().to_owned();
                 if self.is_selected && Chord::of(&key).is_character() {
-                    line.set("");
+                    line.replace("");
                 }
                 let outcome = line.key(key);
                 self.is_selected &= outcome != Outcome::Changed;
@@ -423,8 +423,10 @@ impl Field {
     }
 
     pub(super) fn paste(&mut self, pasted: &str) {
-        if self.is_selected && matches!(self.input, Input::Line(..)) {
-            self.set("");
+        if let Input::Line(_, line) = &mut self.input
+            && std::mem::take(&mut self.is_selected)
+        {
+            line.replace("");
         }
         match &mut self.input {
             Input::Line(_, line) => line.paste(pasted),

@@ -400,10 +400,7 @@ impl Part for Form {
                 let stop = self.previous_stop().or_else(|| self.stops().rfind(|at| !self.is_more(*at)));
                 self.focus_at(stop.unwrap_or(0));
             }
-            _ => match self.fields.get_mut(self.focused).map(|field| &mut field.input) {
-                Some(Input::Body(editor)) => return editor.act(action),
-                _ => return false,
-            },
+            _ => return false,
         }
         true
     }

@@ -16,6 +16,7 @@ use crate::operation::Live;
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 use crate::widgets::line::LineInput;
+use crate::widgets::undo::UNDO_KEY;
 use crate::widgets::{Outcome, Part as _};
 
 /// The height of the list, in rows.
@@ -31,6 +32,8 @@ pub(super) struct Picker {
     /// Whether typed text may name something new, so that it is never completed.
     pub(super) takes_new: bool,
     picked: Vec<String>,
+    /// The values that each of the latest deleting keys removed, for undoing them.
+    removed: Vec<Vec<String>>,
     typed: LineInput,
     /// The position among the matches that the user has moved to.
     highlight: Option<usize>,
@@ -45,6 +48,7 @@ impl Picker {
             takes_several: false,
             takes_new: false,
             picked: Vec::new(),
+            removed: Vec::new(),
             typed: LineInput::default(),
             highlight: None,
             first_row: Cell::new(0),
@@ -141,6 +145,7 @@ impl Picker {
 
     pub(super) fn set(&mut self, values: Vec<String>) {
         self.picked = values;
+        self.removed.clear();
         self.typed.set("");
         self.highlight = None;
     }
@@ -169,6 +174,7 @@ impl Picker {
             return self.set(vec![candidate.name]);
         }
 
+        self.removed.clear();
         match self.picked.iter().position(|value| candidate.is(value)) {
             Some(picked) => drop(self.picked.remove(picked)),
             None => self.picked.push(candidate.name),
@@ -208,6 +214,14 @@ impl Picker {
         self.set(all.get(next).map(|it| it.name.clone()).into_iter().collect());
     }
 
+    /// Removes the picked values from index `first` on.
+    fn remove_from(&mut self, first: usize) {
+        if first < self.picked.len() {
+            self.removed.push(self.picked.split_off(first));
+        }
+        self.highlight = None;
+    }
+
     fn enter(&mut self) -> Outcome {
         if let Some(at) = self.highlight {
             self.pick(at);
@@ -234,10 +248,10 @@ impl Picker {
             (KeyCode::Right | KeyCode::Char(' '), _) if can_step => self.step(true),
             (KeyCode::Left, _) if can_step => self.step(false),
             (KeyCode::Backspace | KeyCode::Delete, _) if is_blank => {
-                self.picked.pop();
-                self.highlight = None;
+                self.remove_from(self.picked.len().saturating_sub(1));
             }
-            (KeyCode::Char('u'), _) if is_blank && key.modifiers == KeyModifiers::CONTROL => self.set(Vec::new()),
+            (KeyCode::Char('u'), _) if is_blank && key.modifiers == KeyModifiers::CONTROL => self.remove_from(0),
+            (UNDO_KEY, _) if !self.removed.is_empty() => self.picked.extend(self.removed.pop().unwrap_or_default()),
             (KeyCode::Char(',' | ';'), _) if self.takes_several && self.ambiguity().is_none() => {
                 self.set(self.values());
             }
@@ -261,6 +275,7 @@ impl Picker {
     }
 
     fn start_typing(&mut self) {
+        self.removed.clear();
         self.highlight = None;
         if !self.takes_several {
             self.picked.clear();

@@ -403,3 +403,10 @@ fn lines_pasted_into_a_title_move_to_the_body() {
     assert_eq!([form.text("title"), form.text("statement")], ["Loops", "Read this.\n  one\ntwo"]);
     assert_eq!(form.focused(), "statement");
 }
+
+#[test]
+fn clearing_a_picker_can_be_undone() {
+    let mut form = picking(|field| field.several(&[]), "n b , a d a , ctrl-u");
+    form.key(crate::widgets::undo::UNDO_KEY.into());
+    assert_eq!(form.picked("who"), ["nb", "ada"]);
+}
