@@ -48,3 +48,14 @@ fn deleting_keys_can_be_undone_in_every_field() {
         }
     }
 }
+
+#[test]
+fn unbound_alt_key_keeps_typed_text() {
+    for (mut harness, opening) in [(write_question(), "tab"), (list_topics(), "/")] {
+        harness.serve(&mut ServerMode::Ready);
+        harness.keys(opening);
+        harness.type_text("zebra");
+        harness.keys("alt-x");
+        harness.assert_shows("zebra");
+    }
+}

@@ -296,6 +296,20 @@ fn discarding_unsaved_text_needs_confirmation() {
 }
 
 #[test]
+fn unbound_alt_key_is_esc_and_the_key() {
+    let mut app = harness();
+    app.keys("enter esc alt-w");
+    app.assert_shows("notes / letter");
+}
+
+#[test]
+fn unbound_alt_key_answers_no_dialog() {
+    let mut app = harness();
+    app.keys("enter x esc alt-y alt-y");
+    app.assert_shows("Discard this note?");
+}
+
+#[test]
 fn quit_waits_for_pending_writes() {
     let mut app = harness();
     app.keys("x y q");

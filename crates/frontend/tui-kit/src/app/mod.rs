@@ -16,6 +16,7 @@ mod operations;
 mod option_key;
 mod overlay;
 mod popup;
+mod quick_escape;
 mod stack;
 
 use std::collections::{BTreeSet, VecDeque};
@@ -280,7 +281,7 @@ impl<P: Program> App<P> {
         let brings_data = matches!(input, Input::Incoming(Incoming::Message { .. } | Incoming::Answer(..)));
         match input {
             Input::Key(key) if key.kind == KeyEventKind::Release => {}
-            Input::Key(key) => self.key(key),
+            Input::Key(key) => self.terminal_key(key),
             // Most terminals paste a line break as a carriage return.
             Input::Paste(text) => self.paste(&text.replace("\r\n", "\n").replace('\r', "\n")),
             Input::Mouse(event) if is_click_or_wheel(event.kind) => self.mouse(event),
