@@ -35,6 +35,8 @@ pub(super) struct Picker {
     /// The values that each of the latest deleting keys removed, for undoing them.
     removed: Vec<Vec<String>>,
     typed: LineInput,
+    /// Whether one of the matches was ticked. The typed text then names nothing itself.
+    only_filters: bool,
     /// The position among the matches that the user has moved to.
     highlight: Option<usize>,
     /// The first visible match. Set while drawing.
@@ -50,6 +52,7 @@ impl Picker {
             picked: Vec::new(),
             removed: Vec::new(),
             typed: LineInput::default(),
+            only_filters: false,
             highlight: None,
             first_row: Cell::new(0),
         }
@@ -98,7 +101,7 @@ impl Picker {
     /// Splits the typed text into the things that it names, as in `ada, ben` or `ada ben`.
     fn typed_parts(&self) -> Vec<&str> {
         let typed = self.typed();
-        if typed.is_empty() {
+        if typed.is_empty() || self.only_filters {
             return Vec::new();
         }
         if !self.takes_several || !self.matching(typed).is_empty() {
@@ -126,7 +129,7 @@ impl Picker {
     pub(super) fn values(&self) -> Vec<String> {
         let pending = match self.highlighted() {
             Some(candidate) if !self.takes_several => return vec![candidate.name.clone()],
-            Some(candidate) if !self.typed().is_empty() => vec![candidate.name.clone()],
+            Some(candidate) if !self.typed().is_empty() && !self.only_filters => vec![candidate.name.clone()],
             _ => self.typed_parts().into_iter().map(|it| self.resolve(it).unwrap_or_else(|_| it.to_owned())).collect(),
         };
 
@@ -147,6 +150,7 @@ impl Picker {
         self.picked = values;
         self.removed.clear();
         self.typed.set("");
+        self.only_filters = false;
         self.highlight = None;
     }
 
@@ -162,7 +166,7 @@ impl Picker {
 
     /// Keeps what the highlight stands for, when the focus moves on.
     pub(super) fn leave(&mut self) {
-        if self.highlight.is_some() {
+        if self.highlight.is_some() || self.only_filters {
             self.set(self.values());
         }
     }
@@ -179,8 +183,14 @@ impl Picker {
             Some(picked) => drop(self.picked.remove(picked)),
             None => self.picked.push(candidate.name),
         }
-        self.highlight = self.typed().is_empty().then_some(at);
-        self.typed.set("");
+
+        // A filter with a single match has nothing more to offer.
+        if self.typed().is_empty() || self.matching(self.typed()).len() > 1 {
+            self.highlight = Some(at);
+            self.only_filters = true;
+        } else {
+            self.set(self.picked.clone());
+        }
     }
 
     /// Picks the match in a visible row of the list. Returns false if the list has no such row.
@@ -275,6 +285,11 @@ impl Picker {
     }
 
     fn start_typing(&mut self) {
+        // Typing after a tick starts the next name.
+        if std::mem::take(&mut self.only_filters) && self.highlight.is_some() {
+            self.typed.replace("");
+        }
+
         self.removed.clear();
         self.highlight = None;
         if !self.takes_several {

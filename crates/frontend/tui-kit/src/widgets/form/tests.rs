@@ -410,3 +410,17 @@ fn clearing_a_picker_can_be_undone() {
     form.key(crate::widgets::undo::UNDO_KEY.into());
     assert_eq!(form.picked("who"), ["nb", "ada"]);
 }
+
+#[test]
+fn picker_keeps_its_filter_after_a_tick() {
+    for (keys, expected) in [
+        ("b a r down space down space", "adam nb"),
+        ("b a r down space down", "adam"),
+        ("b a r down space down down", "adam"),
+        ("b a r down space space", ""),
+        ("b a r down space r a y", "adam ada"),
+    ] {
+        let mut form = picking(|field| field.several(&[]), keys);
+        assert_eq!((form.check(&ctx(false)), &*form.picked("who").join(" ")), (Ok(()), expected), "{keys}");
+    }
+}
