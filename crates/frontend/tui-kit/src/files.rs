@@ -52,6 +52,12 @@ pub fn expand_tilde(path: &Path) -> PathBuf {
     }
 }
 
+/// Returns the start that two names share.
+pub(crate) fn common_prefix<'a>(a: &'a str, b: &str) -> &'a str {
+    let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(letter, _)| letter.len_utf8()).sum();
+    &a[..same]
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

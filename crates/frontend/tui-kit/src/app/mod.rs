@@ -40,7 +40,7 @@ use crate::render_context::RenderContext;
 use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, UpdateOutput};
 use crate::selection::Selection;
 use crate::theme::Theme;
-use crate::widgets::undo;
+use crate::widgets::{Part, undo};
 use changes::{Backlog, Gathering};
 use confirm::{ConfirmDialog, OnConfirm};
 use dock::DockState;
@@ -298,6 +298,7 @@ impl<P: Program> App<P> {
                 self.show_toast(Tone::Bad, "Too long for the terminal's clipboard. Nothing was copied.".into());
             }
         }
+        self.prepare_path_completion();
         self.sync_menu(brings_data);
         let issued = self.process_output();
         // Drop a screen's toast when a different screen is now on top. Otherwise the toast would seem to come from the
@@ -306,6 +307,14 @@ impl<P: Program> App<P> {
         let is_still_relevant = |toast: &Toast| toast.source.is_none() || toast.source == new_top || new_top == old_top;
         self.toast = self.toast.take().or(previous_toast.filter(is_still_relevant));
         issued
+    }
+
+    fn prepare_path_completion(&mut self) {
+        self.with_top(|screen, cx| {
+            if let Some(form) = screen.part_mut().and_then(Part::as_form) {
+                form.request_listing(|work| cx.kit(work));
+            }
+        });
     }
 
     fn top(&self) -> Option<ScreenId> {
@@ -575,7 +584,12 @@ impl<P: Program> App<P> {
             Incoming::Answer(request, answer) => self.operation_answered(request, answer),
             Incoming::Progress(request, progress) => self.operation_progressed(request, progress),
             Incoming::Kit { to: Some(id), request, answer } => {
-                self.with_screen(id, |screen, cx| screen.on_kit_answer(request, answer, cx));
+                self.with_screen(id, |screen, cx| {
+                    if let Some(form) = screen.part_mut().and_then(Part::as_form) {
+                        form.receive_listing(request, &answer);
+                    }
+                    screen.on_kit_answer(request, answer, cx);
+                });
             }
             Incoming::Kit { to: None, .. } => {}
             Incoming::Changed(change) => self.server_changed(change),

@@ -30,7 +30,7 @@ use super::line::LineInput;
 use super::table::{Column, Table, Width};
 use super::{Outcome, Part};
 use crate::action::{Action, BACK, BOTTOM, DOWN, FILTER, Group, OPEN, PAGE_DOWN, PAGE_UP, REFRESH, SORT, TOP, UP};
-use crate::files::{Entry, Listing};
+use crate::files::{Entry, Listing, common_prefix};
 use crate::remote::Failure;
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
@@ -567,12 +567,6 @@ fn normalize(path: &Path) -> PathBuf {
 /// Returns true if a typed path doesn't depend on the current directory.
 fn is_from_root(typed: &str) -> bool {
     typed.starts_with('~') || Path::new(typed).has_root()
-}
-
-/// Returns the longest common prefix of two names.
-fn common_prefix<'a>(a: &'a str, b: &str) -> &'a str {
-    let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(letter, _)| letter.len_utf8()).sum();
-    &a[..same]
 }
 
 /// Truncates a path to `max_width` columns by removing its start, since the end is more informative.

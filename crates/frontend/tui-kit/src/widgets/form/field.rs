@@ -11,6 +11,7 @@ use ratatui::layout::Rect;
 
 use super::Form;
 use super::candidates::Candidates;
+use super::completion::Completion;
 use super::fold::Folding;
 use super::linked_dates::DateLink;
 use super::picker::Picker;
@@ -78,6 +79,7 @@ pub struct Field {
     pub(super) condition: Option<Condition>,
     explanation: Option<Explanation>,
     pub(super) folding: Folding,
+    pub(super) completion: Option<Completion>,
 }
 
 impl Field {
@@ -100,6 +102,7 @@ impl Field {
             condition: None,
             explanation: None,
             folding: Folding::default(),
+            completion: None,
         };
         field.mark_saved();
         field.folding.usual = field.raw();

@@ -34,6 +34,7 @@
 //!   the input in [`crate::screen::Screen::unsaved`], so that the user is asked before it is discarded.
 
 mod candidates;
+mod completion;
 mod field;
 mod fold;
 mod linked_dates;
@@ -359,8 +360,12 @@ impl Form {
         Outcome::Changed
     }
 
-    /// Moves to the next field. Past the last open one, that unfolds the rest.
+    /// Completes a path, or moves to the next field. Past the last open one, that unfolds the rest.
     fn tab(&mut self) {
+        if self.fields.get_mut(self.focused).is_some_and(Field::complete_on_tab) {
+            return;
+        }
+
         match self.next_stop() {
             stop if self.is_more(stop.unwrap_or(self.focused)) => self.unfold(),
             stop => self.focus_at(stop.unwrap_or(0)),

@@ -343,7 +343,7 @@ impl Form {
     fn notes(&self, field: &Field, width: u16, with_hint: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
         let dim = ctx.theme.dim;
         let preview = field.parsed_date(ctx).map(|ms| date_preview(ms, ctx)).filter(|note| !fits_beside(note, width));
-        let (note, style) = match (&field.error, field.effect(self, ctx)) {
+        let (note, style) = match (&field.error, field.completion_note().or_else(|| field.effect(self, ctx))) {
             (Some(error), _) => (format!("{} {error}", ctx.glyphs.failed), ctx.theme.bad),
             (None, Some(effect)) => (effect, ctx.theme.warn),
             (None, None) if with_hint && preview.is_none() && !field.hint.is_empty() => (field.hint.clone(), dim),
