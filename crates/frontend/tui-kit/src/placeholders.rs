@@ -46,15 +46,10 @@ pub fn draw_failure(failure: &Failure, what: &str, area: Rect, canvas: &mut Canv
 /// Formats a failure's message and advice as one sentence. Advice that only applies to the command line is omitted.
 pub fn failure_message(failure: &Failure) -> String {
     match Reason::named(&failure.reason) {
-        Some(Reason::Unreachable) => strip_os_error_code(&failure.message).to_owned(),
+        Some(Reason::Unreachable) => text::without_os_error_codes(&failure.message),
         Some(Reason::Usage | Reason::NotSignedIn | Reason::LocalFile) => failure.message.clone(),
         _ => failure.sentence(),
     }
-}
-
-/// Removes the `(os error N)` suffix from an error message. Only the cluster screen shows that number.
-pub fn strip_os_error_code(reason: &str) -> &str {
-    reason.split(" (os error").next().unwrap_or(reason)
 }
 
 #[cfg(test)]
@@ -79,6 +74,12 @@ mod tests {
         let message = "cannot reach the server: Connection refused (os error 111)".into();
         let failure = Failure { reason: "UNREACHABLE".into(), message, ..Failure::local("") };
         assert_eq!(failure_message(&failure), "cannot reach the server: Connection refused");
+    }
+
+    #[test]
+    fn local_failure_omits_os_error_code() {
+        let failure = Failure::local("a.pdf: No such file or directory (os error 2); check the path");
+        assert_eq!(failure.sentence(), "a.pdf: No such file or directory; check the path");
     }
 
     #[test]

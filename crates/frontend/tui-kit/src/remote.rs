@@ -5,6 +5,8 @@ use std::fmt::Write as _;
 
 use lectern_client::{ClientError, Reason};
 
+use crate::text::without_os_error_codes;
+
 /// Identifies a request, so that a screen can drop responses to its older requests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RequestId(pub u64);
@@ -25,7 +27,12 @@ pub struct Failure {
 impl Failure {
     /// Creates a failure for an error that happened on this machine.
     pub fn local(message: impl Into<String>) -> Self {
-        Self { message: message.into(), advice: String::new(), reason: "LOCAL".into(), transient: false }
+        Self {
+            message: without_os_error_codes(&message.into()),
+            advice: String::new(),
+            reason: "LOCAL".into(),
+            transient: false,
+        }
     }
 
     /// Returns whether the cluster refused the request with the given `reason`.
@@ -46,7 +53,7 @@ impl Failure {
 
 impl From<&ClientError> for Failure {
     fn from(error: &ClientError) -> Self {
-        let mut message = error.to_string();
+        let mut message = without_os_error_codes(&error.to_string());
         if let ClientError::Refused { rows, .. } = error {
             for row in rows {
                 let _ = write!(message, "\n{}: {}", row.location, row.message);

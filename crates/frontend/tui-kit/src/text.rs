@@ -233,6 +233,13 @@ pub fn with_ascii_symbols(line: Line<'_>) -> Line<'_> {
     line
 }
 
+/// Removes each `(os error N)` from an error message. The words before it say the same.
+pub fn without_os_error_codes(message: &str) -> String {
+    let mut parts = message.split(" (os error ");
+    let start = parts.next();
+    start.into_iter().chain(parts.map(|part| part.split_once(')').map_or(part, |(_, rest)| rest))).collect()
+}
+
 /// Formats a count with its noun, such as `1 answer` or `3 answers`.
 pub fn count(number: impl Into<u64>, noun: &str) -> String {
     lectern_text::count(number.into(), noun, &format!("{noun}s"))

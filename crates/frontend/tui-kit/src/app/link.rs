@@ -2,7 +2,7 @@
 
 use lectern_client::Link;
 
-use crate::{placeholders, text};
+use crate::text;
 
 /// A reconnection message is only shown after an outage that lasted at least this long. Shorter outages end before the
 /// user could notice them.
@@ -73,7 +73,7 @@ impl LinkStatus {
             Link::Retrying { reason, .. } => (format!("Reconnecting for {waited}. Your work is safe."), reason),
             Link::Down { reason } => (format!("No connection for {waited}. Trying again. Your text is kept."), reason),
         };
-        let reason = placeholders::strip_os_error_code(reason);
+        let reason = text::without_os_error_codes(reason);
         let whole = format!("{sentence} ({reason})");
         Some(if text::width(&whole) <= width { whole } else { sentence })
     }

@@ -65,6 +65,7 @@ use crate::action::{Action, NEXT_FIELD, PREVIOUS_FIELD};
 use crate::operation::LiveData;
 use crate::render_context::RenderContext;
 use crate::shared::SharedScreens;
+use crate::text;
 
 /// A validation error that names the first invalid field. That field now has the focus and shows its error message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -335,7 +336,7 @@ impl Form {
     pub fn set_error(&mut self, name: &str, message: &str) -> bool {
         self.busy = false;
         let Some(at) = self.fields.iter().position(|field| field.name == name) else { return false };
-        self.fields[at].error = Some(crate::text::clean(message));
+        self.fields[at].error = Some(text::clean(&text::without_os_error_codes(message)));
         self.focus_at(at);
         true
     }
