@@ -319,15 +319,18 @@ impl<'a> Canvas<'a> {
         self.buf.set_style(area.intersection(self.buf.area), style);
     }
 
-    /// Draws arrows on the border to the right of `area` if there is more content above or below.
+    /// Draws arrows on the border to the right of `area` if there is more content above or below. Without a border,
+    /// they go into the last column of `area`, unless it has text.
     pub fn scroll_markers(&mut self, area: Rect, above: bool, below: bool) {
         let Some(last) = area.rows().next_back() else { return };
         let glyphs = self.ctx.glyphs;
         let marks = [(above, area.y, glyphs.ascending), (below, last.y, glyphs.descending)];
         for (_, y, mark) in marks.into_iter().filter(|(is_more, ..)| *is_more) {
-            let cell = self.buf.cell_mut(Position::new(area.right(), y));
-            if let Some(frame) = cell.filter(|cell| matches!(cell.symbol(), "│" | "┃")) {
-                frame.set_symbol(mark);
+            let symbol = |inset: u16| self.buf.cell((area.right().checked_sub(inset)?, y)).map(Cell::symbol);
+            if matches!(symbol(0), Some("│" | "┃" | "▲")) {
+                self.buf[(area.right(), y)].set_symbol(mark);
+            } else if area.width >= 2 && [symbol(1), symbol(2)] == [Some(" "); 2] {
+                self.buf[(area.right() - 1, y)].set_symbol(mark);
             }
         }
     }

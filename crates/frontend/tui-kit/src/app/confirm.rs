@@ -3,13 +3,19 @@
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
+use crate::action::{BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, TOP, UP};
 use crate::remote::RequestId;
-use crate::render_context::Canvas;
+use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Confirm, Prompt, ScreenId};
 use crate::text;
+use crate::widgets::scroll::Scroll;
 
 /// The dialog's width, if the terminal is wide enough.
 const WIDTH: u16 = 60;
+/// The width of a dialog whose text would otherwise be too tall.
+const WIDE_WIDTH: u16 = 100;
+/// The rows around the text: two borders, a gap and the answers.
+const FRAME_ROWS: usize = 4;
 
 /// The action to take if the user confirms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,11 +42,19 @@ pub(super) struct ConfirmDialog {
     /// The label of the second answer.
     cancel_label: &'static str,
     selected: Option<Reply>,
+    scroll: Scroll,
 }
 
 impl ConfirmDialog {
     pub(super) fn new(confirm: Confirm, on_confirm: OnConfirm) -> Self {
-        Self { confirm, on_confirm, on_decline: None, cancel_label: "cancel", selected: Some(Reply::No) }
+        Self {
+            confirm,
+            on_confirm,
+            on_decline: None,
+            cancel_label: "cancel",
+            selected: Some(Reply::No),
+            scroll: Scroll::default(),
+        }
     }
 
     /// Creates the dialog for a screen's question.
@@ -107,7 +121,11 @@ impl ConfirmDialog {
                 self.selected = Some(if self.selected == Some(Reply::Yes) { Reply::No } else { Reply::Yes });
                 None
             }
-            _ => None,
+            _ => {
+                let moves = [UP, DOWN, PAGE_UP, PAGE_DOWN, TOP, BOTTOM];
+                self.scroll.act(moves.iter().find(|action| action.keys.contains(&chord))?);
+                None
+            }
         }
     }
 
@@ -120,30 +138,72 @@ impl ConfirmDialog {
         }
     }
 
-    pub(super) fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let width = WIDTH.min(area.width);
+    /// Returns the question and its consequence, for a dialog of this width.
+    fn lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let text_width = usize::from(width.saturating_sub(4));
-        let theme = canvas.ctx.theme;
-        let mut lines: Vec<Line<'_>> = Vec::new();
-        let question = text::wrap(&text::clean_body(&self.confirm.question), text_width);
-        lines.extend(question.into_iter().map(|line| Line::styled(line, theme.title)));
-        let consequence = text::clean_body(&self.confirm.consequence);
-        if !consequence.is_empty() {
-            lines.extend(text::wrap(&consequence, text_width).into_iter().map(Line::from));
+        let mut lines = Vec::new();
+        for (paragraph, style) in
+            [(&self.confirm.question, ctx.theme.title), (&self.confirm.consequence, ctx.theme.text)]
+        {
+            if !paragraph.is_empty() {
+                let wrapped = text::wrap(&text::clean_body(paragraph), text_width);
+                lines.extend(wrapped.into_iter().map(|line| Line::styled(line, style)));
+            }
         }
-        lines.push(Line::default());
-        let button =
-            |label: String, selected: bool| Span::styled(label, if selected { theme.selected } else { theme.text });
-        lines.push(Line::from(vec![
-            button(format!(" {} (y) ", text::clean(&self.confirm.yes)), self.selected == Some(Reply::Yes)),
+        lines
+    }
+
+    fn answers(&self, ctx: &RenderContext) -> Line<'static> {
+        let style = |reply| if self.selected == Some(reply) { ctx.theme.selected } else { ctx.theme.text };
+        Line::from(vec![
+            Span::styled(format!(" {} (y) ", text::clean(&self.confirm.yes)), style(Reply::Yes)),
             Span::raw("  "),
-            button(format!(" {} (n) ", self.cancel_label), self.selected == Some(Reply::No)),
-        ]));
-        let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(2).min(area.height);
+            Span::styled(format!(" {} (n) ", self.cancel_label), style(Reply::No)),
+        ])
+    }
+
+    /// Draws the dialog. A long text scrolls, and the answers stay in view.
+    pub(super) fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let fits = self.lines(WIDTH, ctx).len() + FRAME_ROWS <= area.height.into();
+        let width = area.width.min(if fits { WIDTH } else { WIDE_WIDTH });
+        let lines = self.lines(width, ctx);
+
+        let height = u16::try_from(lines.len() + FRAME_ROWS).unwrap_or(u16::MAX);
         let window = super::frame::centred(area, width, height);
         canvas.clear(window);
         let inner = canvas.pane(window, "", true);
-        let inner = Rect { x: inner.x.saturating_add(1), width: inner.width.saturating_sub(2), ..inner };
-        canvas.lines(inner, lines);
+        let inner = Rect { x: inner.x.saturating_add(1), width: inner.width.saturating_sub(1), ..inner };
+
+        let text_rows = u16::try_from(lines.len() + 1).unwrap_or(u16::MAX).min(inner.height.saturating_sub(1));
+        self.scroll.view(lines.len(), |at| lines[at].clone(), Rect { height: text_rows, ..inner }, canvas);
+        canvas.line(Rect { y: inner.y + text_rows, height: 1, ..inner }, self.answers(ctx));
+        if self.scroll.is_cut() {
+            canvas.border_note(inner, "up and down scroll");
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testkit::render;
+    use crate::theme::ThemeName;
+
+    #[test]
+    fn long_dialog_scrolls_above_its_answers() {
+        for plain in [false, true] {
+            let ctx = RenderContext::new(ThemeName::Mono, plain);
+            let shown = |dialog: &ConfirmDialog| render(125, 10, &ctx, |area, canvas| dialog.view(area, canvas));
+            let mut dialog = ConfirmDialog::discard(&format!("{}the end", "line\n".repeat(10)), OnConfirm::Quit);
+            let start = shown(&dialog);
+            assert!(
+                start.contains(&format!(" {}\n", ctx.glyphs.descending)) && start.contains("discard (y)"),
+                "{start}"
+            );
+
+            assert_eq!(dialog.key("pagedown"), None);
+            assert!(shown(&dialog).contains("the end"));
+        }
     }
 }

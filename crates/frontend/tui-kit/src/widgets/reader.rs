@@ -368,7 +368,7 @@ mod tests {
         let mut reader = reader(1..4, 3);
         reader.put(&page(2, &format!("Terms come later.\n{}\nTerms\nA term has one leader.", page_text(2))));
         reader.go_to_heading(2, "Terms");
-        assert!(render_reader(&reader, 40, 10).starts_with("page 2 of 3\nTerms\nA term"));
+        assert!(render_reader(&reader, 40, 10).starts_with(&format!("page 2 of 3\n{:39}▲\nA term", "Terms")));
     }
 
     #[test]

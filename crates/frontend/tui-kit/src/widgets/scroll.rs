@@ -13,6 +13,9 @@ use crate::render_context::Canvas;
 /// The number of lines scrolled per mouse wheel step.
 const WHEEL_LINES: usize = 3;
 
+/// The columns that text without a frame must leave free for the scroll markers.
+pub const MARKER_WIDTH: u16 = 2;
+
 /// A scroll position, stored as the index of the first visible line.
 #[derive(Debug, Default)]
 pub struct Scroll {
@@ -59,6 +62,11 @@ impl Scroll {
     /// Returns the index of the first visible line.
     pub fn first(&self) -> usize {
         self.first.get().min(self.max_first.get())
+    }
+
+    /// Returns true if not all lines fitted when they were last drawn.
+    pub fn is_cut(&self) -> bool {
+        self.max_first.get() > 0
     }
 
     /// Returns true if the last line is visible.
@@ -121,7 +129,7 @@ mod tests {
                 );
             });
             assert_eq!(lines_built.get(), 3);
-            screen.lines().next().unwrap_or_default().to_owned()
+            screen.split_whitespace().next().unwrap_or_default().to_owned()
         };
         assert_eq!(top_line(&scroll), "0");
         scroll.act(&UP);

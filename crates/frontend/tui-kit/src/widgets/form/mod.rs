@@ -60,8 +60,9 @@ pub use fold::MAX_OPEN_FIELDS;
 
 use super::editor::Editor;
 use super::line::split_title;
+use super::scroll::Scroll;
 use super::{Outcome, Part};
-use crate::action::{Action, NEXT_FIELD, PREVIOUS_FIELD};
+use crate::action::{Action, NEXT_FIELD, PAGE_DOWN, PAGE_UP, PREVIOUS_FIELD};
 use crate::operation::LiveData;
 use crate::render_context::RenderContext;
 use crate::shared::SharedScreens;
@@ -85,6 +86,10 @@ pub struct Form {
     origin: &'static Location<'static>,
     /// The first visible row. Set while drawing.
     first_row: Cell<usize>,
+    /// Scrolls the text above the fields, if it doesn't fit.
+    header_scroll: Scroll,
+    /// Scrolls the hint or the error of the focused field, if it doesn't fit.
+    notes_scroll: Scroll,
     /// The time at which a displayed relative date next changes. Set while drawing.
     wakes_at: Cell<Option<i64>>,
 }
@@ -104,6 +109,8 @@ impl Form {
             is_unfolded: false,
             origin: Location::caller(),
             first_row: Cell::new(0),
+            header_scroll: Scroll::default(),
+            notes_scroll: Scroll::default(),
             wakes_at: Cell::new(None),
         };
         form.fold();
@@ -165,6 +172,7 @@ impl Form {
             picker.leave();
         }
         self.focused = index;
+        self.notes_scroll.to_start();
         self.is_unfolded |= self.fields.get(index).is_some_and(|field| field.folding.is_folded);
     }
 
@@ -373,6 +381,17 @@ impl Form {
         }
     }
 
+    /// Lets the page keys scroll the header and the focused field's notes. Other keys return to the first note.
+    fn scroll_texts(&mut self, key: KeyEvent) {
+        let action = match key.code {
+            KeyCode::PageDown => PAGE_DOWN,
+            KeyCode::PageUp => PAGE_UP,
+            _ => return self.notes_scroll.to_start(),
+        };
+        self.header_scroll.act(&action);
+        self.notes_scroll.act(&action);
+    }
+
     /// Passes a click or the wheel to the list of the focused picker. Returns `None` if the event is not for it.
     fn mouse_in_list(&mut self, event: MouseEvent) -> Option<Outcome> {
         let input = self.fields.get(self.focused)?.input_area.get();
@@ -419,6 +438,7 @@ impl Part for Form {
     /// Handles a key. Enter moves to the next field, or returns [`Outcome::Chosen`] in the last one. In a multi-line
     /// field, Enter inserts a newline. Esc returns [`Outcome::Left`].
     fn key(&mut self, key: KeyEvent) -> Outcome {
+        self.scroll_texts(key);
         if self.is_more(self.focused) && matches!(key.code, KeyCode::Enter | KeyCode::Right | KeyCode::Char(' ')) {
             self.unfold();
             return Outcome::Changed;

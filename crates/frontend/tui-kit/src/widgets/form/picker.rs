@@ -19,7 +19,7 @@ use crate::widgets::line::LineInput;
 use crate::widgets::undo::UNDO_KEY;
 use crate::widgets::{Outcome, Part as _};
 
-/// The height of the list, in rows.
+/// The full height of the list, in rows.
 const LIST_ROWS: usize = 5;
 /// An error lists at most this many candidates.
 const MAX_NAMED: usize = 3;
@@ -41,6 +41,8 @@ pub(super) struct Picker {
     highlight: Option<usize>,
     /// The first visible match. Set while drawing.
     first_row: Cell<usize>,
+    /// The height of the list. Set while drawing.
+    rows: Cell<usize>,
 }
 
 impl Picker {
@@ -55,6 +57,7 @@ impl Picker {
             only_filters: false,
             highlight: None,
             first_row: Cell::new(0),
+            rows: Cell::new(LIST_ROWS),
         }
     }
 
@@ -196,7 +199,7 @@ impl Picker {
     /// Picks the match in a visible row of the list. Returns false if the list has no such row.
     pub(super) fn click(&mut self, row: usize) -> bool {
         let at = self.first_row.get() + row;
-        let is_row = row < LIST_ROWS && at < self.matching(self.typed()).len();
+        let is_row = row < self.rows.get() && at < self.matching(self.typed()).len();
         if is_row {
             self.pick(at);
         }
@@ -325,14 +328,17 @@ impl Picker {
     }
 
     /// Returns the rows of the list, or a line that says why there are none.
-    pub(super) fn list_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    pub(super) fn list_lines(&self, width: u16, max_rows: usize, ctx: &RenderContext) -> Vec<Line<'static>> {
         let found = self.matching(self.typed());
         if found.is_empty() {
             return self.empty_note(ctx).iter().flat_map(|note| text::wrapped(note, width, ctx.theme.dim)).collect();
         }
 
+        let rows = max_rows.clamp(1, LIST_ROWS);
+        self.rows.set(rows);
+
         let at = self.highlight.unwrap_or(0);
-        let first = self.first_row.get().clamp((at + 1).saturating_sub(LIST_ROWS), at);
+        let first = self.first_row.get().clamp((at + 1).saturating_sub(rows), at);
         self.first_row.set(first);
 
         let values = self.values();
@@ -349,14 +355,14 @@ impl Picker {
             let style = if is_highlighted { ctx.theme.selected } else { Style::new() };
             Line::from(Span::styled(format!("{pointer} {mark} {}", candidate.label()), style))
         };
-        let mut lines: Vec<Line<'static>> = found.iter().enumerate().skip(first).take(LIST_ROWS).map(row).collect();
+        let mut lines: Vec<Line<'static>> = found.iter().enumerate().skip(first).take(rows).map(row).collect();
 
         let keys = match (self.takes_several, self.picked.is_empty()) {
             (true, _) => "down and space tick",
             (false, true) => "down picks",
             (false, false) => "left and right pick",
         };
-        let count = if found.len() > LIST_ROWS { format!("{} in all; ", found.len()) } else { String::new() };
+        let count = if found.len() > rows { format!("{} in all; ", found.len()) } else { String::new() };
         lines.push(Line::styled(format!("  {count}typing filters, {keys}"), ctx.theme.dim));
         lines
     }

@@ -424,3 +424,23 @@ fn picker_keeps_its_filter_after_a_tick() {
         assert_eq!((form.check(&ctx(false)), &*form.picked("who").join(" ")), (Ok(()), expected), "{keys}");
     }
 }
+
+#[test]
+fn page_keys_reach_the_end_of_header_and_hint() {
+    let mut form = Form::new([Field::text("why", "Why").hint(format!("{}last word", "word ".repeat(100)))]);
+    let shown = |form: &Form| {
+        let header = (1..=6).map(|number| format!("note {number}").into()).collect();
+        render(125, 8, &ctx(false), |area, canvas| form.view_with_header(header, area, canvas))
+    };
+    assert!(shown(&form).contains('▼'));
+
+    press(&mut form, "pagedown");
+    let end = shown(&form);
+    assert!(end.contains("note 6") && end.contains("last word") && !end.contains('▼'), "{end}");
+}
+
+#[test]
+fn short_picker_shows_its_highlight() {
+    let form = picking(|field| field.several(&[]), "down down down");
+    assert!(render_form(&form, 125, 3).contains("▸ [ ] Noémie"));
+}

@@ -123,13 +123,20 @@ impl Form {
         header_rows + usize::from(header_rows > 0) + fields
     }
 
-    /// Draws `header` and the form below it. If they don't both fit, the header gets at most half of the height.
+    /// Draws `header` and the form below it. If they don't both fit, the header gets at most half of the height,
+    /// and scrolls.
     pub fn view_with_header(&self, header: Vec<Line<'static>>, area: Rect, canvas: &mut Canvas<'_>) {
         let fits = self.rows_with_header(area.width, header.len(), canvas.ctx) <= area.height.into();
         let below = match u16::try_from(header.len()) {
             Ok(rows) if fits && rows > 0 => {
                 canvas.lines(area, header);
                 Rect { y: area.y + rows + 1, height: area.height - rows - 1, ..area }
+            }
+            _ if header.len() > usize::from(area.height / 2) => {
+                let top = Rect { height: area.height / 2, ..area };
+                self.header_scroll.view(header.len(), |at| header[at].clone(), top, canvas);
+                canvas.border_note(area, "page keys scroll the text");
+                Rect { y: top.bottom(), height: area.height - top.height, ..area }
             }
             _ => canvas.header(area, header),
         };
@@ -163,7 +170,11 @@ impl Form {
         for (index, block) in blocks.iter().enumerate().filter(|(_, block)| block.input_rows > 0) {
             self.view_block(index, block, &viewport, canvas, focused && index == self.focused);
         }
-        viewport.view_scroll_arrows(blocks.last().map_or(0, Block::end), canvas);
+
+        // Notes that are cut have their own markers.
+        let is_cut = |block: &Block| !block.notes.is_empty() && block.end() > viewport.first + usize::from(area.height);
+        let end = if blocks.get(self.focused).is_some_and(is_cut) { 0 } else { blocks.last().map_or(0, Block::end) };
+        viewport.view_scroll_arrows(end, canvas);
     }
 
     /// Draws "Sending" in the last row if the form is busy. Returns the remaining area.
@@ -229,11 +240,14 @@ impl Form {
                 continue;
             }
             let with_hint = spacing != Spacing::Tight || index == self.focused;
-            let mut notes = match &field.input {
-                Input::Picker(picker) if index == self.focused => picker.list_lines(columns.input_width, ctx),
-                _ => Vec::new(),
-            };
-            notes.extend(self.notes(field, columns.input_width, with_hint, ctx));
+            let mut notes = self.notes(field, columns.input_width, with_hint, ctx);
+            if let Input::Picker(picker) = &field.input
+                && index == self.focused
+            {
+                // The list shrinks before its highlight or an error would be cut off.
+                let taken = usize::from(!columns.side_by_side) + 1 + 2 * usize::from(field.error.is_some());
+                notes.splice(0..0, picker.list_lines(columns.input_width, height.saturating_sub(taken), ctx));
+            }
 
             let block = block(field, top, height, columns, notes);
             top = block.end() + usize::from(spacing == Spacing::Loose);
@@ -271,10 +285,13 @@ impl Form {
         if let Some(rows) = viewport.rows(block.input_top()..notes_top) {
             self.view_input(field, columns.input_area(rows), canvas, focused);
         }
-        for (row, note) in (notes_top..).zip(&block.notes) {
-            if let Some(row) = viewport.rows(row..row + 1) {
-                canvas.line(columns.input_area(row), note.clone());
-            }
+        let Some(rows) = viewport.rows(notes_top..block.end()) else { return };
+        if focused {
+            let with_markers = Rect { width: columns.input_width + 1, ..columns.input_area(rows) };
+            self.notes_scroll.view(block.notes.len(), |at| block.notes[at].clone(), with_markers, canvas);
+        } else {
+            let above = viewport.first.saturating_sub(notes_top);
+            canvas.lines(columns.input_area(rows), block.notes.iter().skip(above).cloned());
         }
     }
 
