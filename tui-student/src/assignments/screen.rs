@@ -11,7 +11,7 @@ use lectern_tui_kit::action::{Action, BACK, OPEN, Scope, TOP, panel_index};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
 use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::RequestId;
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
 use lectern_tui_kit::shared::check;
 use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
@@ -290,7 +290,7 @@ impl AssignmentScreen {
         lines.extend(lay_out(self.status_spans(assignment, &settings, model, ctx)));
         if let Some(found) = self.check.value() {
             lines.push(Line::from(check::status(found, ctx)));
-            if area.height > header::MAX_COMPACT_HEIGHT {
+            if !is_short(area) {
                 lines.extend(check::tests(found, area.width, MAX_TEST_LINES, ctx));
             }
         }

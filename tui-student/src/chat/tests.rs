@@ -19,7 +19,7 @@ use crate::checks::TestResults;
 use crate::checks::trace::{self, TracedTest};
 use crate::practice;
 use crate::practice::NextQuestion;
-use crate::tests::pictures::{model, snapshot};
+use crate::tests::pictures::{model, snapshot, snapshot_short};
 use crate::tests::server::ServerMode;
 use crate::tests::tutor::{is_ask_tutor, load, message, thread, thread_effect, tutor_event, wrap_message};
 use crate::tests::{NOW_MS, fixtures, open, sample_assignment};
@@ -78,6 +78,7 @@ fn dark() -> RenderContext {
 #[test]
 fn chat_matches_snapshot() {
     snapshot("chat", |ctx| answered(ctx, None));
+    snapshot_short("chat", "Ten metres", |ctx| answered(ctx, None));
 }
 
 #[test]

@@ -6,10 +6,11 @@ use lectern_features::quizzes::practice::level;
 use lectern_proto::v1;
 use lectern_proto::v1::ItemKind;
 use lectern_tui_kit::action::Action;
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::screen::Screen as _;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::markdown;
+use lectern_tui_kit::widgets::scroll::MARKER_WIDTH;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
@@ -26,39 +27,50 @@ const METER_WIDTH: u8 = 8;
 
 pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
     let ctx = canvas.ctx;
-    let area = canvas.pane(area, "Tutor", true);
-    let level = topic(chat, model).map(|topic| level_line(topic, ctx));
+    let is_short = is_short(area);
+    let area = if is_short { area } else { canvas.pane(area, "Tutor", true) };
+    let level = if is_short { None } else { topic(chat, model).map(|topic| level_line(topic, ctx)) };
+
     let typed_rows: usize = chat
         .input
         .text()
         .split('\n')
         .map(|line| text::wrap(line, area.width.saturating_sub(3).into()).len().max(1))
         .sum();
-    let input_rows = u16::try_from(typed_rows).unwrap_or(u16::MAX).min(MAX_INPUT_ROWS);
-    let keys = key_hints(chat, model, area.width, canvas);
-    let [header, body, hints, status, input] = Layout::vertical([
+    let input_rows = u16::try_from(typed_rows).unwrap_or(u16::MAX).min(MAX_INPUT_ROWS).min(area.height.div_ceil(4));
+
+    let keys = key_hints(chat, model, canvas);
+    let status = Line::from(Span::styled(text::clean(&status_text(chat)), ctx.theme.info));
+    let footer: Vec<_> = if is_short {
+        ctx.facts(std::iter::once(status).chain(keys), area.width).into_iter().take(1).collect()
+    } else {
+        ctx.facts(keys, area.width).into_iter().chain([status]).collect()
+    };
+
+    let [header, body, hints, input] = Layout::vertical([
         Constraint::Length(level.is_some().into()),
         Constraint::Fill(1),
-        Constraint::Length(u16::try_from(keys.len()).unwrap_or_default()),
-        Constraint::Length(1),
+        Constraint::Length(u16::try_from(footer.len()).unwrap_or_default()),
         Constraint::Length(input_rows),
     ])
     .areas(area);
     canvas.lines(header, level);
+
+    let width = if is_short { body.width.saturating_sub(MARKER_WIDTH) } else { body.width };
     let lines = match &chat.dialogue {
-        Some(dialogue) => transcript(chat, dialogue, body.width, ctx),
-        None => markdown::generated(WELCOME, body.width, ctx),
+        Some(dialogue) => transcript(chat, dialogue, Rect { width, ..body }, ctx),
+        None => markdown::generated(WELCOME, width, ctx),
     };
     chat.scroll.view(lines.len(), |at| lines[at].clone(), body, canvas);
-    canvas.lines(hints, keys);
-    canvas.line(status, Line::styled(text::clean(&status_text(chat)), ctx.theme.info));
+    canvas.lines(hints, footer);
+
     let [prompt, input] = Layout::horizontal([Constraint::Length(2), Constraint::Fill(1)]).areas(input);
     canvas.line(prompt, Line::styled(PROMPT, ctx.theme.key));
     chat.input.view(input, canvas, true);
 }
 
 /// Returns the keys that respond to the last answer. They stay in view while a long answer scrolls.
-fn key_hints(chat: &Chat, model: &Model, width: u16, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
+fn key_hints(chat: &Chat, model: &Model, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
     let ctx = canvas.ctx;
     let key = |action: &Action| canvas.key_in_text(chat.scope(), action);
 
@@ -68,9 +80,6 @@ fn key_hints(chat: &Chat, model: &Model, width: u16, canvas: &Canvas<'_>) -> Vec
         actions.push(CHAT_SETUP);
     }
     actions.retain(|action| chat.disabled(action, model).is_none() && !key(action).is_empty());
-    if actions.is_empty() {
-        return Vec::new();
-    }
 
     let hint = |action: &Action| {
         Line::from(vec![
@@ -78,7 +87,7 @@ fn key_hints(chat: &Chat, model: &Model, width: u16, canvas: &Canvas<'_>) -> Vec
             Span::styled(format!(" {}", action.label), ctx.theme.dim),
         ])
     };
-    ctx.facts(actions.iter().map(hint), width)
+    actions.iter().map(hint).collect()
 }
 
 /// Returns the topic of the last answer, or else of the page or task beside the chat.
@@ -133,7 +142,8 @@ fn status_text(chat: &Chat) -> String {
     }
 }
 
-fn transcript(chat: &Chat, dialogue: &Dialogue, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+fn transcript(chat: &Chat, dialogue: &Dialogue, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let width = area.width;
     let theme = ctx.theme;
     let mut lines = Vec::new();
     let mut last_question = 0;
@@ -147,6 +157,8 @@ fn transcript(chat: &Chat, dialogue: &Dialogue, width: u16, ctx: &RenderContext)
             for line in text::clean_body(&format!("{PROMPT}{words}")).lines() {
                 lines.extend(text::wrapped(line, width, theme.accent));
             }
+            // A long question must not push its answer out of view.
+            last_question = last_question.max(lines.len().saturating_sub((area.height / 3).into()));
             continue;
         }
         let name = message.author.as_ref().filter(|_| message.tutor.is_none()).map_or("Tutor", |author| &author.name);

@@ -32,7 +32,7 @@ use crate::app::program::Student;
 use crate::grades::{Explanation, MyGrades, Regrades};
 use crate::submissions::MyAttempts;
 use crate::ui::keys::{NEXT_COMMENT, NEXT_PANEL, PREVIOUS_COMMENT};
-use crate::ui::layout::{has_two_columns, split_at, stack, table_height};
+use crate::ui::layout::{collapses, has_two_columns, split_at, stack, table_height};
 use crate::ui::source::{Document, SourceView};
 use crate::ui::{header, labels};
 
@@ -198,11 +198,13 @@ impl GradeScreen {
         let needed: Vec<u16> = panels.iter().map(height).collect();
         let areas = if panels[0] == Panel::Work && has_two_columns(area, ctx) {
             let (work, side) = split_at(area, area.width - (area.width * 2 / 5).clamp(35, 70));
-            std::iter::once(work).chain(stack(side, &needed[1..], needed.len() - 2)).collect()
+            let main = if self.focus() == Panel::Rubric && collapses(area) { 0 } else { needed.len() - 2 };
+            std::iter::once(work).chain(stack(side, &needed[1..], main)).collect()
         } else {
             // The focused panel gets the spare rows. The rubric is too short to need them, so while it is focused they
-            // go to the feedback.
-            let main = panels.iter().position(|panel| *panel == self.focus() && *panel != Panel::Rubric);
+            // go to the feedback, unless that would collapse the rubric.
+            let main =
+                panels.iter().position(|panel| *panel == self.focus() && (*panel != Panel::Rubric || collapses(area)));
             stack(area, &needed, main.unwrap_or(panels.len() - 1))
         };
         panels.into_iter().zip(areas).collect()

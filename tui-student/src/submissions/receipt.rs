@@ -2,13 +2,13 @@
 //! each digest.
 
 use lectern_proto::v1;
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::text;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, BorderType, Padding};
 
-use crate::ui::{header, labels};
+use crate::ui::labels;
 
 /// The width of the receipt in columns, including its frame.
 const WIDTH: u16 = 62;
@@ -21,7 +21,7 @@ const NAME_WIDTH: usize = 30;
 /// receipt is saved on this machine.
 pub fn view(submission: &v1::Submission, signed: bool, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
     let width = WIDTH.min(area.width);
-    let framed = !canvas.ctx.plain && area.height > header::MAX_COMPACT_HEIGHT;
+    let framed = !canvas.ctx.plain && !is_short(area);
     let inner_width = if framed { width.saturating_sub(4) } else { area.width };
     let mut lines = lines(submission, signed, inner_width, canvas.ctx);
     // Leave some rows for the text below the receipt.
@@ -45,7 +45,7 @@ pub fn view(submission: &v1::Submission, signed: bool, area: Rect, canvas: &mut 
         canvas.draw(block, frame);
         (inner, rows + 3)
     } else {
-        (Rect { height: rows.min(area.height), ..area }, rows + u16::from(area.height > header::MAX_COMPACT_HEIGHT))
+        (Rect { height: rows.min(area.height), ..area }, rows + u16::from(!is_short(area)))
     };
     canvas.lines(ticket, lines);
     let used = used.min(area.height);

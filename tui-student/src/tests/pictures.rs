@@ -69,6 +69,20 @@ pub fn snapshot(name: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
     });
 }
 
+/// Checks a screen in the sizes of an editor's terminal panel. It must show `essential` in both.
+pub fn snapshot_short(name: &str, essential: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
+    let mut text = String::new();
+    for rows in [13, 10] {
+        let mut harness = make(RenderContext::new(ThemeName::Dark, false));
+        harness.size = (125, rows);
+        harness.assert_shows(essential);
+        let _ = writeln!(text, "══ 125x{rows}\n{}", harness.picture());
+    }
+    insta::with_settings!({ prepend_module_to_snapshot => false, omit_expression => true }, {
+        insta::assert_snapshot!(format!("{name}_short"), text);
+    });
+}
+
 /// Checks one snapshot for each of the four server modes. `make_screen` builds the screen, and `interact` runs before
 /// the snapshot is taken.
 pub fn snapshot_states<S: Screen<Student> + 'static>(

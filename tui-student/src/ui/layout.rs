@@ -7,10 +7,17 @@ use ratatui::text::Span;
 
 /// The minimum width for two columns of panels.
 const MIN_TWO_COLUMN_WIDTH: u16 = 76;
+/// The minimum height that stacked panels can share. In fewer rows, their frames would leave nothing to read.
+const MIN_SHARED_HEIGHT: u16 = 12;
 
 /// Returns true if panels can be drawn side by side. Screen readers need a single column.
 pub fn has_two_columns(area: Rect, ctx: &RenderContext) -> bool {
     area.width >= MIN_TWO_COLUMN_WIDTH && !ctx.plain
+}
+
+/// Returns true if [`stack`] may collapse panels to their titles. The focused panel must then be the main one.
+pub fn collapses(area: Rect) -> bool {
+    area.height < MIN_SHARED_HEIGHT
 }
 
 /// Splits `area` into a left part of `width` columns and the rest.
@@ -20,9 +27,13 @@ pub fn split_at(area: Rect, width: u16) -> (Rect, Rect) {
 }
 
 /// Stacks panels vertically. `needed` holds the height that each panel asks for. The panel at index `main` gets all
-/// rows that the others leave, and at least half of `area` if it needs that much.
+/// rows that the others leave, and at least half of `area` if it needs that much. In a low area it gets all that it
+/// needs, and the others may keep only their titles.
 pub fn stack(area: Rect, needed: &[u16], main: usize) -> Vec<Rect> {
-    let mut spare = area.height.saturating_sub(needed.get(main).copied().unwrap_or(0)).max(area.height / 2);
+    let titles: u16 = needed.iter().enumerate().map(|(at, rows)| u16::from(at != main && *rows > 0)).sum();
+    let reserved = if collapses(area) { titles.min(area.height) } else { area.height / 2 };
+    let mut spare = area.height.saturating_sub(needed.get(main).copied().unwrap_or(0)).max(reserved);
+
     let mut heights = vec![0; needed.len()];
     // Each panel may take an equal share of the spare rows. Serve the shortest panels first, so that the rows they
     // don't need go to the taller ones.

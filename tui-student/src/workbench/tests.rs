@@ -16,7 +16,7 @@ use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::checks::{TestResults, TestedFiles};
 use crate::tests::fixtures::check;
-use crate::tests::pictures::{model, snapshot};
+use crate::tests::pictures::{model, snapshot, snapshot_short};
 use crate::tests::server::ServerMode;
 use crate::tests::{NOW_MS, docs, pending, sample_assignment};
 use crate::ui::source::Document;
@@ -103,6 +103,7 @@ fn save_file(harness: &mut Harness<Student>, saves: u64) {
 #[test]
 fn workbench_screen_matches_snapshot() {
     snapshot("workbench", start);
+    snapshot_short("workbench", "▸ ✗", start);
     check_picture(docs(), "workbench", |ctx| {
         let mut harness = start(ctx);
         harness.size = (100, 30);

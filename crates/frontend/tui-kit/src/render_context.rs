@@ -27,6 +27,12 @@ pub(crate) fn is_web_address(address: &str) -> bool {
     ["https://", "http://", "mailto:"].iter().any(has_scheme)
 }
 
+/// Returns true if a screen has as few rows as in an editor's terminal panel, that is, in a terminal of under 18 rows.
+/// It then spends them on its content, and not on gaps, standing hints or side panels.
+pub fn is_short(area: Rect) -> bool {
+    area.height <= 14
+}
+
 /// The symbols used in the UI. There is a Unicode set and an ASCII set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Glyphs {

@@ -10,7 +10,7 @@ use lectern_tui_kit::theme::ThemeName;
 use super::{Traced, TracedTest, command, of_run};
 use crate::app::program::Student;
 use crate::tests::docs;
-use crate::tests::pictures::snapshot;
+use crate::tests::pictures::{snapshot, snapshot_short};
 use crate::workbench;
 
 const SORT_PY: &str = "def swap(items, i, j):\n    items[i] = items[j]\n    items[j] = items[i]\n\n\n\
@@ -53,6 +53,7 @@ fn trace_screen_matches_snapshot() {
         harness
     };
     snapshot("trace", in_call);
+    snapshot_short("trace", "j = 2", in_call);
     check_picture(docs(), "trace", in_call);
 }
 

@@ -2,7 +2,7 @@
 
 use lectern_diagnosis::trace::{Kind, Trace};
 use lectern_diagnosis::{Comparison, SourceFile};
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::subject::FailedTest;
 use lectern_tui_kit::theme::Theme;
 use lectern_tui_kit::{code, text};
@@ -37,20 +37,27 @@ impl Shown<'_> {
     pub fn draw(&self, cache: &mut Option<CodeRows>, area: Rect, canvas: &mut Canvas<'_>) {
         let area = header::draw(self.header_lines(area.width, canvas.ctx), area, canvas);
         let is_wide = has_two_columns(area, canvas.ctx);
-        let (left, right) = if is_wide { split_at(area, area.width - area.width * 3 / 8) } else { (area, area) };
+        // A short screen has no rows to share, so the variables get a column of their own.
+        let columns = if is_wide && is_short(area) { 2 } else { 1 };
+        let side_width = if columns == 2 { area.width * 2 / 7 } else { area.width * 3 / 8 };
+        let (left, right) = if is_wide { split_at(area, area.width - columns * side_width) } else { (area, area) };
 
-        let width = right.width.saturating_sub(2);
+        let width = (right.width / columns).saturating_sub(2);
         let (function, variables) = self.variable_lines(width, canvas.ctx);
         let output = self.output_lines(width, canvas.ctx);
         let expected = self.expected_lines(width, canvas.ctx);
-        let (code_area, panes) = if is_wide {
+        let (code_area, panes) = if columns == 2 {
+            let (middle, right) = split_at(right, side_width);
+            let expected_height = if expected.is_empty() { 0 } else { right.height / 2 };
+            (left, [vec![middle], stack(right, &[0, expected_height], 0)].concat())
+        } else if is_wide {
             // The heights don't depend on the step, so that nothing jumps.
             let output_height = MIN_PANE_HEIGHT.max(right.height / 4);
             let expected_height = if expected.is_empty() { 0 } else { output_height };
             (left, stack(right, &[0, output_height, expected_height], 0))
         } else {
             let height = |lines: &[Line<'_>]| u16::try_from(lines.len().max(1) + 2).unwrap_or(u16::MAX);
-            let panes = stack(area, &[area.height, height(&variables), height(&output)], 0);
+            let panes = stack(area, &[area.height / 2, height(&variables), height(&output)], 0);
             (panes[0], vec![panes[1], panes[2], Rect::default()])
         };
 

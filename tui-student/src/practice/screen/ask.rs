@@ -9,7 +9,7 @@ use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::quiz::actions::OPTIONS;
 use lectern_tui_kit::quiz::question_view::{QuestionView, instruction_for};
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::screen::{Cx, Screen, Tone, Unsaved};
 use lectern_tui_kit::shared::material;
 use lectern_tui_kit::subject::Subject;
@@ -138,14 +138,17 @@ impl PracticeScreen {
         material::open_citation(&self.course, &citation, cx);
     }
 
-    /// Draws the passage in at most the lower half of `area`, and returns the area above it.
+    /// Draws the passage in at most the lower half of `area`, and returns the area above it. A short screen
+    /// only names the page.
     fn view_passage(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         let Some(passage) = &self.passage else { return area };
         let lines = markdown::generated(&passage.text, area.width.saturating_sub(PANE_COLUMNS), canvas.ctx);
-        let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(PANE_ROWS).min(area.height / 2);
+        let max_height = if is_short(area) { area.height.min(1) } else { area.height / 2 };
+        let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(PANE_ROWS).min(max_height);
         let above = Rect { height: area.height - height, ..area };
         let title = format!("Read again: {}", passage_location(passage));
         let inner = canvas.pane(Rect { y: above.bottom(), height, ..area }, &title, false);
+        canvas.scroll_markers(inner, false, lines.len() > inner.height.into());
         canvas.lines(inner, lines);
         above
     }

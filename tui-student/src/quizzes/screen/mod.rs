@@ -11,7 +11,7 @@ use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::remote::RequestId;
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
@@ -123,7 +123,8 @@ impl QuizScreen {
         self.start_request.start(request);
     }
 
-    fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    fn header_lines(&self, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let width = area.width;
         let theme = ctx.theme;
         let Some(quiz) = self.quiz() else { return Vec::new() };
         let points = lectern_text::with_points(quiz.points_possible);
@@ -142,6 +143,12 @@ impl QuizScreen {
             lines.extend(text::wrapped(&status, width, theme.info));
         }
         for fact in quiz::describe_rules(quiz) {
+            // On a short screen the rules share rows, so they need no bullets.
+            if is_short(area) {
+                lines.extend(text::wrapped(&fact, width, theme.text));
+                continue;
+            }
+
             let wrapped = text::wrap(&fact, usize::from(width).saturating_sub(2));
             let prefix = |at: usize| if at == 0 { ctx.glyphs.bullet } else { " " };
             lines
@@ -258,7 +265,7 @@ impl Screen<Student> for QuizScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let Some(area) = placeholders::draw_load_state(self.quiz.remote(), "the quiz", area, canvas) else { return };
-        let mut below = header::draw(self.header_lines(area.width, canvas.ctx), area, canvas);
+        let mut below = header::draw(self.header_lines(area, canvas.ctx), area, canvas);
         if let Some(code) = &self.code_input {
             code.view("Access code: ", below, canvas, true);
             below = Rect { y: below.y.saturating_add(2), height: below.height.saturating_sub(2), ..below };

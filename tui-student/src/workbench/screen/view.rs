@@ -2,7 +2,7 @@
 
 use lectern_features::checks::{check, public_tests, remote_tests};
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::theme::Theme;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -12,7 +12,7 @@ use super::results::Row;
 use super::{Panel, Workbench, difference};
 use crate::app::model::Model;
 use crate::ui::header;
-use crate::ui::layout::{has_two_columns, split_at, stack, table_height};
+use crate::ui::layout::{collapses, has_two_columns, split_at, stack, table_height};
 
 /// The minimum height for showing the code below the result.
 const MIN_CODE_HEIGHT: u16 = 24;
@@ -39,7 +39,9 @@ impl Workbench {
             let longest = self.tests.rows().iter().map(|row| text::width(&row.test.name)).max().unwrap_or(0);
             let wanted = u16::try_from(longest + 14).unwrap_or(u16::MAX);
             let (left, right) = split_at(area, wanted.clamp(30, area.width * 2 / 5));
-            let parts = stack(left, &[tests_height, files_height], 0);
+            let main = usize::from(self.focus == Panel::Files && collapses(left));
+            let files_height = if main == 0 && collapses(left) { files_height.min(1) } else { files_height };
+            let parts = stack(left, &[tests_height, files_height], main);
             [parts[0], right, parts[1]]
         } else {
             let files_height = if self.focus == Panel::Files { files_height } else { files_height.min(1) };
@@ -140,6 +142,7 @@ impl Workbench {
                 let why = text::clean(&placeholders::failure_message(failure));
                 (format!("Press r to test on the server. Not run on this machine: {why}."), theme.warn)
             }
+            (None, Some(_)) if self.shows_folder() && is_short(area) => return lines,
             (None, Some(_)) if self.shows_folder() => {
                 ("The public tests run each time you save a file. They submit nothing.".into(), theme.dim)
             }

@@ -6,6 +6,7 @@ use super::{App, Layer};
 use crate::action::Action;
 use crate::chord::Chord;
 use crate::program::Program;
+use crate::render_context::is_short;
 use crate::screen::{Cx, Screen, ScreenId};
 
 /// The least width that the dock leaves to the screen beside it.
@@ -62,6 +63,14 @@ impl<P: Program> App<P> {
         }
     }
 
+    /// Gives the focus to the top screen if the dock covers it, so that a page opened from the dock can be seen.
+    pub(super) fn uncover_top(&mut self) {
+        let drawn = self.dock_area.get();
+        if self.is_dock_focused() && drawn.x == 0 && !drawn.is_empty() {
+            self.dock_state = DockState::Shown;
+        }
+    }
+
     /// Tells the docked screen what is beside it. A page that was opened from an assignment is still about that
     /// assignment.
     pub(super) fn sync_dock(&mut self) {
@@ -79,7 +88,8 @@ impl<P: Program> App<P> {
     /// Splits `area` between the top screen and the dock. Without room for both, the focused one gets all of it. So it
     /// does in plain mode, because screen readers read whole rows.
     pub(super) fn split_for_dock(&self, area: Rect) -> (Rect, Rect) {
-        if self.shown_dock().is_none() || self.ctx.plain || area.width < MIN_SCREEN_WIDTH + MIN_WIDTH {
+        let is_small = area.width < MIN_SCREEN_WIDTH + MIN_WIDTH || is_short(area);
+        if self.shown_dock().is_none() || self.ctx.plain || is_small {
             return if self.is_dock_focused() { (Rect::ZERO, area) } else { (area, Rect::ZERO) };
         }
         let width = (area.width / 5 * 2).clamp(MIN_WIDTH, MAX_WIDTH);

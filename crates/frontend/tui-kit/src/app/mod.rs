@@ -711,6 +711,7 @@ impl<P: Program> App<P> {
         let id = ScreenId(self.next_screen);
         self.next_screen += 1;
         self.layers.insert(at.min(self.layers.len()), Layer { opened_for, ..Layer::new(id, screen) });
+        self.uncover_top();
         self.with_screen(id, |screen, cx| screen.opened(cx));
     }
 
