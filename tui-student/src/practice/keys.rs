@@ -1,7 +1,7 @@
 //! The actions and key bindings of this feature's screens.
 
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, Group, LIST, Scope, TOP, UP};
-use lectern_tui_kit::quiz::actions::OPTIONS_BY_NUMBER;
+use lectern_tui_kit::quiz::actions::{OPTIONS_BY_NUMBER, SCROLL_DOWN, SCROLL_UP};
 
 /// Starts practising the topic that the student needs most.
 pub const PRACTISE_ANY: Action = Action::new("any", &["p"], "any topic", "Practise the topic you need most.").in_bar();
@@ -33,7 +33,19 @@ pub const OPEN_PASSAGE: Action =
 pub const PRACTISING: Group = Group {
     name: "practice",
     title: "Practising",
-    actions: &[SUBMIT_ANSWER, SELECT_OPTION, NEXT_PRACTICE, REVEAL_ANSWER, OPEN_PASSAGE, UP, DOWN, TOP, BOTTOM],
+    actions: &[
+        SUBMIT_ANSWER,
+        SELECT_OPTION,
+        NEXT_PRACTICE,
+        REVEAL_ANSWER,
+        OPEN_PASSAGE,
+        SCROLL_DOWN,
+        SCROLL_UP,
+        UP,
+        DOWN,
+        TOP,
+        BOTTOM,
+    ],
 };
 /// The screen that shows the student's mastery of each topic.
 pub const MASTERY_SCOPE: Scope = Scope { name: "mastery", title: "Practice", groups: &[&MASTERY, &LIST] };

@@ -141,6 +141,34 @@ fn chosen(numbers: &[u32]) -> Answer {
     Answer { chosen: numbers.to_vec(), text: String::new() }
 }
 
+/// Attempt 1 shows results, and attempt 2 takes answers.
+#[test]
+fn long_question_of_every_kind_scrolls_to_its_end() {
+    use ItemKind::{Choice, Choices, Essay, Numeric, Ordering, ShortText};
+    let rows: Vec<String> = (10..40).map(|row| format!("row{row}")).collect();
+
+    for (index, kind) in [(0, Choice), (1, Choices), (2, Numeric), (2, ShortText), (2, Essay), (3, Ordering)] {
+        for (number, size) in [(1, (125, 13)), (2, (125, 13)), (2, (125, 10)), (2, (80, 24))] {
+            let mut long = attempt(number);
+            long.questions =
+                vec![v1::Question { kind: kind.into(), prompt: rows.join("\n"), ..long.questions.remove(index) }];
+            let mut harness = open(QuizAttemptScreen::new(place(), number));
+            harness.answer_query::<QuizAttempt>(Ok((long, NOW_MS)));
+            harness.size = size;
+
+            let mut seen = harness.screen();
+            while harness.screen().contains('▼') {
+                let before = harness.screen();
+                harness.keys("pagedown");
+                assert_ne!(harness.screen(), before);
+                seen += &harness.screen();
+            }
+            assert!(rows.iter().all(|row| seen.contains(row)), "{kind:?}:\n{seen}");
+            harness.assert_shows("▲");
+        }
+    }
+}
+
 #[test]
 fn pressing_a_digit_picks_and_saves_answer_immediately() {
     let mut harness = open_attempt();

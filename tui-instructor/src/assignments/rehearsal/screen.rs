@@ -1,18 +1,20 @@
 //! The screen for a trial attempt. It has the widgets and keys of the student's screen.
 
+use crossterm::event::MouseEvent;
 use lectern_proto::v1::{self, Answer, ItemKind};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, EDITING, Scope, TOP, UP};
 use lectern_tui_kit::quiz::actions::{
-    CLEAR_ANSWER, FINISH, NEXT_QUESTION, OPTIONS, OPTIONS_BY_NUMBER, PICK, PREVIOUS_QUESTION, TAKING_A_QUIZ,
+    CLEAR_ANSWER, FINISH, NEXT_QUESTION, OPTIONS, OPTIONS_BY_NUMBER, PICK, PREVIOUS_QUESTION, SCROLL_DOWN, SCROLL_UP,
+    TAKING_A_QUIZ,
 };
 use lectern_tui_kit::quiz::field::Field;
 use lectern_tui_kit::quiz::question_view::QuestionView;
+use lectern_tui_kit::quiz::scroll::QuestionScroll;
 use lectern_tui_kit::quiz::{essay, is_answered, is_complete, is_typed, pick_option};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -33,7 +35,7 @@ pub struct RehearsalScreen {
     /// The option under the cursor.
     cursor: usize,
     input: Option<Field>,
-    scroll: Scroll,
+    scroll: QuestionScroll,
 }
 
 impl RehearsalScreen {
@@ -44,7 +46,7 @@ impl RehearsalScreen {
             index: 0,
             cursor: 0,
             input: None,
-            scroll: Scroll::default(),
+            scroll: QuestionScroll::default(),
         }
     }
 
@@ -59,7 +61,7 @@ impl RehearsalScreen {
         self.leave_question();
         self.index = index.min(self.attempt.questions.len().saturating_sub(1));
         self.cursor = 0;
-        self.scroll.to_start();
+        self.scroll = QuestionScroll::default();
         let question = self.attempt.questions.get(self.index).filter(|it| is_typed(it) && it.result.is_none());
         self.input = question.map(|it| Field::new(it, it.answer.as_ref().map_or("", |answer| &answer.text)));
     }
@@ -126,6 +128,10 @@ impl Screen<Instructor> for RehearsalScreen {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        if matches!(*action, SCROLL_DOWN | SCROLL_UP) {
+            return self.scroll.disabled_reason();
+        }
+
         let answers = [PICK, CLEAR_ANSWER, FINISH].contains(action) || OPTIONS.contains(action);
         (answers && self.attempt.is_finished()).then(|| "This trial is over. Go back to start another.".into())
     }
@@ -142,9 +148,7 @@ impl Screen<Instructor> for RehearsalScreen {
             PREVIOUS_QUESTION => self.go_to(self.index.saturating_sub(1)),
             TOP => self.go_to(0),
             BOTTOM => self.go_to(usize::MAX),
-            DOWN | UP if question.options.is_empty() => return self.scroll.act(action),
-            DOWN => self.cursor = (self.cursor + 1).min(question.options.len() - 1),
-            UP => self.cursor = self.cursor.saturating_sub(1),
+            DOWN | UP | SCROLL_DOWN | SCROLL_UP => self.scroll.act(action, &mut self.cursor, question.options.len()),
             PICK if is_typed(question) => self.go_to(self.index),
             PICK => {
                 let is_new = self.pick(self.cursor);
@@ -179,6 +183,12 @@ impl Screen<Instructor> for RehearsalScreen {
         self.input.as_mut().map(|field| field as &mut dyn Part)
     }
 
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
+        if !self.input.as_mut().is_some_and(|field| field.mouse(event).was_used()) {
+            self.scroll.mouse(event);
+        }
+    }
+
     fn on_outcome(&mut self, outcome: Outcome, _cx: &mut Cx<'_>) {
         match outcome {
             Outcome::Chosen if self.index + 1 < self.attempt.questions.len() => self.go_to(self.index + 1),
@@ -203,7 +213,7 @@ impl Screen<Instructor> for RehearsalScreen {
         if question.kind() == ItemKind::Essay {
             essay::view(&shown, input.and_then(Field::editor), &self.scroll, below, canvas);
         } else {
-            shown.view(below, canvas);
+            shown.view(&self.scroll, below, canvas);
         }
     }
 }

@@ -1,13 +1,15 @@
 //! A practice session. It asks one question at a time, and shows the correct answer as soon as the student has
 //! answered.
 
+use crossterm::event::MouseEvent;
 use lectern_features::quizzes::practice::{describe_answer, describe_difficulty, passage_location};
 use lectern_proto::v1;
 use lectern_proto::v1::Answer;
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, Scope, TOP, UP};
 use lectern_tui_kit::operation::Ticket;
-use lectern_tui_kit::quiz::actions::OPTIONS;
+use lectern_tui_kit::quiz::actions::{OPTIONS, SCROLL_DOWN, SCROLL_UP};
 use lectern_tui_kit::quiz::question_view::{QuestionView, instruction_for};
+use lectern_tui_kit::quiz::scroll::QuestionScroll;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::screen::{Cx, Screen, Tone, Unsaved};
@@ -42,6 +44,7 @@ pub struct PracticeScreen {
     /// The student's answer to the current question.
     answer: Answer,
     cursor: usize,
+    scroll: QuestionScroll,
     input: Option<LineInput>,
     answer_request: Ticket<v1::AnswerPracticeResponse>,
     feedback: Option<v1::AnswerPracticeResponse>,
@@ -62,6 +65,7 @@ impl PracticeScreen {
             question_request: Ticket::default(),
             answer: Answer::default(),
             cursor: 0,
+            scroll: QuestionScroll::default(),
             input: None,
             answer_request: Ticket::default(),
             feedback: None,
@@ -115,6 +119,7 @@ impl PracticeScreen {
         (self.answer, self.cursor, self.feedback) = (Answer::default(), 0, None);
         (self.passage, self.passage_request) = (None, Ticket::default());
         self.input = typed.then(LineInput::default);
+        self.scroll = QuestionScroll::default();
         self.current = Some(show_question);
     }
 
@@ -193,6 +198,7 @@ impl Screen<Student> for PracticeScreen {
             NEXT_PRACTICE if self.current.is_some() && self.feedback.is_none() => {
                 Some("Answer this one first, or press s to see the answer.".into())
             }
+            SCROLL_DOWN | SCROLL_UP => self.scroll.disabled_reason(),
             OPEN_PASSAGE if self.passage.is_none() => Some("A page is suggested after you miss a question.".into()),
             SUBMIT_ANSWER if self.feedback.is_some() => None,
             SUBMIT_ANSWER | SELECT_OPTION | REVEAL_ANSWER if !self.accepts_answer() => Some(reason().into()),
@@ -235,8 +241,10 @@ impl Screen<Student> for PracticeScreen {
             }
             OPEN_PASSAGE => self.open_passage(cx),
             NEXT_PRACTICE => self.request_next_question(cx),
-            UP => self.move_cursor_to(self.cursor.saturating_sub(1)),
-            DOWN => self.move_cursor_to(self.cursor + 1),
+            DOWN | UP | SCROLL_DOWN | SCROLL_UP => {
+                let options = self.question().map_or(0, |question| question.options.len());
+                self.scroll.act(action, &mut self.cursor, options);
+            }
             TOP => self.move_cursor_to(0),
             BOTTOM => self.move_cursor_to(usize::MAX),
             _ => return false,
@@ -250,6 +258,10 @@ impl Screen<Student> for PracticeScreen {
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
         self.input.as_mut().map(|line| line as &mut dyn Part)
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+        self.scroll.mouse(event);
     }
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
@@ -305,7 +317,7 @@ impl Screen<Student> for PracticeScreen {
                 .map(|answered| (describe_answer(answered, &question.options), is_right(answered))),
         };
         let above = self.view_passage(below, canvas);
-        question_view.view(above, canvas);
+        question_view.view(&self.scroll, above, canvas);
     }
 }
 

@@ -4,7 +4,7 @@
 //! automatically. Typed text is saved periodically and when the student leaves the field. The cluster's clock decides
 //! when the attempt ends, regardless of the timer on this screen.
 
-use crossterm::event::{KeyCode, KeyEvent};
+use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
 use lectern_client::{Reason, WatchItem, new_key};
 use lectern_features::quizzes::quiz::non_numeric_warning;
 use lectern_proto::v1;
@@ -13,12 +13,14 @@ use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, Scope, TOP, UP};
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::operation::{Live, LiveData};
-use lectern_tui_kit::quiz::actions::{CLEAR_ANSWER, FINISH, NEXT_QUESTION, OPTIONS, PICK, PREVIOUS_QUESTION};
+use lectern_tui_kit::quiz::actions::{
+    CLEAR_ANSWER, FINISH, NEXT_QUESTION, OPTIONS, PICK, PREVIOUS_QUESTION, SCROLL_DOWN, SCROLL_UP,
+};
 use lectern_tui_kit::quiz::field::Field;
+use lectern_tui_kit::quiz::scroll::QuestionScroll;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
-use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, program};
 use ratatui::layout::Rect;
@@ -55,8 +57,7 @@ pub struct QuizAttemptScreen {
     pub(super) partial_order: Option<Answer>,
     /// The input field, while the student is typing an answer.
     pub(super) input: Option<Field>,
-    /// The scroll position of an essay question while it isn't being edited.
-    pub(super) essay_scroll: Scroll,
+    pub(super) scroll: QuestionScroll,
     /// The error that is keeping answers from reaching the cluster, if any.
     pub(super) save_error: Option<Failure>,
     autosave_timer: Option<RequestId>,
@@ -79,7 +80,7 @@ impl QuizAttemptScreen {
             cursor: 0,
             partial_order: None,
             input: None,
-            essay_scroll: Scroll::default(),
+            scroll: QuestionScroll::default(),
             save_error: None,
             autosave_timer: None,
             finish_prompt: None,
@@ -110,7 +111,7 @@ impl QuizAttemptScreen {
         let count = self.attempt.as_ref().map_or(0, |attempt| attempt.questions.len());
         self.question_index = to.min(count.saturating_sub(1));
         (self.cursor, self.partial_order) = (0, None);
-        self.essay_scroll.to_start();
+        self.scroll = QuestionScroll::default();
         self.open_input_if_needed();
     }
 
@@ -126,11 +127,6 @@ impl QuizAttemptScreen {
         let Some(attempt) = self.attempt.as_ref().filter(|attempt| is_open(attempt)) else { return };
         let unanswered = attempt.questions.iter().position(|question| !is_answered(self.sheet.answer(question)));
         self.go_to_question(unanswered.unwrap_or(0), cx);
-    }
-
-    fn move_cursor(&mut self, step: isize) {
-        let count = self.question().map_or(0, |question| question.options.len());
-        self.cursor = self.cursor.saturating_add_signed(step).min(count.saturating_sub(1));
     }
 
     /// Returns the answer to display for `question`, which may be an incomplete ordering.
@@ -311,6 +307,7 @@ impl Screen<Student> for QuizAttemptScreen {
         match *action {
             _ if modifies_attempt && self.attempt.is_none() => Some("The attempt is not loaded yet.".into()),
             _ if modifies_attempt && !self.is_open() => Some("This attempt is over.".into()),
+            SCROLL_DOWN | SCROLL_UP => self.scroll.disabled_reason(),
             ASK_STAFF => exam_questions::screen::disabled_reason(&self.assignment_ref, self.is_open(), model),
             FINISH if self.finish_request.is_under_way() => Some("Still submitting.".into()),
             FINISH if !self.sheet.all_saved() => Some(match self.first_refused() {
@@ -359,9 +356,10 @@ impl Screen<Student> for QuizAttemptScreen {
             PREVIOUS_QUESTION => self.go_to_question(self.question_index.saturating_sub(1), cx),
             TOP => self.go_to_question(0, cx),
             BOTTOM => self.go_to_question(usize::MAX, cx),
-            DOWN | UP if self.is_essay() => return self.essay_scroll.act(action),
-            DOWN => self.move_cursor(1),
-            UP => self.move_cursor(-1),
+            DOWN | UP | SCROLL_DOWN | SCROLL_UP => {
+                let options = self.question().map_or(0, |question| question.options.len());
+                self.scroll.act(action, &mut self.cursor, options);
+            }
             PICK if self.question().is_some_and(is_typed) => self.open_input(),
             PICK if self.is_picked() => self.on_outcome(Outcome::Chosen, cx),
             PICK => self.pick(self.cursor, cx),
@@ -403,6 +401,12 @@ impl Screen<Student> for QuizAttemptScreen {
                 cx.kit(KitWork::Copy(copied));
             }
             self.on_outcome(outcome, cx);
+        }
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+        if !self.input.as_mut().is_some_and(|field| field.mouse(event).was_used()) {
+            self.scroll.mouse(event);
         }
     }
 

@@ -179,9 +179,9 @@ fn draw_question(screen: &QuizAttemptScreen, count: usize, area: Rect, canvas: &
     };
     if question.kind() == ItemKind::Essay {
         let editor = screen.input.as_ref().and_then(Field::editor);
-        return essay::view(&question_view, editor, &screen.essay_scroll, area, canvas);
+        return essay::view(&question_view, editor, &screen.scroll, area, canvas);
     }
-    question_view.view(area, canvas);
+    question_view.view(&screen.scroll, area, canvas);
 }
 
 #[cfg(test)]

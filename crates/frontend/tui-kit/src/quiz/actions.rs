@@ -20,6 +20,12 @@ pub const PICK: Action = Action::new(
 pub const CLEAR_ANSWER: Action = Action::new("clear", &["x"], "no answer", "Remove the answer.");
 /// Submits the quiz attempt.
 pub const FINISH: Action = Action::new("finish", &["ctrl-s"], "submit …", "Submit the attempt.").in_bar().in_text();
+/// Scrolls a long question down, even while its answer is being typed.
+pub const SCROLL_DOWN: Action =
+    Action::new("page-down", &["pagedown"], "more", "Scroll the question down by a page.").in_bar().in_text();
+/// Scrolls a long question up, even while its answer is being typed.
+pub const SCROLL_UP: Action =
+    Action::new("page-up", &["pageup"], "page up", "Scroll the question up by a page.").in_text();
 /// The help text for all numbered options. Because the options share this text, the help screen shows them on one line.
 const OPTION_HELP: &str = "Select or deselect the option with this number.";
 /// Selects an answer option with the keys 1 to 9.
@@ -39,7 +45,19 @@ pub const OPTIONS: [Action; 9] = [
 pub const TAKING_A_QUIZ: Group = Group {
     name: "take",
     title: "Taking a quiz",
-    actions: &[NEXT_QUESTION, PREVIOUS_QUESTION, PICK, FINISH, CLEAR_ANSWER, UP, DOWN, TOP, BOTTOM],
+    actions: &[
+        NEXT_QUESTION,
+        PREVIOUS_QUESTION,
+        PICK,
+        FINISH,
+        CLEAR_ANSWER,
+        SCROLL_DOWN,
+        SCROLL_UP,
+        UP,
+        DOWN,
+        TOP,
+        BOTTOM,
+    ],
 };
 /// The number keys that select answer options, in quizzes and in practice.
 pub const OPTIONS_BY_NUMBER: Group = Group { name: "options", title: "Options by their numbers", actions: &OPTIONS };

@@ -3,32 +3,33 @@
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::question_view::{MAX_TEXT_WIDTH, MIN_FRAMED_HEIGHT, QuestionView};
+use super::question_view::QuestionView;
+use super::scroll::QuestionScroll;
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 use crate::widgets::editor::Editor;
 use crate::widgets::markdown;
-use crate::widgets::scroll::Scroll;
 
 /// Draws an essay question. While the student is writing, the editor gets at least half of the height.
-pub fn view(shown: &QuestionView<'_>, editor: Option<&Editor>, scroll: &Scroll, area: Rect, canvas: &mut Canvas<'_>) {
-    let area = if area.height >= MIN_FRAMED_HEIGHT { canvas.pane(area, &shown.title, true) } else { area };
-    let area = Rect { width: area.width.min(MAX_TEXT_WIDTH), ..area };
+pub fn view(
+    shown: &QuestionView<'_>,
+    editor: Option<&Editor>,
+    scroll: &QuestionScroll,
+    area: Rect,
+    canvas: &mut Canvas<'_>,
+) {
+    let (area, width) = shown.view_frame(area, canvas);
     let theme = canvas.ctx.theme;
-    let mut lines = markdown::question(&shown.question.prompt, area.width.into(), theme.text, canvas.ctx);
-    lines.extend(text::wrapped(&shown.instruction, area.width, theme.dim));
-    let Some(editor) = editor else {
-        lines.extend(answer_lines(shown, area.width, canvas.ctx));
-        return scroll.view(lines.len(), |at| lines[at].clone(), area, canvas);
-    };
-    let max_prompt_lines = usize::from(area.height / 2);
-    if lines.len() > max_prompt_lines {
-        lines.truncate(max_prompt_lines.saturating_sub(1));
-        lines.push(Line::styled("Press esc to read the whole question.", theme.warn));
+    let mut lines = markdown::question(&shown.question.prompt, width.into(), theme.text, canvas.ctx);
+    lines.extend(text::wrapped(&shown.instruction, width, theme.dim));
+
+    if let Some(editor) = editor {
+        let below = scroll.view(&lines, area.height / 2, area, canvas);
+        editor.view(Rect { width, ..below }, canvas, true);
+    } else {
+        lines.extend(answer_lines(shown, width, canvas.ctx));
+        scroll.view(&lines, area.height, area, canvas);
     }
-    let used = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2);
-    canvas.lines(Rect { height: used, ..area }, lines);
-    editor.view(Rect { y: area.y + used, height: area.height - used, ..area }, canvas, true);
 }
 
 /// Formats the student's answer, followed by the grading result if there is one.

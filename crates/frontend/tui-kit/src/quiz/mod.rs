@@ -4,6 +4,7 @@ pub mod actions;
 pub mod essay;
 pub mod field;
 pub mod question_view;
+pub mod scroll;
 
 use lectern_proto::v1::{self, Answer, ItemKind};
 

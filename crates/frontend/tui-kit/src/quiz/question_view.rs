@@ -1,21 +1,25 @@
 //! Draws a question and its answer. Used by both quizzes and practice.
 
+use std::ops::Range;
+
 use lectern_features::quizzes::quiz::{describe_result, non_numeric_warning};
 use lectern_proto::v1::{self, ItemKind};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::is_typed;
+use super::scroll::{Focus, QuestionScroll};
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 use crate::widgets::line::LineInput;
 use crate::widgets::markdown;
+use crate::widgets::scroll::MARKER_WIDTH;
 
 /// The minimum height for drawing a question with a frame and blank separator rows.
-pub(super) const MIN_FRAMED_HEIGHT: u16 = 10;
+const MIN_FRAMED_HEIGHT: u16 = 10;
 
 /// The maximum width of a question's text. Longer lines are hard to read.
-pub(super) const MAX_TEXT_WIDTH: u16 = 80;
+const MAX_TEXT_WIDTH: u16 = 80;
 
 /// The data needed to draw a question and the student's current answer.
 pub struct QuestionView<'a> {
@@ -55,61 +59,83 @@ impl<'a> QuestionView<'a> {
 
     /// Returns the question as lines, for a preview.
     pub fn preview(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-        self.lines(Rect { width, ..Rect::ZERO }, true, ctx).0
+        self.lines(width.min(MAX_TEXT_WIDTH), true, ctx).0
     }
 
-    /// Draws the question, scrolling down far enough to keep the option under the cursor visible.
-    ///
-    /// With the cursor on the first option, the question is drawn from the top. With the cursor on the last option, the
-    /// result below it is scrolled into view too.
-    pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let framed = area.height >= MIN_FRAMED_HEIGHT;
-        let area = if framed { canvas.pane(area, &self.title, true) } else { area };
-        let (lines, scroll_end) = self.lines(area, framed, canvas.ctx);
-        let input_height = u16::from(self.input.is_some()).min(area.height);
-        let text_height = area.height - input_height;
-        let hidden = scroll_end.saturating_sub(text_height.into());
-        let shown = u16::try_from(lines.len() - hidden).unwrap_or(u16::MAX).min(text_height);
-        canvas.lines(Rect { height: text_height, ..area }, lines.into_iter().skip(hidden));
-        if let Some(line) = self.input {
-            line.view("Answer: ", Rect { y: area.y + shown, height: input_height, ..area }, canvas, true);
+    /// Draws the question. Its text scrolls, and the input stays in view below it.
+    pub fn view(&self, scroll: &QuestionScroll, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let has_gaps = area.height >= MIN_FRAMED_HEIGHT;
+        let (area, width) = self.view_frame(area, canvas);
+        let (lines, focused_lines) = self.lines(width, has_gaps, ctx);
+
+        let notice = if self.input.is_some() { self.notice_lines(width, has_gaps, ctx) } else { Vec::new() };
+        let notice_height = u16::try_from(notice.len()).unwrap_or(u16::MAX).min(area.height / 2);
+        let text_height = area.height.saturating_sub(notice_height + u16::from(self.input.is_some()));
+
+        let focus = Focus {
+            cursor: self.cursor,
+            chosen: self.answer.map(|answer| answer.chosen.clone()).unwrap_or_default(),
+            result_height: self.result.is_some().then_some(text_height),
+        };
+        scroll.follow(&focus, focused_lines, text_height);
+        let below = scroll.view(&lines, text_height, area, canvas);
+
+        canvas.lines(Rect { height: notice_height, ..below }, notice);
+        if let Some((line, row)) = self.input.zip(below.rows().nth(notice_height.into())) {
+            line.view("Answer: ", row, canvas, true);
         }
     }
 
-    /// Returns the question's lines, and the line number that the view must scroll down to.
-    fn lines(&self, area: Rect, framed: bool, ctx: &RenderContext) -> (Vec<Line<'static>>, usize) {
-        let (theme, options) = (ctx.theme, self.question.options.len());
-        let area = Rect { width: area.width.min(MAX_TEXT_WIDTH), ..area };
-        let gap = framed.then(Line::default);
-        let mut lines = markdown::question(&self.question.prompt, area.width.into(), theme.text, ctx);
-        lines.extend(text::wrapped(&self.instruction, area.width, theme.dim));
-        match self.answer_warning() {
-            Some(warning) => lines.extend(text::wrapped(warning, area.width, theme.warn)),
-            None => lines.extend(gap.clone()),
+    /// Draws the frame if there is room. Returns the area inside, and the width for text beside the scroll markers.
+    pub(super) fn view_frame(&self, area: Rect, canvas: &mut Canvas<'_>) -> (Rect, u16) {
+        let inner = if area.height >= MIN_FRAMED_HEIGHT {
+            canvas.pane(area, &self.title, true)
+        } else {
+            Rect { width: area.width.min(MAX_TEXT_WIDTH + MARKER_WIDTH), ..area }
+        };
+        (inner, area.width.saturating_sub(MARKER_WIDTH).min(MAX_TEXT_WIDTH))
+    }
+
+    /// Returns the question's lines, and the range of those under the cursor. From the last option on, that range
+    /// includes the result.
+    fn lines(&self, width: u16, has_gaps: bool, ctx: &RenderContext) -> (Vec<Line<'static>>, Range<usize>) {
+        let theme = ctx.theme;
+        let mut lines = markdown::question(&self.question.prompt, width.into(), theme.text, ctx);
+        lines.extend(text::wrapped(&self.instruction, width, theme.dim));
+        if self.input.is_none() {
+            lines.extend(self.notice_lines(width, has_gaps, ctx));
         }
-        let mut scroll_end = 0;
-        for option in 0..options {
-            lines.extend(self.option_lines(option, area.width, ctx));
-            if option == self.cursor && option > 0 {
-                scroll_end = lines.len();
+
+        let mut option_starts = Vec::new();
+        for option in 0..self.question.options.len() {
+            option_starts.push(lines.len());
+            lines.extend(self.option_lines(option, width, ctx));
+        }
+        let focus_start = option_starts.get(self.cursor).copied().unwrap_or(lines.len());
+
+        if is_typed(self.question) && self.input.is_none() {
+            match self.answer.map(|answer| text::clean(&answer.text)).filter(|text| !text.is_empty()) {
+                Some(given) => lines.extend(text::wrapped(&format!("Answer: {given}"), width, theme.text)),
+                None => lines.push(Line::from(vec![Span::raw("Answer: "), Span::styled("none yet", theme.dim)])),
             }
         }
-        if is_typed(self.question) && self.input.is_none() {
-            let given = self.answer.map(|answer| text::clean(&answer.text)).filter(|text| !text.is_empty());
-            let given = given.map_or_else(|| Span::styled("none yet", theme.dim), Span::raw);
-            lines.push(Line::from(vec![Span::raw("Answer: "), given]));
-        }
-        let result_at = lines.len();
         if let Some((result_text, right)) = &self.result {
             let style = if *right { theme.good } else { theme.warn };
-            lines.extend(gap);
-            lines.extend(result_text.iter().flat_map(|it| markdown::question(it, area.width.into(), style, ctx)));
+            lines.extend(has_gaps.then(Line::default));
+            lines.extend(result_text.iter().flat_map(|it| markdown::question(it, width.into(), style, ctx)));
         }
-        let is_last = if options == 0 { self.result.is_some() } else { self.cursor > 0 && self.cursor + 1 >= options };
-        if is_last || self.input.is_some() {
-            scroll_end = lines.len().min(result_at + usize::from(area.height));
+
+        let focus_end = option_starts.get(self.cursor.saturating_add(1)).copied().unwrap_or(lines.len());
+        (lines, focus_start..focus_end)
+    }
+
+    /// Returns what comes between the instruction and the answer: a warning, or else a gap.
+    fn notice_lines(&self, width: u16, has_gaps: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
+        match self.answer_warning() {
+            Some(warning) => text::wrapped(warning, width, ctx.theme.warn).collect(),
+            None => has_gaps.then(Line::default).into_iter().collect(),
         }
-        (lines, scroll_end)
     }
 
     /// Returns a warning if a numeric question's answer is not a number. There is no warning once the result is shown.
@@ -180,7 +206,7 @@ mod tests {
                 result: None,
             };
             render(60, height, &RenderContext::new(ThemeName::Mono, false), |area, canvas| {
-                question_view.view(area, canvas);
+                question_view.view(&QuestionScroll::default(), area, canvas);
             })
         };
         for height in [2, 12] {
@@ -203,7 +229,7 @@ mod tests {
             result: None,
         };
         let ctx = RenderContext::new(ThemeName::Mono, false);
-        let shown = render(40, 12, &ctx, |area, canvas| question_view.view(area, canvas));
+        let shown = render(40, 12, &ctx, |area, canvas| question_view.view(&QuestionScroll::default(), area, canvas));
         let column_of =
             |needle: &str| shown.lines().find_map(|column_of| Some(text::width(&column_of[..column_of.find(needle)?])));
         assert_eq!(column_of("for x").map(|at| at + 4), column_of("print(x)"), "{shown}");
@@ -224,7 +250,9 @@ mod tests {
                 input: None,
                 result,
             };
-            render(40, 3, &RenderContext::new(ThemeName::Mono, false), |area, canvas| question_view.view(area, canvas))
+            render(40, 3, &RenderContext::new(ThemeName::Mono, false), |area, canvas| {
+                question_view.view(&QuestionScroll::default(), area, canvas);
+            })
         };
         assert!(shown(0, None).contains("How often") && shown(0, None).contains("never"));
         assert!(shown(1, None).contains("twice") && !shown(1, None).contains("How often"));
