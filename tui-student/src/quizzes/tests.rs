@@ -547,3 +547,18 @@ fn ungraded_essay_is_not_shown_as_wrong() {
     harness.assert_shows("Two.");
     harness.assert_hides("wrong");
 }
+
+#[test]
+fn removing_a_typed_answer_asks_first() {
+    let mut harness = open_essay_question(2);
+    harness.type_text("It shrinks.");
+    harness.keys("esc");
+    complete_saves(&mut harness);
+
+    harness.keys("x enter");
+    assert_eq!(complete_saves(&mut harness), []);
+    harness.assert_shows("It shrinks.");
+
+    harness.keys("x y");
+    assert_eq!(complete_saves(&mut harness), [(3, Answer::default(), 1)]);
+}

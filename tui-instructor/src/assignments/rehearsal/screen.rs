@@ -10,7 +10,7 @@ use lectern_tui_kit::quiz::actions::{
 use lectern_tui_kit::quiz::field::Field;
 use lectern_tui_kit::quiz::question_view::QuestionView;
 use lectern_tui_kit::quiz::scroll::QuestionScroll;
-use lectern_tui_kit::quiz::{essay, is_answered, is_complete, is_typed, pick_option};
+use lectern_tui_kit::quiz::{essay, is_answered, is_complete, is_typed, pick_option, removal_question};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen};
@@ -31,6 +31,7 @@ pub const REHEARSAL_SCOPE: Scope =
 pub struct RehearsalScreen {
     quiz: v1::Quiz,
     attempt: Attempt,
+    clear_prompt: Option<RequestId>,
     index: usize,
     /// The option under the cursor.
     cursor: usize,
@@ -43,6 +44,7 @@ impl RehearsalScreen {
         Self {
             quiz: blueprint.quiz.clone().unwrap_or_default(),
             attempt: Attempt::draw(blueprint, seed),
+            clear_prompt: None,
             index: 0,
             cursor: 0,
             input: None,
@@ -75,6 +77,17 @@ impl RehearsalScreen {
         self.cursor = option;
         let answer = pick_option(question, question.answer.as_ref(), number);
         question.answer.replace(answer) != question.answer
+    }
+
+    /// Removes the answer, after a question if it was typed.
+    fn ask_to_clear(&mut self, cx: &mut Cx<'_>) {
+        self.leave_question();
+
+        let answer = &mut self.attempt.questions[self.index].answer;
+        match removal_question(answer.as_ref()) {
+            Some(question) => self.clear_prompt = Some(cx.confirm(question)),
+            None => *answer = None,
+        }
     }
 
     /// Scores the trial, after a question if some answers are missing.
@@ -156,7 +169,7 @@ impl Screen<Instructor> for RehearsalScreen {
                     self.go_to(self.index + 1);
                 }
             }
-            CLEAR_ANSWER => question.answer = None,
+            CLEAR_ANSWER => self.ask_to_clear(cx),
             FINISH => {
                 self.leave_question();
                 self.ask_to_finish(cx);
@@ -197,8 +210,12 @@ impl Screen<Instructor> for RehearsalScreen {
         }
     }
 
-    fn confirmed(&mut self, _request: RequestId, _cx: &mut Cx<'_>) {
-        self.finish();
+    fn confirmed(&mut self, request: RequestId, _cx: &mut Cx<'_>) {
+        if self.clear_prompt.take() == Some(request) {
+            self.attempt.questions[self.index].answer = None;
+        } else {
+            self.finish();
+        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

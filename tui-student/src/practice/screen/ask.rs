@@ -10,14 +10,14 @@ use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::quiz::actions::{OPTIONS, SCROLL_DOWN, SCROLL_UP};
 use lectern_tui_kit::quiz::question_view::{QuestionView, instruction_for};
 use lectern_tui_kit::quiz::scroll::QuestionScroll;
-use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::screen::{Cx, Screen, Tone, Unsaved};
 use lectern_tui_kit::shared::material;
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::{Outcome, Part, markdown};
-use lectern_tui_kit::{placeholders, text};
+use lectern_tui_kit::{placeholders, quiz, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
@@ -111,6 +111,11 @@ impl PracticeScreen {
     fn send_answer(&mut self, answer: Answer, cx: &mut Cx<'_, Student>) {
         let Some(number) = self.current.as_ref().map(|current| current.number) else { return };
         self.answer_request = cx.apply(practice::answer(&self.course, number, answer));
+    }
+
+    fn reveal_answer(&mut self, cx: &mut Cx<'_, Student>) {
+        self.answer = Answer::default();
+        self.send_answer(Answer::default(), cx);
     }
 
     /// Shows a new question and resets the answer.
@@ -236,8 +241,11 @@ impl Screen<Student> for PracticeScreen {
             }
             SELECT_OPTION => self.pick(self.cursor),
             REVEAL_ANSWER => {
-                self.answer = Answer::default();
-                self.send_answer(Answer::default(), cx);
+                self.commit_input();
+                match quiz::removal_question(Some(&self.answer)) {
+                    Some(question) => _ = cx.confirm(question),
+                    None => self.reveal_answer(cx),
+                }
             }
             OPEN_PASSAGE => self.open_passage(cx),
             NEXT_PRACTICE => self.request_next_question(cx),
@@ -287,6 +295,10 @@ impl Screen<Student> for PracticeScreen {
         if let Some(Ok(passage)) = self.passage_request.take() {
             self.passage = passage;
         }
+    }
+
+    fn confirmed(&mut self, _request: RequestId, cx: &mut Cx<'_, Student>) {
+        self.reveal_answer(cx);
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {

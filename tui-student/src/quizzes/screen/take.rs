@@ -22,7 +22,7 @@ use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, program};
+use lectern_tui_kit::{placeholders, program, quiz};
 use ratatui::layout::Rect;
 
 use super::sheet::{
@@ -62,6 +62,7 @@ pub struct QuizAttemptScreen {
     pub(super) save_error: Option<Failure>,
     autosave_timer: Option<RequestId>,
     finish_prompt: Option<RequestId>,
+    clear_prompt: Option<RequestId>,
     finish_request: Mutation<()>,
     echoes: Echoes,
 }
@@ -84,6 +85,7 @@ impl QuizAttemptScreen {
             save_error: None,
             autosave_timer: None,
             finish_prompt: None,
+            clear_prompt: None,
             finish_request: Mutation::default(),
         }
     }
@@ -220,6 +222,17 @@ impl QuizAttemptScreen {
     fn stop_typing(&mut self, cx: &mut Cx<'_, Student>) {
         self.save_typed_answer(cx);
         (self.input, self.autosave_timer) = (None, None);
+    }
+
+    /// Removes the answer, after a question if it was typed.
+    fn ask_to_clear(&mut self, cx: &mut Cx<'_, Student>) {
+        self.stop_typing(cx);
+        self.partial_order = None;
+
+        match quiz::removal_question(self.question().and_then(|question| self.sheet.answer(question))) {
+            Some(question) => self.clear_prompt = Some(cx.confirm(question)),
+            None => self.set_answer(Answer::default(), cx),
+        }
     }
 
     fn ask_to_finish(&mut self, cx: &mut Cx<'_, Student>) {
@@ -363,10 +376,7 @@ impl Screen<Student> for QuizAttemptScreen {
             PICK if self.question().is_some_and(is_typed) => self.open_input(),
             PICK if self.is_picked() => self.on_outcome(Outcome::Chosen, cx),
             PICK => self.pick(self.cursor, cx),
-            CLEAR_ANSWER => {
-                self.partial_order = None;
-                self.set_answer(Answer::default(), cx);
-            }
+            CLEAR_ANSWER => self.ask_to_clear(cx),
             FINISH => self.ask_to_finish(cx),
             _ => match OPTIONS.iter().position(|option| option == action) {
                 // For a typed answer, the digit key starts the text instead of picking an option.
@@ -462,6 +472,9 @@ impl Screen<Student> for QuizAttemptScreen {
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
+        if self.clear_prompt.take() == Some(request) && self.is_open() {
+            self.set_answer(Answer::default(), cx);
+        }
         if self.finish_prompt.take_if(|prompt| *prompt == request).is_some() {
             let key = self.finish_request.key(&());
             let request = cx.request(Effect::FinishQuiz {

@@ -8,9 +8,20 @@ pub mod scroll;
 
 use lectern_proto::v1::{self, Answer, ItemKind};
 
+use crate::screen::Confirm;
+
 /// Returns true if `answer` is present and not empty.
 pub fn is_answered(answer: Option<&Answer>) -> bool {
     answer.is_some_and(|answer| !answer.chosen.is_empty() || !answer.text.is_empty())
+}
+
+/// Returns the question to ask before removing `answer`, if it has typed text.
+pub fn removal_question(answer: Option<&Answer>) -> Option<Confirm> {
+    answer.is_some_and(|answer| !answer.text.is_empty()).then(|| Confirm {
+        question: "Remove the answer that you typed?".into(),
+        consequence: "You can't undo this.".into(),
+        yes: "remove".into(),
+    })
 }
 
 /// Returns true if the question takes a typed answer.
