@@ -28,13 +28,17 @@ mod ui;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use clap::CommandFactory as _;
+use clap::{CommandFactory as _, FromArgMatches as _};
 use lectern_session::args::GlobalArgs;
+use lectern_session::{Error, Session};
+use lectern_tui_kit::headless::{RunningSubcommand, Simulated};
 use lectern_tui_kit::launch::{InitialState, launch};
+use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
 
 use app::effects::Env;
 use app::model::Model;
+pub use app::program::Instructor;
 use app::{cli, dispatch};
 use home::screen::HomeScreen;
 
@@ -65,10 +69,21 @@ fn run() -> ExitCode {
                 |command, session| dispatch::run(command, session.with_reviewer(rule_change::intercept)),
             )
         }
-        None => launch(&cli.global, cli.tui, |session| {
-            let model = Model { account: account::State::from_session(&session), ..Model::default() };
-            let env = Arc::new(Env::new(session.with_reviewer(rule_change::intercept)));
-            Ok(InitialState { env, model, first: HomeScreen::default() })
-        }),
+        None => launch(&cli.global, cli.tui, |session| Ok(Instructor::initial_state(session))),
+    }
+}
+
+impl Simulated for Instructor {
+    fn initial_state(session: Session) -> InitialState<Self, impl Screen<Self> + 'static> {
+        let model = Model { account: account::State::from_session(&session), ..Model::default() };
+        let env = Arc::new(Env::new(session.with_reviewer(rule_change::intercept)));
+        InitialState { env, model, first: HomeScreen::default() }
+    }
+
+    fn run_subcommand(arguments: &clap::ArgMatches, session: Session) -> RunningSubcommand<'_> {
+        Box::pin(async move {
+            let command = cli::Command::from_arg_matches(arguments).map_err(|error| Error::usage(error.to_string()))?;
+            dispatch::run(command, session).await
+        })
     }
 }

@@ -35,14 +35,19 @@ mod workbench;
 
 use std::process::ExitCode;
 
+use clap::FromArgMatches as _;
 use lectern_features::coursework::sitting::footer::run_with_footer;
 use lectern_session::args::GlobalArgs;
+use lectern_session::{Error, Session};
+use lectern_tui_kit::headless::{RunningSubcommand, Simulated};
 use lectern_tui_kit::launch::{InitialState, launch};
+use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
 
 use crate::app::{cli, dispatch, guest};
 use app::effects::Env;
 use app::model::Model;
+pub use app::program::Student;
 use home::screen::Home;
 
 /// Runs `lectern-student`.
@@ -72,17 +77,24 @@ fn run() -> ExitCode {
             }
             run_with_footer(&global, async |session| dispatch::run(command, session).await)
         }
-        None => full_screen(&cli),
+        None => launch(&cli.global, cli.tui, |session| Ok(Student::initial_state(session))),
     }
 }
 
-fn full_screen(cli: &cli::Cli) -> ExitCode {
-    launch(&cli.global, cli.tui, |session| {
+impl Simulated for Student {
+    fn initial_state(session: Session) -> InitialState<Self, impl Screen<Self> + 'static> {
         let mut model = Model::new(account::State::from_session(&session));
         if lectern_session::guest::is_on() {
             // Hide the node's address. Guests only know the ssh gate's name.
             model.account.server.clear();
         }
-        Ok(InitialState { env: Env::new(session), model, first: Home::default() })
-    })
+        InitialState { env: Env::new(session), model, first: Home::default() }
+    }
+
+    fn run_subcommand(arguments: &clap::ArgMatches, session: Session) -> RunningSubcommand<'_> {
+        Box::pin(async move {
+            let command = cli::Command::from_arg_matches(arguments).map_err(|error| Error::usage(error.to_string()))?;
+            dispatch::run(command, &session).await
+        })
+    }
 }

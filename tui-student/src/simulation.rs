@@ -71,7 +71,7 @@ impl Simulation {
         let client = session.client().clone();
         let model = Model::new(account::State::from_session(&session));
         let initial = InitialState { env: Env::with_copies(session, false), model, first: Home::default() };
-        let (program, issued) = Headless::new(client, initial);
+        let (program, issued) = Headless::new(client, initial, lectern_client::now_ms());
         let mut simulation = Self { program, pending: BTreeMap::new(), observations: VecDeque::new() };
         simulation.start(issued);
         simulation

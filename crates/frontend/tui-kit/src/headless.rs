@@ -1,12 +1,17 @@
-//! Runs a program without a terminal, with its real screens and effects. Benchmarks run a whole class this way.
+//! Runs a program without a terminal, with its real screens and effects. Benchmarks run a whole class this way, and
+//! the simulator one user.
 
 use std::path::PathBuf;
+use std::pin::Pin;
+use std::time::Duration;
 
 use lectern_client::Client;
+use lectern_session::Session;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
+use tokio::time::Instant;
 
 use crate::app::{App, Input};
 use crate::cluster;
@@ -14,11 +19,39 @@ use crate::keymap::Keymap;
 use crate::launch::{InitialState, follow_link};
 use crate::program::{Feed, Incoming, Program};
 use crate::render_context::RenderContext;
-use crate::runtime::{Clock, sleep_until};
+use crate::runtime::sleep_until;
 use crate::screen::{Issued, Screen};
 use crate::tasks::Tasks;
 use crate::testkit::buffer_text;
 use crate::theme::ThemeName;
+
+/// A program that the simulator can run.
+pub trait Simulated: Program {
+    /// Returns what the full-screen interface starts with.
+    fn initial_state(session: Session) -> InitialState<Self, impl Screen<Self> + 'static>;
+
+    /// Runs the subcommand that [`Program::command_line`] has parsed.
+    fn run_subcommand(arguments: &clap::ArgMatches, session: Session) -> RunningSubcommand<'_>;
+}
+
+/// The result of [`Simulated::run_subcommand`].
+pub type RunningSubcommand<'a> = Pin<Box<dyn Future<Output = lectern_session::Result<()>> + 'a>>;
+
+/// Follows tokio's clock, which the simulator pauses.
+struct Clock {
+    start: Instant,
+    start_ms: i64,
+}
+
+impl Clock {
+    fn now_ms(&self) -> i64 {
+        self.start_ms + i64::try_from(self.start.elapsed().as_millis()).unwrap_or(0)
+    }
+
+    fn instant(&self, at_ms: i64) -> Instant {
+        self.start + Duration::from_millis(u64::try_from(at_ms - self.start_ms).unwrap_or(0))
+    }
+}
 
 /// A running program whose event loop is driven by the caller. Dropping it stops all its tasks.
 pub struct Headless<P: Program> {
@@ -32,14 +65,19 @@ pub struct Headless<P: Program> {
 }
 
 impl<P: Program> Headless<P> {
-    /// Opens the program. Pass the returned work to [`Headless::start`]. Must be called within a Tokio `LocalSet`.
-    pub fn new<S: Screen<P> + 'static>(client: Client, initial: InitialState<P, S>) -> (Self, Vec<Issued<P>>) {
+    /// Opens the program at the Unix time `now_ms`. Pass the returned work to [`Headless::start`]. Must be called within
+    /// a Tokio `LocalSet`.
+    pub fn new<S: Screen<P> + 'static>(
+        client: Client,
+        initial: InitialState<P, S>,
+        now_ms: i64,
+    ) -> (Self, Vec<Issued<P>>) {
         let (feed, incoming) = Feed::new();
         let (panel_open, is_panel_open) = watch::channel(false);
         let mut background = JoinSet::new();
         background.spawn(cluster::poll::run(client.clone(), true, is_panel_open, feed.clone()));
         background.spawn(follow_link(client, feed.clone()));
-        let clock = Clock::new();
+        let clock = Clock { start: Instant::now(), start_ms: now_ms };
         let keymap = Keymap::new(P::SCOPES, "").expect("the declared keys do not clash");
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let (app, issued) = App::new(initial.model, initial.first, keymap, ctx, clock.now_ms());
@@ -68,6 +106,21 @@ impl<P: Program> Headless<P> {
     /// Starts work in the background.
     pub fn start(&mut self, issued: Issued<P>) {
         self.tasks.start(issued);
+    }
+
+    /// Returns the running app.
+    pub fn app(&self) -> &App<P> {
+        &self.app
+    }
+
+    /// Returns the running app, to inspect it. Inputs go through [`Headless::update`].
+    pub fn app_mut(&mut self) -> &mut App<P> {
+        &mut self.app
+    }
+
+    /// Returns the titles of all items that the open menu lists, from the top.
+    pub fn menu_titles(&self) -> Vec<String> {
+        self.app.menu_titles()
     }
 
     /// Returns the program's model.

@@ -87,7 +87,7 @@ impl<P: Program> App<P> {
     }
 
     /// Makes the next update deliver all gathered changes.
-    pub(crate) fn skip_gathering(&mut self) {
+    pub fn skip_gathering(&mut self) {
         self.gathering.due_ms = Some(self.local_ms);
     }
 

@@ -60,6 +60,7 @@ impl<P: Program> App<P> {
         let (top, dock) = self.split_for_dock(area);
         self.dock_area.set(dock);
         let top = self.view_below_popup(top, canvas);
+        self.top_area.set(top);
         let is_dock_focused = self.is_dock_focused();
         for (layer, area, is_focused) in
             [(self.layers.last(), top, !is_dock_focused), (self.dock.as_ref(), dock, is_dock_focused)]

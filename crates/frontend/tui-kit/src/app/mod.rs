@@ -10,6 +10,7 @@ mod demo;
 mod dock;
 mod errand;
 mod frame;
+mod inspect;
 mod link;
 mod menu;
 mod operations;
@@ -45,6 +46,7 @@ use changes::{Backlog, Gathering};
 use confirm::{ConfirmDialog, OnConfirm};
 use dock::DockState;
 use errand::Errand;
+pub use inspect::{Focus, Offer};
 use link::LinkStatus;
 use menu::{Mode, ShellCommand};
 pub(crate) use operations::Operations;
@@ -130,6 +132,8 @@ pub struct App<P: Program> {
     dock_state: DockState,
     /// Where the dock was last drawn.
     dock_area: std::cell::Cell<Rect>,
+    /// Where the top screen was last drawn.
+    top_area: std::cell::Cell<Rect>,
     overlay: Option<Overlay>,
     /// Confirmation dialogs that are queued until their screen is on top.
     questions: VecDeque<(ScreenId, ConfirmDialog)>,
@@ -179,6 +183,7 @@ impl<P: Program> App<P> {
             dock: None,
             dock_state: DockState::Hidden,
             dock_area: std::cell::Cell::default(),
+            top_area: std::cell::Cell::default(),
             overlay: None,
             questions: VecDeque::new(),
             toast: None,

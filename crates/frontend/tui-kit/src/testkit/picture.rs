@@ -36,17 +36,13 @@ pub fn render(width: u16, height: u16, ctx: &RenderContext, view: impl FnOnce(Re
 
 /// Returns the buffer's text, without trailing spaces on each row.
 pub fn buffer_text(buf: &Buffer) -> String {
-    let rows = buf.area.rows().map(|row| {
+    let rows = buf.content.chunks(usize::from(buf.area.width).max(1)).map(|row| {
         let mut line = String::new();
-        let mut skip = 0_usize;
-        for column in row.columns() {
-            if skip > 0 {
-                skip -= 1;
-                continue;
-            }
-            let symbol = buf[(column.x, column.y)].symbol();
-            skip = unicode_width::UnicodeWidthStr::width(symbol).saturating_sub(1);
+        let mut column = 0;
+        while column < row.len() {
+            let symbol = row[column].symbol();
             line.push_str(symbol);
+            column += if symbol.len() == 1 { 1 } else { unicode_width::UnicodeWidthStr::width(symbol).max(1) };
         }
         line.trim_end().to_owned()
     });

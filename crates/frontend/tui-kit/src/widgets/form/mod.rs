@@ -37,6 +37,7 @@ mod candidates;
 mod completion;
 mod field;
 mod fold;
+mod inspect;
 mod linked_dates;
 mod picker;
 mod rules;
@@ -57,6 +58,7 @@ pub use field::Field;
 use field::Input;
 pub(super) use field::split_paths;
 pub use fold::MAX_OPEN_FIELDS;
+pub use inspect::{FieldKind, FocusedField};
 
 use super::editor::Editor;
 use super::line::split_title;

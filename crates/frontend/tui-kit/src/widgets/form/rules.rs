@@ -103,7 +103,7 @@ fn has_key_and_value(text: &str) -> bool {
 }
 
 /// Reads the examples in a hint. `such as a, b or c` has three, and `such as: a, b` has one.
-fn examples(hint: &str) -> Vec<String> {
+pub(super) fn examples(hint: &str) -> Vec<String> {
     let Some((_, rest)) = hint.split_once("such as") else { return Vec::new() };
     let cut = |text: &str, ends: &[&str]| {
         let end = ends.iter().filter_map(|end| text.find(end)).min().unwrap_or(text.len());
