@@ -1,0 +1,6 @@
+def double(n):
+    return n * n
+
+
+number = int(input())
+print(double(number))
