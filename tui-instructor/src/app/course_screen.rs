@@ -30,6 +30,7 @@ use crate::people::roster;
 use crate::results::gradebook::screen::GradebookSection;
 use crate::ui::filtered::Filtered;
 use crate::ui::keys::{ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE};
+use crate::ui::roles;
 
 /// The sections of the course screen, in tab order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -133,12 +134,18 @@ impl CourseScreen {
 
     /// Switches to the tab at `index`, wrapping around. The first visit creates the section and loads its data.
     fn show(&mut self, index: usize, cx: &mut Cx<'_>) {
-        self.active_tab = index % Section::ALL.len();
+        self.active_tab = index % self.tabs(cx.model).len();
         if self.sections[self.active_tab].is_none() {
             let mut section = self.create_section(Section::ALL[self.active_tab]);
             section.opened(cx);
             self.sections[self.active_tab] = Some(section);
         }
+    }
+
+    /// Returns the tabs that the user may open. The last one, the audit log, is for instructors.
+    fn tabs(&self, model: &Model) -> &'static [Section] {
+        let [for_all_staff @ .., _audit] = &Section::ALL;
+        if roles::is_instructor(&self.slug, model) { &Section::ALL } else { for_all_staff }
     }
 
     fn section(&self) -> Option<&dyn Screen<Instructor>> {
@@ -149,14 +156,14 @@ impl CourseScreen {
         self.sections[self.active_tab].as_mut()
     }
 
-    fn view_tabs(&self, area: Rect, canvas: &mut Canvas<'_>) {
+    fn view_tabs(&self, tabs: &[Section], area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
-        let names: usize = Section::ALL.iter().map(|section| text::width(section.long_name())).sum();
-        let padding = usize::from(area.width).saturating_sub(names) / Section::ALL.len();
+        let names: usize = tabs.iter().map(|section| text::width(section.long_name())).sum();
+        let padding = usize::from(area.width).saturating_sub(names) / tabs.len();
 
         let mut spans = Vec::new();
         let mut tab = Rect { width: 0, ..area };
-        for (index, section) in Section::ALL.into_iter().enumerate() {
+        for (index, section) in tabs.iter().enumerate() {
             let is_active = index == self.active_tab;
             let (number, name) = (index + 1, section.long_name());
             // A tab never changes its name. It loses its number first.
@@ -214,7 +221,7 @@ impl Screen<Instructor> for CourseScreen {
         }
         match *action {
             NEXT_SECTION => self.show(self.active_tab + 1, cx),
-            PREVIOUS_SECTION => self.show(self.active_tab + Section::ALL.len() - 1, cx),
+            PREVIOUS_SECTION => self.show(self.active_tab + self.tabs(cx.model).len() - 1, cx),
             COURSE_SETTINGS => {
                 if let Some(course) = cx.model.cache.courses.get(&self.slug) {
                     cx.push(course::form::edit(course));
@@ -311,7 +318,7 @@ impl Screen<Instructor> for CourseScreen {
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let (tabs, mut below) = split_first_row(area);
-        self.view_tabs(tabs, canvas);
+        self.view_tabs(self.tabs(model), tabs, canvas);
         for warning in model.cache.courses.get(&self.slug).map(warnings).into_iter().flatten().flatten() {
             let (row, rest) = split_first_row(below);
             canvas.line(row, Line::styled(warning, canvas.ctx.theme.warn));

@@ -11,6 +11,7 @@ pub mod open;
 pub mod places;
 pub mod previews;
 pub mod program;
+pub mod restrictions;
 
 pub use model::Model;
 pub use program::{Cx, Instructor};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::catalogue::Entry;
+use lectern_tui_kit::catalogue::{Entry, Restriction};
 use lectern_tui_kit::place::Place;
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::RequestId;
@@ -44,6 +44,7 @@ impl Program for Instructor {
     const NAME: &'static str = "lectern-instructor";
     const SCOPES: &'static [Scope] = SCOPES;
     const CATALOGUE: &'static [&'static [Entry<Self>]] = super::catalogue::CATALOGUE;
+    const RESTRICTIONS: &'static [Restriction<Self>] = super::restrictions::RESTRICTIONS;
     const SIGNPOSTS: &'static [Signpost] = super::catalogue::SIGNPOSTS;
     const SHELL_ONLY: &'static [(&'static str, &'static str)] = super::catalogue::SHELL_ONLY;
     const DEMO_TIPS: &'static [(Action, &'static str)] = &[(WAITING, "grade homework"), (THREADS, "answer students")];

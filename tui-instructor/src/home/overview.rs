@@ -114,7 +114,8 @@ impl Overview {
             let time_requests = self.time_requests(&course.slug);
             let assignments = cx.model.cache.assignments.get(&course.slug).map(Vec::as_slice);
             if course.state() != v1::CourseState::Completed {
-                all_tasks.extend(tasks::of_course(course, assignments, time_requests, cx.now_ms));
+                let tasks = tasks::of_course(course, assignments, time_requests, cx.now_ms);
+                all_tasks.extend(tasks.into_iter().filter(|task| task.is_allowed(cx.model)));
             }
         }
         // Tasks arrive in several responses, so new tasks may appear above the selected one. If the cursor is in the

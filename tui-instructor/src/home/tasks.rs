@@ -3,13 +3,16 @@
 use lectern_proto::v1;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
+use crate::app::Model;
 use crate::app::{Cx, open};
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::screen::Regrades;
+use crate::ui::roles;
 
 /// The user is reminded to publish an assignment if it is due within this time.
 const PUBLISH_WITHIN_MS: i64 = 7 * 24 * 3_600_000;
@@ -40,6 +43,19 @@ enum Kind {
 }
 
 impl Task {
+    /// Returns true if the user's role lets them finish the task.
+    pub fn is_allowed(&self, model: &Model) -> bool {
+        let role = match self.kind {
+            Kind::Extensions => roles::senders_of::<v1::DecideTimeRequestRequest>,
+            Kind::LateWork => roles::senders_of::<v1::DecideExtensionRequestRequest>,
+            Kind::Post => roles::senders_of::<v1::PostGradesRequest>,
+            Kind::Publish => roles::assignment_editors,
+            Kind::Threads | Kind::Regrades | Kind::Grade => return true,
+        };
+        let assignment = self.assignment.as_ref().map_or("", |it| &it.slug);
+        role(&Selection::of_course(&self.course).with_assignment(assignment), model).is_none()
+    }
+
     fn label(&self) -> String {
         match self.kind {
             Kind::Extensions => text::count(self.count, "extension request"),

@@ -20,6 +20,7 @@ pub mod pairs;
 pub mod pick;
 pub mod private_files;
 pub mod records;
+pub mod roles;
 pub mod section_filter;
 pub mod settings;
 pub mod slots;

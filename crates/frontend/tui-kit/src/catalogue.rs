@@ -71,6 +71,9 @@ pub type RunFn<P> = fn(&Selection, &mut Cx<'_, P>);
 /// Returns the reason why an entry is unavailable, if it is. The selection may still be incomplete.
 pub type ReasonFn<P> = fn(&Selection, &<P as Program>::Model) -> Option<String>;
 
+/// Limits actions of a screen to some roles, as [`Entry::only`] does for an entry.
+pub type Restriction<P> = (&'static Scope, &'static [Action], ReasonFn<P>);
+
 /// How an entry starts.
 pub(crate) enum Start<P: Program> {
     Run(RunFn<P>),
@@ -95,6 +98,7 @@ pub struct Entry<P: Program> {
     /// The last part of its path, and its title as a place.
     pub(crate) page: Option<(&'static str, &'static str)>,
     pub(crate) unavailable: ReasonFn<P>,
+    pub(crate) forbidden: ReasonFn<P>,
 }
 
 impl<P: Program> Entry<P> {
@@ -122,6 +126,7 @@ impl<P: Program> Entry<P> {
             screens: &[],
             page: None,
             unavailable: |_, _| None,
+            forbidden: |_, _| None,
         }
     }
 
@@ -188,6 +193,13 @@ impl<P: Program> Entry<P> {
         self
     }
 
+    /// Limits it to some roles. While `role` returns a reason, no screen offers it, and a search for it shows the reason.
+    #[must_use]
+    pub const fn only(mut self, role: ReasonFn<P>) -> Self {
+        self.forbidden = role;
+        self
+    }
+
     /// Returns the actions that run it on some screen.
     pub(crate) fn actions(&self) -> impl Iterator<Item = &'static Action> + use<P> {
         self.keys.iter().chain(self.local_key.map(|(_, action)| action))
@@ -237,4 +249,24 @@ pub fn entries<P: Program>() -> impl Iterator<Item = &'static Entry<P>> {
 /// Returns the entry that `action` runs on the screen `scope`, with its index.
 pub(crate) fn run_by<P: Program>(scope: &Scope, action: &Action) -> Option<(usize, &'static Entry<P>)> {
     entries::<P>().enumerate().find(|(_, entry)| entry.is_run_by(scope, action))
+}
+
+/// Returns the entry that opens the course's tab with this name, with its index.
+pub(crate) fn of_tab<P: Program>(name: &str) -> Option<(usize, &'static Entry<P>)> {
+    entries::<P>().enumerate().find(|(_, entry)| entry.tab == Some(name))
+}
+
+/// Returns the reason why the user's role doesn't allow `action` on the screen `scope`, if it doesn't.
+pub(crate) fn forbidden<P: Program>(
+    scope: &Scope,
+    action: &Action,
+    selection: &Selection,
+    model: &P::Model,
+) -> Option<String> {
+    let own =
+        P::RESTRICTIONS.iter().filter(|(screen, actions, _)| screen.name == scope.name && actions.contains(action));
+    let entry = run_by::<P>(scope, action).or_else(|| of_tab::<P>(action.name));
+
+    let mut roles = own.map(|(.., role)| *role).chain(entry.map(|(_, entry)| entry.forbidden));
+    roles.find_map(|role| role(selection, model))
 }

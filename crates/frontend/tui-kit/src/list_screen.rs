@@ -64,6 +64,11 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
         None
     }
 
+    /// Returns the reason why the user's role doesn't allow `action` on the selected row, if it doesn't.
+    fn forbidden(&self, _action: &Action, _row: &Self::Row, _model: &P::Model) -> Option<String> {
+        None
+    }
+
     /// Returns a value that this or another screen loaded earlier, to show while the list is loading.
     fn cached(&self, _model: &P::Model) -> Option<Value<P, Self>> {
         None
@@ -148,9 +153,12 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
         }
     }
 
-    fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
-        let lacks_row = || L::ROW_ACTIONS.contains(action) && self.rows.selected().is_none();
-        self.listing.disabled(action, &self.rows).or_else(|| lacks_row().then(|| L::NO_SELECTION_MESSAGE.into()))
+    fn disabled(&self, action: &Action, model: &P::Model) -> Option<String> {
+        let by_row = || match self.rows.selected() {
+            Some(row) => self.listing.forbidden(action, row, model),
+            None => L::ROW_ACTIONS.contains(action).then(|| L::NO_SELECTION_MESSAGE.into()),
+        };
+        self.listing.disabled(action, &self.rows).or_else(by_row)
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, P>) {

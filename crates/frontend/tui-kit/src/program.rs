@@ -14,7 +14,7 @@ use lectern_session::{Observer, Session};
 use tokio::sync::mpsc;
 
 use crate::action::{Action, Scope};
-use crate::catalogue::Entry;
+use crate::catalogue::{Entry, Restriction};
 use crate::demo::DemoEvent;
 use crate::files::Listing;
 use crate::operation::Answer;
@@ -41,6 +41,8 @@ pub trait Program: Debug + Sized + 'static {
     const SCOPES: &'static [Scope];
     /// Everything that can be done from any screen, in parts.
     const CATALOGUE: &'static [&'static [Entry<Self>]] = &[];
+    /// The actions that only some roles may use, apart from those that run an entry.
+    const RESTRICTIONS: &'static [Restriction<Self>] = &[];
     /// The jobs that are done on a screen's own rows.
     const SIGNPOSTS: &'static [Signpost] = &[];
     /// The subcommands, or groups of them, whose jobs the app can't do. Each has phrases that find it in the menu.

@@ -9,6 +9,7 @@ use ratatui::text::Line;
 
 use crate::action::{Action, OPEN, Scope};
 use crate::app::Operations;
+use crate::catalogue;
 use crate::operation::{LiveData, Operation};
 use crate::program::{KitAnswer, Program};
 use crate::remote::RequestId;
@@ -104,7 +105,9 @@ pub trait Screen<P: Program> {
 
     /// Performs an action as if its key was pressed. If the action is disabled, shows the reason instead.
     fn try_act(&mut self, action: &Action, cx: &mut Cx<'_, P>) {
-        match self.disabled(action, cx.model) {
+        let selection = self.selection(cx.model, cx.out.selection.clone());
+        let by_role = catalogue::forbidden::<P>(self.scope(), action, &selection, cx.model);
+        match by_role.or_else(|| self.disabled(action, cx.model)) {
             Some(reason) => cx.toast(Tone::Bad, reason),
             None => drop(self.act(action, cx)),
         }
@@ -369,6 +372,8 @@ pub(crate) struct UpdateOutput<P: Program> {
     pub(crate) cluster_time: Option<i64>,
     pub(crate) next_request: u64,
     pub(crate) operations: Operations<P>,
+    /// What was selected before the user's latest input.
+    pub(crate) selection: Selection,
 }
 
 impl<P: Program> Default for UpdateOutput<P> {
@@ -381,6 +386,7 @@ impl<P: Program> Default for UpdateOutput<P> {
             cluster_time: None,
             next_request: 1,
             operations: Operations::default(),
+            selection: Selection::default(),
         }
     }
 }

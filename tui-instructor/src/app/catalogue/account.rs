@@ -2,7 +2,6 @@
 
 use lectern_tui_kit::catalogue::Needs;
 use lectern_tui_kit::list_screen::ListScreen;
-use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::account;
 use lectern_tui_kit::shared::calendar::{self, CalendarScreen};
 use lectern_tui_kit::shared::notifications::{self, NotificationList};
@@ -14,12 +13,12 @@ use crate::admin::audit::keys::ALL_AUDIT_SCOPE;
 use crate::admin::links::keys::LINKS_SCOPE;
 use crate::admin::terms::keys::TERMS_SCOPE;
 use crate::admin::{accounts, audit, links, terms};
-use crate::app::Model;
 use crate::courses::course;
 use crate::courses::course::keys::{COURSES_SCOPE, TERMS};
 use crate::courses::course::screen::Courses;
 use crate::home::keys::{ACCOUNTS, ALL_AUDIT, ALL_COURSES, CALENDAR, NEW_COURSE, SIGN_OUT, WAITING, WAITING_SCOPE};
 use crate::home::waiting;
+use crate::ui::roles;
 
 const NOTHING: Needs = Needs::NOTHING;
 
@@ -54,39 +53,39 @@ pub const ENTRIES: &[Entry] = &[
         .words("start a new course")
         .command("course create NAME --title TEXT")
         .keys(&[NEW_COURSE])
-        .unless(unless_creator),
+        .only(roles::course_creators),
     Entry::new("Show all courses", NOTHING, |_, cx| cx.push(ListScreen::new(Courses)))
         .words("every course on the server")
         .covers(&["course list"])
         .keys(&[ALL_COURSES])
         .shows(&[&COURSES_SCOPE])
         .page("courses", "All courses")
-        .unless(unless_admin),
+        .only(roles::administrators),
     Entry::new("Show all accounts", NOTHING, |_, cx| cx.push(accounts::screen::list()))
         .words("manage users, find a user")
         .covers(&["account list", "account show"])
         .keys(&[ACCOUNTS])
         .shows(&[&ACCOUNTS_SCOPE])
         .page("accounts", "All accounts")
-        .unless(unless_admin),
+        .only(roles::administrators),
     Entry::new("Show the audit log of the server", NOTHING, |_, cx| cx.push(audit::screen::list("")))
         .keys(&[ALL_AUDIT])
         .shows(&[&ALL_AUDIT_SCOPE])
         .page("audit", "Audit log of the server")
-        .unless(unless_admin),
+        .only(roles::administrators),
     Entry::new("Edit the terms", NOTHING, |_, cx| cx.push(terms::screen::list()))
         .words("academic year, term dates")
         .command("term list")
         .covers(&["term edit"])
         .keys(&[TERMS])
         .shows(&[&TERMS_SCOPE])
-        .unless(unless_admin),
+        .only(roles::administrators),
     Entry::new("Link accounts to the institution's sign-in", NOTHING, |_, cx| cx.push(links::screen::list()))
         .words("set up single sign-on, sso, ldap, openid, university sign in")
         .covers(&["account links", "account link"])
         .keys(&[LINKS])
         .shows(&[&LINKS_SCOPE])
-        .unless(unless_admin),
+        .only(roles::administrators),
     Entry::new("Change your password", NOTHING, |_, cx| cx.push(account::NewPassword::default()))
         .words("reset my password, new password")
         .command("password change")
@@ -102,13 +101,3 @@ pub const ENTRIES: &[Entry] = &[
         .shows(&[&account::TOKENS_SCOPE]),
     Entry::at_home("Sign out", &SIGN_OUT).words("switch account").command("sign-out"),
 ];
-
-fn unless_admin(_selection: &Selection, model: &Model) -> Option<String> {
-    (!model.rights().admin).then(|| "Only administrators can open this.".into())
-}
-
-pub(super) fn unless_creator(_selection: &Selection, model: &Model) -> Option<String> {
-    let rights = model.rights();
-    (!rights.admin && !rights.course_creator)
-        .then(|| "Your account may not create courses. Ask an administrator.".into())
-}

@@ -1,11 +1,12 @@
 //! What can be done to an assignment.
 
+use lectern_proto::v1;
 use lectern_tui_kit::catalogue::Needs;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::SharedScreens as _;
 
-use super::{Entry, cached, refuse, with, with_assignment};
+use super::{Entry, refuse, with, with_assignment};
 use crate::app::places::{PROCTORED, QUIZ};
 use crate::app::{Cx, Instructor};
 use crate::assignments::assignment::keys::{self as list, ASSIGNMENTS_SCOPE};
@@ -44,6 +45,7 @@ use crate::results::gradebook::statistics::StatisticsScreen;
 use crate::results::gradebook::{exports, keys as gradebook};
 use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, OVERRIDE, PUBLISH};
 use crate::ui::records;
+use crate::ui::roles;
 
 const ANY: Needs = Needs::ASSIGNMENT;
 
@@ -63,12 +65,14 @@ pub const ENTRIES: &[Entry] = &[
              send out grades, let the class see their grades",
         )
         .command("grade post {}")
-        .keys(&[queue::POST]),
+        .keys(&[queue::POST])
+        .only(roles::senders_of::<v1::PostGradesRequest>),
     Entry::new("Edit an assignment", ANY, |it, cx| build(it, Part::Task, cx))
         .words("edit the instructions, edit the description, attach a file, add starter code, typo, build")
         .command("assignment edit {}")
         .keys(&[BUILD])
-        .shows(&[&BUILDER_SCOPE, &PICK_QUESTIONS_SCOPE]),
+        .shows(&[&BUILDER_SCOPE, &PICK_QUESTIONS_SCOPE])
+        .only(roles::assignment_editors),
     Entry::new("Change an assignment's settings", ANY, |it, cx| {
         with_assignment(it, cx, |found, cx| cx.push(assignment::form::edit(&found, cx.model)));
     })
@@ -80,7 +84,8 @@ pub const ENTRIES: &[Entry] = &[
     .command("assignment edit {}")
     .covers(&["allowance charge"])
     .keys(&[queue::EDIT_ASSIGNMENT])
-    .key_on(&ASSIGNMENTS_SCOPE, &EDIT),
+    .key_on(&ASSIGNMENTS_SCOPE, &EDIT)
+    .only(roles::assignment_editors),
     Entry::new("Edit a rubric", ANY, |it, cx| build(it, Part::NewCriterion, cx))
         .words(
             "create a rubric, add a criterion, grading criteria, levels, marking scheme, rubric, add a rubric to \
@@ -88,7 +93,8 @@ pub const ENTRIES: &[Entry] = &[
         )
         .command("rubric edit {}")
         .covers(&["rubric set", "rubric export"])
-        .key_on(&RUBRIC_SCOPE, &EDIT),
+        .key_on(&RUBRIC_SCOPE, &EDIT)
+        .only(roles::rubric_editors),
     Entry::new("Edit tests", ANY, |it, cx| build(it, Part::NewTest, cx))
         .words(
             "add test cases, set up the autograder, upload unit tests, automatic grading, hidden tests, input and \
@@ -96,14 +102,16 @@ pub const ENTRIES: &[Entry] = &[
         )
         .command("test set {} FOLDER")
         .covers(&["test new"])
-        .key_on(&CHECKER_SCOPE, &ADD),
+        .key_on(&CHECKER_SCOPE, &ADD)
+        .only(roles::senders_of::<v1::SetCheckerRequest>),
     Entry::new("Edit a quiz's questions", Needs::assignment(QUIZ), |it, cx| build(it, Part::NewQuestion, cx))
         .words(
             "add a question to a quiz, set a quiz's time limit, quiz access code, quiz password, shuffle \
              questions, timer, duration",
         )
         .command("quiz edit {}")
-        .covers(&["quiz export", "quiz show"]),
+        .covers(&["quiz export", "quiz show"])
+        .only(roles::assignment_editors),
     Entry::new("Try as a student", ANY, rehearse)
         .words("student view, view as a student, preview an assignment, what students see, rehearse")
         .command("assignment show {}")
@@ -118,7 +126,8 @@ pub const ENTRIES: &[Entry] = &[
              available, draft, open an assignment to students, make an assignment live",
         )
         .command("assignment edit {} --published")
-        .keys(&[PUBLISH]),
+        .keys(&[PUBLISH])
+        .only(roles::assignment_editors),
     Entry::new("Move a deadline by some days", ANY, |it, cx| {
         with_assignment(it, cx, |found, cx| {
             let course = found.course_slug.clone();
@@ -131,7 +140,8 @@ pub const ENTRIES: &[Entry] = &[
              give everyone more time, give everyone an extension",
     )
     .command("assignment edit {} --due fri")
-    .keys(&[list::MOVE_DATES]),
+    .keys(&[list::MOVE_DATES])
+    .only(roles::assignment_editors),
     Entry::new("Change a due date", ANY, |it, cx| {
         with_assignment(it, cx, |found, cx| cx.push(assignment::form::edit_dates(&found, cx.model)));
     })
@@ -139,7 +149,8 @@ pub const ENTRIES: &[Entry] = &[
         "set an assignment's deadline, change when it opens or closes, closing date, lock submissions, reopen \
              an assignment",
     )
-    .command("assignment edit {} --due fri"),
+    .command("assignment edit {} --due fri")
+    .only(roles::assignment_editors),
     Entry::new("Give an extension", Needs::WORK_OR_ASSIGNMENT, give_extension)
         .words(
             "extend a deadline, give a student more time, extend for one student, give more days, allow another \
@@ -150,14 +161,16 @@ pub const ENTRIES: &[Entry] = &[
         )
         .command("extend set {} --student {user} --by 2d --reason TEXT")
         .keys(&[OVERRIDE])
-        .key_on(&EXTENSIONS_SCOPE, &ADD),
+        .key_on(&EXTENSIONS_SCOPE, &ADD)
+        .only(roles::senders_of::<v1::SetOverrideRequest>),
     Entry::new("Show the extensions", ANY, |it, cx| {
         cx.push(extensions::screen::list(&it.hw()));
     })
     .words("who has an extension, overrides, who is excused")
     .command("extend list {}")
     .keys(&[list::OVERRIDES, WAIVE_PREREQUISITE])
-    .shows(&[&EXTENSIONS_SCOPE]),
+    .shows(&[&EXTENSIONS_SCOPE])
+    .only(roles::instructors_while_anonymous),
     Entry::new("Check off a lab", ANY, |it, cx| cx.push(AttendanceScreen::new(it.hw())))
         .words("mark a lab as completed, lab checkoff")
         .command("attendance mark {} STUDENT")
@@ -167,13 +180,15 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Duplicate an assignment", ANY, duplicate)
         .words("copy a quiz, copy last week's homework, repeat weekly")
         .command("assignment duplicate {}")
-        .keys(&[list::DUPLICATE]),
+        .keys(&[list::DUPLICATE])
+        .only(roles::duplicators),
     Entry::new("Delete an assignment", ANY, |it, cx| {
         with_assignment(it, cx, |found, cx| cx.push(assignment::screen::delete_form(&found)));
     })
     .words("delete a quiz")
     .command("assignment delete {} --reason TEXT")
-    .key_on(&ASSIGNMENTS_SCOPE, &DELETE),
+    .key_on(&ASSIGNMENTS_SCOPE, &DELETE)
+    .only(roles::assignment_editors),
     Entry::new("Show who has submitted", ANY, open_submissions)
         .words(
             "who hasn't submitted, missing submissions, students with missing work, who is late, who submitted \
@@ -186,12 +201,13 @@ pub const ENTRIES: &[Entry] = &[
         .command("assignment remind {}")
         .keys(&[queue::REMIND])
         .unless(|it, model| {
-            records::is_on_paper(cached(it, model)?).then(|| "Students don't submit this online.".into())
+            records::is_on_paper(model.assignment(it)?).then(|| "Students don't submit this online.".into())
         }),
     Entry::new("Hide grades", ANY, |it, cx| post(it, true, cx))
         .words("hide grades from students, take back grades, retract grades")
         .command("grade hide {}")
-        .keys(&[queue::HIDE]),
+        .keys(&[queue::HIDE])
+        .only(roles::senders_of::<v1::PostGradesRequest>),
     Entry::new("Download submissions", ANY, |it, cx| cx.push(offline::form::download(&it.hw())))
         .words("download all students' files, download homework, zip, grade offline, get everyone's code")
         .command("submission download {}")
@@ -237,7 +253,8 @@ pub const ENTRIES: &[Entry] = &[
         )
         .command("test rerun {}")
         .keys(&[RERUN])
-        .shows(&[&RERUN_SCOPE]),
+        .shows(&[&RERUN_SCOPE])
+        .only(roles::senders_of::<v1::RerunChecksRequest>),
     Entry::new("Show an assignment's statistics", ANY, |it, cx| cx.push(StatisticsScreen::new(it.hw())))
         .words(
             "assignment average, average score, quiz average, score distribution, how the class did on an \
@@ -257,7 +274,8 @@ pub const ENTRIES: &[Entry] = &[
              extra credit for everyone",
     )
     .command("grade curve {} --add 2 --reason TEXT")
-    .keys(&[gradebook::CURVE]),
+    .keys(&[gradebook::CURVE])
+    .only(roles::instructors),
     Entry::new("Save the scores by question", ANY, |it, cx| _ = cx.start(exports::scores(it.hw())))
         .words("export rubric scores, criterion")
         .command("grade export {}")
@@ -268,7 +286,7 @@ pub const ENTRIES: &[Entry] = &[
         .keys(&[list::ADMISSIONS])
         .shows(&[&ADMISSIONS_SCOPE])
         .unless(|it, model| {
-            let settings = cached(it, model)?.settings.as_ref()?;
+            let settings = model.assignment(it)?.settings.as_ref()?;
             settings.prerequisite.is_empty().then(|| "This assignment has no prerequisite.".into())
         }),
     Entry::new("Watch a running quiz or exam", Needs::assignment(PROCTORED), |it, cx| {
@@ -277,7 +295,8 @@ pub const ENTRIES: &[Entry] = &[
     .words("proctor an exam, monitor an exam, invigilate, who is taking the quiz now, live, in progress")
     .command("quiz live {}")
     .keys(&[LIVE_QUIZ])
-    .shows(&[&LIVE_QUIZ_SCOPE]),
+    .shows(&[&LIVE_QUIZ_SCOPE])
+    .only(roles::instructors_while_anonymous),
     Entry::new("Tell students during a quiz", Needs::assignment(PROCTORED), |it, cx| {
         proctoring::correction::open(it.hw(), None, cx);
     })
@@ -303,7 +322,7 @@ fn open_submissions(selection: &Selection, cx: &mut Cx<'_>) {
 fn give_extension(selection: &Selection, cx: &mut Cx<'_>) {
     match selection.person.clone() {
         Some(student) => extensions::form::open(selection.hw(), student, cx),
-        None => cx.push(extensions::form::edit(&selection.hw(), &lectern_proto::v1::Override::default(), cx.model)),
+        None => cx.push(extensions::form::edit(&selection.hw(), &v1::Override::default(), cx.model)),
     }
 }
 

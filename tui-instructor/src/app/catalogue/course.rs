@@ -1,6 +1,7 @@
 //! What can be done to a course's content, messages and requests.
 
 use lectern_features::courses::material::Materials;
+use lectern_proto::v1;
 use lectern_tui_kit::catalogue::Needs;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::selection::Selection;
@@ -8,7 +9,6 @@ use lectern_tui_kit::shared::discussion::{self, WriteScreen};
 use lectern_tui_kit::shared::material;
 use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
 
-use super::account::unless_creator;
 use super::{Entry, with};
 use crate::admin::audit::accesses;
 use crate::admin::audit::keys::{ACCESSES, ACCESSES_SCOPE, AUDIT_SCOPE};
@@ -35,6 +35,7 @@ use crate::ui::course_fields::zone_of;
 use crate::ui::keys::{
     ADD, ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, DELETE_COURSE, OUTAGES, REGRADES, STUCK, THREADS_SCOPE,
 };
+use crate::ui::roles;
 
 const COURSE: Needs = Needs::COURSE;
 
@@ -43,16 +44,19 @@ pub const ENTRIES: &[Entry] = &[
         .words("assign homework, post new homework, programming assignment, set up an assignment")
         .command("assignment create {}/NAME")
         .key_on(&ASSIGNMENTS_SCOPE, &ADD)
-        .page("new-assignment", "New assignment"),
+        .page("new-assignment", "New assignment")
+        .only(roles::staff_of_all_sections),
     Entry::new("Create a quiz", COURSE, |it, cx| cx.push(assignment::form::create_quiz(&it.course, cx.model)))
         .words("online quiz, multiple choice quiz, schedule a quiz, timed quiz")
         .command("quiz create {}/NAME FILE")
-        .keys(&[ADD_QUIZ]),
+        .keys(&[ADD_QUIZ])
+        .only(roles::staff_of_all_sections),
     Entry::new("Create a programming exam", COURSE, |it, cx| {
         cx.push(assignment::form::create_exam(&it.course, cx.model));
     })
     .words("create an exam, timed coding exam")
-    .command("assignment create {}/NAME --time-limit 60m --exam"),
+    .command("assignment create {}/NAME --time-limit 60m --exam")
+    .only(roles::staff_of_all_sections),
     Entry::new("Take attendance", COURSE, |it, cx| {
         let course = it.course.clone();
         let all = assignment::Assignments { course: course.clone() };
@@ -108,7 +112,8 @@ pub const ENTRIES: &[Entry] = &[
         .covers(&["extend grant", "extend decline"])
         .keys(&[TIME_REQUESTS])
         .shows(&[&TIME_REQUESTS_SCOPE])
-        .page("extension-requests", "Extension requests"),
+        .page("extension-requests", "Extension requests")
+        .only(roles::senders_of::<v1::DecideTimeRequestRequest>),
     Entry::new("Decide regrade requests", COURSE, |it, cx| cx.push(ListScreen::new(Regrades::new(&it.course))))
         .words(
             "answer a regrade request, review regrades, grade appeals, grade complaints, pending, a student wants \
@@ -166,7 +171,8 @@ pub const ENTRIES: &[Entry] = &[
         .covers(&["outage"])
         .keys(&[OUTAGES])
         .shows(&[&OUTAGES_SCOPE, &EXTENDING_SCOPE])
-        .page("outages", "Outages"),
+        .page("outages", "Outages")
+        .only(roles::senders_of::<v1::ExtendForOutageRequest>),
     Entry::new("Search the course's text", COURSE, |it, cx| cx.push(SearchScreen::new(&it.course)))
         .words("search the materials, search the forum, keyword")
         .keys(&[SEARCH_COURSE]),
@@ -195,12 +201,14 @@ pub const ENTRIES: &[Entry] = &[
         )
         .covers(&["audit list"])
         .tab("audit")
-        .shows(&[&AUDIT_SCOPE]),
+        .shows(&[&AUDIT_SCOPE])
+        .only(roles::instructors),
     Entry::new("Show who opened which work", COURSE, |it, cx| cx.push(accesses::list(&it.course)))
         .words("access log, which staff viewed a submission")
         .covers(&["audit accesses"])
         .keys(&[ACCESSES])
-        .shows(&[&ACCESSES_SCOPE]),
+        .shows(&[&ACCESSES_SCOPE])
+        .only(roles::instructors),
     Entry::new("Edit or publish a course", COURSE, |it, cx| {
         with(course::Course::of(&it.course), cx, |found, cx| cx.push(course::form::edit(&found)));
     })
@@ -212,15 +220,18 @@ pub const ENTRIES: &[Entry] = &[
     )
     .command("course edit {}")
     .covers(&["course publish", "course unpublish", "course complete", "course show"])
-    .keys(&[COURSE_SETTINGS]),
+    .keys(&[COURSE_SETTINGS])
+    .only(roles::senders_of::<v1::UpdateCourseRequest>),
     Entry::new("Copy a course", COURSE, |it, cx| cx.push(course::form::copy(&it.course, &title(it, cx))))
         .words("reuse last term's course, copy to next term, roll over, next year, copy content from an old course")
         .command("course copy {} NAME")
         .keys(&[COPY_COURSE])
-        .unless(unless_creator),
+        .unless(roles::course_creators)
+        .only(roles::instructors),
     Entry::new("Delete a course", COURSE, |it, cx| cx.push(course::form::deletion(&it.course, &title(it, cx))))
         .covers(&["course delete"])
-        .keys(&[DELETE_COURSE]),
+        .keys(&[DELETE_COURSE])
+        .only(roles::course_deleters),
 ];
 
 /// Opens the selected course at one of its tabs.

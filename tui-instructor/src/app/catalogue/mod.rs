@@ -16,7 +16,7 @@ use lectern_tui_kit::catalogue;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::selection::Selection;
 
-use crate::app::{Cx, Instructor, Job, Model};
+use crate::app::{Cx, Instructor, Job};
 use crate::ui::records;
 pub use shell_only::SHELL_ONLY;
 pub use signposts::SIGNPOSTS;
@@ -35,11 +35,6 @@ fn with<Q: Query>(query: Q, cx: &mut Cx<'_>, open: impl FnOnce(Q::Output, &mut C
 /// Reads the latest version of the selected assignment, and passes it to `open`.
 fn with_assignment(selection: &Selection, cx: &mut Cx<'_>, open: impl FnOnce(v1::Assignment, &mut Cx<'_>) + 'static) {
     with(records::Assignment::of(&selection.hw()), cx, open);
-}
-
-/// Returns the selected assignment, if it has been loaded.
-fn cached<'m>(selection: &Selection, model: &'m Model) -> Option<&'m v1::Assignment> {
-    model.cache.assignments.get(&selection.course)?.iter().find(|it| it.slug == selection.assignment)
 }
 
 /// Explains why an entry can't go on with what it has read.

@@ -16,6 +16,7 @@ use crate::people::teams::keys::{TEAM_SETS_SCOPE, TEAMS_SCOPE};
 use crate::people::{join_codes, teams};
 use crate::ui::form::FormScreen;
 use crate::ui::keys::{ADD, IMPORT};
+use crate::ui::roles;
 
 const COURSE: Needs = Needs::COURSE;
 
@@ -27,7 +28,8 @@ pub const ENTRIES: &[Entry] = &[
              auditor, give a TA access to the course",
         )
         .command("roster add {} USERNAME")
-        .key_on(&PEOPLE_SCOPE, &ADD),
+        .key_on(&PEOPLE_SCOPE, &ADD)
+        .only(roles::senders_of::<v1::EnrollRequest>),
     Entry::new("Change a role or section", Needs::PERSON, |it, cx| open_form(it, form::edit, cx))
         .words(
             "move a student to another section, switch sections, make a student a TA, promote, TA permissions, \
@@ -35,7 +37,8 @@ pub const ENTRIES: &[Entry] = &[
         )
         .command("roster move {} {user} SECTION")
         .covers(&["roster role", "roster limit", "roster state", "section create"])
-        .keys(&[ROLE]),
+        .keys(&[ROLE])
+        .only(roles::senders_of::<v1::UpdateEnrollmentRequest>),
     Entry::new("Remove a person", Needs::PERSON, |it, cx| open_form(it, form::remove, cx))
         .words(
             "remove a student from the course, drop a student, unenrol, unenroll, kick out, remove a TA, withdraw \
@@ -43,22 +46,26 @@ pub const ENTRIES: &[Entry] = &[
              from the class",
         )
         .command("roster remove {} {user}")
-        .keys(&[REMOVE]),
+        .keys(&[REMOVE])
+        .only(roles::senders_of::<v1::UpdateEnrollmentRequest>),
     Entry::new("Import a class list", COURSE, |it, cx| cx.push(form::import(&it.course)))
         .words("import the roster, import students from a spreadsheet, bulk enrol students, add many students, sis")
         .command("roster import {} --enrollments FILE")
-        .key_on(&PEOPLE_SCOPE, &IMPORT),
+        .key_on(&PEOPLE_SCOPE, &IMPORT)
+        .only(roles::senders_of::<v1::ImportRosterRequest>),
     Entry::new("Create sign-in codes", COURSE, |it, cx| cx.push(form::codes(&it.course, None)))
         .words("activation codes, first sign in of students, invitations")
         .command("roster codes {} --output FILE")
-        .keys(&[CODES]),
+        .keys(&[CODES])
+        .only(roles::instructors),
     Entry::new("Create a join code", COURSE, |it, cx| cx.push(join_codes::screen::list(&it.course)))
         .words("enrolment code, invite link, invite code, course code, let students join, self enrol")
         .command("join-code create {}")
         .covers(&["join-code list"])
         .keys(&[JOIN_CODES])
         .shows(&[&JOIN_CODES_SCOPE])
-        .page("join-codes", "Join codes"),
+        .page("join-codes", "Join codes")
+        .only(roles::instructors),
     Entry::new("Create teams", COURSE, |it, cx| cx.push(teams::form::set(&it.course, None)))
         .words(
             "put students into groups, split the class into teams, project groups, form pairs, make project \
@@ -66,7 +73,8 @@ pub const ENTRIES: &[Entry] = &[
              into groups",
         )
         .command("team create {} NAME")
-        .key_on(&TEAM_SETS_SCOPE, &ADD),
+        .key_on(&TEAM_SETS_SCOPE, &ADD)
+        .only(roles::senders_of::<v1::CreateTeamSetRequest>),
     Entry::new("Show the teams", COURSE, |it, cx| cx.push(teams::screen::list(&it.course)))
         .words("who is in which team, team members, manage teams")
         .command("team list {}")

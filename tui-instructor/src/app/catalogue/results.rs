@@ -28,6 +28,7 @@ use crate::results::groups::screen::Groups;
 use crate::results::{final_grades, gradebook, groups, policy};
 use crate::ui::keys::ADD;
 use crate::ui::records::GradebookPage;
+use crate::ui::roles;
 
 const COURSE: Needs = Needs::COURSE;
 
@@ -63,13 +64,15 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Export final grades", COURSE, |it, cx| _ = final_grades::screen::export(&it.course, cx))
         .words("submit final grades, send grades to the registrar, end of term")
         .command("gradebook registrar {}")
-        .keys(&[REGISTRAR, EXPORT_FINAL_GRADES]),
+        .keys(&[REGISTRAR, EXPORT_FINAL_GRADES])
+        .only(roles::instructors),
     Entry::new("Check the final grades", COURSE, |it, cx| cx.push(FinalGradesScreen::new(&it.course)))
         .words("who is failing the course, who passes, finalise, finalize, end of term, calculate final grades")
         .command("gradebook final {}")
         .keys(&[FINAL_GRADES])
         .shows(&[&FINAL_GRADES_SCOPE])
-        .page("final-grades", "Final grades"),
+        .page("final-grades", "Final grades")
+        .only(roles::instructors),
     Entry::new("Edit weights", COURSE, |it, cx| cx.push(ListScreen::new(Groups { course: it.course.clone() })))
         .words(
             "grade weights, category weights, assignment groups, drop the lowest score, drop the lowest quiz, \
@@ -84,7 +87,8 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Add a weighted group", COURSE, |it, cx| cx.push(groups::form::create(&it.course)))
         .words("add a grade category, create an assignment group")
         .command("group create {}/NAME")
-        .key_on(&GROUPS_SCOPE, &ADD),
+        .key_on(&GROUPS_SCOPE, &ADD)
+        .only(roles::senders_of::<v1::CreateAssignmentGroupRequest>),
     Entry::new("Edit letter grades", COURSE, |it, cx| {
         let course = it.course.clone();
         with(policy::Policy::of(&course), cx, move |current, cx| cx.push(policy::form::edit(&course, &current)));
@@ -95,7 +99,8 @@ pub const ENTRIES: &[Entry] = &[
     )
     .command("policy set {}")
     .covers(&["policy show"])
-    .keys(&[POLICY]),
+    .keys(&[POLICY])
+    .only(roles::senders_of::<v1::UpdateGradingPolicyRequest>),
     Entry::new("Edit the late rules", COURSE, |it, cx| cx.push(late_rules::screen::list(&it.course)))
         .words(
             "late penalty, set the late policy, deduct points for late work, percent per day, grace period, \
@@ -111,7 +116,8 @@ pub const ENTRIES: &[Entry] = &[
         .command("allowance list {}")
         .keys(&[BALANCES])
         .shows(&[&BALANCES_SCOPE])
-        .page("late-days", "Late days"),
+        .page("late-days", "Late days")
+        .only(roles::balance_readers),
     Entry::new("Edit the formulas", COURSE, |it, cx| cx.push(ListScreen::new(Formulas::new(&it.course))))
         .words("add a calculated column, grade formula, result table")
         .covers(&["column list", "column set", "column rename", "result show", "result set"])
@@ -129,7 +135,8 @@ pub const ENTRIES: &[Entry] = &[
     })
     .words("recompute grades, apply the current rules")
     .command("grade recalculate {}")
-    .keys(&[RECALCULATE]),
+    .keys(&[RECALCULATE])
+    .only(roles::senders_of::<v1::RecalculateGradesRequest>),
 ];
 
 fn export(selection: &Selection, cx: &mut Cx<'_>) {

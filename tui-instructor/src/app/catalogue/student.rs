@@ -5,7 +5,7 @@ use lectern_tui_kit::catalogue::Needs;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::selection::Selection;
 
-use super::{Entry, cached, refuse, with, with_assignment};
+use super::{Entry, refuse, with, with_assignment};
 use crate::app::{Cx, Model};
 use crate::assignments::assignment::batch;
 use crate::deadlines::late_rules::keys::GIVE_UNITS;
@@ -23,6 +23,7 @@ use crate::results::formulas::keys::COURSE_GRADE_SCOPE;
 use crate::results::gradebook::keys::{EXPLAIN_SCORES, FINAL_GRADE};
 use crate::results::{final_grades, gradebook};
 use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, STUDENT_PAGE};
+use crate::ui::roles;
 
 const ANONYMOUS: &str = "This is graded anonymously.";
 
@@ -42,7 +43,8 @@ pub const ENTRIES: &[Entry] = &[
         "excuse from an assignment, exempt, excuse an absence, sick, ill, medical, missed quiz, waive an \
              assignment, skip an assignment, doctor's note",
     )
-    .keys(&[EXCUSE]),
+    .keys(&[EXCUSE])
+    .only(roles::senders_of::<v1::SetOverrideRequest>),
     Entry::new("Grade a student's work", Needs::WORK, |it, cx| grade(it, None, cx))
         .words(
             "change a grade, change a student's score, fix a wrong grade, override a score, open a student's \
@@ -63,11 +65,13 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Submit for a student", Needs::WORK, submit)
         .words("upload on behalf of a student, upload work that a student emailed")
         .command("submission create {} {user} FILE --reason TEXT")
-        .keys(&[SUBMIT_FOR_STUDENT]),
+        .keys(&[SUBMIT_FOR_STUDENT])
+        .only(roles::instructors_while_anonymous),
     Entry::new("Post or hide a student's grade", Needs::WORK, post)
         .words("release one student's grade")
         .keys(&[POST_ONE])
-        .unless(unless_anonymous),
+        .unless(unless_anonymous)
+        .only(roles::senders_of::<v1::PostGradesRequest>),
     Entry::new("Give extra time in all quizzes", Needs::STUDENT, |it, cx| {
         with_report(it, cx, |it, report, cx| cx.push(batch::extra_time(&it.course, &report.enrollment)));
     })
@@ -76,17 +80,20 @@ pub const ENTRIES: &[Entry] = &[
              double time, accessibility, set up testing accommodations, more time on tests, special needs",
     )
     .command("roster extra-time {} {user} 50")
-    .keys(&[EXTRA_TIME]),
+    .keys(&[EXTRA_TIME])
+    .only(roles::senders_of::<v1::UpdateEnrollmentRequest>),
     Entry::new("Give a student more late days", Needs::STUDENT, give_late_days)
         .words("add late days, extra slip days, allowance units")
         .covers(&["allowance give"])
-        .keys(&[GIVE_UNITS]),
+        .keys(&[GIVE_UNITS])
+        .only(roles::senders_of::<v1::GiveUnitsRequest>),
     Entry::new("Excuse the work due before a student joined", Needs::STUDENT, |it, cx| {
         with_report(it, cx, excuse_latecomer);
     })
     .words("joined late, latecomer, enrolled late")
     .covers(&["roster excuse"])
-    .keys(&[EXCUSE_LATE_JOINER]),
+    .keys(&[EXCUSE_LATE_JOINER])
+    .only(roles::senders_of::<v1::SetOverrideRequest>),
     Entry::new("Explain a student's grade", Needs::STUDENT, |it, cx| {
         cx.push(CourseGradeScreen::new(&it.course, &it.who()));
     })
@@ -108,11 +115,12 @@ pub const ENTRIES: &[Entry] = &[
              fail, manually",
     )
     .covers(&["grade final"])
-    .keys(&[FINAL_GRADE, SET_FINAL_GRADE]),
+    .keys(&[FINAL_GRADE, SET_FINAL_GRADE])
+    .only(roles::senders_of::<v1::SetFinalGradeRequest>),
 ];
 
 fn unless_anonymous(selection: &Selection, model: &Model) -> Option<String> {
-    cached(selection, model)?.names_hidden.then(|| ANONYMOUS.into())
+    model.assignment(selection)?.names_hidden.then(|| ANONYMOUS.into())
 }
 
 fn with_report(selection: &Selection, cx: &mut Cx<'_>, open: fn(&Selection, &StudentReport, &mut Cx<'_>)) {

@@ -8,6 +8,7 @@ use lectern_client::WatchItem;
 use lectern_proto::v1;
 pub use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::program::concerns;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::account;
 
 use crate::grading::marking::grading_session::GradingSession;
@@ -69,6 +70,11 @@ impl Cache {
 }
 
 impl Model {
+    /// Returns the selected assignment, if a list has loaded it.
+    pub fn assignment(&self, selection: &Selection) -> Option<&v1::Assignment> {
+        self.cache.assignments.get(&selection.course)?.iter().find(|it| it.slug == selection.assignment)
+    }
+
     /// Returns the user's account rights. The user has no rights until the account is loaded.
     pub fn rights(&self) -> v1::AccountRights {
         self.me.as_ref().and_then(|me| me.rights).unwrap_or_default()

@@ -15,6 +15,7 @@ use crate::ui::course_fields::{check_slug, group_field, zone_of};
 use crate::ui::fields::{earlier_date, reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
+use crate::ui::roles;
 use crate::ui::settings::fields;
 
 /// The common sets of submission types, with their labels.
@@ -193,6 +194,13 @@ fn types_field(settings: &v1::AssignmentSettings) -> Field {
 fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &str) -> Vec<Field> {
     let is_quiz = is_quiz(settings);
     let is_new = settings.title.is_empty();
+    let is_instructor = roles::is_instructor(course, model);
+    let may_set = |name: &str| match name {
+        "sections" | "anonymous" | "prerequisite" => is_instructor,
+        "group" | "post_manually" => is_instructor || is_new,
+        _ => true,
+    };
+
     fields::build(
         settings,
         &zone_of(course, model),
@@ -217,6 +225,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
                 }
                 _ => field,
             };
+            let field = if may_set(name) { field } else { field.shown_if(|_| false) };
             if is_new { field.suggested() } else { field }
         },
     )

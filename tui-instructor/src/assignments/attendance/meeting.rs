@@ -3,6 +3,8 @@
 use lectern_proto::{POINT, v1};
 use lectern_session::args::AssignmentRef;
 use lectern_text as text;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::screen::AttendanceScreen;
@@ -11,6 +13,7 @@ use crate::app::{Cx, Job};
 use crate::ui::course_fields::{group_field, zone_of};
 use crate::ui::fields::toggle;
 use crate::ui::form::FormScreen;
+use crate::ui::roles;
 
 /// Opens the attendance list of today's meeting. If `all` has no such meeting, a form creates it first.
 pub fn open(course: &str, all: &[v1::Assignment], cx: &mut Cx<'_>) {
@@ -19,6 +22,11 @@ pub fn open(course: &str, all: &[v1::Assignment], cx: &mut Cx<'_>) {
     if all.iter().any(|it| it.slug == request.slug) {
         return cx.push(AttendanceScreen::new(hw));
     }
+    if roles::staff_of_all_sections(&Selection::of_course(course), cx.model).is_some() {
+        return cx
+            .toast(Tone::Bad, "Today has no meeting yet. It is for all sections, so ask an instructor to create it.");
+    }
+
     let defaults = request.settings.clone().unwrap_or_default();
     let counts = defaults.points_possible > 0 && all.iter().any(|it| it.slug.starts_with(MEETING_PREFIX));
     let form = Form::new([

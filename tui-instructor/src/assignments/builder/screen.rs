@@ -27,6 +27,7 @@ use crate::autograding::screen::CheckerScreen;
 use crate::quizzes::bank;
 use crate::results::policy;
 use crate::ui::keys::{ADD, DELETE, EDIT, PUBLISH};
+use crate::ui::roles;
 
 /// The width of the pointer and the section's name.
 const SECTION_WIDTH: usize = 12;
@@ -85,6 +86,30 @@ impl BuilderScreen {
         let question = format!("Delete \"{}\" from {}?", text::clean(&part.summary(blueprint)?.0), self.hw.assignment);
         let question = Confirm { question, consequence: consequence.into(), yes: "delete".into() };
         Some(part.relocate(None, blueprint)?.confirm(question))
+    }
+
+    /// Returns the kind of part that `a` adds.
+    fn new_part(&self, blueprint: &Blueprint) -> Part {
+        match self.selected() {
+            _ if blueprint.quiz.is_some() => Part::NewQuestion,
+            Part::Test(_) | Part::NewTest | Part::TestFiles => Part::NewTest,
+            _ => Part::NewCriterion,
+        }
+    }
+
+    /// Returns the reason why the user's role doesn't allow `action` on the selected part, if it doesn't.
+    fn forbidden(&self, action: &Action, blueprint: &Blueprint, model: &Model) -> Option<String> {
+        let part = match *action {
+            REHEARSE | PUBLISH => return None,
+            ADD => &self.new_part(blueprint),
+            _ => self.selected(),
+        };
+        let role = match part {
+            Part::Test(_) | Part::NewTest => roles::senders_of::<v1::SetCheckerRequest>,
+            Part::Criterion(_) | Part::NewCriterion => roles::rubric_editors,
+            _ => roles::assignment_editors,
+        };
+        role(&Selection::of_assignment(&self.hw), model)
     }
 
     fn save(&mut self, job: Option<Job>, cx: &mut Cx<'_>) {
@@ -169,11 +194,15 @@ impl Screen<Instructor> for BuilderScreen {
         self.blueprint.query().map(|load| Selection::of_assignment(&load.0)).unwrap_or_default()
     }
 
-    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         if ![OPEN, ADD, EDIT, DELETE, PUBLISH, REHEARSE, MOVE_UP, MOVE_DOWN].contains(action) {
             return None;
         }
         let Some(blueprint) = self.blueprint.value() else { return Some("The assignment is not loaded yet.".into()) };
+        if let Some(reason) = self.forbidden(action, blueprint, model) {
+            return Some(reason);
+        }
+
         let is_empty_quiz = blueprint.is_empty_quiz();
         let reason = match (*action, self.selected()) {
             _ if self.change.is_running() => "The last change is still being saved.",
@@ -206,14 +235,7 @@ impl Screen<Instructor> for BuilderScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match (*action, self.blueprint.value()) {
             (OPEN | EDIT, Some(blueprint)) => self.open(self.selected(), blueprint, cx),
-            (ADD, Some(blueprint)) => {
-                let part = match self.selected() {
-                    _ if blueprint.quiz.is_some() => Part::NewQuestion,
-                    Part::Test(_) | Part::NewTest | Part::TestFiles => Part::NewTest,
-                    _ => Part::NewCriterion,
-                };
-                self.open(&part, blueprint, cx);
-            }
+            (ADD, Some(blueprint)) => self.open(&self.new_part(blueprint), blueprint, cx),
             (DELETE, Some(blueprint)) => self.save(self.deletion(blueprint), cx),
             (MOVE_UP | MOVE_DOWN, Some(blueprint)) => {
                 let destination = self.destination(action, blueprint);

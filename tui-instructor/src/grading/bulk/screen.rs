@@ -17,11 +17,12 @@ use super::grade_file::GradeImport;
 use super::keys::CHANGES_SCOPE;
 use super::{BulkChange, PastChanges, PreviewChange};
 use crate::app::model::AssignmentRef;
-use crate::app::{Cx, Instructor, Rows};
+use crate::app::{Cx, Instructor, Model, Rows};
 use crate::ui::fields::reason;
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::{one_path, preview};
 use crate::ui::labels;
+use crate::ui::roles;
 
 /// Builds the form for importing grades from a file.
 pub fn import(course: &str) -> FormScreen {
@@ -141,6 +142,13 @@ impl Listing<Instructor> for List {
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         let is_undone = rows.selected().is_some_and(|change| change.undone_at_ms.is_some());
         (*action == OPEN && is_undone).then(|| "This is already undone.".into())
+    }
+
+    fn forbidden(&self, action: &Action, change: &Self::Row, model: &Model) -> Option<String> {
+        match *action {
+            OPEN => roles::author_or_instructors(change.actor.as_ref(), &self.course, model),
+            _ => None,
+        }
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

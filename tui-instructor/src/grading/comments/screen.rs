@@ -15,8 +15,9 @@ use ratatui::text::Line;
 
 use super::keys::{COMMENTS_SCOPE, SHARE};
 use super::{SavedComments, delete, first_line, save};
-use crate::app::{Cx, Instructor, Job, Rows};
+use crate::app::{Cx, Instructor, Job, Model, Rows};
 use crate::ui::keys::{ADD, DELETE};
+use crate::ui::roles;
 
 /// Passes the selected comment back to the screen that opened the library.
 pub type ChosenComment = Rc<RefCell<Option<String>>>;
@@ -91,6 +92,13 @@ impl Listing<Instructor> for Comments {
         match *action {
             ADD if self.draft.trim().is_empty() => Some("Write feedback first, then save it here.".into()),
             ADD | DELETE | SHARE if self.saving.is_running() => Some("The last change is still being saved.".into()),
+            _ => None,
+        }
+    }
+
+    fn forbidden(&self, action: &Action, comment: &Self::Row, model: &Model) -> Option<String> {
+        match *action {
+            SHARE | DELETE => roles::author_or_instructors(comment.author.as_ref(), &self.course, model),
             _ => None,
         }
     }

@@ -28,6 +28,7 @@ use crate::grading::marking::keys::NEXT_PART;
 use crate::grading::marking::screen::{GradingScreen, WorkPane};
 use crate::ui::form::FormScreen;
 use crate::ui::labels;
+use crate::ui::roles;
 
 /// The height of the decision's form.
 const FORM_ROWS: u16 = 10;
@@ -140,7 +141,7 @@ impl Screen<Instructor> for RegradePage {
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
-            GRANT | DENY | REASSIGN => decided_reason(&self.thread),
+            GRANT | DENY | REASSIGN => decided_reason(&self.thread).or_else(|| roles::regraders(&self.thread, model)),
             NEXT_REQUEST if self.following.is_empty() => Some("No more pending requests.".into()),
             NEXT_PART => self.work.next_file_disabled_reason(model),
             _ => self.decision.as_ref()?.disabled(action, model),

@@ -17,8 +17,9 @@ use super::form::reassign_form;
 use super::keys::{DENY, GRANT, MINE_ONLY, REASSIGN, REGRADES_SCOPE, SEE_WORK};
 use super::page::{RegradePage, open_grading};
 use super::{RegradeRequests, decided_reason, open_regrade};
-use crate::app::{Cx, Instructor, Rows};
+use crate::app::{Cx, Instructor, Model, Rows};
 use crate::ui::labels;
+use crate::ui::roles;
 use crate::ui::section_filter::SectionFilter;
 
 /// The message shown when the list is empty.
@@ -73,6 +74,13 @@ impl Listing<Instructor> for Regrades {
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         if matches!(*action, GRANT | DENY | REASSIGN) { decided_reason(rows.selected()?) } else { None }
+    }
+
+    fn forbidden(&self, action: &Action, thread: &Self::Row, model: &Model) -> Option<String> {
+        match *action {
+            GRANT | DENY | REASSIGN => roles::regraders(thread, model),
+            _ => None,
+        }
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

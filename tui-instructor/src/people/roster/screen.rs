@@ -16,6 +16,7 @@ use super::{Roster, form, has_page, section_of, state_label};
 use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Model, Rows, open};
 use crate::ui::labels;
+use crate::ui::roles;
 use crate::ui::section_filter::SectionFilter;
 
 /// Returns the screen that lists the people in the course with this slug.
@@ -68,6 +69,15 @@ impl Listing<Instructor> for List {
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         let all_signed_in = || rows.value().is_some_and(|people| people.iter().all(|it| it.activated));
         (*action == CODES && all_signed_in()).then(|| "Everyone has signed in already.".into())
+    }
+
+    fn forbidden(&self, action: &Action, who: &Self::Row, model: &Model) -> Option<String> {
+        match *action {
+            OPEN if !has_page(who) => {
+                roles::senders_of::<v1::UpdateEnrollmentRequest>(&Selection::of_course(&self.course), model)
+            }
+            _ => None,
+        }
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

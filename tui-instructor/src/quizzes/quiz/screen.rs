@@ -25,6 +25,7 @@ use crate::ui::detail::DetailScreen;
 use crate::ui::keys::{EDIT, EDIT_TOML, SECTION_FILTER};
 use crate::ui::labels;
 use crate::ui::labels::first_line;
+use crate::ui::roles;
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::writing::ExternalEdit;
 
@@ -164,7 +165,7 @@ impl Screen<Instructor> for QuizScreen {
         Selection::of_assignment(&self.hw).with_student(attempt.and_then(|attempt| attempt.student.as_ref()))
     }
 
-    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
             EDIT_TOML if self.results.value().is_none() => Some("The quiz is not loaded yet.".into()),
             EDIT_TOML if self.settings.is_saving() => Some("The last change is still being saved.".into()),
@@ -173,6 +174,9 @@ impl Screen<Instructor> for QuizScreen {
             }
             OPEN | REGRADE_ITEM if !self.showing_attempts && self.items.selected().is_none() => {
                 Some("No question has been answered yet.".into())
+            }
+            OPEN if !self.showing_attempts => {
+                roles::senders_of::<v1::RegradeItemRequest>(&Selection::of_assignment(&self.hw), model)
             }
             SECTION_FILTER if !self.showing_attempts => Some("Press tab to show the attempts first.".into()),
             REGRADE_ITEM if self.showing_attempts => Some("Press tab and select a question first.".into()),

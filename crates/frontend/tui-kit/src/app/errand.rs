@@ -30,7 +30,14 @@ impl<P: Program> App<P> {
     /// Returns the reason why `entry` is unavailable for `selection`, if it is.
     pub(super) fn unavailable(&self, entry: &Entry<P>, selection: &Selection) -> Option<String> {
         let for_guests = entry.actions().find_map(guest::disabled_reason::<P>);
-        for_guests.map(str::to_owned).or_else(|| (entry.unavailable)(&selection.limited_to(entry.needs), &self.model))
+        let selection = selection.limited_to(entry.needs);
+        let own = || [entry.forbidden, entry.unavailable].iter().find_map(|reason| reason(&selection, &self.model));
+        for_guests.map(str::to_owned).or_else(own)
+    }
+
+    /// Returns the reason why the user's role doesn't allow `action` on the current screen, if it doesn't.
+    pub(super) fn forbidden(&self, action: &Action) -> Option<String> {
+        catalogue::forbidden::<P>(self.scope()?, action, &self.selection(), &self.model)
     }
 
     /// Returns the entry that `action` runs on the current screen.

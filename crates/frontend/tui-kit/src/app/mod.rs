@@ -273,6 +273,9 @@ impl<P: Program> App<P> {
         self.local_ms = local_ms;
         let old_top = self.top();
         self.is_user_input = matches!(input, Input::Key(_) | Input::Paste(_) | Input::Mouse(_));
+        if self.is_user_input {
+            self.out.selection = self.selection();
+        }
         if self.is_user_input
             && let Some(toast) = &mut self.toast
         {
@@ -474,7 +477,8 @@ impl<P: Program> App<P> {
         }
         let by_screen = || self.focused()?.screen.disabled(action, &self.model);
         let by_catalogue = || self.unavailable(self.entry_for(action)?, &self.selection());
-        guest::disabled_reason::<P>(action).map(str::to_owned).or_else(by_screen).or_else(by_catalogue)
+        let by_role = || self.forbidden(action);
+        guest::disabled_reason::<P>(action).map(str::to_owned).or_else(by_role).or_else(by_screen).or_else(by_catalogue)
     }
 
     /// Performs an action. If the action is disabled, shows the reason in a toast instead.

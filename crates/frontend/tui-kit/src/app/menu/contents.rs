@@ -52,7 +52,7 @@ pub(in crate::app) fn way_to<P: Program>(scope: &Scope) -> Option<(usize, &'stat
 }
 
 fn entry_of_tab<P: Program>(name: &str) -> Option<usize> {
-    catalogue::entries::<P>().position(|entry| entry.tab == Some(name))
+    catalogue::of_tab::<P>(name).map(|(index, _)| index)
 }
 
 impl<P: Program> App<P> {
@@ -101,8 +101,10 @@ impl<P: Program> App<P> {
 
         let places = self.nearest_places(selection);
         for place in &places {
-            let entry = if place.is(TAB) { entry_of_tab::<P>(place.split().1) } else { None };
-            items.push(Item { entry, ..Item::place(place) });
+            let tab = if place.is(TAB) { catalogue::of_tab::<P>(place.split().1) } else { None };
+            if tab.is_none_or(|(_, entry)| self.is_allowed_at(entry, place)) {
+                items.push(Item { entry: tab.map(|(index, _)| index), ..Item::place(place) });
+            }
         }
         items.extend(self.page_items(&places));
         items
@@ -226,7 +228,7 @@ impl<P: Program> App<P> {
                 Place::new(format!("{}/{name}", course.name), title, SCREEN).with_facts(vec![course.title.clone()])
             };
             let places = if entry.needs.course {
-                courses.iter().map(in_course).collect()
+                courses.iter().filter(|course| self.is_allowed_at(entry, course)).map(in_course).collect()
             } else {
                 vec![Place::new(name, title, SCREEN)]
             };
@@ -258,6 +260,15 @@ impl<P: Program> App<P> {
             let is_in_course = |place: &Place| place.split().0 == intent.selection.course;
             items.retain(|item| matches!(&item.choice, Choice::Place(place) if is_in_course(place)));
         }
+
+        if let Some(entry) = catalogue::entries::<P>().nth(intent.entry) {
+            items.retain(|item| matches!(&item.choice, Choice::Place(place) if self.is_allowed_at(entry, place)));
+        }
         Contents { items, ..Contents::default() }
+    }
+
+    /// Returns true if the user's role allows `entry` for a course, an assignment or a person.
+    fn is_allowed_at(&self, entry: &Entry<P>, place: &Place) -> bool {
+        (entry.forbidden)(&Selection::default().with_place(place), &self.model).is_none()
     }
 }

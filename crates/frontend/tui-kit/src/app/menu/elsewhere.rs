@@ -62,7 +62,10 @@ impl<P: Program> App<P> {
     }
 
     fn item_elsewhere(&self, scope: &'static Scope, group: &Group, action: &'static Action) -> Item {
-        let reason = guest::disabled_reason::<P>(action).map(str::to_owned).or_else(|| self.out_of_reach(scope));
+        let by_role =
+            || catalogue::forbidden::<P>(scope, action, &self.out.selection.limited_to(Needs::COURSE), &self.model);
+        let for_guests = guest::disabled_reason::<P>(action).map(str::to_owned);
+        let reason = for_guests.or_else(by_role).or_else(|| self.out_of_reach(scope));
         let needs = way_to::<P>(scope).map_or(Needs::NOTHING, |(_, entry)| entry.needs);
         Item { reason, needs, ..Item::elsewhere(scope, group, action) }
     }

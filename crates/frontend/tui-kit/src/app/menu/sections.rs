@@ -67,6 +67,15 @@ impl<P: Program> App<P> {
         sections.push(Section { heading: situation.describe(Needs::COURSE), items: course });
         sections.extend(general);
 
+        // Only a search finds what the user's role doesn't allow.
+        let is_forbidden = |item: &Item| match item.choice {
+            _ if item.reason.is_none() => false,
+            Choice::Action(action) => self.forbidden(action).is_some(),
+            _ => entry(item).is_some_and(|entry| (entry.forbidden)(&situation.selection, &self.model).is_some()),
+        };
+        for section in &mut sections {
+            section.items.retain(|at| !is_forbidden(&items[*at]));
+        }
         sections.retain(|section| !section.items.is_empty());
         sections
     }
