@@ -4,6 +4,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Confirm;
 use lectern_tui_kit::text;
+pub use lectern_tui_kit::text::first_line;
 use ratatui::text::{Line, Span};
 
 use crate::ui::names;
@@ -117,9 +118,4 @@ pub fn extra_credit_question(score: i64, possible: i64) -> Option<Confirm> {
         consequence: "Save it as extra credit?".into(),
         yes: "save".into(),
     })
-}
-
-/// Returns the first line of a text, sanitized for the terminal.
-pub fn first_line(source: &str) -> String {
-    lectern_text::clean(source.lines().next().unwrap_or_default())
 }

@@ -50,7 +50,12 @@ pub fn grade(course: &str, row: &v1::MyGrade, pane: &Pane<'_>) -> Preview {
         grade.posted_at_ms.map(|at| Span::styled(format!("posted {}", ctx.time(at)), ctx.theme.dim)),
     ];
 
-    let marks = grade.marks.iter().take(pane.height.into()).map(|mark| mark_line(mark, pane)).collect();
+    let marks = grade
+        .marks
+        .iter()
+        .take(pane.ctx.overflow.lines_needed(pane.height))
+        .map(|mark| mark_line(mark, pane))
+        .collect();
     let groups = [ctx.facts(facts.into_iter().flatten(), pane.width), pane.message(&grade.feedback), marks];
     Preview { title: row.title.clone(), lines: pane.paragraphs(groups) }
 }

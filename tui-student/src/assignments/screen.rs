@@ -9,6 +9,7 @@ use lectern_features::quizzes::quiz::is_quiz;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, Scope, TOP, panel_index};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
+use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
@@ -260,7 +261,7 @@ impl AssignmentScreen {
         let Some(assignment) = self.assignment() else { return Vec::new() };
         let settings = assignment.settings.clone().unwrap_or_default();
         let max_lines = header::max_lines_per_group(area);
-        let lay_out = |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).into_iter().take(max_lines);
+        let lay_out = |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).at_most(max_lines, ctx);
         let points = Span::styled(lectern_text::with_points(settings.points_possible), theme.dim);
         let mut lines: Vec<Line<'static>> =
             lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
@@ -272,20 +273,20 @@ impl AssignmentScreen {
         };
         lines.extend(lay_out(time));
         if let Some(cost) = labels::late_penalty(assignment) {
-            lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).take(max_lines));
+            lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).at_most(max_lines, ctx));
         }
         if let Some(admission) = &assignment.admission {
             let (label, style) = (
                 lectern_features::grading::course_grade::admission(admission),
                 if admission.admitted { theme.dim } else { theme.warn },
             );
-            lines.extend(text::wrapped(&label, area.width, style).take(max_lines));
+            lines.extend(text::wrapped(&label, area.width, style).at_most(max_lines, ctx));
         }
         for notice in lectern_features::deadlines::late_rule::retake_notice(assignment)
             .into_iter()
             .chain(extensions::screen::request_status(assignment))
         {
-            lines.extend(text::wrapped(&notice, area.width, theme.info).take(max_lines));
+            lines.extend(text::wrapped(&notice, area.width, theme.info).at_most(max_lines, ctx));
         }
         lines.extend(lay_out(self.status_spans(assignment, &settings, model, ctx)));
         if let Some(found) = self.check.value() {

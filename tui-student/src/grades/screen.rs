@@ -8,6 +8,7 @@ use lectern_proto::v1;
 use lectern_text::format::regrade_state;
 use lectern_tui_kit::action::{Action, FIND, NEXT_MATCH, PREVIOUS_MATCH, Scope, panel_index};
 use lectern_tui_kit::operation::{Live, LiveData};
+use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -262,7 +263,7 @@ impl GradeScreen {
         let attempt = (grade.attempt > 0).then(|| format!("attempt {}", grade.attempt));
         let facts = grader.into_iter().chain([ctx.time(grade.graded_at_ms)]).chain(attempt);
         let fact_lines = ctx.facts(facts.map(|fact| Span::styled(fact, theme.dim)), area.width);
-        lines.extend(fact_lines.into_iter().take(header::max_lines_per_group(area)));
+        lines.extend(fact_lines.at_most(header::max_lines_per_group(area), ctx));
         lines
     }
 }

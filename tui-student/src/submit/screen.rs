@@ -279,7 +279,7 @@ impl SubmitScreen {
             lines.push(Line::from(vec![label("tests"), Span::styled(warning.clone(), theme.warn)]));
         }
         if !self.text.is_empty() {
-            let first = text::clean(self.text.lines().next().unwrap_or_default());
+            let first = text::first_line(&self.text);
             let size = text::pad_left(&text::size(self.text.len() as u64), 10, "");
             lines.push(Line::from(vec![label("text"), Span::raw(size), Span::styled(format!("  {first}"), theme.dim)]));
         }

@@ -108,6 +108,12 @@ pub const PALETTE: Action =
 pub const CLUSTER: Action = Action::new("cluster", &["C"], "cluster", "Show or hide the live panel of the servers.");
 /// Reloads the screen's data from the server.
 pub const REFRESH: Action = Action::new("refresh", &["ctrl-r", "f5"], "refresh", "Reload this screen.");
+/// Scrolls down text that has no keys of its own. See [`crate::overflow`].
+pub const READ_ON: Action =
+    Action::new("read-on", &["shift-down"], "read on", "Scroll down a preview or note that is cut.");
+/// Scrolls that text up again.
+pub const READ_BACK: Action =
+    Action::new("read-back", &["shift-up"], "read back", "Scroll the preview or note up again.");
 /// Repaints the whole terminal.
 pub const REDRAW: Action = Action::new("redraw", &["ctrl-l"], "redraw", "Redraw the screen.");
 /// Suspends the program and returns to the shell.
@@ -120,7 +126,7 @@ pub const QUIT: Action = Action::new("quit", &["q", "ctrl-c"], "quit", "Quit onc
 pub const GLOBAL: Group = Group {
     name: "global",
     title: "Everywhere",
-    actions: &[BACK, HELP, PALETTE, CLUSTER, REFRESH, REDRAW, SUSPEND, QUIT],
+    actions: &[BACK, HELP, PALETTE, CLUSTER, REFRESH, READ_ON, READ_BACK, REDRAW, SUSPEND, QUIT],
 };
 
 /// Moves down one row.

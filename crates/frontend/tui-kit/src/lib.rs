@@ -46,6 +46,7 @@ pub mod list_screen;
 mod multiplexer;
 pub mod mutation;
 pub mod operation;
+pub mod overflow;
 pub mod painter;
 pub mod place;
 pub mod placeholders;

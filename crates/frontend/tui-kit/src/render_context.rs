@@ -14,6 +14,7 @@ use ratatui::widgets::{Block, BorderType, Widget};
 use crate::action::{Action, Scope};
 use crate::graphics::Graphics;
 use crate::keymap::Keymap;
+use crate::overflow::Overflow;
 use crate::text;
 use crate::theme::{Theme, ThemeName};
 
@@ -126,6 +127,8 @@ pub struct RenderContext {
     pub now_ms: i64,
     /// Whether the text is only needed to sort by. Times are then written as numbers.
     pub is_for_sorting: bool,
+    /// The position in text that doesn't fit, and has no keys of its own.
+    pub overflow: Overflow,
 }
 
 impl RenderContext {
@@ -143,6 +146,7 @@ impl RenderContext {
             zone: TimeZone::UTC,
             now_ms: 0,
             is_for_sorting: false,
+            overflow: Overflow::default(),
         }
     }
 
@@ -240,12 +244,14 @@ pub struct Canvas<'a> {
     pub has_preview: bool,
     /// The user's key bindings. `None` stands for the default keys.
     pub(crate) keymap: Option<&'a Keymap>,
+    /// The key that scrolls a preview. It is empty while the user types.
+    pub(crate) read_on_key: String,
 }
 
 impl<'a> Canvas<'a> {
     /// Creates a canvas that draws into `buf`, with the cursor hidden.
     pub fn new(buf: &'a mut Buffer, ctx: &'a RenderContext) -> Self {
-        Self { buf, ctx, cursor: None, has_focus: true, has_preview: false, keymap: None }
+        Self { buf, ctx, cursor: None, has_focus: true, has_preview: false, keymap: None, read_on_key: String::new() }
     }
 
     /// Returns the key that triggers an action while the user is typing, or an empty string if none does.
@@ -276,23 +282,11 @@ impl<'a> Canvas<'a> {
         self.buf.set_line(area.x, area.y, &line, area.width);
     }
 
-    /// Draws one line per row, dropping the lines that don't fit.
-    pub fn lines<'t>(&mut self, area: Rect, lines: impl IntoIterator<Item = Line<'t>>) {
-        for (row, line) in area.rows().zip(lines) {
-            self.line(row, line);
-        }
-    }
-
     /// Draws header lines above a list or form, using at most half of `area`. Returns the remaining area below them.
     pub fn header<'t>(&mut self, area: Rect, lines: impl IntoIterator<Item = Line<'t>>) -> Rect {
-        let mut lines: Vec<Line<'t>> = lines.into_iter().collect();
+        let lines: Vec<Line<'t>> = lines.into_iter().collect();
         let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2);
-        if lines.len() > rows.into() {
-            lines.truncate(rows.into());
-            if let Some(last) = lines.last_mut() {
-                last.push_span(self.ctx.glyphs.ellipsis);
-            }
-        }
+
         self.lines(Rect { height: rows, ..area }, lines);
         let used = rows + u16::from(rows > 0 && area.height > 12);
         Rect { y: area.y + used, height: area.height.saturating_sub(used), ..area }
@@ -332,12 +326,16 @@ impl<'a> Canvas<'a> {
         let glyphs = self.ctx.glyphs;
         let marks = [(above, area.y, glyphs.ascending), (below, last.y, glyphs.descending)];
         for (_, y, mark) in marks.into_iter().filter(|(is_more, ..)| *is_more) {
-            let symbol = |inset: u16| self.buf.cell((area.right().checked_sub(inset)?, y)).map(Cell::symbol);
-            if matches!(symbol(0), Some("│" | "┃" | "▲")) {
-                self.buf[(area.right(), y)].set_symbol(mark);
-            } else if area.width >= 2 && [symbol(1), symbol(2)] == [Some(" "); 2] {
-                self.buf[(area.right() - 1, y)].set_symbol(mark);
-            }
+            let symbol = |x: u16| self.buf.cell((x, y)).map_or("", Cell::symbol);
+            let is_border = |x: u16| matches!(symbol(x), "│" | "┃" | "▲" | "▼");
+            let is_free = |x: u16| symbol(x) == " " || symbol(x) == glyphs.ascending;
+            let x = match area.right() {
+                x if is_border(x) => x,
+                x if is_free(x) && is_border(x + 1) => x + 1,
+                x if area.width >= 2 && is_free(x - 1) && is_free(x - 2) => x - 1,
+                _ => continue,
+            };
+            self.buf[(x, y)].set_symbol(mark);
         }
     }
 

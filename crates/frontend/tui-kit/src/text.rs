@@ -18,6 +18,10 @@ pub fn width(text: &str) -> usize {
 
 /// Lowercases `text` and removes its accents, so that the filter `nunez` matches `Núñez`.
 pub fn folded(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_ascii_lowercase();
+    }
+
     let mut folded = String::with_capacity(text.len());
     for letter in text.to_lowercase().nfd() {
         match letter {
@@ -36,6 +40,14 @@ pub fn folded(text: &str) -> String {
         }
     }
     folded
+}
+
+/// Returns the first line of a user's text, cleaned. An ellipsis says that more lines follow.
+pub fn first_line(text: &str) -> String {
+    match text.trim().split_once('\n') {
+        Some((first, _)) => format!("{} …", clean(first.trim_end())),
+        None => clean(text.trim()),
+    }
 }
 
 /// Truncates `text` to `max_width` columns. If the text was cut, the result ends with `ellipsis`. Never splits a

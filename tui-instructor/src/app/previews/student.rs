@@ -50,7 +50,7 @@ fn missing(report: &StudentReport, pane: &Pane<'_>) -> Vec<Line<'static>> {
 
 fn scores(report: &StudentReport, pane: &Pane<'_>) -> Vec<Line<'static>> {
     let assigned = report.work.iter().filter(|work| !work.cell.not_assigned);
-    let shown: Vec<&StudentWork> = assigned.take(pane.height.into()).collect();
+    let shown: Vec<&StudentWork> = assigned.take(pane.ctx.overflow.lines_needed(pane.height)).collect();
     let widest = shown.iter().map(|work| text::width(&work.column.title)).max().unwrap_or(0);
 
     let room = if pane.width >= MIN_DETAILED_WIDTH { pane.width / 2 } else { pane.width };

@@ -162,7 +162,10 @@ impl BuilderScreen {
                 for (label, field) in [("Command", "run"), ("Input", "input"), ("Expected output", "output")] {
                     lines.push(Line::styled(label, ctx.theme.dim));
                     lines.extend(
-                        test.get(field).lines().take(page::MAX_PREVIEW_LINES).map(|line| Line::raw(text::clean(line))),
+                        test.get(field)
+                            .lines()
+                            .take(ctx.overflow.lines_needed(page::PREVIEW_ROWS))
+                            .map(|line| Line::raw(text::clean(line))),
                     );
                 }
                 return Preview { title: if test.is_public { "Public test" } else { "Test" }.into(), lines };

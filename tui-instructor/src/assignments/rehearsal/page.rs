@@ -19,13 +19,15 @@ use crate::ui::keys::DETAIL_SCOPE;
 
 /// The title of every pane that shows what students see.
 pub const TITLE: &str = crate::ui::form::STUDENT_VIEW_TITLE;
-/// A preview lays out only this many lines, so that a long text doesn't slow down the keys.
-pub const MAX_PREVIEW_LINES: usize = 60;
+/// A preview lays out only this many rows ahead, so that a long text doesn't slow down the keys.
+pub const PREVIEW_ROWS: u16 = 60;
 
 /// Renders the start of a task. Students don't get its HTML comments.
 pub fn task(source: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let start: String =
-        lectern_markdown::without_comments(source).split_inclusive('\n').take(MAX_PREVIEW_LINES).collect();
+    let start: String = lectern_markdown::without_comments(source)
+        .split_inclusive('\n')
+        .take(ctx.overflow.lines_needed(PREVIEW_ROWS))
+        .collect();
     markdown::lines(&start, width, ctx)
 }
 

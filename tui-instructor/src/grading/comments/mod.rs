@@ -36,5 +36,5 @@ fn delete(course: &str, id: &str) -> v1::DeleteCommentRequest {
 }
 
 fn first_line(comment: &v1::SavedComment) -> String {
-    lectern_text::clean(comment.text.lines().next().unwrap_or_default())
+    lectern_tui_kit::text::first_line(&comment.text)
 }

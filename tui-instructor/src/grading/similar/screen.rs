@@ -6,6 +6,7 @@ use std::collections::HashSet;
 use crossterm::event::MouseEvent;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::operation::{Live, LiveData};
+use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Screen, Tone};
 use lectern_tui_kit::widgets::Part;
@@ -178,8 +179,9 @@ impl Screen<Instructor> for SimilarScreen {
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &format!("Plagiarism check of {}", self.options.assignment.assignment), true);
         let (theme, dir) = (canvas.ctx.theme, text::clean(&self.options.dir.display().to_string()));
+        let ctx = canvas.ctx;
         let paragraph = |words: &str, style: Style| text::wrapped(words, inner.width, style);
-        let findings = self.findings.iter().flat_map(|it| paragraph(it, theme.warn).take(2));
+        let findings = self.findings.iter().flat_map(|it| paragraph(it, theme.warn).at_most(2, ctx));
         let inner = if self.findings.is_empty() { inner } else { canvas.header(inner, findings) };
 
         let lines: Vec<Line<'static>> = match (self.list.value().map(|it| it.pairs.is_some()), &self.command) {

@@ -30,7 +30,7 @@ pub fn regrade(hw: &AssignmentRef, item: &v1::ItemStatistics) -> FormScreen {
         Field::text("right", "Also accept").hint(hint),
         reason().required(),
     ]);
-    let title = format!("Question {}: {}", item.item, item.prompt.lines().next().unwrap_or_default());
+    let title = format!("Question {}: {}", item.item, lectern_tui_kit::text::first_line(&item.prompt));
     let mut notes: Vec<String> =
         (1..).zip(&item.options).map(|(number, option)| format!("{number}  {option}")).collect();
     notes.push("This applies to all attempts, past and future.".into());

@@ -91,7 +91,7 @@ pub fn view(tasks: &[Task], area: Rect, canvas: &mut Canvas<'_>) -> Rect {
             heading.push_span(Span::styled(format!(" ({})", tasks.len()), ctx.theme.info));
         }
         let mut lines = vec![heading];
-        lines.extend(tasks.iter().map(|task| entry(task, ctx)));
+        lines.extend(tasks.iter().take(rows).map(|task| entry(task, ctx)));
         lines.extend(tasks.is_empty().then(|| Line::styled(ctx.glyphs.separator, ctx.theme.dim)));
 
         let width = if tasks.is_empty() { free_width } else { busy_width };

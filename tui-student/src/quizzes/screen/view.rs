@@ -2,6 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_proto::v1::ItemKind;
+use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::quiz::essay;
 use lectern_tui_kit::quiz::field::Field;
 use lectern_tui_kit::quiz::question_view::QuestionView;
@@ -93,7 +94,7 @@ fn header_lines(
         ]
     };
     let to_lines =
-        |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).into_iter().take(header::max_lines_per_group(area));
+        |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).at_most(header::max_lines_per_group(area), ctx);
     let marks = (!attempt.questions.is_empty()).then(|| status_marks(screen, attempt, area.width, ctx));
     to_lines(first).chain(to_lines(second)).chain(marks).collect()
 }

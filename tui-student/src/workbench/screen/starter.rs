@@ -4,6 +4,7 @@ use std::path::Path;
 
 use lectern_features::coursework::starter_update::{Outcome, Report};
 use lectern_tui_kit::operation::Live;
+use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -58,6 +59,6 @@ impl StarterUpdates {
             return Vec::new();
         }
         let max_rows = header::max_lines_per_group(area).min(MAX_ROWS);
-        text::wrapped(&text::clean(&notice), area.width, ctx.theme.warn).take(max_rows).collect()
+        text::wrapped(&text::clean(&notice), area.width, ctx.theme.warn).at_most(max_rows, ctx).collect()
     }
 }

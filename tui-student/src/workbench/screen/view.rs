@@ -1,6 +1,7 @@
 //! Draws the workbench.
 
 use lectern_features::checks::{check, public_tests, remote_tests};
+use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
 use lectern_tui_kit::theme::Theme;
@@ -152,7 +153,7 @@ impl Workbench {
             }
             (None, None) => return lines,
         };
-        lines.extend(text::wrapped(&hint, area.width, style).take(header::max_lines_per_group(area).min(3)));
+        lines.extend(text::wrapped(&hint, area.width, style).at_most(header::max_lines_per_group(area).min(3), ctx));
         lines
     }
 

@@ -4,8 +4,8 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
-use super::{App, Layer, Overlay, Toast};
-use crate::action::{Action, BACK, CLUSTER, GLOBAL, HELP, PALETTE, QUIT};
+use super::{App, Focus, Layer, Overlay, Toast};
+use crate::action::{Action, BACK, CLUSTER, GLOBAL, HELP, PALETTE, QUIT, READ_ON};
 use crate::cluster::panel::{self, Panel};
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
@@ -23,7 +23,11 @@ impl<P: Program> App<P> {
         let ctx = RenderContext { now_ms: self.now_ms(), graphics, ..self.ctx.clone() };
         let mut canvas = Canvas::new(buf, &ctx);
         canvas.keymap = Some(&self.keymap);
+        if let (Some(scope), Focus::Screen) = (self.scope(), self.focus()) {
+            canvas.read_on_key = self.keymap.display_key(scope, &READ_ON);
+        }
         self.click_targets.borrow_mut().clear();
+        ctx.overflow.start_frame();
         if area.width < MIN_TERMINAL_SIZE.0 || area.height < MIN_TERMINAL_SIZE.1 {
             view_too_small(area, &mut canvas);
             return None;

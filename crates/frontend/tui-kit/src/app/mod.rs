@@ -27,7 +27,9 @@ use jiff::tz::TimeZone;
 use lectern_client::{Link, WatchItem};
 use ratatui::layout::{Position, Rect};
 
-use crate::action::{Action, BACK, CLUSTER, HELP, PALETTE, QUIT, REDO, REDRAW, REFRESH, SUSPEND, Scope, UNDO};
+use crate::action::{
+    Action, BACK, CLUSTER, HELP, PALETTE, QUIT, READ_BACK, READ_ON, REDO, REDRAW, REFRESH, SUSPEND, Scope, UNDO,
+};
 use crate::chord::Chord;
 use crate::cluster::history::History;
 use crate::demo::DemoApp;
@@ -307,6 +309,9 @@ impl<P: Program> App<P> {
             }
         }
         self.prepare_path_completion();
+        if self.is_user_input {
+            self.ctx.overflow.end_input();
+        }
         self.sync_menu(brings_data);
         let issued = self.process_output();
         // Drop a screen's toast when a different screen is now on top. Otherwise the toast would seem to come from the
@@ -494,6 +499,7 @@ impl<P: Program> App<P> {
             HELP => self.open_menu(Mode::Keys(None)),
             PALETTE => self.open_menu(Mode::Search),
             CLUSTER => self.toggle_panel(),
+            READ_ON | READ_BACK => self.ctx.overflow.act(action),
             REDRAW => self.terminal_request.redraw = true,
             SUSPEND => self.terminal_request.suspend = true,
             REFRESH => self.with_focused(|screen, cx| {

@@ -47,7 +47,7 @@ impl<P: SharedScreens> PreviewCx<'_, P> {
 
     /// Returns the start of `source`, which is at least as much as fills the preview.
     pub fn excerpt<'s>(&self, source: &'s str) -> &'s str {
-        let rows = usize::from(self.height) + 1;
+        let rows = self.ctx.overflow.lines_needed(self.height);
         let start = &source[..source.floor_char_boundary(rows * usize::from(self.width) * BYTES_PER_CELL)];
         start.match_indices('\n').nth(rows * LINES_PER_ROW).map_or(start, |(end, _)| &start[..end])
     }

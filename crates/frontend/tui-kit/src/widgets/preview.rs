@@ -54,7 +54,10 @@ impl Preview {
     /// Draws as many lines as fit, starting with the first. If there are more lines, the border shows an arrow.
     pub fn view(self, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &text::clean(&self.title), false);
-        canvas.scroll_markers(inner, false, self.lines.len() > inner.height.into());
+        if self.lines.len() > inner.height.into() && !canvas.read_on_key.is_empty() {
+            canvas.border_note(inner, &format!("{} more", canvas.read_on_key));
+        }
+
         let padded = Rect { x: inner.x.saturating_add(1), width: inner.width.saturating_sub(2), ..inner };
         canvas.lines(padded, self.lines);
     }

@@ -99,7 +99,7 @@ impl Preview {
             cache: &self.row_cache,
         };
         let Some(sections) = Sections::new(source, area.width, canvas.ctx) else { return };
-        let rows = sections.rows_from(Spot::default(), area.height.into());
+        let rows = sections.rows_from(Spot::default(), canvas.ctx.overflow.lines_needed(area.height));
         canvas.lines(area, rows.into_iter().map(|spot| sections.render(spot, None, None)));
     }
 }
@@ -129,10 +129,7 @@ pub(super) fn score_lines(model: &Model, work_ref: &WorkRef, width: u16, ctx: &R
         (None, None) => lines.push(Line::styled("not graded", theme.accent)),
     }
     let feedback = markdown::without_backticks(&model.grading.feedback(work_ref));
-    lines.extend(
-        text::wrapped(&text::clean_body(&markdown::without_backticks(feedback.trim())), width, theme.dim)
-            .take(4)
-            .filter(|line| line.width() > 0),
-    );
+    let feedback = text::wrapped(&text::clean_body(feedback.trim()), width, theme.dim);
+    lines.extend(feedback.filter(|line| line.width() > 0));
     lines
 }

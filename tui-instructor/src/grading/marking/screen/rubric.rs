@@ -203,7 +203,7 @@ fn detail_lines(
     ctx: &RenderContext,
 ) -> Vec<Line<'static>> {
     let mut lines = Vec::new();
-    let comment = text::clean(mark.comment.lines().next().unwrap_or_default());
+    let comment = text::first_line(&mark.comment);
     if !comment.is_empty() {
         let label = text::pad(&format!("    {comment}"), width, ctx.glyphs.ellipsis);
         lines.push(Line::styled(label, ctx.theme.info));

@@ -165,7 +165,7 @@ fn columns() -> Vec<Column<v1::ThreadMessage>> {
         Column::new("by", Width::Fixed(16), |it: &Row, _| Line::raw(author(it))).drop_order(1),
         Column::new("message", Width::Fill(1), |it: &Row, ctx| {
             let mark = hidden_label(it).map(|label| format!("({label}) ")).unwrap_or_default();
-            let label = it.body.lines().next().unwrap_or_default().to_owned();
+            let label = text::first_line(&it.body);
             Line::from(vec![Span::styled(mark, ctx.theme.warn), Span::raw(label)])
         })
         .min_width(20),

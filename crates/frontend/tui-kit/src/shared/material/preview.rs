@@ -19,7 +19,7 @@ pub fn preview<P: SharedScreens>(course: &str, entry: &Entry, pane: &PreviewCx<'
     }
 
     // One line more than fits, so that the border shows its arrow.
-    let files = entry.files().iter().take(usize::from(pane.height) + 1);
+    let files = entry.files().iter().take(pane.ctx.overflow.lines_needed(pane.height));
     Preview { title: entry.title(), lines: files.map(|it| Line::raw(text::clean(path_of(it)))).collect() }
 }
 

@@ -291,7 +291,9 @@ impl Form {
             self.notes_scroll.view(block.notes.len(), |at| block.notes[at].clone(), with_markers, canvas);
         } else {
             let above = viewport.first.saturating_sub(notes_top);
-            canvas.lines(columns.input_area(rows), block.notes.iter().skip(above).cloned());
+            // The form scrolls to the rest by itself.
+            let notes = block.notes.iter().skip(above).take(rows.height.into());
+            canvas.lines(columns.input_area(rows), notes.cloned());
         }
     }
 
