@@ -83,6 +83,8 @@ pub struct ThreadScreen<P> {
     number: u64,
     role: Role,
     title: String,
+    /// The signed-in user.
+    username: String,
     conversation: Live<ThreadMessages>,
     /// How many messages were shown before the latest load, or `None` before the first.
     shown_messages: Option<usize>,
@@ -122,6 +124,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
             course: thread.course_slug,
             number: thread.number,
             role,
+            username: String::new(),
             title: thread.title,
             shown_messages: None,
             scroll,
@@ -410,6 +413,17 @@ impl<P: SharedScreens> ThreadScreen<P> {
         self.conversation.value().is_some_and(|it| it.thread.regrade.is_some())
     }
 
+    /// Returns true if a student reads somebody else's thread. The author of an anonymous thread sees their own name.
+    fn is_classmates(&self) -> bool {
+        let Some(conversation) = self.conversation.value() else { return false };
+        let is_by_other = match &conversation.thread.author {
+            // With a token from a file, the app may not know its user.
+            Some(author) => !self.username.is_empty() && author.username != self.username,
+            None => conversation.thread.anonymous,
+        };
+        self.role == Role::Student && is_by_other
+    }
+
     /// Returns the last answer that staff can endorse. Such an answer comes from the tutor or from a student other than
     /// the asker. In a published thread, returns the published answer.
     fn endorsable_answer(&self) -> Option<&v1::ThreadMessage> {
@@ -488,6 +502,9 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             SEND if self.reply_editor.is_empty() => Some("Write something first.".into()),
             MODERATE if self.role == Role::Student => Some("Only the staff can hide messages.".into()),
             RESOLVE | MODERATE if self.conversation.value().is_none() => Some("The thread is not loaded yet.".into()),
+            RESOLVE | HAND_OVER if self.is_classmates() => {
+                Some("Only the person who asked and the staff can do this.".into())
+            }
             RESOLVE if self.is_regrade() && self.role == Role::Staff => {
                 Some("Grant or decline it on the request's page.".into())
             }
@@ -506,6 +523,7 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, P>) {
+        self.username.clone_from(&P::account(cx.model).username);
         ComposeDraft::load(self.reply_change(), cx);
     }
 
