@@ -1,7 +1,7 @@
 //! The screen that explains a failed test, and lets the student ask the tutor or the staff about it.
 
 use crossterm::event::MouseEvent;
-use lectern_diagnosis::diagnose;
+use lectern_diagnosis::{Cause, diagnose};
 use lectern_proto::v1::AskedOf;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
@@ -126,7 +126,12 @@ impl Screen<Student> for DiagnosisScreen {
         self.confirm_question(cx);
         let output = self.output();
         if let Some(files) = self.files.arrived() {
-            self.diagnosis = text::clean_body(&diagnose(&output, files).to_string());
+            let mut diagnosis = diagnose(&output, files);
+            // Without an explanation, the output is all that the student has, and its end often says most.
+            if diagnosis.cause == Cause::Unknown && diagnosis.explanation.is_empty() {
+                diagnosis.evidence = output.lines().filter(|line| !line.trim().is_empty()).map(Into::into).collect();
+            }
+            self.diagnosis = text::clean_body(&diagnosis.to_string());
         }
     }
 
