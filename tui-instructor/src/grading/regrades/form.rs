@@ -30,7 +30,7 @@ pub(super) fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: b
                 .hint("it stays anyway if the grade wouldn't rise without it"),
         );
     }
-    fields.push(Field::body("body", "Reply").required().hint("for the student (Markdown)").rows(2));
+    fields.push(Field::body("body", "Reply").required().hint("for the student").rows(2));
     let (course, number, current) = (thread.course_slug.clone(), thread.number, regrade.clone());
     // Servers before 0.3 take only the score after the deduction.
     let is_before_deduction = regrade.entered_score.is_some();
