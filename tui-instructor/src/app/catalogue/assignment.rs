@@ -122,7 +122,8 @@ pub const ENTRIES: &[Entry] = &[
         .shows(&[&REHEARSAL_SCOPE]),
     Entry::new("Publish or hide an assignment", ANY, publish)
         .words(
-            "publish an assignment, hide an assignment, publish a quiz, hide a quiz, make it visible to students, \
+            "make assignment visible, \
+             publish an assignment, hide an assignment, publish a quiz, hide a quiz, make it visible to students, \
              available, draft, open an assignment to students, make an assignment live",
         )
         .command("assignment edit {} --published")
@@ -153,7 +154,8 @@ pub const ENTRIES: &[Entry] = &[
     .only(roles::assignment_editors),
     Entry::new("Give an extension", Needs::WORK_OR_ASSIGNMENT, give_extension)
         .words(
-            "extend a deadline, give a student more time, extend for one student, give more days, allow another \
+            "let one student turn it in next week, \
+             extend a deadline, give a student more time, extend for one student, give more days, allow another \
              attempt, let a student resubmit, let a student submit late, retake a quiz, sick, extension, extend \
              for a section, more time on an assignment, a student needs more days, later deadline for a student, \
              individual deadline, give somebody an extra day, reopen an assignment for one student, change one \
@@ -191,7 +193,8 @@ pub const ENTRIES: &[Entry] = &[
     .only(roles::assignment_editors),
     Entry::new("Show who has submitted", ANY, open_submissions)
         .words(
-            "who hasn't submitted, missing submissions, students with missing work, who is late, who submitted \
+            "who hasn't turned it in, \
+             who hasn't submitted, missing submissions, students with missing work, who is late, who submitted \
              late, list the submissions, how many have submitted, late submissions, overdue work",
         )
         .command("submission list {}")

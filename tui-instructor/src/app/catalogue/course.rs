@@ -54,7 +54,10 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Create a programming exam", COURSE, |it, cx| {
         cx.push(assignment::form::create_exam(&it.course, cx.model));
     })
-    .words("create an exam, timed coding exam")
+    .words(
+        "schedule a coding exam, \
+             create an exam, timed coding exam",
+    )
     .command("assignment create {}/NAME --time-limit 60m --exam")
     .only(roles::staff_of_all_sections),
     Entry::new("Take attendance", COURSE, |it, cx| {
@@ -213,7 +216,8 @@ pub const ENTRIES: &[Entry] = &[
         with(course::Course::of(&it.course), cx, |found, cx| cx.push(course::form::edit(&found)));
     })
     .words(
-        "course settings, publish a course, hide a course, rename a course, edit the syllabus, upload the \
+        "turn off ai hints, \
+             course settings, publish a course, hide a course, rename a course, edit the syllabus, upload the \
              syllabus, complete a course, archive a course, close a course, conclude, course time zone, make the \
              course visible to students, close the course at the end of term, end a course, open the course to \
              students",

@@ -103,7 +103,8 @@ pub const ENTRIES: &[Entry] = &[
     .only(roles::senders_of::<v1::UpdateGradingPolicyRequest>),
     Entry::new("Edit the late rules", COURSE, |it, cx| cx.push(late_rules::screen::list(&it.course)))
         .words(
-            "late penalty, set the late policy, deduct points for late work, percent per day, grace period, \
+            "allow slip days, \
+             late penalty, set the late policy, deduct points for late work, percent per day, grace period, \
              lateness, allow late submissions",
         )
         .command("late show {}")
