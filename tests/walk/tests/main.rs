@@ -1,0 +1,3 @@
+//! Tests that use the apps against the real domain. They share one process, so none may depend on the current folder.
+
+mod screens;

@@ -1,0 +1,60 @@
+//! Each test presses keys in the class of `class/term.txt`, then checks the screen and what the server has stored.
+
+mod accounts;
+mod courses;
+mod extensions;
+mod groups;
+mod join_codes;
+mod late_rules;
+mod materials;
+mod policy;
+mod previews;
+mod roles;
+mod stored;
+mod teams;
+mod terms;
+
+use lectern_instructor::Instructor;
+use lectern_walk::{Server, User};
+
+type Staff = User<Instructor>;
+
+/// Opens the instructor app, and presses keys on its home screen.
+fn staff(server: &Server, username: &str, keys: &str) -> Staff {
+    let mut user = Staff::open(server, username);
+    user.press(keys);
+    user
+}
+
+/// Filters the list, which selects the first row that matches.
+fn select(user: &mut Staff, text: &str) {
+    user.press("/");
+    user.paste(text);
+    user.press("enter");
+}
+
+/// Presses tab until the field with this label has the focus.
+#[track_caller]
+fn focus(user: &mut Staff, label: &str) {
+    let marked = format!("▸ {label}");
+    for _ in 0..40 {
+        if user.screen().contains(&marked) {
+            return;
+        }
+        user.press("tab");
+    }
+    user.assert_shows(&marked);
+}
+
+/// Replaces the text of the field with this label.
+#[track_caller]
+fn fill(user: &mut Staff, label: &str, text: &str) {
+    focus(user, label);
+    user.press("ctrl-u");
+    user.paste(text);
+}
+
+/// Returns the absolute path of a file in `class/files`.
+fn class_file(name: &str) -> String {
+    format!("{}/class/files/{name}", env!("CARGO_MANIFEST_DIR"))
+}

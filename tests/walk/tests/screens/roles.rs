@@ -1,0 +1,89 @@
+//! In cs1, ines is the instructor, tom is a TA, and lena is a TA of section A only. tom teaches cs2.
+
+use lectern_walk::{Server, class};
+
+use super::{Staff, fill, select, stored};
+
+fn on_assignment(server: &Server, username: &str, assignment: &str) -> Staff {
+    let mut user = Staff::open(server, username);
+    user.choose("cs1");
+    select(&mut user, assignment);
+    user
+}
+
+#[test]
+fn late_work_and_posting_need_only_the_instructor() {
+    let server = class();
+    let [ines, tom] = ["ines", "tom"].map(|username| Staff::open(&server, username));
+
+    tom.assert_shows("to grade");
+    for task in ["late-work request", "to post"] {
+        assert!(needs_you(&ines).contains(task), "{}", ines.screen());
+        assert!(!needs_you(&tom).contains(task), "{}", tom.screen());
+    }
+}
+
+/// Returns the text in the pane "Needs you".
+fn needs_you(user: &Staff) -> String {
+    let mut lines = user.screen().lines();
+    let title = lines.find_map(|line| line.split_once("Needs you")).expect("the pane is shown").0;
+    let column = title.chars().count();
+
+    let rows = lines.map(|line| line.chars().skip(column).take_while(|it| *it != '│').collect::<String>());
+    rows.take_while(|row| !row.starts_with('─')).collect()
+}
+
+#[test]
+fn audit_tab_follows_the_role_in_each_course() {
+    let server = class();
+    for (username, course, has_tab) in [("ines", "cs1", true), ("tom", "cs1", false), ("tom", "cs2", true)] {
+        let mut user = Staff::open(&server, username);
+        user.choose(course);
+
+        user.assert_shows("People");
+        assert_eq!(user.screen().contains("Audit"), has_tab, "{}", user.screen());
+    }
+}
+
+#[test]
+fn menu_offers_an_extension_only_to_the_instructor() {
+    let server = class();
+    for (username, is_offered) in [("ines", true), ("tom", false)] {
+        let mut user = on_assignment(&server, username, "essay");
+        user.press("?");
+
+        let titles = user.menu_titles();
+        let offers = |title| titles.iter().any(|it| it.starts_with(title));
+        assert!(offers("Grade submissions"), "{titles:?}");
+        assert_eq!(offers("Give an extension"), is_offered, "{titles:?}");
+    }
+}
+
+#[test]
+fn search_tells_a_ta_why_there_is_no_form() {
+    let server = class();
+    let mut tom = on_assignment(&server, "tom", "essay");
+    tom.choose("Give an extension");
+    tom.assert_shows("Only the course's instructors can do this.");
+    tom.assert_hides("Extension in essay");
+
+    let mut ines = on_assignment(&server, "ines", "essay");
+    ines.choose("Give an extension");
+    ines.assert_shows("Extension in essay");
+}
+
+#[test]
+fn limited_ta_changes_due_dates_only_for_her_section() {
+    const NEW_DUE_MS: i64 = 1_796_126_400_000;
+    let server = class();
+    let mut lena = on_assignment(&server, "lena", "report");
+    lena.choose("Change a due date");
+    fill(&mut lena, "Due", "2026-12-01 12:00");
+    lena.press("ctrl-s");
+    assert_eq!(stored::assignment(&server, "cs1", "report").due_at_ms, Some(NEW_DUE_MS), "{}", lena.screen());
+
+    let mut lena = on_assignment(&server, "lena", "essay");
+    lena.choose("Change a due date");
+    lena.assert_shows("This affects students outside your sections.");
+    lena.assert_hides("▸ Due");
+}
