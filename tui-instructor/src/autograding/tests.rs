@@ -18,7 +18,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Checks| fake.if_busy(checks::results));
     call.query(|_: &Check| fake.if_busy(|| Some(rubrics::check())));
     call.query(|_: &LastRerun| fake.if_busy(rerun));
-    call.accept::<v1::SetCheckerRequest>();
     call.accept::<SetTests>();
     call.accept::<StartRerun>();
     call.accept::<v1::RerunChecksRequest>();

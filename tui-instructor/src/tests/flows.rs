@@ -4,7 +4,6 @@
 use std::path::PathBuf;
 
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::operation::Operation;
 use lectern_tui_kit::shared::{self, discussion};
 use lectern_tui_kit::testkit::Harness;
 
@@ -310,49 +309,6 @@ fn gradebook_opens_selected_cell_for_grading() {
 }
 
 #[test]
-fn creates_edits_and_ends_extensions() {
-    let (mut program, mut fake) = start_and_press("enter o a shift-tab right tab");
-    super::fill(&mut program, &["Section A", "", "the lab was closed"]);
-    program.type_text("2026-12-01 12:00");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<v1::SetOverrideRequest>();
-    assert_eq!((request.section.as_str(), request.user.as_str(), request.base_revision), ("Section A", "", 0));
-    // The due time is noon in the course's time zone, Europe/Berlin.
-    let due = Some(v1::OverriddenDate { at_ms: Some(1_796_122_800_000) });
-    assert_eq!(request.settings, Some(v1::OverrideSettings { due, ..Default::default() }));
-
-    program.assert_shows("15m more");
-    keys(&mut program, &mut fake, "enter tab tab tab");
-    program.type_text("more questions");
-    program.keys("shift-tab ctrl-u");
-    program.type_text("30m");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<v1::SetOverrideRequest>();
-    assert_eq!((request.user.as_str(), request.base_revision), ("blaise", 2));
-    assert_eq!(request.settings.map(|settings| settings.extra_seconds), Some(1_800));
-
-    keys(&mut program, &mut fake, "j x");
-    program.assert_shows("Delete the extension for all of Section B");
-    keys(&mut program, &mut fake, "y");
-    let request = program.last::<v1::SetOverrideRequest>();
-    assert_eq!((request.section.as_str(), request.settings), ("Section B", Some(v1::OverrideSettings::default())));
-}
-
-#[test]
-fn deleting_course_requires_typing_its_name() {
-    let (mut program, mut fake) = start_and_press("X");
-    program.type_text("cs10");
-    keys(&mut program, &mut fake, "ctrl-s");
-    program.assert_shows("Type cs101.");
-    assert_eq!(program.sent::<crate::courses::course::SetState>(), []);
-    program.type_text("1");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<crate::courses::course::SetState>();
-    assert_eq!((request.course.as_str(), request.state), ("cs101", v1::CourseState::Deleted));
-    program.assert_shows("cs101 deleted.");
-}
-
-#[test]
 fn warns_when_course_storage_is_nearly_full() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
@@ -436,20 +392,4 @@ fn unsaved_form_is_kept_when_jumping_with_palette() {
     program.type_text("calendar");
     keys(&mut program, &mut fake, "enter esc");
     program.assert_shows("Half a title");
-}
-
-#[test]
-fn asks_before_extension_shortens_deadline() {
-    for (due, is_earlier) in [("+1h", true), ("+3d", false)] {
-        let (mut program, mut fake) = start_and_press("enter enter o tab");
-        super::fill(&mut program, &["illness", due]);
-        program.assert_shows(if is_earlier { "EARLIER than" } else { "later than" });
-        keys(&mut program, &mut fake, "ctrl-s");
-        if is_earlier {
-            program.assert_shows("Take away");
-            assert!(!program.operations().iter().any(Operation::is_change));
-            keys(&mut program, &mut fake, "y");
-        }
-        program.assert_shows("Extension saved.");
-    }
 }

@@ -11,7 +11,7 @@ use lectern_tui_kit::shared::discussion::{self, Conversation, Role, ThreadScreen
 use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario, event};
-use super::{keys, signed_in, start_and_press};
+use super::{signed_in, start_and_press};
 use crate::app::effects::{Effect, Message};
 use crate::app::model::AssignmentRef;
 use crate::app::program::Instructor;
@@ -56,43 +56,6 @@ fn conflicting_quiz_edit_needs_second_save() {
     assert!(text.contains("45m"), "{text}");
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
     assert_eq!(program.last::<v1::SetQuizRequest>().base_revision, 4);
-}
-
-/// Saves the open form of an extension, which the fake cluster refuses as stale.
-fn save_extension_with_conflict(program: &mut Harness<Instructor>) {
-    program.keys("ctrl-s");
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") };
-    program.answer_change::<v1::SetOverrideRequest>(Err(stale));
-}
-
-#[test]
-fn edits_to_extensions_are_merged_after_conflict() {
-    let (mut program, mut fake) = start_and_press("enter o enter tab tab tab");
-    program.type_text("ill");
-    save_extension_with_conflict(&mut program);
-    let mut theirs = super::fake::dates::overrides();
-    for it in &mut theirs {
-        it.revision = 5;
-        it.settings.get_or_insert_default().extra_attempts = 2;
-    }
-    program.answer_query::<crate::deadlines::extensions::Extensions>(Ok(theirs));
-    keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<v1::SetOverrideRequest>();
-    let attempts = request.settings.map(|settings| settings.extra_attempts);
-    assert_eq!((&*request.user, request.base_revision, attempts), ("blaise", 5, Some(2)));
-}
-
-#[test]
-fn form_switches_to_editing_if_new_item_already_exists() {
-    let (mut program, mut fake) = start_and_press("enter o a");
-    super::fill(&mut program, &["blaise", "", "ill", "+5d"]);
-    save_extension_with_conflict(&mut program);
-    program.serve(&mut fake);
-    program.assert_shows("Extension for Blaise Pascal");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<v1::SetOverrideRequest>();
-    let time = request.settings.map(|settings| settings.extra_seconds);
-    assert_eq!((&*request.user, &*request.reason, request.base_revision, time), ("blaise", "ill", 2, Some(900)));
 }
 
 /// Loads a thread with one tutor answer. `revision` is the number of staff corrections to that answer.

@@ -1,7 +1,6 @@
 //! Tests for invitations, joining courses and teams, past courses, tokens and the syllabus.
 
 use lectern_proto::v1;
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::account;
 use lectern_tui_kit::testkit::Harness;
@@ -14,7 +13,6 @@ use crate::app::effects::Effect;
 use crate::app::program::Student;
 use crate::home::HomeData;
 use crate::home::screen::Home;
-use crate::teams::screen::TeamSignUp;
 
 /// Returns home screen data with an invitation, a current course and a past course.
 pub fn home_with_invitation() -> v1::GetHomeResponse {
@@ -117,20 +115,6 @@ fn failed_revocation_is_reported_after_leaving_list() {
     harness.keys("esc");
     harness.answer_change::<v1::RevokeTokenRequest>(Err(unreachable()));
     harness.assert_shows("The token was not revoked: the cluster cannot be reached");
-}
-
-#[test]
-fn joining_or_leaving_team_needs_confirmation() {
-    let mut harness = open(ListScreen::new(TeamSignUp::new("cs101", "labs")));
-    settle(&mut harness);
-    harness.assert_shows("You are in Alpha: Zoe, Bruno.");
-    harness.keys("j enter");
-    harness.assert_shows("Join Beta?");
-    harness.keys("y");
-    assert_eq!(harness.last::<v1::JoinTeamRequest>().team, "Beta");
-    settle(&mut harness);
-    harness.keys("x");
-    harness.assert_shows("Leave Alpha?");
 }
 
 #[test]

@@ -14,7 +14,7 @@ use lectern_features::messages::threads::{AnnouncementList, ThreadList, ThreadMe
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared;
-use lectern_tui_kit::shared::{BestEffort, account, calendar, discussion, material};
+use lectern_tui_kit::shared::{BestEffort, account, discussion, material};
 use lectern_tui_kit::testkit::{FakeCall, FakeServer};
 
 use super::NOW_MS;
@@ -174,11 +174,7 @@ fn student_answers(mode: ServerMode, call: &mut Call<'_>) {
         sample(mode, || practice::tests::answer_response(&it.answer.clone().unwrap_or_default()))
     });
     call.query(|_: &TeamsOfSet| sample(mode, teams));
-    call.accept::<v1::JoinTeamRequest>();
-    call.accept::<v1::LeaveTeamRequest>();
     call.query(|_: &SshKeys| sample(mode, || vec![v1::SshKey { name: "laptop".into(), ..Default::default() }]));
-    call.accept::<v1::AddSshKeyRequest>();
-    call.accept::<v1::RemoveSshKeyRequest>();
     call.change(|_: &v1::CheckInRequest| v1::CheckInResponse {
         title: "Lab 3".into(),
         course_slug: "cs101".into(),
@@ -198,7 +194,6 @@ fn shared_answers(mode: ServerMode, call: &mut Call<'_>) {
     call.query(|it: &MaterialPages| sample(mode, || pages(it.first, it.count)));
     call.refuse::<material::PictureRequest>(Failure::local("the page is damaged"));
     call.query(|it: &Dates| sample(mode, || dates(it.0.all)));
-    call.change(|_: &calendar::Export| 3);
     call.query(|_: &Notifications| sample(mode, sample_notifications));
     call.accept::<v1::MarkReadRequest>();
     call.accept::<MarkAllRead>();

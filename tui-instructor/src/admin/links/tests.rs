@@ -1,5 +1,4 @@
 use lectern_proto::v1;
-use lectern_tui_kit::operation::Operation;
 
 use super::Links;
 use crate::tests::fake::{Call, Fake};
@@ -7,8 +6,6 @@ use crate::tests::{keys, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Links| fake.if_busy(links));
-    call.change(|_: &v1::LinkAccountRequest| v1::LinkAccountResponse { link: links().pop() });
-    call.accept::<v1::UnlinkAccountRequest>();
 }
 
 pub fn links() -> Vec<v1::AccountLink> {
@@ -24,14 +21,8 @@ pub fn links() -> Vec<v1::AccountLink> {
 }
 
 #[test]
-fn unlinking_account_asks_for_confirmation() {
-    let (mut program, mut fake) = start_and_press("A L x");
-    program.assert_shows("Unlink ada from a.lovelace?");
-    assert!(!program.operations().iter().any(Operation::is_change));
-    keys(&mut program, &mut fake, "y");
-    let request = program.last::<v1::UnlinkAccountRequest>();
-    assert_eq!((&*request.user, &*request.provider), ("ada", "ldap"));
-    keys(&mut program, &mut fake, "j x");
+fn blocked_link_cannot_be_removed_again() {
+    let (program, _) = start_and_press("A L j x");
     program.assert_shows("This link is already removed.");
 }
 

@@ -16,7 +16,6 @@ pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
     call.change(|_: &Create| assignments().pop().unwrap());
     call.accept::<Update>();
     call.accept::<v1::UpdateAssignmentRequest>();
-    call.accept::<v1::DeleteAssignmentRequest>();
     call.change(|copies: &Copies| vec![v1::Assignment { slug: copies.slug.clone(), ..Default::default() }]);
     call.accept::<Several<v1::UpdateAssignmentRequest>>();
     call.accept::<Several<v1::PostponeDatesRequest>>();

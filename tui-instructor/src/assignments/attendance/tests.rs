@@ -14,7 +14,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.accept::<MarkPresent>();
     call.accept::<v1::MarkAttendanceRequest>();
     call.accept::<v1::OpenRoomCodeRequest>();
-    call.accept::<v1::CloseRoomCodeRequest>();
     call.accept::<v1::CreateAssignmentRequest>();
 }
 

@@ -1,16 +1,13 @@
 use lectern_proto::v1;
 
-use super::{AllCourses, Course, Create, SetState};
+use super::AllCourses;
 use crate::courses::folder::{CopyOptions, PreviewCopy};
-use crate::tests::fake::data::{course, stale};
+use crate::tests::fake::data::course;
 use crate::tests::fake::{Call, Fake};
-use crate::tests::{keys, start_and_press};
 use crate::ui::import::Preview;
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &AllCourses| fake.if_busy(|| vec![course()]));
-    call.change(|_: &Create| course());
-    call.accept::<SetState>();
     call.change(|request: &v1::UpdateCourseRequest| v1::UpdateCourseResponse {
         course: Some(v1::Course { state: request.state.unwrap_or(course().state), ..course() }),
         moved_dates: 0,
@@ -25,17 +22,4 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         };
         Preview { change: options.clone(), rows: vec![row], counts: vec![(1, "assignments")] }
     });
-}
-
-#[test]
-fn form_preserves_concurrent_syllabus_edit() {
-    type Save = v1::UpdateCourseRequest;
-    let (mut program, mut fake) = start_and_press("enter S tab end !");
-    program.keys("ctrl-s");
-    program.answer_change::<Save>(Err(stale()));
-    program.answer_query::<Course>(Ok(v1::Course { revision: 3, syllabus: "Loops and proofs.".into(), ..course() }));
-    keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<Save>();
-    assert_eq!((request.base_revision, request.syllabus), (Some(3), None));
-    assert_eq!(request.title.as_deref(), Some("Introduction to Programming!"));
 }

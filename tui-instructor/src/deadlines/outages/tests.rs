@@ -10,7 +10,6 @@ use crate::tests::{keys, signed_in};
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Outages| fake.if_busy(dates::outages));
     call.query(|_: &Plan| fake.if_busy(dates::outage_plan));
-    call.change(|_: &v1::ExtendForOutageRequest| v1::ExtendForOutageResponse { moved: dates::outage_plan().moved });
 }
 
 #[test]

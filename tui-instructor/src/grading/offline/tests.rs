@@ -1,10 +1,5 @@
 use super::Download;
-use crate::tests::fake::{Call, Fake};
 use crate::tests::start_and_press;
-
-pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
-    call.accept::<Download>();
-}
 
 #[test]
 fn submission_list_can_download_all_work() {

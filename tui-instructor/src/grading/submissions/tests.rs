@@ -11,7 +11,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         let file = FileDiff { name: "minutes.py".into(), change: "changed", hunks, notes: Vec::new() };
         Diff { from: before - 1, to: query.to, files: vec![file] }
     });
-    call.accept::<SubmitForStudent>();
 }
 
 #[test]

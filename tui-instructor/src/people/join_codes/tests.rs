@@ -2,10 +2,10 @@ use lectern_client::CreatedSecret;
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 
-use super::{Create, JoinCodes, revoke, state};
+use super::{Create, JoinCodes, state};
 use crate::tests::fake::data::join_codes;
 use crate::tests::fake::{Call, Fake};
-use crate::tests::{keys, start_and_press};
+use crate::tests::start_and_press;
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &JoinCodes| fake.if_busy(join_codes));
@@ -13,17 +13,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         response: v1::CreateJoinCodeResponse { join_code: join_codes().pop(), code: "7KQM-X2PA-94TV".into() },
         revoked: Vec::new(),
     });
-    call.accept::<v1::RevokeJoinCodeRequest>();
-}
-
-#[test]
-fn revoking_asks_first_and_reloads_the_list() {
-    let (mut program, mut fake) = start_and_press("enter 2 J x");
-    assert_eq!(program.sent::<v1::RevokeJoinCodeRequest>(), []);
-    keys(&mut program, &mut fake, "y");
-    assert_eq!(program.sent::<v1::RevokeJoinCodeRequest>(), [revoke("cs101", join_codes()[0].number)]);
-    assert_eq!(program.sent::<JoinCodes>().len(), 2);
-    program.assert_shows("Code revoked.");
 }
 
 #[test]

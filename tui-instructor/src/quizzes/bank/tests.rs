@@ -14,7 +14,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         count: u32::try_from(request.items.len()).unwrap(),
     });
     call.change(|update: &Update| Updated { version: update.request.version + 1, ..Updated::default() });
-    call.accept::<v1::ArchiveItemRequest>();
     call.change(|request: &v1::ReleaseItemsRequest| v1::ReleaseItemsResponse {
         released: u32::try_from(request.items.len()).unwrap(),
         ..Default::default()

@@ -16,7 +16,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &GradebookCsv| b"Student,ID\n".to_vec());
     call.query(|_: &ScoresCsv| b"student,score\n".to_vec());
     call.query(|query: &Statistics| fake.if_busy(|| statistics(&query.hw)));
-    call.accept::<v1::RecalculateGradesRequest>();
     call.change(|change: &SetCell| {
         let SetCell::Score(typed) = change else {
             return SavedCell { is_excuse: matches!(change, SetCell::Excuse { .. }), ..SavedCell::default() };

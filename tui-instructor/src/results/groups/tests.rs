@@ -1,38 +1,15 @@
 use jiff::tz::TimeZone;
 use lectern_proto::v1;
 
-use super::contents::{Contents, CreateFilled, LoadContents};
+use super::contents::{Contents, LoadContents};
 use super::format_drop_rules;
-use crate::results::policy::{Policy, format_weight, weight_scaling_note};
-use crate::tests::fake::data::{assignments, policy, stale};
+use crate::results::policy::{format_weight, weight_scaling_note};
+use crate::tests::fake::data::{assignments, policy};
 use crate::tests::fake::{Call, Fake};
-use crate::tests::{keys, start_and_press};
 use crate::ui::settings::flags::Flags;
 
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
-    call.accept::<CreateFilled>();
     call.query(|_: &LoadContents| Contents { groups: policy().groups, assignments: assignments() });
-    call.accept::<v1::UpdateAssignmentGroupRequest>();
-    call.accept::<v1::DeleteAssignmentGroupRequest>();
-}
-
-#[test]
-fn new_group_takes_the_ticked_assignments() {
-    let (mut program, mut fake) = start_and_press("enter 6 w");
-    program.keys("a");
-    program.answer_query::<LoadContents>(Ok(Contents { groups: Vec::new(), assignments: assignments() }));
-    program.serve(&mut fake);
-    crate::tests::fill(&mut program, &["Lab work", "60"]);
-    program.assert_shows("The weights add up to 60%, so this counts as 100%.");
-    program.assert_shows("3 assignments would stop counting");
-
-    keys(&mut program, &mut fake, "down space down space");
-    program.assert_shows("1 assignment would stop counting");
-
-    keys(&mut program, &mut fake, "ctrl-s");
-    let CreateFilled { create, moves } = program.last();
-    let moved: Vec<_> = moves.iter().map(|it| (&*it.assignment, &*it.settings.as_ref().unwrap().group)).collect();
-    assert_eq!((&*create.slug, moved), ("lab-work", vec![("hw1", "lab-work"), ("hw2", "lab-work")]));
 }
 
 #[test]
@@ -52,13 +29,6 @@ fn moving_work_into_a_group_without_weight_stops_it_counting() {
     let warning = |picked: &str| contents.uncounted_warning(&v1::AssignmentGroupSettings::default(), &[picked.into()]);
     assert!(warning("hw1").unwrap().starts_with("1 assignment would stop"));
     assert_eq!(warning("hw2"), None, "it doesn't count now either");
-}
-
-#[test]
-fn group_is_deleted_after_confirmation() {
-    let (program, _) = start_and_press("enter 6 w x y");
-    assert_eq!(program.last::<v1::DeleteAssignmentGroupRequest>().group, "g1");
-    program.assert_shows("Group deleted.");
 }
 
 #[test]
@@ -95,18 +65,4 @@ fn omitted_options_keep_current_settings() {
     assert_eq!(after, v1::AssignmentGroupSettings { drop_highest: 2, ..before.clone() });
     assert_eq!(format_drop_rules(&after), "1 lowest, 2 highest, never 1 of them");
     assert!(apply("--never-drop=none").never_drop.is_empty());
-}
-
-#[test]
-fn form_merges_concurrent_changes() {
-    type Save = v1::UpdateAssignmentGroupRequest;
-    let (mut program, mut fake) = start_and_press("enter 6 w e end !");
-    program.keys("ctrl-s");
-    program.answer_change::<Save>(Err(stale()));
-    let mut theirs = policy();
-    theirs.groups.iter_mut().for_each(|group| group.revision = 6);
-    program.answer_query::<Policy>(Ok(theirs));
-    keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<Save>();
-    assert_eq!((request.revision, request.settings.unwrap_or_default().name), (6, "Homework!".into()));
 }

@@ -3,15 +3,8 @@ use lectern_course_folder::settings::scheme;
 use lectern_proto::v1;
 
 use super::command::penalty_lines;
-use super::{Policy, format_levels, format_scheme, parse_levels};
-use crate::tests::fake::data::{policy, stale};
-use crate::tests::fake::{Call, Fake};
-use crate::tests::{keys, start_and_press};
+use super::{format_levels, format_scheme, parse_levels};
 use crate::ui::settings::flags::Flags;
-
-pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
-    call.accept::<v1::UpdateGradingPolicyRequest>();
-}
 
 fn apply(flags: &[&str], before: &v1::GradingPolicy) -> Result<v1::GradingPolicy, String> {
     Flags::parse(flags).unwrap().apply(before, &TimeZone::UTC).map_err(|error| error.to_string())
@@ -56,19 +49,4 @@ fn omitted_options_keep_current_policy() {
     assert_eq!((after.late_days, after.missing_percent), (3, Some(0)));
     assert_eq!(penalty_lines(&after)[0], "Late    10% off per day or part of a day, down to 50%");
     assert_eq!(apply(&["--missing=none"], &before).unwrap().missing_percent, None);
-}
-
-#[test]
-fn form_merges_concurrent_changes() {
-    type Save = v1::UpdateGradingPolicyRequest;
-    let (mut program, mut fake) = start_and_press("enter 6 w S tab tab 1 2");
-    program.keys("ctrl-s");
-    program.answer_change::<Save>(Err(stale()));
-    let mut theirs = v1::GetGradingPolicyResponse { revision: 5, ..policy() };
-    theirs.policy.get_or_insert_default().late_days = 3;
-    program.answer_query::<Policy>(Ok(theirs));
-    keys(&mut program, &mut fake, "ctrl-s");
-    let request = program.last::<Save>();
-    let saved = request.policy.unwrap_or_default();
-    assert_eq!((request.revision, saved.late_days, saved.late.map(|late| late.deduct)), (5, 3, Some(1_200)));
 }

@@ -97,7 +97,6 @@ const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
     crate::grading::graders::tests::answer,
     crate::grading::grades::tests::answer,
     crate::grading::marking::tests::answer,
-    crate::grading::offline::tests::answer,
     crate::grading::regrades::tests::answer,
     crate::grading::rubrics::tests::answer,
     crate::grading::similar::tests::answer,
@@ -117,7 +116,6 @@ const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
     crate::results::formulas::tests::answer,
     crate::results::gradebook::tests::answer,
     crate::results::groups::tests::answer,
-    crate::results::policy::tests::answer,
 ];
 
 fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {

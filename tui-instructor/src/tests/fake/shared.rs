@@ -5,19 +5,18 @@ use lectern_features::account::TokenList;
 use lectern_features::courses::calendar::Dates;
 use lectern_features::courses::material::{MaterialDetails, MaterialPages, Materials};
 use lectern_features::courses::search::Search;
-use lectern_features::messages::notification::{MarkAllRead, Notifications};
+use lectern_features::messages::notification::Notifications;
 use lectern_features::messages::threads::{AnnouncementList, ThreadList, ThreadMessages};
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared;
-use lectern_tui_kit::shared::{BestEffort, account, calendar, discussion, material};
+use lectern_tui_kit::shared::{BestEffort, account, discussion, material};
 
 use super::data::{announcement, library, person, thread, tokens};
 use super::{Call, Fake, HOUR, NOW, dates};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &TokenList| fake.if_busy(tokens));
-    call.accept::<v1::RevokeTokenRequest>();
     call.query(|_: &Materials| fake.if_busy(library));
     call.query(|_: &MaterialDetails| v1::Material::default());
     call.query(|_: &MaterialPages| v1::ReadPagesResponse::default());
@@ -25,10 +24,8 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Notifications| fake.if_busy(dates::notifications));
     call.accept::<v1::MarkReadRequest>();
     call.query(|_: &discussion::MarkSeen| ());
-    call.accept::<MarkAllRead>();
     call.query(|_: &Search| fake.if_busy(dates::search_results));
     call.query(|_: &Dates| fake.if_busy(dates::calendar));
-    call.change(|_: &calendar::Export| 2);
     call.query(|_: &ThreadList| fake.if_busy(|| vec![thread()]));
     call.query(|_: &ThreadMessages| discussion::Conversation { thread: thread(), messages: vec![question()] });
     call.accept::<v1::HideMessageRequest>();
@@ -36,7 +33,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &AnnouncementList| fake.if_busy(|| vec![announcement()]));
     call.query(|_: &discussion::AnnouncementDetails| announcement());
     call.query(|_: &discussion::Audiences| vec!["Section A".into()]);
-    call.accept::<v1::DeleteAnnouncementRequest>();
 }
 
 fn question() -> v1::ThreadMessage {
