@@ -34,6 +34,7 @@ impl<P: Simulated> Walk<'_, P> {
             match step.strip_prefix(':') {
                 Some(query) => self.user.choose(query),
                 None if step == "wait" => self.user.wait(PATIENCE),
+                None if step == "type" => self.type_text(&self.next_word()),
                 None => self.user.press(&step),
             }
             self.look()?;
@@ -51,6 +52,7 @@ impl<P: Simulated> Walk<'_, P> {
             _ if self.scope().name == SIGN_IN_SCOPE.name => self.use_any_offer(),
             _ if self.has_form() && self.chance(60) => self.fill_in_form(),
             Focus::Text if self.chance(50) => self.type_and_risk_text(),
+            Focus::Screen if self.is_beside_text() && self.chance(80) => self.try_keys_beside_text(),
             Focus::Text | Focus::Screen => self.use_any_offer(),
         }
     }

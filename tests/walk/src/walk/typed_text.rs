@@ -64,39 +64,40 @@ impl<P: Simulated> Walk<'_, P> {
         self.typed = is_watched.then_some(typed);
     }
 
-    /// Types something, and then presses keys that might destroy it.
+    /// Types something, and then presses a key that might destroy it.
     pub(super) fn type_and_risk_text(&mut self) -> Checked {
-        let screen = self.screen_id();
         let text = if self.chance(80) { self.next_word() } else { "7".into() };
         self.type_text(&text);
 
         match self.rng.u32(..10) {
-            0 => {
+            0 if self.typed.is_some() => {
                 let key = self.rng.choice(DELETING_KEYS).unwrap_or_default();
                 self.press(key)
             }
             1..4 => self.press_at_risk("enter"),
             4..6 => self.offer(&SEND).map_or(Ok(()), |send| self.use_offer(send)),
-            _ => {
-                self.press("esc")?;
-                self.try_keys_beside_text(screen)
-            }
+            _ => self.press("esc"),
         }
     }
 
+    /// Returns true if the user has left the field, and still sees the typed word.
+    pub(super) fn is_beside_text(&self) -> bool {
+        let is_in_view = |typed: &Typed| typed.screen == self.screen_id() && self.user.screen().contains(&typed.word);
+        self.focus() == Focus::Screen && self.typed.as_ref().is_some_and(is_in_view)
+    }
+
     /// Tries the screen's own actions for as long as the typed word stays in view.
-    fn try_keys_beside_text(&mut self, screen: ScreenId) -> Checked {
+    pub(super) fn try_keys_beside_text(&mut self) -> Checked {
         let mut offers = self.user.app().offers();
         offers.retain(|it| !GLOBAL.actions.contains(it.action) && !NAVIGATION_ACTIONS.contains(it.action));
         self.rng.shuffle(&mut offers);
         // By the rules for keys, `x` deletes.
-        if self.rng.bool() {
+        if self.chance(80) {
             offers.sort_by_key(|offer| !offer.key.to_string().eq_ignore_ascii_case("x"));
         }
 
         for offer in offers {
-            let is_in_view = self.typed.as_ref().is_some_and(|typed| self.user.screen().contains(&typed.word));
-            if !is_in_view || self.screen_id() != screen || self.focus() != Focus::Screen {
+            if !self.is_beside_text() {
                 break;
             }
             if self.offer(offer.action).is_some() {

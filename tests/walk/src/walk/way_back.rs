@@ -42,7 +42,9 @@ impl<P: Simulated> Walk<'_, P> {
     }
 
     fn position(&self) -> Position {
-        let rows = self.user.screen().split('▸').skip(1).map(|row| row.chars().take(ROW_CHARACTERS).collect());
+        // A sign that says whether the row is saved may change.
+        let start = |row: &str| row.chars().take(ROW_CHARACTERS).filter(|it| it.is_alphanumeric()).collect();
+        let rows = self.user.screen().split('▸').skip(1).map(start);
         Position { scope: self.scope().name, selection: self.user.app().selection(), rows: rows.collect() }
     }
 
