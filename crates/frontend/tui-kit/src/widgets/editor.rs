@@ -337,6 +337,7 @@ impl Editor {
         // Reserve the last column for the cursor at the end of a full row.
         let text_rect = Rect { width: area.width.saturating_sub(1).max(1), ..area };
         self.view_text(text_rect, canvas);
+        self.view_markers(area, canvas);
         if self.is_empty() {
             let dim = canvas.ctx.theme.dim;
             // Use italics, so that the placeholder isn't mistaken for typed text.
@@ -354,6 +355,17 @@ impl Editor {
                 u16::try_from(row).unwrap_or(u16::MAX).min(area.height - 1) + area.y,
             ));
         }
+    }
+
+    /// Marks text that is scrolled out of view.
+    fn view_markers(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let text_area = self.area.borrow();
+        let top = usize::from(text_area.scroll_offset().0);
+        let below = top + usize::from(area.height);
+
+        // A row beyond the text is taken as its last row.
+        let goes_on = text_area.screen_to_data(below, 0) != text_area.screen_to_data(below - 1, 0);
+        canvas.scroll_markers(area, top > 0, goes_on);
     }
 
     /// Draws the text. If earlier rows are scrolled out of view while there is empty space below the text, scrolls up
