@@ -65,16 +65,18 @@ pub fn question_editors(selection: &Selection, model: &Model) -> Option<String> 
     Some("Other sections' quizzes may use this question. Ask an instructor, or try `question edit` in a shell.".into())
 }
 
-/// A copy gets the original's settings, some of which only an instructor may choose.
+/// A copy gets the original's tests and settings, some of which only an instructor may choose.
 pub fn duplicators(selection: &Selection, model: &Model) -> Option<String> {
-    let needs_instructor = model.assignment(selection).and_then(|it| it.settings.as_ref()).is_some_and(|settings| {
+    let source = model.assignment(selection);
+    let has_tests = source.is_some_and(|it| it.has_checker);
+    let needs_instructor = source.and_then(|it| it.settings.as_ref()).is_some_and(|settings| {
         let has_late_rules = settings.late_rule.is_some() || settings.retake.is_some();
         has_late_rules
             || settings.anonymous_grading
             || !settings.sections.is_empty()
             || !settings.prerequisite.is_empty()
     });
-    if needs_instructor { instructors(selection, model) } else { staff_of_all_sections(selection, model) }
+    if has_tests || needs_instructor { instructors(selection, model) } else { staff_of_all_sections(selection, model) }
 }
 
 /// For actions that would tell a TA whose anonymous work is whose.

@@ -87,3 +87,16 @@ fn limited_ta_changes_due_dates_only_for_her_section() {
     lena.assert_shows("This affects students outside your sections.");
     lena.assert_hides("▸ Due");
 }
+
+/// The copy would be left without its tests.
+#[test]
+fn assistant_cannot_start_to_duplicate_work_with_tests() {
+    let server = class();
+    let mut tom = on_assignment(&server, "tom", "Doubling");
+    tom.press("d");
+    tom.assert_shows("Only the course's instructors");
+
+    select(&mut tom, "Paper exam");
+    tom.press("d ctrl-s");
+    tom.assert_shows("Created paper-2");
+}
