@@ -214,6 +214,13 @@ impl HomeScreen {
     /// Returns the areas of the three panels and of the charts. Those that don't fit are empty.
     fn layout(&self, area: Rect, plain: bool) -> ([Rect; 3], Rect) {
         let has_courses = self.list.table().rows().iter().any(|row| row.course().is_some());
+        if has_courses && !plain && area.height < MIN_SIZE.1 && area.width >= MIN_SIDE_BY_SIDE_WIDTH {
+            // An editor's panel has room for the tasks and one other list.
+            let [list, tasks] = Layout::horizontal([Constraint::Fill(3), Constraint::Fill(2)]).areas(area);
+            let shows_assignments = self.focus == Panel::Assignments;
+            let panels = if shows_assignments { [Rect::ZERO, tasks, list] } else { [list, tasks, Rect::ZERO] };
+            return (panels, Rect::ZERO);
+        }
         if !has_courses || area.width < MIN_SIZE.0 || area.height < MIN_SIZE.1 {
             return (Panel::ALL.map(|panel| if panel == self.focus { area } else { Rect::ZERO }), Rect::ZERO);
         }

@@ -100,3 +100,12 @@ fn assistant_cannot_start_to_duplicate_work_with_tests() {
     tom.press("d ctrl-s");
     tom.assert_shows("Created paper-2");
 }
+
+#[test]
+fn short_home_shows_the_tasks() {
+    let mut ines = Staff::open(&class(), "ines");
+    ines.resize(125, 13);
+
+    ines.assert_shows("Computing");
+    ines.assert_shows("Needs you");
+}
