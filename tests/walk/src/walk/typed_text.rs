@@ -31,6 +31,7 @@ const SCREENS_WITHOUT_WORK: &[&str] = &[
     "grades",
     "join",
     "material",
+    "materials",
     "pick",
     "picker",
     "receipt",
@@ -60,7 +61,8 @@ impl<P: Simulated> Walk<'_, P> {
         let typed = Typed { word: text.into(), screen: self.screen_id(), call_count: self.call_count() };
 
         self.user.paste(text);
-        let is_watched = is_work && text.starts_with(WORD_PREFIX) && self.user.screen().contains(text);
+        let is_query = self.user.screen().contains(&format!("/{text}"));
+        let is_watched = is_work && !is_query && text.starts_with(WORD_PREFIX) && self.user.screen().contains(text);
         self.typed = is_watched.then_some(typed);
     }
 

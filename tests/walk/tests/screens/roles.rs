@@ -96,7 +96,7 @@ fn assistant_cannot_start_to_duplicate_work_with_tests() {
     tom.press("d");
     tom.assert_shows("Only the course's instructors");
 
-    select(&mut tom, "Paper exam");
+    let mut tom = on_assignment(&server, "tom", "Paper exam");
     tom.press("d ctrl-s");
     tom.assert_shows("Created paper-2");
 }
