@@ -113,3 +113,18 @@ impl<'t, I: IntoIterator<Item = Line<'t>>> AtMost<'t> for I {}
 fn is_blank(line: &Line<'_>) -> bool {
     line.spans.iter().all(|span| span.content.trim().is_empty())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testkit::render;
+    use crate::theme::ThemeName;
+
+    #[test]
+    fn marker_avoids_a_full_row() {
+        let ctx = RenderContext::new(ThemeName::Dark, false);
+        let shown = render(6, 2, &ctx, |area, canvas| canvas.lines(area, ["ab", "abcdef", "end"].map(Line::raw)));
+
+        assert!(shown.starts_with("ab   ▼\nabcdef"), "{shown}");
+    }
+}

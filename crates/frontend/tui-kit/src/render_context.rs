@@ -320,23 +320,30 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws arrows on the border to the right of `area` if there is more content above or below. Without a border,
-    /// they go into the last column of `area`, unless it has text.
+    /// they go into the last column of the nearest row that has room.
     pub fn scroll_markers(&mut self, area: Rect, above: bool, below: bool) {
-        let Some(last) = area.rows().next_back() else { return };
         let glyphs = self.ctx.glyphs;
-        let marks = [(above, area.y, glyphs.ascending), (below, last.y, glyphs.descending)];
-        for (_, y, mark) in marks.into_iter().filter(|(is_more, ..)| *is_more) {
-            let symbol = |x: u16| self.buf.cell((x, y)).map_or("", Cell::symbol);
-            let is_border = |x: u16| matches!(symbol(x), "│" | "┃" | "▲" | "▼");
-            let is_free = |x: u16| symbol(x) == " " || symbol(x) == glyphs.ascending;
-            let x = match area.right() {
-                x if is_border(x) => x,
-                x if is_free(x) && is_border(x + 1) => x + 1,
-                x if area.width >= 2 && is_free(x - 1) && is_free(x - 2) => x - 1,
-                _ => continue,
-            };
-            self.buf[(x, y)].set_symbol(mark);
+        if above && let Some(at) = area.rows().find_map(|row| self.marker_position(row)) {
+            self.buf[at].set_symbol(glyphs.ascending);
         }
+        if below && let Some(at) = area.rows().rev().find_map(|row| self.marker_position(row)) {
+            self.buf[at].set_symbol(glyphs.descending);
+        }
+    }
+
+    /// Returns the cell at the end of `row` in which a scroll marker hides no text.
+    fn marker_position(&self, row: Rect) -> Option<Position> {
+        let symbol = |x: u16| self.buf.cell((x, row.y)).map_or("", Cell::symbol);
+        let is_border = |x: u16| matches!(symbol(x), "│" | "┃" | "▲" | "▼");
+        let is_free = |x: u16| matches!(symbol(x), " " | "─" | "▲" | "▼");
+
+        let x = match row.right() {
+            x if is_border(x) => x,
+            x if is_free(x) && is_border(x + 1) => x + 1,
+            x if row.width >= 2 && is_free(x - 1) && is_free(x - 2) => x - 1,
+            _ => return None,
+        };
+        Some(Position::new(x, row.y))
     }
 
     /// Draws `label` at the right end of the border below `area`, if there is a border.
