@@ -31,7 +31,7 @@ pub const RESTRICTIONS: &[Restriction<Instructor>] = &[
     (&TEAM_SETS_SCOPE, &[EDIT, DELETE], roles::senders_of::<v1::UpdateTeamSetRequest>),
     (&TEAMS_SCOPE, &[OPEN, ADD, EDIT, DELETE, MOVE_MEMBER], roles::senders_of::<v1::SetTeamRequest>),
     (&TEAMS_SCOPE, &[ASSIGN_RANDOM_TEAMS, IMPORT_TEAMS], roles::senders_of::<v1::DrawTeamsRequest>),
-    (&BANK_SCOPE, &[EDIT, EDIT_TOML, ARCHIVE, APPROVE], roles::question_editors),
+    (&BANK_SCOPE, &[OPEN, EDIT, EDIT_TOML, ARCHIVE, APPROVE], roles::question_editors),
     (&BANK_SCOPE, &[NEW_QUIZ, SELECT_QUESTION], roles::staff_of_all_sections),
     (&QUIZ_SCOPE, &[EDIT, EDIT_TOML], roles::assignment_editors),
     (&QUIZ_SCOPE, &[REGRADE_ITEM], roles::senders_of::<v1::RegradeItemRequest>),
