@@ -65,7 +65,7 @@ fn paste_triggers_no_shortcuts() {
     terminal.wait_for("counted: 0");
     terminal.keys("w");
     terminal.paste("; and q\nthen !");
-    terminal.wait_for("written: [jjq!; and q]");
+    terminal.wait_for("written: [jjq!; and q then !]");
     terminal.keys("esc q");
     assert_eq!(terminal.exit(), Exit::code(0));
 }
