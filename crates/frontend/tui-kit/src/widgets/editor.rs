@@ -580,12 +580,14 @@ mod tests {
     fn scrolls_up_to_fill_empty_rows() {
         let mut editor = Editor::new("1\n2\n3\n4\n5\n6");
         press(&mut editor, "shift-up");
-        assert!(render_editor(&editor, 9, 2).starts_with("4\n5") || render_editor(&editor, 9, 2).starts_with("5\n6"));
+        let picture = render_editor(&editor, 9, 2);
+        assert!(picture.starts_with("4       ▲\n5       ▼") || picture.starts_with("5       ▲\n6\n"), "{picture}");
         let picture = render_editor(&editor, 9, 4);
-        assert!(picture.starts_with("3\n4\n5\n6\n---\n") && picture.ends_with("cursor 1,2\n"), "{picture}");
+        assert!(picture.starts_with("3       ▲\n4\n5\n6\n---\n") && picture.ends_with("cursor 1,2\n"), "{picture}");
         assert_eq!((press(&mut editor, "ctrl-c"), editor.take_copied().as_deref()), (Outcome::Changed, Some("\n6")));
         press(&mut editor, "down backspace backspace");
-        assert!(render_editor(&editor, 9, 4).starts_with("2\n3\n4\n5\n---"), "{}", render_editor(&editor, 9, 4));
+        let picture = render_editor(&editor, 9, 4);
+        assert!(picture.starts_with("2       ▲\n3\n4\n5\n---"), "{picture}");
     }
 
     #[test]
