@@ -80,6 +80,7 @@ fn request(lease: &v1::CheckLease, verdict: &Verdict) -> v1::ReportCheckRequest 
         failure,
         trial,
         compiler_errors,
+        unreadable: false,
     }
 }
 

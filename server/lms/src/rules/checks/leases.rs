@@ -140,7 +140,12 @@ pub(crate) fn expire_if_due(tx: &mut Tx<'_, '_>, entry: &ScheduledLeaseEnd) -> S
 pub(crate) fn fail(tx: &mut Tx<'_, '_>, before: &CheckRecord, reason: &str, compiler_errors: &str) -> StoreResult<()> {
     let mut check = before.clone();
     let process = before.lease.as_ref().map(|lease| lease.process.clone()).unwrap_or_default();
-    check.tries.push(CheckTryRecord { process, reason: reason.into(), compiler_errors: compiler_errors.into() });
+    check.tries.push(CheckTryRecord {
+        process,
+        reason: reason.into(),
+        compiler_errors: compiler_errors.into(),
+        unreadable: false,
+    });
     if check.tries.len() >= MAX_TRIES || !compiler_errors.is_empty() {
         return outcome::finish(tx, &check, None);
     }
