@@ -452,7 +452,12 @@ mod tests {
         let workers = vec![worker(WorkerKind::Runner, "r"), worker(WorkerKind::Tutor, "t")];
         Facts {
             cluster: Cluster { leader: Some(1), nodes: (1..=3).map(node).collect(), time, ..Cluster::default() },
-            workers: Ok(ListWorkersResponse { workers, checks_waiting: true, queued_checks: Some(12) }),
+            workers: Ok(ListWorkersResponse {
+                workers,
+                checks_waiting: true,
+                queued_checks: Some(12),
+                oldest_wait_ms: None,
+            }),
             unreachable_tutors: BTreeMap::new(),
             now_ms: NOW,
         }

@@ -52,7 +52,7 @@ mod tests {
     #[test]
     fn older_nodes_only_say_whether_anything_waits() {
         let label = |checks_waiting, queued_checks| {
-            Queue::of(&ListWorkersResponse { workers: Vec::new(), checks_waiting, queued_checks }).label()
+            Queue::of(&ListWorkersResponse { checks_waiting, queued_checks, ..Default::default() }).label()
         };
         assert_eq!(label(true, Some(1)), "1 test run waiting");
         assert_eq!(label(true, Some(10_000)), "at least 10000 test runs waiting");

@@ -256,6 +256,7 @@ pub(crate) fn summary(
         counted: Some(counted),
         team: anonymous::team(view, access, assignment, user_id, submission.as_ref())?,
         excused: grade::is_excused(view.store, assignment, user_id)?,
+        awaits_tests: false,
     }))
 }
 

@@ -74,7 +74,7 @@ pub fn worker_statuses(store: &dyn Store, now_ms: i64) -> Result<ListWorkersResp
         }
     }
     let queued = queue::length(store)?;
-    Ok(ListWorkersResponse { workers, checks_waiting: queued > 0, queued_checks: Some(queued) })
+    Ok(ListWorkersResponse { workers, checks_waiting: queued > 0, queued_checks: Some(queued), oldest_wait_ms: None })
 }
 
 fn worker_status(store: &dyn Store, record: UserRecord, now_ms: i64) -> Result<Option<WorkerStatus>> {

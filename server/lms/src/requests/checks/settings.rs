@@ -318,6 +318,7 @@ pub fn get_checker(view: &View<'_>, request: &v1::GetCheckerRequest) -> Result<v
         paused_runners: runners::paused(view)?,
         trial: record.trial.clone(),
         has_trials,
+        queue: None,
     })
 }
 
