@@ -603,6 +603,7 @@ pub fn course_grade() -> v1::ExplainCourseGradeResponse {
             values: vec![value(5)],
             is_condition: false,
             notes: vec!["sum(bonus) (7) is capped at 5.".into()],
+            unused: false,
         }],
         ..Default::default()
     }

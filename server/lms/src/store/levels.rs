@@ -167,6 +167,7 @@ pub fn required_level(body: &Body) -> u32 {
 /// command. The first matching arm wins, so higher levels come first. `tests/field_levels.rs` finds missing arms.
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
+        Body::EndQuizAttempts(request) if request.no_more_attempts => V0_7,
         _ if keeps_curve(body) => V0_6,
         Body::ReportCheck(request) if request.report.iter().flat_map(|it| &it.tests).any(|it| !it.trace.is_empty()) => {
             V0_6

@@ -75,7 +75,7 @@ pub struct End(v1::EndQuizAttemptsRequest);
 impl End {
     fn new(quiz: &AssignmentRef, users: Vec<String>, reason: String) -> Self {
         let AssignmentRef { course, assignment } = quiz.clone();
-        Self(v1::EndQuizAttemptsRequest { course, assignment, users, reason })
+        Self(v1::EndQuizAttemptsRequest { course, assignment, users, reason, no_more_attempts: false })
     }
 }
 

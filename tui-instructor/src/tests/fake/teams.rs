@@ -13,6 +13,7 @@ pub fn team_sets() -> Vec<v1::TeamSet> {
         self_sign_up,
         teams: 5,
         mine: None,
+        unshared_work: Vec::new(),
     };
     vec![set("labs", false), set("projects", true)]
 }

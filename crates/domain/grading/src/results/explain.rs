@@ -186,6 +186,7 @@ impl CourseRules {
                 possible: sums.r#final.possible,
                 dropped: slugs(&|index| totals.dropped_in_final[index]),
                 excused: slugs(&|index| totals.marks[index].is_excused()),
+                usage: 0,
             }
         });
         explained.collect()
@@ -204,6 +205,7 @@ impl CourseRules {
                 .collect(),
             is_condition: column.formula.root.as_ref().is_ok_and(|root| root.shape.is_condition),
             notes: notes::notes(&self.program.catalog, &column.formula, now),
+            unused: false,
         }
     }
 

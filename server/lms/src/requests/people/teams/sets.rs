@@ -413,6 +413,7 @@ fn set_to_proto(view: &View<'_>, access: &CourseAccess, set: TeamSetRecord) -> S
         max_size: set.max_size,
         self_sign_up: set.self_sign_up,
         teams: set.teams,
+        unshared_work: Vec::new(),
     })
 }
 

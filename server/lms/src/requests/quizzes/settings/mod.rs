@@ -103,6 +103,8 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
         needs_access_code: !settings.access_code.is_empty(),
         regrades: if staff { record.regrades } else { Vec::new() },
         settings: staff.then_some(settings),
+        barred: false,
+        next_attempt: None,
     };
     let attempts = if access.is_student() { attempt::own(view, &access, &assignment)? } else { Vec::new() };
     Ok(v1::GetQuizResponse { quiz: Some(quiz), attempts, now_ms: view.now_ms })
