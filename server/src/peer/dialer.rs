@@ -312,6 +312,7 @@ async fn run_clock_probes(
                     little_room: !board.stats().disk_space().is_enough(),
                     cannot_call: !board.can_reach(peer),
                     uncallable: !hub.shared.is_reachable(),
+                    links: None,
                 };
                 queues.send(peer_frame::Kind::Clock(probe), true);
             }

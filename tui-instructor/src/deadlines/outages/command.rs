@@ -46,6 +46,7 @@ async fn extend(
     let extension = v1::OutageExtension {
         course: course.to_string(),
         started_at_ms: outage.started_at_ms,
+        ended_at_ms: None,
         reach_seconds: seconds(time.reach),
         extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
     };

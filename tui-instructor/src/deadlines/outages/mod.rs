@@ -44,7 +44,7 @@ impl Query for Plan {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.call(v1::PlanOutageExtensionRequest { extension: Some(self.0.clone()) }).await
+        session.call(v1::PlanOutageExtensionRequest { extension: Some(self.0.clone()), skip_brief: false }).await
     }
 }
 

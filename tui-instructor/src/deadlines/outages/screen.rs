@@ -101,6 +101,7 @@ impl ExtendScreen {
         let extension = v1::OutageExtension {
             course: course.to_owned(),
             started_at_ms: outage.started_at_ms,
+            ended_at_ms: None,
             reach_seconds: 2 * HALF_DAY,
             extra_seconds: default_extension_seconds(&outage),
         };

@@ -23,6 +23,7 @@ fn class() -> (Class, i64) {
 #[allow(clippy::unnecessary_wraps, reason = "the request field is an Option")]
 fn extension(noon: i64, reach_hours: u32, extra_hours: u32) -> Option<OutageExtension> {
     Some(OutageExtension {
+        ended_at_ms: None,
         course: "cs101".into(),
         started_at_ms: noon,
         reach_seconds: reach_hours * HOUR,
@@ -31,7 +32,7 @@ fn extension(noon: i64, reach_hours: u32, extra_hours: u32) -> Option<OutageExte
 }
 
 fn plan(class: &Class, who: &str, extension: Option<OutageExtension>) -> RunResult<v1::PlanOutageExtensionResponse> {
-    class.ask(who, &PlanOutageExtensionRequest { extension: extension.clone() })
+    class.ask(who, &PlanOutageExtensionRequest { extension: extension.clone(), skip_brief: false })
 }
 
 fn extend(

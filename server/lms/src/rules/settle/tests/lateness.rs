@@ -76,8 +76,13 @@ fn outage_extension_clears_lateness() {
         (1, POINT),
         "a late day covers one of the two days"
     );
-    let extension =
-        v1::OutageExtension { course: "cs101".into(), started_at_ms, reach_seconds: 0, extra_seconds: 30 * 60 * 60 };
+    let extension = v1::OutageExtension {
+        course: "cs101".into(),
+        started_at_ms,
+        reach_seconds: 0,
+        extra_seconds: 30 * 60 * 60,
+        ended_at_ms: None,
+    };
     let request = v1::ExtendForOutageRequest { extension: Some(extension), ..Default::default() };
     assert_eq!(
         crate::rules::settle::fixture::apply(&mut class, |_| v1::rule_change::Request::ExtendForOutage(request)).up,
