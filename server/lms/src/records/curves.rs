@@ -65,6 +65,7 @@ pub(crate) fn with_curve(grade: &GradeRecord, curve: FixedCurve, is_for_class: b
         max_score: curve.max_score,
         out_of: curved.out_of,
         is_for_class,
+        ..CurveRecord::default()
     });
     curved
 }

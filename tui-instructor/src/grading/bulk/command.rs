@@ -72,6 +72,7 @@ fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
         users: args.students.clone(),
         within_possible: args.within_possible,
         round_to: args.round_to.unwrap_or(0),
+        section: String::new(),
     }
 }
 

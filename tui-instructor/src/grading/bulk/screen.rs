@@ -91,7 +91,7 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
             how: Some(make_rule(amount)),
             within_possible: form.toggle("within"),
             round_to: if step.is_empty() { 0 } else { parse_points(&step).map_err(|why| refusal("round", &why))? },
-            users: Vec::new(),
+            ..Default::default()
         };
         let AssignmentRef { course, assignment } = hw.clone();
         let change = BulkChange {

@@ -97,7 +97,7 @@ fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {
             ScoreNoteKind::Individual => {
                 Some(format!("{name} keeps an individual score of {}.", text::points(note.score)))
             }
-            ScoreNoteKind::Typed | ScoreNoteKind::Unspecified => None,
+            _ => None,
         }
     };
     let sentences: Vec<String> = notes.iter().filter_map(describe).collect();

@@ -47,6 +47,7 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, rule
     let description = phrases::joined(": ", vec![assignment.slug.to_words(), describe_rule(how, rule)]);
     let mut plan = Plan::new(access, vec![assignment], ACTION, description);
     match how {
+        How::LikeClass(_) => return refuse(because::no_rule()),
         How::Missing(score) => score_missing_work(view, &mut plan, students, score)?,
         How::ScaleFrom(former) => scale(view, &mut plan, students, former)?,
         How::Add(by) => curve(view, &mut plan, students, Rule::Add(by), rule)?,
@@ -63,6 +64,7 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, rule
 fn check(assignment: &AssignmentRecord, how: How, rule: &GradeRule) -> Result<()> {
     match how {
         How::Add(by) => validate::points(&names::added_points(), by.saturating_abs())?,
+        How::LikeClass(_) => {}
         How::ScaleFrom(former) => validate::points("scale_from", former)?,
         How::Highest(score) | How::Mean(score) | How::AtLeast(score) | How::Missing(score) => {
             grade::check_score(assignment, score)?;
@@ -374,6 +376,7 @@ fn describe_rule(how: How, rule: &GradeRule) -> Words {
         How::Highest(target) => audit_messages::scaled_to_highest(&points(target)),
         How::Mean(target) => audit_messages::scaled_to_mean(&points(target)),
         How::ScaleFrom(former) => audit_messages::scaled_from(&points(former)),
+        How::LikeClass(_) => Words::default(),
         How::AtLeast(least) => audit_messages::at_least(&points(least)),
         How::Missing(score) => audit_messages::points_for_missing_work(&points(score)),
     };

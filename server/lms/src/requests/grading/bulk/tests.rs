@@ -588,7 +588,7 @@ mod any_rule {
                 let score = points::format(score);
                 change(&mut class, "ines", csv(&format!("student,hw1\n{user},{score}\n"))).unwrap();
             }
-            let rule = request("hw1", What::Rule(GradeRule { how: Some(how), within_possible, round_to, users: vec![] }));
+            let rule = request("hw1", What::Rule(GradeRule { how: Some(how), within_possible, round_to, ..Default::default() }));
             let Ok(previewed) = preview(&class, "ines", &rule) else {
                 // The preview fails if a score would exceed twice the maximum points, or if there is nothing to scale.
                 // In those cases, applying the change must fail too.

@@ -11,7 +11,7 @@ use lectern_proto::internal::v1::ScheduledRecalculation;
 use lectern_proto::v1;
 
 use crate::access::actor::Role;
-use crate::access::context::Tx;
+use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::grade;
 use crate::rules::audit;
@@ -63,4 +63,9 @@ pub(crate) fn recalculate_grades(
     };
     audit::write(tx, entry);
     Ok(v1::RecalculateGradesResponse {})
+}
+
+/// Lists the scores that a write would replace, hide or lower. No write has a preview yet.
+pub fn preview_score_write(_: &View<'_>, _: &v1::PreviewScoreWriteRequest) -> Result<v1::PreviewScoreWriteResponse> {
+    refuse(because::no_preview_yet())
 }
