@@ -428,9 +428,9 @@ impl Screen<Instructor> for HomeScreen {
                 if request == self.sign_out_request =>
             {
                 match result {
-                    Ok(()) => {
+                    Ok(signed_out) => {
                         cx.model.clear_user_data();
-                        account::finish_sign_out(cx);
+                        account::finish_sign_out(signed_out, cx);
                     }
                     Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
                 }

@@ -319,7 +319,9 @@ fn shared_messages(mode: ServerMode, effect: &shared::Effect) -> Vec<Message> {
             account::Effect::ChooseTimeZone { zone } => {
                 account::Message::TimeZoneChosen(result_for(mode, || zone.clone()))
             }
-            account::Effect::SignOut => account::Message::SignOutFinished(result_for(mode, || ())),
+            account::Effect::SignOut => {
+                account::Message::SignOutFinished(result_for(mode, || ()).map(|()| account::SignedOut::Confirmed))
+            }
             account::Effect::Join { .. } => account::Message::Joined(result_for(mode, || v1::JoinCourseResponse {
                 course_slug: "ph110".into(),
                 course_title: "Mechanics".into(),

@@ -1,5 +1,7 @@
+use std::time::Duration;
+
 use lectern_proto::v1;
-use lectern_walk::{Server, class};
+use lectern_walk::{Outage, Server, class};
 
 use super::{class_file, fill, select, staff};
 
@@ -77,4 +79,18 @@ fn account_is_unlinked_after_confirmation() {
     admin.press("y");
     admin.assert_shows("Unlinked.");
     assert_eq!(links(), []);
+}
+
+#[test]
+fn signing_out_works_during_an_outage() {
+    for applies_writes in [false, true] {
+        let server = class();
+        let mut ines = staff(&server, "ines", "O");
+        server.set_outage(Some(Outage { after_calls: 0, applies_writes }));
+        ines.press("y");
+        ines.wait(Duration::from_secs(5));
+
+        ines.assert_shows("Signed out on this computer");
+        ines.assert_hides("Computing");
+    }
 }

@@ -64,7 +64,9 @@ fn outcome(effect: &shared::Effect, result: Result<(), Failure>) -> shared::Mess
         shared::Effect::Account(account::Effect::AnswerInvitation { .. }) => {
             shared::Message::Account(account::Message::InvitationAnswered(result.map(|()| v1::EnrollmentState::Active)))
         }
-        shared::Effect::Account(_) => shared::Message::Account(account::Message::SignOutFinished(result)),
+        shared::Effect::Account(_) => {
+            shared::Message::Account(account::Message::SignOutFinished(result.map(|()| account::SignedOut::Confirmed)))
+        }
         shared::Effect::Discussion(effect) => shared::Message::Discussion(match effect {
             discussion::Effect::AskTutor(_) => unreachable!("the staff do not ask the tutor"),
             discussion::Effect::Change { change, .. } => discussion::Message::Changed(result.map(|()| changed(change))),

@@ -577,9 +577,9 @@ impl Screen<Student> for Home {
         match message {
             Message::LastHome(Some(home)) => self.show_cached(*home, cx),
             Message::Shared(shared::Message::Account(account::Message::SignOutFinished(left))) => match left {
-                Ok(()) => {
+                Ok(signed_out) => {
                     cx.run(Effect::ForgetHome { username: cx.model.account.username.clone() });
-                    account::finish_sign_out(cx);
+                    account::finish_sign_out(signed_out, cx);
                 }
                 Err(failure) => {
                     cx.toast(Tone::Bad, format!("Not signed out: {}", placeholders::failure_message(&failure)));

@@ -178,11 +178,20 @@ pub enum Message {
     /// The result of setting the time zone. Holds the account's new zone.
     TimeZoneChosen(Result<String, Failure>),
     /// The result of signing out.
-    SignOutFinished(Result<(), Failure>),
+    SignOutFinished(Result<SignedOut, Failure>),
     /// The result of joining a course.
     Joined(Result<v1::JoinCourseResponse, Failure>),
     /// The result of accepting or declining an invitation.
     InvitationAnswered(Result<v1::EnrollmentState, Failure>),
+}
+
+/// How far signing out got.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SignedOut {
+    /// The server no longer accepts the token.
+    Confirmed,
+    /// This computer has forgotten the token, but the server didn't answer.
+    Locally,
 }
 
 /// A successful sign-in.
@@ -366,26 +375,33 @@ async fn complete_sign_in(
     Ok(SignedIn { user: response.user.unwrap_or_default(), save_error })
 }
 
-async fn sign_out(session: &Session) -> Result<(), ClientError> {
-    match session.call(v1::SignOutRequest {}).await {
+async fn sign_out(session: &Session) -> Result<SignedOut, ClientError> {
+    let signed_out = match session.call(v1::SignOutRequest {}).await {
         // If the cluster no longer knows the token, the user is already signed out.
-        Ok(_) | Err(ClientError::NotSignedIn { .. }) => {}
+        Ok(_) | Err(ClientError::NotSignedIn { .. }) => SignedOut::Confirmed,
+        // The next user of a shared computer must not get this account, even during an outage.
+        Err(error) if error.is_transient() => SignedOut::Locally,
         Err(error) => return Err(error),
-    }
+    };
+
     session.client().set_token(None);
     if !session.identity().token_is_explicit {
         session.profiles().forget_token(&session.identity().profile)?;
     }
-    Ok(())
+    Ok(signed_out)
 }
 
 /// Returns to the sign-in screen. Call this after [`Message::SignOutFinished`].
-pub fn finish_sign_out<P: SharedScreens>(cx: &mut Cx<'_, P>) {
+pub fn finish_sign_out<P: SharedScreens>(signed_out: SignedOut, cx: &mut Cx<'_, P>) {
     let state = P::account(cx.model);
     state.signed_in = false;
     let username = state.username.clone();
     cx.reset(SignIn::new(&username));
-    cx.toast(Tone::Good, "Signed out.");
+
+    match signed_out {
+        SignedOut::Confirmed => cx.toast(Tone::Good, "Signed out."),
+        SignedOut::Locally => cx.toast(Tone::Bad, "Signed out on this computer, but the server didn't confirm it."),
+    }
 }
 
 #[cfg(test)]
