@@ -109,3 +109,16 @@ fn short_home_shows_the_tasks() {
     ines.assert_shows("Computing");
     ines.assert_shows("Needs you");
 }
+
+#[test]
+fn assistant_leaves_no_half_made_copy() {
+    let server = class();
+    server.run("ines extend set cs1/paper --section B --due 2026-09-12");
+    server.run("! tom assignment duplicate cs1/double");
+    server.run("! tom assignment duplicate cs1/paper");
+
+    server.run("! ines assignment show cs1/double-2");
+    server.run("! ines assignment show cs1/paper-2");
+    server.run("ines assignment duplicate cs1/paper");
+    server.run("ines assignment show cs1/paper-2");
+}

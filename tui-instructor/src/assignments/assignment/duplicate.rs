@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use jiff::Span;
 use jiff::tz::TimeZone;
-use lectern_client::{Destination, LocalFile};
+use lectern_client::{Code, Destination, LocalFile, Reason};
 use lectern_course_folder::settings::dates;
 use lectern_course_folder::{MAX_SLUG_CHARS, MAX_TITLE_BYTES};
 use lectern_features::coursework::assignment;
@@ -13,7 +13,7 @@ use lectern_features::grading::rubric;
 use lectern_features::quizzes::quiz;
 use lectern_files::scratch::Scratch;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
+use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Change, Error, Query as _, Result, Session};
 use lectern_text as text;
 
@@ -175,6 +175,8 @@ async fn create(copies: &Copies, session: &Session) -> Result<Vec<v1::Assignment
     }
     let scratch = Scratch::new()?;
     let template = Template::read(&copies.source, &scratch, session).await?;
+    template.check_role(course, session).await?;
+
     let mut created = Vec::new();
     for (index, slug) in (0..).zip(slugs) {
         let copy = AssignmentRef { course: course.clone(), assignment: slug };
@@ -198,11 +200,7 @@ async fn create_copy(
 ) -> Result<v1::Assignment> {
     template.create(copy, copies.settings(&template.settings, index, zone), session).await?;
     for extension in &template.section_extensions {
-        // Don't copy `excused`. A section is excused for a single occasion, such as a holiday.
-        let mut settings = v1::OverrideSettings { excused: false, ..extension.settings.unwrap_or_default() };
-        if settings == v1::OverrideSettings::default() {
-            continue;
-        }
+        let mut settings = recurring_settings(extension);
         for date in [&mut settings.unlock, &mut settings.due, &mut settings.lock].into_iter().flatten() {
             date.at_ms = date.at_ms.and_then(|ms| copies.move_date(ms, &template.settings, index, zone));
         }
@@ -219,6 +217,11 @@ async fn create_copy(
         crate::quizzes::quiz::publish(copy, session).await?;
     }
     assignment::get(copy, session).await
+}
+
+/// Leaves out `excused`, because a section is excused for a single occasion, such as a holiday.
+fn recurring_settings(extension: &v1::Override) -> v1::OverrideSettings {
+    v1::OverrideSettings { excused: false, ..extension.settings.unwrap_or_default() }
 }
 
 /// Extends an error message with the name of the copy that failed, and the number of copies already made.
@@ -263,9 +266,31 @@ impl Template {
             v1::ListOverridesRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
         let mut section_extensions: Vec<v1::Override> = session.list(request).await?;
         section_extensions.retain(|extension| !extension.section.is_empty());
+        section_extensions.retain(|extension| recurring_settings(extension) != v1::OverrideSettings::default());
         let attachments = download(&found.attachments, "attachment", scratch, session).await?;
         let test_files = download(&stored_tests, "test", scratch, session).await?;
         Ok(Self { settings, attachments, criteria, quiz: quiz_settings, checker, test_files, section_extensions })
+    }
+
+    /// Refuses a TA before anything is created, because the server would refuse them halfway through a copy.
+    async fn check_role(&self, course: &str, session: &Session) -> Result<()> {
+        let part = match (&self.checker, self.section_extensions.first()) {
+            (Some(_), _) => "tests",
+            (None, Some(_)) => "sections' dates",
+            (None, None) => return Ok(()),
+        };
+        let details = lectern_features::courses::course::get(&CourseArg::new(course), session).await?;
+        if details.my_type() != v1::EnrollmentType::Ta {
+            return Ok(());
+        }
+
+        let user = session.call(v1::WhoAmIRequest {}).await?.user.unwrap_or_default();
+        if user.rights.is_some_and(|rights| rights.admin) {
+            return Ok(());
+        }
+
+        let message = format!("only an instructor can copy this assignment's {part}");
+        Err(Error::refused(Code::PermissionDenied, Reason::WrongRole, message))
     }
 
     async fn create(&self, copy: &AssignmentRef, settings: v1::AssignmentSettings, session: &Session) -> Result<()> {
