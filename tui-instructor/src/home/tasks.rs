@@ -82,7 +82,7 @@ impl Task {
             (Kind::Threads, _) => open::unanswered_threads(course, cx),
             (Kind::Regrades, _) => cx.push(ListScreen::new(Regrades::new(course))),
             (Kind::Grade, Some(assignment)) => cx.push(QueueScreen::new(assignment).ungraded_only()),
-            (Kind::Post, Some(assignment)) => cx.push(QueueScreen::new(assignment)),
+            (Kind::Post, Some(assignment)) => cx.push(QueueScreen::for_posting(assignment)),
             _ => open::course(course, cx),
         }
     }

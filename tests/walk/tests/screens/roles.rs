@@ -122,3 +122,16 @@ fn assistant_leaves_no_half_made_copy() {
     server.run("ines assignment duplicate cs1/paper");
     server.run("ines assignment show cs1/paper-2");
 }
+
+#[test]
+fn task_of_posting_selects_the_unposted_grade() {
+    let server = class();
+    server.run("ines grade set cs1/essay dan 5");
+    server.run("ines grade hide cs1/essay dan");
+    let mut ines = Staff::open(&server, "ines");
+    ines.press("2");
+    select(&mut ines, "Essay");
+    ines.press("enter");
+
+    ines.assert_shows("▸ Name of dan");
+}

@@ -53,6 +53,8 @@ const PROGRESS_BAR_WIDTH: usize = 10;
 /// The students' own extensions by username. The table's columns share them with the screen.
 type Extensions = Rc<RefCell<BTreeMap<String, v1::OverrideSettings>>>;
 
+type SubmissionTable = Table<v1::SubmissionSummary>;
+
 /// Lists an assignment's submissions, and lets the user start grading and post or hide grades.
 pub struct QueueScreen {
     hw: AssignmentRef,
@@ -71,6 +73,15 @@ impl QueueScreen {
     /// Creates the queue for an assignment. `assignment` doesn't need all its fields filled in, since it is reloaded
     /// when the screen opens.
     pub fn new(assignment: v1::Assignment) -> Self {
+        Self::with_table(assignment, |table| table)
+    }
+
+    /// Like `new`, but selects the first grade that isn't posted.
+    pub fn for_posting(assignment: v1::Assignment) -> Self {
+        Self::with_table(assignment, |table| table.queue(|row| row.grade.as_ref().is_some_and(|grade| !grade.posted)))
+    }
+
+    fn with_table(assignment: v1::Assignment, adapt: fn(SubmissionTable) -> SubmissionTable) -> Self {
         let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
         let username = |row: &v1::SubmissionSummary| labels::username(row.submitter.as_ref());
         let extensions = Extensions::default();
@@ -81,7 +92,7 @@ impl QueueScreen {
         live.put(assignment);
         Self {
             assignment: live,
-            list: LiveTable::new(Submissions { hw: hw.clone() }, table, "the submissions"),
+            list: LiveTable::new(Submissions { hw: hw.clone() }, adapt(table), "the submissions"),
             ungraded_only: false,
             mine_only: false,
             section: SectionFilter::new(&hw.course),
