@@ -215,10 +215,10 @@ pub const ENTRIES: &[Entry] = &[
         .words("download all students' files, download homework, zip, grade offline, get everyone's code")
         .command("submission download {}")
         .keys(&[queue::FETCH_WORK]),
-    Entry::new("Assign graders", ANY, |it, cx| cx.push(ListScreen::new(Graders { hw: it.hw() })))
+    Entry::new("Review graders", ANY, |it, cx| cx.push(ListScreen::new(Graders { hw: it.hw() })))
         .words(
-            "split the grading between TAs, divide, distribute, share the grading, who grades what, grading \
-             progress, allocate markers, hand out grading to TAs, assign submissions to TAs, delegate",
+            "split the grading between TAs, divide, distribute, assign graders, who grades what, grading \
+             progress, allocate markers, hand out grading to TAs, assign submissions to TAs, delegate, share the grading",
         )
         .command("grader list {}")
         .covers(&["grader assign"])

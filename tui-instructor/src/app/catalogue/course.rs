@@ -127,8 +127,8 @@ pub const ENTRIES: &[Entry] = &[
         .keys(&[REGRADES])
         .shows(&[&REGRADES_SCOPE, &REGRADE_SCOPE])
         .page("regrade-requests", "Regrade requests"),
-    Entry::new("Decide on late work", COURSE, |it, cx| open_tab(it, Section::Requests, cx))
-        .words("accept a late submission, late work requests, after closing")
+    Entry::new("Review late work", COURSE, |it, cx| open_tab(it, Section::Requests, cx))
+        .words("accept a late submission, decide on late work, late work requests, after closing")
         .command("late-work list {}")
         .covers(&["late-work"])
         .tab("requests")
