@@ -98,7 +98,7 @@ pub const ENTRIES: &[Entry] = &[
     Entry::new("Edit tests", ANY, |it, cx| build(it, Part::NewTest, cx))
         .words(
             "add test cases, set up the autograder, upload unit tests, automatic grading, hidden tests, input and \
-             output",
+             output, make tests from my solution",
         )
         .command("test set {} FOLDER")
         .covers(&["test new"])

@@ -14,7 +14,7 @@ pub const SHELL_ONLY: &[(&str, &str)] = &[
     ("course pull", ""),
     ("course export", "back up a course"),
     ("course import", "restore a course"),
-    ("course convert", "import a course from canvas, migrate"),
+    ("course convert", "import a course from canvas, import from canvas, migrate"),
     ("course retention", "data retention"),
     ("course load", ""),
     ("test approvals", ""),
