@@ -16,7 +16,7 @@ pub enum CommentCommand {
     Keep {
         /// The course, such as `cs101`.
         course: CourseArg,
-        /// The text (Markdown); `-` for standard input.
+        /// The text; `-` for standard input.
         text: String,
         /// Share it with all graders of the course.
         #[arg(long)]

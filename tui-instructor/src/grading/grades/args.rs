@@ -18,7 +18,7 @@ pub struct SetGradeArgs {
     /// The score before any late penalty, such as 87.5.
     #[arg(value_parser = format::parse_points)]
     pub score: i64,
-    /// A comment for the student (Markdown); `-` for standard input.
+    /// A comment for the student; `-` for standard input.
     #[arg(long, conflicts_with = "feedback_file")]
     pub feedback: Option<String>,
     /// A file with a comment for the student; `-` for standard input.

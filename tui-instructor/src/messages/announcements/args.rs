@@ -40,7 +40,7 @@ pub enum AnnouncementCommand {
         /// The new title.
         #[arg(long, required_unless_present = "body")]
         title: Option<String>,
-        /// The new text (Markdown); `-` for standard input.
+        /// The new text; `-` for standard input.
         #[arg(long)]
         body: Option<String>,
     },

@@ -25,7 +25,7 @@ pub struct PublishArgs {
     /// Use this thread's last answer that staff wrote or endorsed.
     #[arg(long, value_name = "NUMBER", required_unless_present = "answer", conflicts_with = "answer")]
     pub thread: Option<u64>,
-    /// The answer (Markdown); `-` for standard input.
+    /// The answer; `-` for standard input.
     #[arg(long)]
     pub answer: Option<String>,
 }

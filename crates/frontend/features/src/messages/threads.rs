@@ -85,7 +85,7 @@ pub enum ThreadCommand {
 #[derive(Args, Debug)]
 #[group(required = true, multiple = false)]
 pub struct BodyArgs {
-    /// The text (Markdown); `-` for standard input.
+    /// The text; `-` for standard input.
     #[arg(long)]
     pub body: Option<String>,
     /// Read the text from this file; `-` for standard input.

@@ -103,7 +103,7 @@ pub fn answer_labels(message: &v1::ThreadMessage) -> Vec<String> {
 pub struct AskArgs {
     /// `cs101`, or `cs101/hw3` for a question on an assignment.
     pub scope: ScopeArg,
-    /// Your question (Markdown); `-` for standard input.
+    /// Your question; `-` for standard input.
     pub question: String,
     /// Ask the tutor instead of the course's staff. The staff can read what you ask the tutor.
     #[arg(long)]
@@ -146,7 +146,7 @@ pub enum EndorseCommand {
         thread: NumberedArg,
         /// The answer's number in the thread.
         message: u32,
-        /// The new text (Markdown); `-` for standard input.
+        /// The new text; `-` for standard input.
         text: String,
         /// The revision that your correction is based on, from `thread show --json`. The correction is refused if the
         /// answer has changed since then.
