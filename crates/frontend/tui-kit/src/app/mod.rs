@@ -10,7 +10,9 @@ mod demo;
 mod dock;
 mod errand;
 mod frame;
+mod input;
 mod inspect;
+mod leave;
 mod link;
 mod menu;
 mod operations;
@@ -22,35 +24,28 @@ mod stack;
 
 use std::collections::{BTreeSet, VecDeque};
 
-use crossterm::event::{KeyEvent, KeyEventKind, MouseButton, MouseEvent, MouseEventKind};
+use crossterm::event::{KeyEvent, KeyEventKind, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
 use lectern_client::{Link, WatchItem};
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::Rect;
 
-use crate::action::{
-    Action, BACK, CLUSTER, HELP, PALETTE, QUIT, READ_BACK, READ_ON, REDO, REDRAW, REFRESH, SUSPEND, Scope, UNDO,
-};
-use crate::chord::Chord;
+use crate::action::{Action, REFRESH, Scope};
 use crate::cluster::history::History;
-use crate::demo::DemoApp;
-use crate::guest;
-use crate::keyboard_layout;
 use crate::keymap::Keymap;
-use crate::operation::LiveData;
 use crate::program::{Incoming, Program};
 use crate::remote::RequestId;
 use crate::render_context::RenderContext;
-use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, UpdateOutput};
+use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, UpdateOutput};
 use crate::selection::Selection;
 use crate::theme::Theme;
-use crate::widgets::{Part, undo};
+use crate::widgets::Part;
 use changes::{Backlog, Gathering};
-use confirm::{ConfirmDialog, OnConfirm};
+use confirm::ConfirmDialog;
 use dock::DockState;
 use errand::Errand;
 pub use inspect::{Focus, Offer};
 use link::LinkStatus;
-use menu::{Mode, ShellCommand};
+use menu::ShellCommand;
 pub(crate) use operations::Operations;
 use overlay::Overlay;
 
@@ -391,191 +386,6 @@ impl<P: Program> App<P> {
         self.focused().is_some_and(|layer| layer.screen.text_focus())
     }
 
-    fn key(&mut self, key: KeyEvent) {
-        self.end_errand();
-        if self.overlay.is_some() {
-            return self.overlay_key(key);
-        }
-        let Some(scope) = self.scope() else { return };
-
-        let mut chord = Chord::of(&key);
-        if self.keymap.action(scope, chord).is_none() {
-            if self.text_focus() {
-                self.hint_at_option_key(scope, key);
-            } else if keyboard_layout::is_unknown_letter(key) {
-                self.show_toast(Tone::Plain, "Switch to a Latin keyboard layout to use shortcuts.".into());
-            }
-            chord = Chord::of(&keyboard_layout::to_latin(key));
-        }
-
-        if let Some(action) = self.demo_action(chord) {
-            return self.act(action);
-        }
-        match self.bound_action(chord) {
-            Some(&QUIT) if self.text_focus() && !chord.is_character() => self.copy_or_quit(key),
-            Some(action) if !self.text_focus() || (action.in_text && !chord.edits_text()) => self.act(action),
-            _ => self.with_focused(|screen, cx| screen.key(key, cx)),
-        }
-    }
-
-    /// Returns the action that `chord` is bound to on the focused screen.
-    fn bound_action(&self, chord: Chord) -> Option<&'static Action> {
-        let of_screen = self.keymap.action(self.scope()?, chord);
-        let of_field = if self.text_focus() { self.keymap.editing_action(chord) } else { None };
-        of_screen.or_else(|| self.dock_action(chord)).or_else(|| self.banner_action(chord)).or(of_field)
-    }
-
-    /// Handles the quit key in a text field: copies the selection if there is one, and quits otherwise.
-    fn copy_or_quit(&mut self, key: KeyEvent) {
-        let issued = self.out.issued.len();
-        self.with_focused(|screen, cx| screen.key(key, cx));
-        if self.out.issued.len() == issued {
-            self.act(&QUIT);
-        }
-    }
-
-    fn paste(&mut self, text: &str) {
-        match &mut self.overlay {
-            Some(Overlay::Menu(menu)) => menu.paste(text),
-            Some(_) => {}
-            None => self.with_focused(|screen, cx| screen.paste(text, cx)),
-        }
-    }
-
-    fn mouse(&mut self, event: MouseEvent) {
-        self.end_errand();
-        if self.overlay.is_some() {
-            return self.menu_mouse(event);
-        }
-        let at = Position::new(event.column, event.row);
-        let dock = self.shown_dock().map(|layer| layer.id).filter(|_| self.dock_area.get().contains(at));
-        if event.kind == MouseEventKind::Down(MouseButton::Left) {
-            let hit = self.click_targets.borrow().iter().find(|(area, _)| area.contains(at)).map(|(_, action)| *action);
-            if let Some(action) = hit {
-                return self.act(action);
-            }
-            let depth = self.breadcrumbs.borrow().iter().find(|(area, _)| area.contains(at)).map(|(_, depth)| *depth);
-            if let Some(depth) = depth {
-                return self.go_back_to(depth);
-            }
-        }
-        if matches!(event.kind, MouseEventKind::Down(_)) && self.shown_dock().is_some() {
-            self.dock_state = if dock.is_some() { DockState::Focused } else { DockState::Shown };
-        }
-
-        // A right click first selects the row under the pointer.
-        if let Some(id) = dock.or(self.top()) {
-            self.with_screen(id, |screen, cx| screen.mouse(event, cx));
-        }
-        if event.kind == MouseEventKind::Down(MouseButton::Right) {
-            self.open_menu(Mode::Keys(Some(at)));
-        }
-    }
-
-    /// Returns the reason why an action is currently disabled, or `None` if it is enabled.
-    fn disabled(&self, action: &Action) -> Option<String> {
-        if *action == SUSPEND && !lectern_platform::System::CURRENT.is_unix() {
-            return Some("Windows can't suspend a program.".into());
-        }
-        if let Some(banner) = self.banner_for(action) {
-            return banner.disabled(action, &self.model);
-        }
-        let by_screen = || self.focused()?.screen.disabled(action, &self.model);
-        let by_catalogue = || self.unavailable(self.entry_for(action)?, &self.selection());
-        let by_role = || self.forbidden(action);
-        guest::disabled_reason::<P>(action).map(str::to_owned).or_else(by_role).or_else(by_screen).or_else(by_catalogue)
-    }
-
-    /// Performs an action. If the action is disabled, shows the reason in a toast instead.
-    fn act(&mut self, action: &'static Action) {
-        if self.layers.is_empty() || self.act_in_demo(action) {
-            return;
-        }
-        if let Some(reason) = self.disabled(action) {
-            return self.show_toast(Tone::Bad, reason);
-        }
-        match *action {
-            QUIT => self.quit(None),
-            HELP => self.open_menu(Mode::Keys(None)),
-            PALETTE => self.open_menu(Mode::Search),
-            CLUSTER => self.toggle_panel(),
-            READ_ON | READ_BACK => self.ctx.overflow.act(action),
-            REDRAW => self.terminal_request.redraw = true,
-            SUSPEND => self.terminal_request.suspend = true,
-            REFRESH => self.with_focused(|screen, cx| {
-                screen.queries().into_iter().for_each(LiveData::expire);
-                screen.act(action, cx);
-            }),
-            UNDO | REDO if self.text_focus() => {
-                self.with_focused(|screen, cx| screen.key(undo::key_for(action).into(), cx));
-            }
-            BACK if self.is_dock_focused() => self.dock_state = DockState::Hidden,
-            BACK => {
-                if self.with_top(|screen, cx| screen.act(action, cx)) == Some(false) {
-                    self.back();
-                }
-            }
-            _ if self.banner_for(action).is_some() => self.with_banner(|screen, cx| _ = screen.act(action, cx)),
-            _ if P::dock(&self.model).is_some_and(|dock| dock.toggle == action) => self.toggle_dock(),
-            _ => self.act_on_screen(action),
-        }
-    }
-
-    fn back(&mut self) {
-        if self.layers.len() < 2 {
-            let key = self.scope().map(|scope| self.keymap.display_key(scope, &QUIT)).unwrap_or_default();
-            return self.show_toast(Tone::Plain, format!("Press {key} to quit."));
-        }
-        let Some(layer) = self.layers.last() else { return };
-        let question = match layer.screen.unsaved(&self.model) {
-            Some(Unsaved::Typed(what)) => ConfirmDialog::discard(&what, OnConfirm::Pop(layer.id)),
-            Some(Unsaved::ShownOnce(question)) => ConfirmDialog::leave(question, OnConfirm::Pop(layer.id)),
-            Some(Unsaved::InFlight(what)) => ConfirmDialog::close_while_sending(&what, layer.id),
-            Some(Unsaved::SavedLocally(_)) | None => return self.out.moves.push((None, Navigation::Pop)),
-        };
-        self.overlay = Some(Overlay::Confirm(question));
-    }
-
-    /// Returns the confirmation dialog to show before quitting, if some typed text has not reached the cluster yet.
-    fn quit_confirmation(&self) -> Option<ConfirmDialog> {
-        let screens = self.layers.iter().rev().chain(&self.dock).map(|layer| layer.screen.unsaved(&self.model));
-        screens.chain([P::unsaved(&self.model)]).find_map(|unsaved| match unsaved? {
-            Unsaved::Typed(what) => Some(ConfirmDialog::discard(&what, OnConfirm::Quit)),
-            Unsaved::SavedLocally(what) if lectern_session::guest::is_on() => {
-                Some(ConfirmDialog::discard(&what, OnConfirm::Quit))
-            }
-            Unsaved::SavedLocally(what) => Some(ConfirmDialog::quit_with_local_draft(&what)),
-            Unsaved::ShownOnce(question) => Some(ConfirmDialog::leave(question, OnConfirm::Quit)),
-            Unsaved::InFlight(_) => None,
-        })
-    }
-
-    /// Quits, after asking about unsaved text. In the demo, `next_app` then opens.
-    fn quit(&mut self, next_app: Option<DemoApp>) {
-        if let Some(demo) = &mut self.demo {
-            demo.next_app = next_app;
-        }
-        match self.quit_confirmation() {
-            Some(question) => self.overlay = Some(Overlay::Confirm(question)),
-            None => self.begin_quit(false),
-        }
-    }
-
-    /// Starts quitting. The program exits once all pending writes have finished.
-    fn begin_quit(&mut self, discard_unsaved: bool) {
-        self.each_screen(|screen, cx| screen.on_quit(cx));
-        self.overlay = Some(Overlay::Quitting { discard_unsaved });
-    }
-
-    /// Exits now that all writes have finished. If a write was rejected, the user's text is still unsaved, so this
-    /// function first asks for confirmation. `discard_unsaved` skips that confirmation.
-    fn complete_quit(&mut self, discard_unsaved: bool) {
-        match self.quit_confirmation().filter(|_| !discard_unsaved) {
-            Some(question) => self.overlay = Some(Overlay::Confirm(question)),
-            None => self.ended = true,
-        }
-    }
-
     fn show_toast(&mut self, tone: Tone, message: String) {
         self.show_toast_from(self.top(), tone, message);
     }
@@ -672,70 +482,6 @@ impl<P: Program> App<P> {
             self.complete_quit(discard_unsaved);
         }
         issued
-    }
-
-    /// Applies queued navigation steps. Screens may queue more steps as they open or close, and those steps are applied
-    /// too.
-    fn apply_moves(&mut self) {
-        while !self.out.moves.is_empty() {
-            for (source, step) in std::mem::take(&mut self.out.moves) {
-                self.apply(source, step);
-            }
-        }
-    }
-
-    /// Applies a navigation step requested by the screen `source`. If `source` is `None`, the step applies to the top
-    /// screen.
-    fn apply(&mut self, source: Option<ScreenId>, step: Navigation<P>) {
-        let top = self.layers.len().saturating_sub(1);
-        let at = match source {
-            None => Some(top),
-            Some(id) => self.layers.iter().position(|layer| layer.id == id),
-        };
-        let of_source = || Some(self.layers.get(at?)?.selection(&self.model));
-        let selection = self.errand.selection.clone().or_else(of_source).unwrap_or_default();
-
-        match (step, at) {
-            (Navigation::Push(screen), at) => self.push(at.map_or(self.layers.len(), |at| at + 1), screen, selection),
-            (Navigation::Pop, Some(at)) if self.layers.len() > 1 => {
-                self.close(at);
-                if at == top {
-                    self.with_top(|screen, cx| screen.resumed(cx));
-                }
-            }
-            // The screen is the only one left, or is already closed.
-            (Navigation::Pop, _) => {}
-            (Navigation::Replace(screen), Some(at)) => {
-                self.close(at);
-                self.open(at, screen, selection);
-            }
-            (Navigation::Replace(screen), None) => self.open(self.layers.len(), screen, selection),
-            (Navigation::Reset(screen), _) => {
-                for layer in self.layers.drain(..).chain(self.dock.take()).chain(self.banner.take()) {
-                    self.out.operations.close(layer.id);
-                    self.closed.push(layer.id);
-                }
-                self.open(0, screen, Selection::default());
-            }
-            (Navigation::FocusDock, _) => self.focus_dock(),
-            (Navigation::Quit, _) => self.begin_quit(false),
-        }
-    }
-
-    fn open(&mut self, at: usize, screen: Box<dyn Screen<P>>, opened_for: Selection) {
-        let id = ScreenId(self.next_screen);
-        self.next_screen += 1;
-        self.layers.insert(at.min(self.layers.len()), Layer { opened_for, ..Layer::new(id, screen) });
-        self.uncover_top();
-        self.with_screen(id, |screen, cx| screen.opened(cx));
-    }
-
-    fn close(&mut self, at: usize) {
-        let id = self.layers[at].id;
-        self.with_screen(id, |screen, cx| screen.closing(cx));
-        self.layers.remove(at);
-        self.out.operations.close(id);
-        self.closed.push(id);
     }
 }
 

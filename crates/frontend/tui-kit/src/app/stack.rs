@@ -1,16 +1,80 @@
-//! Opens a screen over the others, without letting the stack grow forever or hold the same work twice.
+//! Opens and closes screens, without letting the stack grow forever or hold the same work twice.
 
 use super::overlay::MAX_ESC_PRESSES;
 use super::{App, Layer};
 use crate::action::BACK;
 use crate::program::Program;
-use crate::screen::{Screen, Tone, Unsaved};
+use crate::screen::{Navigation, Screen, ScreenId, Tone, Unsaved};
 use crate::selection::Selection;
 
 /// The menu opens everything over the current screen. Beyond this depth, the oldest screens close.
 const MAX_DEPTH: usize = 12;
 
 impl<P: Program> App<P> {
+    /// Applies queued navigation steps. Screens may queue more steps as they open or close, and those steps are applied
+    /// too.
+    pub(super) fn apply_moves(&mut self) {
+        while !self.out.moves.is_empty() {
+            for (source, step) in std::mem::take(&mut self.out.moves) {
+                self.apply(source, step);
+            }
+        }
+    }
+
+    /// Applies a navigation step requested by the screen `source`. If `source` is `None`, the step applies to the top
+    /// screen.
+    fn apply(&mut self, source: Option<ScreenId>, step: Navigation<P>) {
+        let top = self.layers.len().saturating_sub(1);
+        let at = match source {
+            None => Some(top),
+            Some(id) => self.layers.iter().position(|layer| layer.id == id),
+        };
+        let of_source = || Some(self.layers.get(at?)?.selection(&self.model));
+        let selection = self.errand.selection.clone().or_else(of_source).unwrap_or_default();
+
+        match (step, at) {
+            (Navigation::Push(screen), at) => self.push(at.map_or(self.layers.len(), |at| at + 1), screen, selection),
+            (Navigation::Pop, Some(at)) if self.layers.len() > 1 => {
+                self.close(at);
+                if at == top {
+                    self.with_top(|screen, cx| screen.resumed(cx));
+                }
+            }
+            // The screen is the only one left, or is already closed.
+            (Navigation::Pop, _) => {}
+            (Navigation::Replace(screen), Some(at)) => {
+                self.close(at);
+                self.open(at, screen, selection);
+            }
+            (Navigation::Replace(screen), None) => self.open(self.layers.len(), screen, selection),
+            (Navigation::Reset(screen), _) => {
+                for layer in self.layers.drain(..).chain(self.dock.take()).chain(self.banner.take()) {
+                    self.out.operations.close(layer.id);
+                    self.closed.push(layer.id);
+                }
+                self.open(0, screen, Selection::default());
+            }
+            (Navigation::FocusDock, _) => self.focus_dock(),
+            (Navigation::Quit, _) => self.begin_quit(false),
+        }
+    }
+
+    pub(super) fn open(&mut self, at: usize, screen: Box<dyn Screen<P>>, opened_for: Selection) {
+        let id = ScreenId(self.next_screen);
+        self.next_screen += 1;
+        self.layers.insert(at.min(self.layers.len()), Layer { opened_for, ..Layer::new(id, screen) });
+        self.uncover_top();
+        self.with_screen(id, |screen, cx| screen.opened(cx));
+    }
+
+    pub(super) fn close(&mut self, at: usize) {
+        let id = self.layers[at].id;
+        self.with_screen(id, |screen, cx| screen.closing(cx));
+        self.layers.remove(at);
+        self.out.operations.close(id);
+        self.closed.push(id);
+    }
+
     /// Opens `screen` at depth `at`.
     ///
     /// If it is exclusive and already open, this returns to the open copy. A copy that shows another student closes
