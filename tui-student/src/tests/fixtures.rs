@@ -356,6 +356,7 @@ pub fn grades() -> Grades {
             current_possible: 10 * POINT,
             final_score: 19 * POINT / 2,
             final_possible: 20 * POINT,
+            ..Default::default()
         }],
         total: v1::CourseTotal {
             current: Some(9_500),

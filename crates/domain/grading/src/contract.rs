@@ -90,6 +90,7 @@ pub fn group_totals(groups: &[AssignmentGroup], totals: &Totals) -> Vec<GroupTot
             current_possible: sums.current.possible,
             final_score: sums.r#final.score,
             final_possible: sums.r#final.possible,
+            ..GroupTotal::default()
         })
         .collect()
 }
