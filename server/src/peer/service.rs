@@ -263,8 +263,9 @@ impl InboundStream {
                         hub.shared.inbox.push(Input::StateHash { node: from, index: chain.index, hash });
                     }
                 }
-                // Ignore repeated handshake frames, and unknown frames from a newer release.
-                Some(peer_frame::Kind::Introduction(_) | peer_frame::Kind::Proof(_)) | None => {}
+                // Ignore padding, repeated handshake frames, and unknown frames from a newer release.
+                Some(peer_frame::Kind::Introduction(_) | peer_frame::Kind::Proof(_) | peer_frame::Kind::Padding(_))
+                | None => {}
             }
         }
     }
