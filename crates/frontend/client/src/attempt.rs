@@ -33,7 +33,7 @@ const MAX_TOKEN_BYTES: usize = 1024;
 /// A request of this size can clog a slow link.
 pub(crate) const LARGE_REQUEST_BYTES: usize = 128 << 10;
 /// The calls that preview or make a change to a whole class. Their time grows with the class.
-const BULK_CALLS: [&str; 8] = [
+const BULK_CALLS: [&str; 9] = [
     v1::ChangeGradesRequest::PATH,
     v1::GiveFeedbackRequest::PATH,
     v1::ImportRosterRequest::PATH,
@@ -42,6 +42,7 @@ const BULK_CALLS: [&str; 8] = [
     v1::PreviewDeletionRequest::PATH,
     v1::PreviewFeedbackRequest::PATH,
     v1::PreviewRuleChangesRequest::PATH,
+    v1::PreviewScoreWriteRequest::PATH,
 ];
 
 /// An encoded request with its idempotency key.
