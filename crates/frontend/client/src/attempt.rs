@@ -2,7 +2,7 @@
 //!
 //! A subcommand gives up on a silent node after a timeout. An open app waits for as long as its node answers pings,
 //! because a class that repeats its slow calls keeps the cluster overloaded. A bulk call waits in the same way, because
-//! a retry would only start its work again.
+//! a retry would only start its work again. The timeout of an upload starts when the node has all of it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,7 +21,7 @@ use crate::error::{FailureKind, final_error};
 use crate::failure::{AttemptError, status_message};
 use crate::issuer::{TokenDecision, other_cluster_status};
 use crate::node::{Lane, Node};
-use crate::{Client, ClientError, Secret};
+use crate::{Client, ClientError, Secret, hedge};
 
 /// The response header that holds the leader's client address.
 const LEADER_HEADER: &str = "lectern-leader";
@@ -32,6 +32,8 @@ const MAX_RESPONSE_BYTES: usize = 32 * 1024 * 1024;
 const MAX_TOKEN_BYTES: usize = 1024;
 /// A request of this size can clog a slow link.
 pub(crate) const LARGE_REQUEST_BYTES: usize = 128 << 10;
+/// On a slow link, a request of this size outlasts a subcommand's keep-alive.
+const UPLOAD_BYTES: usize = 32 << 10;
 /// The calls that preview or make a change to a whole class. Their time grows with the class.
 const BULK_CALLS: [&str; 9] = [
     v1::ChangeGradesRequest::PATH,
@@ -81,7 +83,7 @@ impl Attempt<'_> {
         let result = tokio::select! {
             biased;
             result = self.exchange(node, &connection, time_limit) => result,
-            () = connection.ping_until_dead(), if self.waits_for_pings() => {
+            () = connection.ping_until_dead(), if self.waits_for_pings() || connection.uplink().is_some() => {
                 Err(AttemptError::no_response(&node.address, began.elapsed()))
             }
         };
@@ -136,21 +138,25 @@ impl Attempt<'_> {
             })
         };
 
-        match timeout(time_limit, call).await {
-            Ok(Ok(response)) => {
+        let answer = match connection.uplink() {
+            Some(uplink) => Box::pin(uplink.call(self.raw.request.len(), time_limit, call)).await,
+            None => timeout(time_limit, call).await.ok(),
+        };
+        match answer {
+            Some(Ok(response)) => {
                 if let Some(leader) = leader_hint(response.metadata()) {
                     client.nodes().set_leader(&leader, client.options());
                 }
                 Ok(response.into_inner())
             }
-            Ok(Err(failure)) => {
+            Some(Err(failure)) => {
                 if !failure.has_server_reason() && failure.kind != FailureKind::Final {
                     node.drop_connection(connection);
                 }
                 Err(failure)
             }
-            Err(_) => {
-                if self.raw.request.len() < LARGE_REQUEST_BYTES {
+            None => {
+                if self.lane() == Lane::Calls && self.raw.request.len() < LARGE_REQUEST_BYTES {
                     Arc::clone(connection).check_later();
                 } else {
                     // The request may still be clogging the connection.
@@ -215,8 +221,10 @@ impl Attempt<'_> {
     }
 
     fn lane(&self) -> Lane {
-        let is_upload = self.raw.path == v1::PutChunkRequest::PATH;
-        if is_upload && self.client.stays_open() { Lane::Uploads } else { Lane::Calls }
+        // An open app's calls wait for pings instead, and a hedged call has no time for a handshake.
+        let is_large =
+            self.raw.request.len() >= UPLOAD_BYTES && !self.client.stays_open() && !hedge::is_hedged(self.raw);
+        if is_large || self.raw.path == v1::PutChunkRequest::PATH { Lane::Uploads } else { Lane::Calls }
     }
 
     fn stays_with_its_node(&self) -> bool {
@@ -244,7 +252,7 @@ impl Attempt<'_> {
 /// Returns the factor by which to multiply the configured timeout for this attempt.
 fn timeout_factor(path: &str, attempt: u32) -> u32 {
     // Drawing a PDF page can take seconds. An early retry would only make another node start the same work.
-    // A chunk shares its link with the other chunks in flight, and an early retry would send them all again.
+    // The leader paces chunks, so one waits for those before it. An early retry would send it again.
     let extra_doublings = match path {
         v1::RenderPageRequest::PATH => 3,
         v1::PutChunkRequest::PATH => 2,

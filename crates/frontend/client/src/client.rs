@@ -18,6 +18,9 @@ use crate::subscription::MOVE_TIME;
 use crate::watch::{EventStream, Placement, StatusStream};
 use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call};
 
+/// The timeout of an attempt on a saturated link. A node's own timeout is 1.5 times this value.
+const SLOW_LINK_TIMEOUT: Duration = Duration::from_mins(1);
+
 /// A connection to a cluster, through any of its nodes.
 ///
 /// Writes go to the leader if it is known, and reads to the node that responded most recently. After
@@ -72,7 +75,7 @@ impl Client {
 
     /// Returns a client with its own connections and longer timeouts. On a saturated network, keep-alive replies arrive
     /// so late that the normal timeouts would drop the connection.
-    pub(crate) fn with_longer_timeouts(&self, timeout: Duration) -> Result<Self, ClientError> {
+    pub(crate) fn with_longer_timeouts(&self) -> Result<Self, ClientError> {
         let (token, issuer) = self.credentials();
         // Never exceed the transfer timeout, which the user may have shortened.
         let limit = self.options().transfer_timeout;
@@ -81,9 +84,9 @@ impl Client {
             trust: self.trust(),
             token,
             issuer,
-            attempt_timeout: timeout.min(limit),
-            call_deadline: (timeout * 2).min(limit),
-            first_contact_deadline: (timeout * 2).min(limit),
+            attempt_timeout: SLOW_LINK_TIMEOUT.min(limit),
+            call_deadline: (SLOW_LINK_TIMEOUT * 2).min(limit),
+            first_contact_deadline: (SLOW_LINK_TIMEOUT * 2).min(limit),
             ..self.options().clone()
         };
         let client = Self::connect(options)?;

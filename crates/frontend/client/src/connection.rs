@@ -20,6 +20,7 @@ use tonic::{Request, Status};
 
 use crate::ClientOptions;
 use crate::backoff::doubled;
+use crate::uplink::Uplink;
 
 /// The cheapest call that a node serves, from gRPC's Health Checking Protocol. tonic can't send an HTTP/2 ping on demand.
 const PING_PATH: &str = "/grpc.health.v1.Health/Check";
@@ -34,7 +35,7 @@ const MISS_MEMORY: Duration = Duration::from_mins(2);
 #[derive(Debug)]
 pub(crate) struct PingTimes {
     /// How long a call waits before the first ping: a second by default.
-    silence: Duration,
+    pub(crate) silence: Duration,
     /// Four seconds by default.
     first_timeout: Duration,
     /// When the recent pings went unanswered.
@@ -47,7 +48,7 @@ impl PingTimes {
         Self { silence: attempt_timeout / 2, first_timeout: attempt_timeout * 2, misses: Mutex::default() }
     }
 
-    fn timeout(&self) -> Duration {
+    pub(crate) fn timeout(&self) -> Duration {
         self.first_timeout * doubled(u32::try_from(self.recent_misses().len()).unwrap_or(u32::MAX))
     }
 
@@ -62,6 +63,8 @@ impl PingTimes {
 #[derive(Debug)]
 pub(crate) struct Connection {
     channel: Channel,
+    /// Only a connection for large requests has one.
+    uplink: Option<Arc<Uplink>>,
     ping_times: Arc<PingTimes>,
     cluster_ids: OnceCell<Vec<String>>,
     /// When the node last answered anything.
@@ -73,9 +76,10 @@ pub(crate) struct Connection {
 }
 
 impl Connection {
-    pub(crate) fn new(channel: Channel, ping_times: Arc<PingTimes>) -> Self {
+    pub(crate) fn new(channel: Channel, uplink: Option<Arc<Uplink>>, ping_times: Arc<PingTimes>) -> Self {
         Self {
             channel,
+            uplink,
             ping_times,
             cluster_ids: OnceCell::new(),
             heard_at: Mutex::default(),
@@ -86,6 +90,10 @@ impl Connection {
 
     pub(crate) fn channel(&self) -> Channel {
         self.channel.clone()
+    }
+
+    pub(crate) fn uplink(&self) -> Option<&Uplink> {
+        self.uplink.as_deref()
     }
 
     /// Returns the id of the node's cluster, followed by the ids of the clusters that it was restored from.
@@ -112,10 +120,15 @@ impl Connection {
         let _ = self.is_dead.subscribe().wait_for(|is_dead| *is_dead).await;
     }
 
-    /// Waits until the connection is found dead, and pings it meanwhile. Each pause
+    /// Waits until the connection is found dead, and pings it meanwhile. Without an uplink, each pause
     /// is twice as long as the last, so that a long wait adds little load.
     pub(crate) async fn ping_until_dead(&self) {
         let pings = async {
+            if let Some(uplink) = self.uplink() {
+                uplink.fallen_silent().await;
+                return self.record_death(true);
+            }
+
             let mut silence = self.ping_times.silence;
             loop {
                 let since = Instant::now();
@@ -150,11 +163,15 @@ impl Connection {
             return true;
         }
 
+        self.record_death(has_timed_out);
+        false
+    }
+
+    fn record_death(&self, has_timed_out: bool) {
         let was_dead = self.is_dead.send_replace(true);
         if has_timed_out && !was_dead {
             self.ping_times.recent_misses().push(Instant::now());
         }
-        false
     }
 
     /// Returns true once the node has answered a ping, or false if the connection breaks.
@@ -190,7 +207,7 @@ mod tests {
         let endpoint = Endpoint::from_shared(format!("http://{}", silent.local_addr().unwrap())).unwrap();
         let options = ClientOptions { attempt_timeout: Duration::from_millis(5), ..ClientOptions::new([""; 0]) };
         let ping_times = Arc::new(PingTimes::new(&options));
-        let connection = Connection::new(endpoint.connect_lazy(), Arc::clone(&ping_times));
+        let connection = Connection::new(endpoint.connect_lazy(), None, Arc::clone(&ping_times));
 
         tokio::join!(connection.ping_until_dead(), connection.ping_until_dead());
 

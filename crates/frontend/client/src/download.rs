@@ -18,7 +18,7 @@ use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::failure::timeout_message;
 use crate::node::Node;
 use crate::partial_file::{file_exists_error, move_into_place, temp_path_for};
-use crate::upload::{OnProgress, Progress, SLOW_LINK_TIMEOUT, malformed};
+use crate::upload::{OnProgress, Progress, malformed};
 use crate::{Client, ClientError, private_file};
 
 /// The minimum time to wait for a message before treating the node as dead. A live node sends a message every five
@@ -74,7 +74,7 @@ pub async fn download(
         let idle_time = started.max(part.last_message_at).elapsed();
         if chunks(part.bytes) <= chunks(before) && idle_time >= client.options().attempt_timeout {
             // The network may be so slow that one chunk takes longer than the timeout. Switch to longer timeouts.
-            slow_link_client = slow_link_client.or_else(|| client.with_longer_timeouts(SLOW_LINK_TIMEOUT).ok());
+            slow_link_client = slow_link_client.or_else(|| client.with_longer_timeouts().ok());
         }
         if part.last_message_at.elapsed() >= stall_timeout(client) {
             return Err(diagnose_unreachable(client, server_reason(&interruption), interruption.message()).await);

@@ -21,7 +21,7 @@ use crate::{Client, Reason};
 /// On a slow link, two copies of a longer text would delay each other. A pledge has the bare pledge for that case.
 const MAX_TEXT_BYTES: usize = 32 << 10;
 
-fn is_hedged(raw: &RawRequest) -> bool {
+pub(crate) fn is_hedged(raw: &RawRequest) -> bool {
     match raw.path {
         v1::PledgeRequest::PATH => raw.request.len() < LARGE_REQUEST_BYTES,
         v1::SubmitRequest::PATH => raw.request.len() < MAX_TEXT_BYTES,

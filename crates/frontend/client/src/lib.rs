@@ -66,6 +66,7 @@ mod status_probe;
 mod submit;
 mod subscription;
 mod tutor;
+mod uplink;
 mod upload;
 mod watch;
 

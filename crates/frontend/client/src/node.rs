@@ -8,13 +8,15 @@ use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use http::Uri;
-use lectern_tls::Connector;
+use hyper_util::rt::TokioIo;
+use lectern_tls::{Connector, Io};
 use tonic::Status;
 use tonic::codegen::Service;
 use tonic::transport::{Channel, Endpoint};
 
 use crate::connection::{Connection, PingTimes};
 use crate::failure::root_cause;
+use crate::uplink::Uplink;
 use crate::{ClientError, ClientOptions};
 
 /// Connecting goes on for this many times the connect timeout, which makes the 20 seconds of gRPC's Connection Backoff
@@ -32,7 +34,7 @@ const OPEN_APP_PONG_FACTOR: u32 = 3;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Lane {
     Calls,
-    /// An open app's uploads, which would hold up its other calls on a slow link.
+    /// Large requests, which would hold up other calls and keep-alives on a slow link.
     Uploads,
 }
 
@@ -131,10 +133,12 @@ impl Node {
         }
 
         // Keep connecting if this caller gives up, so that the next attempt doesn't start from the beginning.
-        let endpoint = self.endpoint_with_pings();
-        let connector =
-            TimedConnector { inner: self.connector.clone(), limit: self.connect_timeout * CONNECTING_FACTOR };
         let ping_times = Arc::clone(&self.ping_times);
+        let is_measured = lane == Lane::Uploads && self.channel.is_none();
+        let uplink = is_measured.then(|| Arc::new(Uplink::new(Arc::clone(&ping_times))));
+        let endpoint = if is_measured { self.endpoint.clone() } else { self.endpoint_with_pings() };
+        let limit = self.connect_timeout * CONNECTING_FACTOR;
+        let connector = TimedConnector { inner: self.connector.clone(), limit, uplink: uplink.clone() };
         let channel = self.channel.clone();
         let connecting = tokio::spawn(async move {
             let _turn = turn;
@@ -142,7 +146,7 @@ impl Node {
                 Some(channel) => channel,
                 None => endpoint.connect_with_connector(connector).await?,
             };
-            let connection = Arc::new(Connection::new(channel, ping_times));
+            let connection = Arc::new(Connection::new(channel, uplink, ping_times));
             *slot.connection() = Some(Arc::clone(&connection));
             Ok(connection)
         });
@@ -171,7 +175,7 @@ impl Node {
 
     #[cfg(test)]
     pub(crate) fn pretend_to_connect(&self) {
-        let connection = Connection::new(self.endpoint.connect_lazy(), Arc::clone(&self.ping_times));
+        let connection = Connection::new(self.endpoint.connect_lazy(), None, Arc::clone(&self.ping_times));
         *self.slots[Lane::Calls as usize].connection() = Some(Arc::new(connection));
     }
 
@@ -221,10 +225,11 @@ impl Node {
 struct TimedConnector {
     inner: Connector,
     limit: Duration,
+    uplink: Option<Arc<Uplink>>,
 }
 
 impl Service<Uri> for TimedConnector {
-    type Response = <Connector as Service<Uri>>::Response;
+    type Response = TokioIo<Box<dyn Io>>;
     type Error = io::Error;
     type Future = Pin<Box<dyn Future<Output = io::Result<Self::Response>> + Send>>;
 
@@ -235,6 +240,14 @@ impl Service<Uri> for TimedConnector {
     fn call(&mut self, uri: Uri) -> Self::Future {
         let connecting = tokio::time::timeout(self.limit, self.inner.call(uri));
         let timed_out = |_| io::Error::new(io::ErrorKind::TimedOut, "no connection in time");
-        Box::pin(async move { connecting.await.map_err(timed_out)? })
+        let uplink = self.uplink.clone();
+        Box::pin(async move {
+            let socket = connecting.await.map_err(timed_out)??.into_inner();
+            let stream: Box<dyn Io> = match uplink {
+                Some(uplink) => Box::new(uplink.attach(socket)),
+                None => Box::new(socket),
+            };
+            Ok(TokioIo::new(stream))
+        })
     }
 }

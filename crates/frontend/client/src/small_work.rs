@@ -12,7 +12,6 @@ use tokio::time::Instant;
 
 use crate::connection::Connection;
 use crate::local::{LocalFile, read_regular};
-use crate::upload::SLOW_LINK_TIMEOUT;
 use crate::{Client, ClientError, NewSubmission};
 
 /// Content up to this size fits into TCP's initial window, so it hardly delays the pledge.
@@ -55,7 +54,7 @@ pub(crate) async fn send(
     let connection = if client.stays_open() { client.nodes().pick(false, &[]).connection() } else { None };
     let send_bare = async {
         content_is_stuck(connection.as_deref()).await;
-        client.with_longer_timeouts(SLOW_LINK_TIMEOUT)?.call_with_key(key, bare).await
+        client.with_longer_timeouts()?.call_with_key(key, bare).await
     };
     tokio::select! {
         response = client.call_with_key(key, request) => response,

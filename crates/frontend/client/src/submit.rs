@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use crate::client::new_key;
 use crate::local::{LocalFile, declare};
 use crate::outbox::{Queued, conflicts};
-use crate::upload::{Progress, malformed, upload};
+use crate::upload::{Progress, connect_ahead, malformed, upload};
 use crate::{Client, ClientError, Dirs, Reason, private_file, small_work};
 
 /// How long to keep a journal. Servers forget idempotency keys after seven days, so an older journal is useless.
@@ -305,6 +305,7 @@ async fn try_submit(
         journal.keys.pledge_id.clone_from(&pledge.pledge_id);
         journal.save(on_stage);
         let session = pledge.upload.ok_or_else(|| malformed("the upload"))?;
+        connect_ahead(client, &session);
         match upload_missing(client, session.upload_id, work, on_stage).await {
             // Submitting consumes the upload. A missing upload may therefore mean that an earlier submit call succeeded
             // but its response was lost. Submitting with the same key below returns that response.

@@ -1,10 +1,9 @@
-//! Uploads files in chunks. Missing chunks are sent concurrently. After an error, the upload is retried as long as it
+//! Uploads files in chunks. Missing chunks are pipelined. After an error, the upload is retried as long as it
 //! keeps making progress.
 
 use std::collections::VecDeque;
 use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use bytes::Bytes;
 use lectern_proto::{CHUNK_BYTES, v1};
@@ -13,17 +12,14 @@ use tokio::time::Instant;
 
 use crate::backoff::Backoff;
 use crate::local::{LocalFile, declare, open_regular};
+use crate::node::Lane;
 use crate::{Client, ClientError, Reason};
 
-/// The number of chunks to send concurrently. This is enough to fill a batch of writes that the leader commits
+/// The number of chunks that await an answer. This is enough to fill a batch of writes that the leader commits
 /// together.
 const IN_FLIGHT: usize = 8;
-/// The number of chunks to send concurrently over a slow connection.
-const SLOW_LINK_IN_FLIGHT: usize = 2;
 /// The most chunks in one call. This bounds the time for which one command holds up the others.
 const PACKED_CHUNKS: usize = 128;
-/// The timeout per chunk on a slow connection. A node's own timeout is at most 1.5 times this value.
-pub(crate) const SLOW_LINK_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// The progress of a transfer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -61,7 +57,6 @@ pub async fn upload(
     let total: u64 = upload.files.iter().filter_map(|file| file.declaration.as_ref()).map(|file| file.size).sum();
     let mut backoff = Backoff::new(client.options().max_backoff);
     let mut last_progress = Instant::now();
-    let mut slow_client: Option<Client> = None;
     loop {
         let missing = missing_chunks(&upload);
         let left: u64 = missing.iter().map(|chunk| chunk.bytes).sum();
@@ -71,9 +66,7 @@ pub async fn upload(
             return Ok(());
         }
         let before = totals.bytes_done;
-        let (caller, concurrency) =
-            slow_client.as_ref().map_or((client, IN_FLIGHT), |slow_client| (slow_client, SLOW_LINK_IN_FLIGHT));
-        let error = match put_all(caller, concurrency, &upload, missing, sources, &mut totals, progress).await {
+        let error = match put_all(client, &upload, missing, sources, &mut totals, progress).await {
             // The session is fetched again below, to confirm that all chunks arrived.
             Ok(()) => None,
             Err(error) if error.is_transient() || error.is_refused_for(Reason::Internal) => Some(error),
@@ -87,8 +80,6 @@ pub async fn upload(
             if last_progress.elapsed() >= client.options().transfer_timeout {
                 return Err(error);
             }
-            // Either the cluster was unreachable or the connection is too slow. Switch to longer timeouts.
-            slow_client = slow_client.or_else(|| client.with_longer_timeouts(SLOW_LINK_TIMEOUT).ok());
             tokio::time::sleep(backoff.next_pause()).await;
         }
         upload = match client.call(v1::GetUploadRequest { upload_id: upload.upload_id.clone() }).await {
@@ -96,6 +87,14 @@ pub async fn upload(
             Err(error) if error.is_transient() && last_progress.elapsed() < client.options().transfer_timeout => upload,
             Err(error) => return Err(error),
         };
+    }
+}
+
+/// Starts to open the connection for the missing chunks, if there are any.
+pub(crate) fn connect_ahead(client: &Client, upload: &v1::Upload) {
+    if upload.files.iter().any(|file| !file.missing.is_empty()) {
+        let leader = client.nodes().pick(true, &[]);
+        tokio::spawn(async move { leader.connect(Lane::Uploads).await });
     }
 }
 
@@ -146,7 +145,6 @@ fn missing_chunks(upload: &v1::Upload) -> VecDeque<MissingChunk> {
 
 async fn put_all(
     client: &Client,
-    concurrency: usize,
     upload: &v1::Upload,
     mut missing: VecDeque<MissingChunk>,
     sources: &[LocalFile],
@@ -156,7 +154,7 @@ async fn put_all(
     // On an error, dropping the set aborts the remaining transfers.
     let mut in_flight = JoinSet::new();
     loop {
-        while in_flight.len() < concurrency && !missing.is_empty() {
+        while in_flight.len() < IN_FLIGHT && !missing.is_empty() {
             let count = if upload.accepts_more { packable(&missing) } else { 1 };
             let chunks = missing.drain(..count).map(|chunk| (chunk, sources[chunk.file as usize].path.clone()));
             in_flight.spawn(put(client.clone(), upload.upload_id.clone(), chunks.collect()));

@@ -88,7 +88,9 @@ async fn only_uploads_leave_the_one_connection() {
 
         let [write, autosave, upload, read] = cluster.world().received.clone().try_into().unwrap();
         assert_eq!([write.from, autosave.from], [read.from; 2]);
-        assert!(upload.node == 0 && upload.from != read.from, "an upload goes to the leader");
+        assert_eq!(upload.node, 0, "an upload goes to the leader");
+        // Connections to different nodes can have the same local port.
+        assert_ne!((upload.node, upload.from), (read.node, read.from));
     }
 }
 

@@ -108,7 +108,7 @@ async fn small_files_share_calls_if_the_cluster_accepts_that() {
 
 /// Sending one chunk takes longer than the client's call deadline.
 #[tokio::test(flavor = "multi_thread")]
-async fn upload_succeeds_over_slow_link() {
+async fn moving_upload_outlasts_all_timeouts() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     // At this rate, sending one chunk takes two seconds.
     cluster.slow_down(Duration::from_micros(8));
@@ -116,9 +116,44 @@ async fn upload_succeeds_over_slow_link() {
     let files = [fixture.file("big", &big)];
     let session = pledge(&cluster.client(&[0]), &files).await;
     let second = Duration::from_secs(1);
-    let options = ClientOptions { attempt_timeout: second, call_deadline: second, ..cluster.options(&[0]) };
+    let options = ClientOptions {
+        attempt_timeout: second,
+        call_deadline: second,
+        transfer_timeout: second,
+        ..cluster.options(&[0])
+    };
     upload(&Client::connect(options).unwrap(), session, &files, &|_| {}).await.unwrap();
     assert!(stored(&cluster, 0) == big);
+
+    let [first, last] = cluster.received::<v1::PutChunkRequest>().try_into().unwrap();
+    assert_eq!(first.from, last.from, "both chunks are sent once, on one connection");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn upload_leaves_a_node_that_freezes_or_hangs() {
+    for freezes in [true, false] {
+        let cluster = Cluster::start(2);
+        let fixture = Fixture::new();
+        let big = bytes(12 * CHUNK_BYTES);
+        let files = [fixture.file("big", &big)];
+        let session = pledge(&cluster.client(&[0]), &files).await;
+        cluster.world().leader = None;
+        if !freezes {
+            cluster.fail::<v1::PutChunkRequest>([Fault::Hang]);
+        }
+
+        let frozen = std::sync::Once::new();
+        let freeze = |progress: lectern_client::Progress| {
+            if freezes && progress.bytes_done > 0 {
+                frozen.call_once(|| cluster.freeze(0));
+            }
+        };
+        let options = ClientOptions { attempt_timeout: Duration::from_millis(300), ..cluster.options(&[0, 1]) };
+        upload(&Client::connect(options).unwrap(), session, &files, &freeze).await.unwrap();
+
+        assert!(stored(&cluster, 0) == big);
+        assert!(cluster.received::<v1::PutChunkRequest>().iter().any(|call| call.node == 1));
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
