@@ -204,7 +204,12 @@ impl ClientError {
 
     /// Creates an error for a write whose response was lost. `key` is the write's idempotency key.
     pub fn outcome_unknown(key: Option<String>, message: impl Into<String>) -> Self {
-        Self::OutcomeUnknown { key, message: message.into(), advice: None }
+        // A node that says that nothing was changed only knows about the last attempt.
+        let mut message: String = message.into();
+        if let Some((cause, _)) = message.split_once("nothing was changed") {
+            message.truncate(cause.trim_end_matches(" so ").trim_end_matches([',', ';', ' ']).len());
+        }
+        Self::OutcomeUnknown { key, message, advice: None }
     }
 
     /// Sets the advice on an `Unreachable` or `OutcomeUnknown` error. Other errors are returned unchanged.
@@ -485,6 +490,14 @@ mod tests {
             metadata.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
         let details = ErrorDetails::with_error_info("NOT_FOUND", "lectern", metadata);
         final_error(&Status::with_error_details(Code::NotFound, message, details))
+    }
+
+    #[test]
+    fn unknown_outcome_never_denies_the_change() {
+        for last in ["it is busy, so nothing was changed; try again", "it is busy; nothing was changed", "it is busy"] {
+            let message = ClientError::outcome_unknown(None, last).to_string();
+            assert_eq!(message, "no answer came, so the change may or may not have been made: it is busy");
+        }
     }
 
     #[test]
