@@ -496,6 +496,11 @@ impl Node {
         self.shared.board.set_peer_reachable(node_id, succeeded);
     }
 
+    /// Returns true if the leader's client address has failed several probes in a row.
+    pub(crate) fn is_leader_unreachable(&self) -> bool {
+        self.leader().is_some_and(|leader| !self.shared.board.can_reach(leader.node_id))
+    }
+
     /// Sets the email delivery warning shown to operators. An empty string clears it.
     pub(crate) fn set_mail_notice(&self, notice: String) {
         *self.shared.mail_notice.lock().unwrap_or_else(PoisonError::into_inner) = notice;

@@ -121,6 +121,15 @@ pub fn no_leader() -> Status {
     )
 }
 
+/// Returns the status for a write on a node that can't forward it.
+pub fn leader_unreachable() -> Status {
+    status(
+        Code::Unavailable,
+        reasons::NO_LEADER,
+        "this node can't reach the leader, so nothing was changed; try again in a moment",
+    )
+}
+
 /// Returns the status for a write that may or may not have been applied.
 pub fn outcome_unknown() -> Status {
     status(

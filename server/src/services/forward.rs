@@ -12,7 +12,8 @@ use lectern_proto::v1::GetStatusRequest;
 use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
 use lectern_rpc::{BytesCodec, Call, Method, encode};
 use prost::Message as _;
-use tokio::sync::Semaphore;
+use tokio::net::TcpStream;
+use tokio::sync::{Semaphore, watch};
 use tokio::time::error::Elapsed;
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
@@ -31,6 +32,8 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long to wait for a node's status when checking that it is reachable.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a silent node's port may take to accept a connection. This allows for one lost packet.
+const PORT_TIMEOUT: Duration = Duration::from_secs(2);
 const KEEPALIVE: Duration = Duration::from_secs(10);
 /// The maximum number of cached connections to other nodes.
 const MAX_CHANNELS: usize = 16;
@@ -51,11 +54,19 @@ const FORWARDED_KEYS: [&str; 6] = [
     lectern_rpc::proof::OPERATOR_PROOF,
 ];
 
+/// A connection to a node's client address.
+#[derive(Clone)]
+struct Connection {
+    channel: Channel,
+    /// Becomes true if packets no longer get through, which ends the calls that wait.
+    is_blocked: watch::Sender<bool>,
+}
+
 /// Forwards calls to other nodes' client addresses, and caches the connections.
 pub struct Forwarder {
     tls: Option<Tls>,
     /// Cached connections, keyed by node ID and client address.
-    channels: Mutex<HashMap<(u64, String), Channel>>,
+    channels: Mutex<HashMap<(u64, String), Connection>>,
     /// Limits the total size of calls waiting for a response. One permit is one KiB.
     in_flight: Arc<Semaphore>,
 }
@@ -93,10 +104,22 @@ impl Forwarder {
     }
 
     /// Returns true if the node is reachable at its client address. A busy or slow node counts as reachable.
+    ///
+    /// If the port is blocked, ends the calls that wait for the node.
     pub async fn is_reachable(&self, node: &Contact) -> bool {
-        let Ok(channel) = self.channel(node) else { return false };
-        let mut client = ClusterServiceClient::new(channel);
-        match tokio::time::timeout(PROBE_TIMEOUT, client.get_status(GetStatusRequest {})).await {
+        let Ok(connection) = self.connection(node) else { return false };
+        let mut client = ClusterServiceClient::new(connection.channel);
+        let answer = tokio::select! {
+            biased;
+            answer = tokio::time::timeout(PROBE_TIMEOUT, client.get_status(GetStatusRequest {})) => answer,
+            () = port_is_blocked(&node.client_address) => {
+                self.channels.lock().unwrap_or_else(PoisonError::into_inner).retain(|(id, _), _| *id != node.node_id);
+                connection.is_blocked.send_replace(true);
+                return false;
+            }
+        };
+
+        match answer {
             Ok(Ok(response)) => response.into_inner().self_.is_some_and(|own| own.node_id == node.node_id),
             Ok(Err(status)) => !is_connect_failure(&status),
             Err(_) => true,
@@ -116,11 +139,20 @@ impl Forwarder {
         let permit = Arc::clone(&self.in_flight).try_acquire_many_owned(cost_kib(request.get_ref().len()));
         let permit = permit
             .map_err(|_| errors::busy("the leader has not answered many earlier calls; try again in a moment"))?;
-        let mut grpc = Grpc::new(self.channel(leader)?).max_decoding_message_size(MAX_RESPONSE_BYTES);
+        let Connection { channel, is_blocked } = self.connection(leader)?;
+        let mut grpc = Grpc::new(channel).max_decoding_message_size(MAX_RESPONSE_BYTES);
         let task = tokio::spawn(async move {
             let _permit = permit;
-            grpc.ready().await.map_err(|_| errors::no_leader())?;
-            grpc.unary(request, PathAndQuery::from_static(path), BytesCodec).await.map_err(classify_error)
+            let call = async {
+                grpc.ready().await.map_err(|_| errors::no_leader())?;
+                grpc.unary(request, PathAndQuery::from_static(path), BytesCodec).await.map_err(classify_error)
+            };
+            let mut blocked = is_blocked.subscribe();
+            tokio::select! {
+                biased;
+                response = call => response,
+                _ = blocked.wait_for(|is_blocked| *is_blocked) => Err(errors::outcome_unknown()),
+            }
         });
         match tokio::time::timeout(RESPONSE_TIMEOUT, task).await {
             Ok(Ok(response)) => response.map(Response::into_inner),
@@ -128,11 +160,11 @@ impl Forwarder {
         }
     }
 
-    fn channel(&self, node: &Contact) -> Result<Channel, Status> {
+    fn connection(&self, node: &Contact) -> Result<Connection, Status> {
         let key = (node.node_id, node.client_address.clone());
         let mut channels = self.channels.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(channel) = channels.get(&key) {
-            return Ok(channel.clone());
+        if let Some(connection) = channels.get(&key) {
+            return Ok(connection.clone());
         }
         let endpoint = Endpoint::from_shared(format!("http://{}", node.client_address))
             .map_err(|_| errors::internal("the leader's client address is not HOST:PORT"))?;
@@ -146,8 +178,20 @@ impl Forwarder {
         if channels.len() >= MAX_CHANNELS {
             channels.clear();
         }
-        channels.insert(key, channel.clone());
-        Ok(channel)
+        let connection = Connection { channel, is_blocked: watch::Sender::new(false) };
+        channels.insert(key, connection.clone());
+        Ok(connection)
+    }
+}
+
+/// Gives a node a moment to answer, and then returns if its port accepts no connection. The kernel accepts one even
+/// for a busy process, so this tells a firewall from overload.
+async fn port_is_blocked(address: &str) {
+    tokio::time::sleep(CONNECT_TIMEOUT).await;
+
+    let connected = tokio::time::timeout(PORT_TIMEOUT, TcpStream::connect(address)).await;
+    if connected.is_ok_and(|socket| socket.is_ok()) {
+        std::future::pending::<()>().await;
     }
 }
 
@@ -355,6 +399,25 @@ mod tests {
         let status = Forwarder::new(None).call(&leader, request, None).await.unwrap_err();
         assert_eq!(status.get_details_error_info().unwrap().reason, "NO_LEADER");
         assert!(!Forwarder::new(None).is_reachable(&leader).await);
+    }
+
+    /// A firewall closes no connection that is already open.
+    #[tokio::test]
+    async fn blocked_port_ends_waiting_calls() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let leader = Contact { node_id: 1, client_address: listener.local_addr().unwrap().to_string(), is_self: false };
+        let forwarder = Forwarder::new(None);
+        let block = async {
+            let silent = listener.accept().await.unwrap();
+            drop(listener);
+            assert!(!forwarder.is_reachable(&leader).await);
+            silent
+        };
+
+        let call = forwarder.call(&leader, Request::new(v1::SignOutRequest {}), None);
+        let (answer, _silent) = tokio::join!(tokio::time::timeout(KEEPALIVE, call), block);
+
+        assert_eq!(answer.unwrap().unwrap_err().get_details_error_info().unwrap().reason, "OUTCOME_UNKNOWN");
     }
 
     #[cfg(target_os = "linux")]

@@ -177,6 +177,11 @@ impl Api {
         caller: &Caller,
         request: Bytes,
     ) -> Result<Held, Status> {
+        // No election will end this, so the client should try another node at once.
+        if self.node.is_leader_unreachable() {
+            return Err(errors::leader_unreachable());
+        }
+
         let send = || self.send_to_leader(method, head, caller, request.clone());
         // If the leader has been gone for long, this is no ordinary election, and the client should try elsewhere.
         if !hold::may_hold(method) || !self.node.expects_leader() {

@@ -41,6 +41,11 @@ pub(crate) trait Subscription: Send + Sync {
         false
     }
 
+    /// Returns false if the stream's node has said that it can't get writes committed.
+    fn accepts_writes(&self) -> bool {
+        true
+    }
+
     /// Returns true if a stream that starts with this message continues the same history at the same position.
     fn continues_with(&self, _first: &Self::Message) -> bool {
         false
@@ -172,7 +177,7 @@ async fn read_from<F: Subscription>(
             return Ok(());
         }
         // After a failed call, the node gets calls again once it has proved to be healthy.
-        if subscription.can_spread() && !has_just_tried {
+        if subscription.can_spread() && subscription.accepts_writes() && !has_just_tried {
             client.nodes().set_own_node(&node.address);
             client.nodes().close_unused(&node.address);
         }

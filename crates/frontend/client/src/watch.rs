@@ -62,6 +62,7 @@ impl EventStream {
                 needs_resync: false,
                 placement,
                 is_after_heartbeat: false,
+                accepts_writes: true,
                 reconnect_window: Duration::ZERO,
                 sender: sender.clone(),
             };
@@ -132,6 +133,8 @@ struct EventSubscription {
     placement: Placement,
     /// True if the last message was a heartbeat.
     is_after_heartbeat: bool,
+    /// False if the node's last status said that it is stalled, or can't forward calls to the leader.
+    accepts_writes: bool,
     /// What the last heartbeat asked for.
     reconnect_window: Duration,
     sender: mpsc::Sender<Result<WatchItem, ClientError>>,
@@ -165,6 +168,10 @@ impl Subscription for EventSubscription {
             self.reconnect_window = Duration::from_millis(event.reconnect_within_ms.into()).min(MAX_RECONNECT_WINDOW);
         }
         if let Some(status) = event.status.take() {
+            let is_stalled = status.self_.as_ref().is_some_and(|own| own.stall.is_some());
+            let is_blocked =
+                status.nodes.iter().any(|node| node.node_id == status.leader_id && node.client_unreachable);
+            self.accepts_writes = !is_stalled && !is_blocked;
             self.client.record_heartbeat_status(*status);
         }
         if event.epoch > 0 {
@@ -188,6 +195,10 @@ impl Subscription for EventSubscription {
 
     fn can_spread(&self) -> bool {
         self.placement == Placement::Spread && self.is_after_heartbeat
+    }
+
+    fn accepts_writes(&self) -> bool {
+        self.accepts_writes
     }
 
     fn continues_with(&self, first: &v1::WatchEvent) -> bool {
@@ -253,6 +264,7 @@ mod tests {
             needs_resync: false,
             placement: Placement::Stay,
             is_after_heartbeat: false,
+            accepts_writes: true,
             reconnect_window: Duration::ZERO,
             sender,
         };

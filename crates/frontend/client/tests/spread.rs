@@ -186,6 +186,29 @@ async fn failed_reader_is_left_until_its_next_heartbeat() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn calls_stay_away_from_a_node_that_cannot_forward() {
+    let cluster = cluster();
+    let mut programs = open_programs(&cluster);
+    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    let (client, events) = &mut programs[0];
+    let own_node = reader(&cluster, client).await;
+    cluster.fail::<v1::WhoAmIRequest>([Fault::Refuse(Code::Unavailable, "NO_LEADER")]);
+    assert_ne!(reader(&cluster, client).await, own_node);
+
+    let mut status = client.status().await.unwrap();
+    status.nodes[0].client_unreachable = true;
+    let kind = v1::EventKind::Heartbeat.into();
+    let heartbeat = v1::WatchEvent { index: 5, kind, status: Some(Box::new(status)), ..Default::default() };
+    for (_, sender) in &cluster.world().watches {
+        let _ = sender.try_send(Ok(heartbeat.clone()));
+    }
+    send(&cluster, 6, v1::EventKind::Grade);
+    events.next().await.unwrap().unwrap();
+
+    assert_ne!(reader(&cluster, client).await, own_node);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn plain_calls_stay_on_first_node() {
     let cluster = cluster();
     for _ in 0..PROGRAMS {
