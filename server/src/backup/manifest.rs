@@ -66,6 +66,9 @@ pub(super) struct BackedUpFile {
     pub(super) digest: String,
     /// The modification time in Unix nanoseconds. Later backups use it to detect unchanged files.
     pub(super) modified_ns: i64,
+    /// The size of the encrypted object in the repository. Absent before release 0.7.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) object_bytes: Option<u64>,
 }
 
 impl BackedUpFile {
@@ -151,7 +154,13 @@ pub(super) mod tests {
 
     pub(crate) fn sample(id: &str) -> Manifest {
         let digest = blake3::hash(b"content").to_hex().to_string();
-        let file = BackedUpFile { name: "000007.sst".into(), bytes: 7, digest, modified_ns: 1_700_000_000_000_000_001 };
+        let file = BackedUpFile {
+            name: "000007.sst".into(),
+            bytes: 7,
+            digest,
+            modified_ns: 1_700_000_000_000_000_001,
+            object_bytes: None,
+        };
         Manifest {
             format: FORMAT,
             id: id.into(),

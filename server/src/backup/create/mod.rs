@@ -4,7 +4,7 @@
 //! releases the node, and only then stores the large files. After the release, the node is free to start, to stop and
 //! to delete files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::mem;
@@ -87,6 +87,8 @@ pub(super) fn create(
 /// A backup in progress. All mutable files are stored, and only immutable files remain.
 struct PendingBackup<'a> {
     repository: &'a Repository<'a>,
+    /// The sizes of the repository's objects when the backup started.
+    object_sizes: HashMap<String, u64>,
     progress: Progress,
     created: Created,
     /// The files still to be stored. They are opened before the node is released, because the node may delete them
@@ -137,14 +139,19 @@ impl<'a> PendingBackup<'a> {
         let progress = Progress::new("backing up", files.iter().map(|file| file.bytes).sum());
         let missing_entries = source.committed.map_or(0, |committed| committed.saturating_sub(manifest.index));
         let created = Created { manifest, added_files: 0, missing_entries, other_cluster, other_history };
-        let mut pending = Self { repository, progress, created, remaining: Vec::new(), source: Some(source) };
+        let object_sizes = repository.object_sizes()?;
+        let mut pending =
+            Self { repository, object_sizes, progress, created, remaining: Vec::new(), source: Some(source) };
 
         for file in files {
             let known = known.get(&file.name).filter(|it| (it.bytes, it.modified_ns) == (file.bytes, file.modified_ns));
             if let Some(known) = known {
-                if repository.has(&known.digest())? && (!is_suspect || repository.is_intact(&known.digest())) {
+                // An object of an unexpected size is read back, because it may have been truncated.
+                let object_bytes = pending.object_bytes(&known.digest());
+                let is_trusted = !is_suspect && object_bytes == known.object_bytes;
+                if object_bytes.is_some() && (is_trusted || repository.is_intact(&known.digest())) {
                     pending.progress.skip(file.bytes);
-                    pending.created.manifest.files.push(known.clone());
+                    pending.created.manifest.files.push(BackedUpFile { object_bytes, ..known.clone() });
                     continue;
                 }
                 // The file is stored again under its old name, so a verification wouldn't take it for a new one.
@@ -160,6 +167,10 @@ impl<'a> PendingBackup<'a> {
         }
         pending.release_source(max_open_files)?;
         Ok(pending)
+    }
+
+    fn object_bytes(&self, digest: &blake3::Hash) -> Option<u64> {
+        self.object_sizes.get(&self.repository.object_key(digest)).copied()
     }
 
     fn release_source(&mut self, max_open_files: u64) -> Result<(), BackupError> {
@@ -181,7 +192,12 @@ impl<'a> PendingBackup<'a> {
         self.created.manifest.added_bytes += stored.added_bytes;
         let StateFile { name, modified_ns, .. } = file;
         let digest = stored.content.digest.to_hex().to_string();
-        self.created.manifest.files.push(BackedUpFile { name, bytes: stored.content.bytes, digest, modified_ns });
+        let object_bytes = match stored.added_bytes {
+            0 => self.object_bytes(&stored.content.digest),
+            added => Some(added),
+        };
+        let file = BackedUpFile { name, bytes: stored.content.bytes, digest, modified_ns, object_bytes };
+        self.created.manifest.files.push(file);
         Ok(())
     }
 

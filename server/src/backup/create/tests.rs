@@ -424,6 +424,26 @@ fn next_backup_replaces_damaged_files() {
     assert!(!is_reported() && is_intact(), "the earlier backup is repaired too");
 }
 
+/// No verification has found the damage yet.
+#[test]
+fn truncated_object_is_stored_again() {
+    let node = Fixture::new(1);
+    let mut noise = vec![0; 300_000];
+    blake3::Hasher::new().finalize_xof().fill(&mut noise);
+    node.write(3, vec![put(Table::Chunks, b"noise", noise)]);
+    // Opening the state again moves the noise from RocksDB's log into an immutable file.
+    node.write(4, Vec::new());
+    let first = node.back_up().manifest;
+
+    let object = File::options().write(true).open(&node.objects()[0]).unwrap();
+    let bytes = object.metadata().unwrap().len();
+    assert!(first.files.iter().any(|file| BackedUpFile::is_immutable(&file.name) && file.object_bytes == Some(bytes)));
+    object.set_len(bytes - 1).unwrap();
+
+    assert_eq!(node.back_up().added_files, 1);
+    assert!(node.newest_is_valid());
+}
+
 /// Verifies all backups, and returns true if the node then reports damage.
 fn reports_damage(node: &Fixture, passphrase: &[u8]) -> bool {
     let _either = verify(&node.storage, passphrase, Selection::All, node.temp.path());

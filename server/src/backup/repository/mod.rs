@@ -1,6 +1,6 @@
 //! The backup repository: encrypted objects and manifests.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::io::{self, Read, Write};
 use std::path::PathBuf;
 
@@ -219,7 +219,12 @@ impl<'a> Repository<'a> {
         Ok((unused.len() as u64, unused.iter().map(|(_, bytes)| bytes).sum()))
     }
 
-    fn object_key(&self, digest: &blake3::Hash) -> String {
+    /// Returns the size of every object, by its key.
+    pub(super) fn object_sizes(&self) -> Result<HashMap<String, u64>, BackupError> {
+        Ok(self.storage.list(OBJECTS)?.into_iter().collect())
+    }
+
+    pub(super) fn object_key(&self, digest: &blake3::Hash) -> String {
         let name = self.keys.object_name(digest);
         format!("{OBJECTS}/{}/{name}", &name[..2])
     }
