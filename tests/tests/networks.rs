@@ -25,7 +25,7 @@ fn voter_that_hears_nobody_is_reported_and_replaced() {
         cluster.kill(node);
         cluster.start_node(node);
     }
-    cluster.await_doctor("Node 3 runs, but does not replicate");
+    cluster.await_doctor("Node 3 runs, but is cut off");
     cluster.add_node();
     cluster.await_voters(&[1, 2, 4]);
 }

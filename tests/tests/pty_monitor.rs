@@ -86,7 +86,7 @@ fn finds_cluster_that_starts_later() {
     terminal.wait_for("No node is reachable");
     // A single node knows all the members, but can't elect a leader.
     cluster.start_node(2);
-    terminal.wait_for("No leader");
+    terminal.wait_for("No majority");
     terminal.wait_for("1 of 3 nodes is up, and 2 are needed");
     cluster.start_all();
     terminal.wait_for(HEALTHY);

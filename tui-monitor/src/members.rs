@@ -10,6 +10,7 @@ use lectern_text::format::rfc3339;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
+use crate::model::role_label;
 use crate::orders::{explain_no_leader, sentence};
 
 /// Prints the members.
@@ -91,13 +92,14 @@ fn describe(cluster: &Cluster, membership: &Membership) -> String {
             None => "No leader answers, so the next change is not known.".into(),
         }),
     }
+    let states = cluster.health();
     let rows = membership.members.iter().map(|member| {
         let (node, leader_text) = (node_of(cluster, member), cluster.leader == Some(member.node_id));
         let or_dash = |value: &str| non_empty(value).map_or_else(|| "–".to_owned(), ToOwned::to_owned);
         vec![
             member.node_id.to_string(),
             membership_label(member),
-            node.role().to_owned(),
+            states.state(member.node_id).map_or(node.role(), |state| role_label(&node, state)).to_owned(),
             or_dash(&node.status.client_address),
             or_dash(&node.status.version),
             or_dash(&node.status.peer_address),

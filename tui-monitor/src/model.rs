@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use lectern_client::cluster::{Health, NodeState};
 use lectern_features::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, GetStatusResponse, LeadershipChange, NodeStatus, SnapshotTransfer};
 use lectern_tui_kit::cluster::{Handover, election_ms};
@@ -171,6 +172,10 @@ pub struct Live {
     endpoints: BTreeMap<String, Endpoint>,
     /// The view merged from all responses. An unreachable node keeps the status it last reported.
     pub cluster: Cluster,
+    /// The health of `cluster`.
+    pub health: Health,
+    /// When a node reported a fault that is not confirmed yet.
+    doubted_since_ms: Option<i64>,
     /// Whether a leader has reported the member list at least once.
     members_confirmed: bool,
     /// The cluster view from the last time that events were generated. Comparing this older view with the current view
@@ -205,11 +210,13 @@ pub struct Row {
     pub address: String,
     /// The role label, such as `leader` or `unreachable`.
     pub role: &'static str,
+    /// The node's health.
+    pub state: NodeState,
     /// The node's membership details, or `None` if no node reports them.
     pub member: Option<v1::Member>,
     /// Whether the node responded to the latest poll.
     pub reachable: bool,
-    /// Whether a majority reports this node as the leader.
+    /// Whether this node leads a majority.
     pub is_leader: bool,
     /// The term that the node last reported.
     pub term: Option<u64>,
@@ -259,7 +266,7 @@ impl Live {
             }
             Err(problem) => endpoint.problem = Some(problem),
         }
-        self.cluster = self.merged_view();
+        self.update_cluster(at_ms);
         self.members_confirmed |= self.cluster.membership.as_ref().is_some_and(|membership| membership.seen_by_leader);
         self.record_metrics(at_ms);
         let new_addresses = self.discover_addresses();
@@ -277,6 +284,25 @@ impl Live {
             self.last_logged.clone_from(&self.cluster);
         }
         new_addresses
+    }
+
+    /// Adopts the latest responses. A new fault of a running node or link first needs a fresh one from every node,
+    /// because a mix of responses from before and after a crash looks like a partition.
+    fn update_cluster(&mut self, at_ms: i64) {
+        let cluster = self.merged_view();
+        let health = cluster.health();
+
+        let since_ms = self.doubted_since_ms.take().unwrap_or(at_ms);
+        let is_stale = |it: &Endpoint| it.is_reachable() && it.answered_at_ms < Some(since_ms);
+        let has_new_fault = health.links.iter().any(|link| link.is_broken && !self.health.links.contains(link))
+            || health.nodes.iter().any(|node| node.state.is_impaired() && !self.health.nodes.contains(node));
+        if has_new_fault && !self.last_logged.nodes.is_empty() && self.endpoints.values().any(is_stale) {
+            self.doubted_since_ms = Some(since_ms);
+            return;
+        }
+
+        self.cluster = cluster;
+        self.health = health;
     }
 
     /// Merges the nodes' latest responses into one view of the cluster.
@@ -316,13 +342,15 @@ impl Live {
         self.roles.retain(|number, _| self.cluster.nodes.is_empty() || self.cluster.nodes.contains_key(number));
         for (number, member) in &self.cluster.nodes {
             let was_polled = self.endpoints.get(&member.status.client_address).is_some_and(Endpoint::was_polled);
-            let role = match self.cluster.leader {
-                _ if !member.reachable && !was_polled && self.endpoint_of(*number).is_none() => continue,
-                _ if !member.reachable => timeline::DOWN,
-                Some(leader) if leader == *number => timeline::LEADER,
-                _ => timeline::FOLLOWER,
-            };
-            self.roles.entry(*number).or_default().record(at_ms, role);
+            if !member.reachable && !was_polled && self.endpoint_of(*number).is_none() {
+                continue;
+            }
+
+            let roles = self.roles.entry(*number).or_default();
+            match self.health.state(*number).and_then(timeline::mark) {
+                Some(mark) => roles.record(at_ms, mark),
+                None => roles.advance_to(at_ms),
+            }
         }
     }
 
@@ -375,6 +403,7 @@ impl Live {
             number: None,
             address: address.clone(),
             role: if endpoint.problem.is_some() { "unreachable" } else { "connecting" },
+            state: NodeState::NoAnswer,
             member: None,
             reachable: false,
             is_leader: false,
@@ -397,13 +426,15 @@ impl Live {
         let endpoint = self.endpoint_of(number).or_else(|| self.endpoints.get(&member.status.client_address));
         let has_responded = endpoint.and_then(Endpoint::own_status).is_some();
         let behind = self.cluster.commit_index().saturating_sub(member.status.applied_index);
+        let state = self.health.state(number).unwrap_or(NodeState::NoAnswer);
         Row {
             number: Some(number),
             address: member.status.client_address.clone(),
-            role: member.role(),
+            role: role_label(member, state),
+            state,
             member: self.cluster.member(number).cloned(),
             reachable: member.reachable,
-            is_leader: member.reachable && self.cluster.leader == Some(number),
+            is_leader: state == NodeState::Leader,
             term: endpoint.and_then(|endpoint| endpoint.answer.as_ref()).map(|answer| answer.term),
             status: has_responded.then(|| member.status.clone()),
             behind: has_responded.then_some(behind),
@@ -430,15 +461,15 @@ impl Live {
         let Some((leader, membership)) = cluster.leader.zip(cluster.membership.as_ref()) else { return &member.next };
         let is_voter = |it: &v1::Member| it.standing() == v1::MemberStanding::Voter;
         let is_drained = member.drained && (is_voter(member) || member.standing() == v1::MemberStanding::Learner);
-        if !is_drained || !cluster.is_replicating(member.node_id) {
+        if !is_drained || !self.health.is_up(member.node_id) {
             return &member.next;
         }
-        let can_lead = |it: &v1::Member| is_voter(it) && !it.drained && cluster.is_replicating(it.node_id);
+        let can_lead = |it: &v1::Member| is_voter(it) && !it.drained && self.health.is_up(it.node_id);
         if leader == member.node_id {
             let has_successor = membership.members.iter().any(can_lead);
             return if has_successor { "is drained and about to transfer leadership" } else { &member.next };
         }
-        match cluster.failure_tolerance() {
+        match self.health.failure_tolerance {
             _ if membership.joint => &member.next,
             _ if !is_voter(member) => "can be switched off; it has no vote",
             0 => "is drained, but switching it off now would stop submissions",
@@ -482,6 +513,14 @@ impl Live {
     }
 }
 
+/// Returns a node's Raft role, or its state if the role would hide that something is wrong.
+pub fn role_label(member: &Member, state: NodeState) -> &'static str {
+    match state {
+        NodeState::CutOff | NodeState::Stalled | NodeState::Waiting | NodeState::Connecting => state.label(),
+        _ => member.role(),
+    }
+}
+
 /// Clears the membership fields that only a leader can report.
 fn without_leader_fields(mut membership: v1::Membership) -> v1::Membership {
     membership.seen_by_leader = false;
@@ -496,7 +535,7 @@ fn without_leader_fields(mut membership: v1::Membership) -> v1::Membership {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{answer, healthy_model, no_answer};
+    use crate::testing::{answer, healthy_model, no_answer, without};
 
     #[test]
     fn discovers_each_member_address_once() {
@@ -514,6 +553,18 @@ mod tests {
         assert_eq!((row.role, row.reachable, row.is_leader), ("unreachable", false, false));
         assert_eq!(row.status.unwrap().commit_index, 1_204);
         assert_eq!((row.answered_at_ms, row.problem.as_deref()), (Some(1_000), Some("connection refused")));
+    }
+
+    /// Its peers notice the crash before the monitor's next poll does.
+    #[test]
+    fn crashed_node_is_never_cut_off() {
+        let mut model = healthy_model();
+        model.record_answer(without(answer(1, 1, 7, 1_204), &[3]), 1_400);
+        model.record_answer(no_answer(3, "connection refused"), 1_500);
+        model.record_answer(without(answer(2, 1, 7, 1_204), &[3]), 1_600);
+
+        assert_eq!(model.shown().health.state(3), Some(NodeState::Down));
+        assert!(model.shown().log.newest_first().all(|event| event.kind != EventKind::CutOff));
     }
 
     #[test]

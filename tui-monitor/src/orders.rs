@@ -3,6 +3,7 @@
 
 use std::time::{Duration, Instant};
 
+use lectern_client::cluster::Condition;
 use lectern_client::{Code, Reason};
 use lectern_features::cluster::Cluster;
 use lectern_proto::v1::MemberStanding;
@@ -51,7 +52,8 @@ pub async fn run(command: NodeCommand, order: &NodeCommandArgs, wait: &WaitArg, 
 }
 
 fn is_needed_for_quorum(node: u64, cluster: &Cluster) -> bool {
-    cluster.voters().contains(&node) && cluster.is_replicating(node) && cluster.failure_tolerance() == 0
+    let health = cluster.health();
+    cluster.voters().contains(&node) && health.is_up(node) && health.failure_tolerance == 0
 }
 
 /// Transfers leadership to the given node, or by default to the eligible voter with the longest log.
@@ -95,7 +97,12 @@ pub async fn explain_no_leader<T>(outcome: Result<T>, session: &Session) -> Resu
 pub fn no_leader_error(cluster: &Cluster) -> Error {
     let (voters, up) = cluster.voter_counts();
     if up * 2 > voters {
-        return Error::unavailable(Reason::NoLeader, "no majority of the nodes reports one leader");
+        let message = match cluster.health().condition {
+            Condition::Partitioned => "no majority: the nodes can't reach each other",
+            Condition::Stalled => "no leader: the nodes can't save changes",
+            _ => return Error::unavailable(Reason::NoLeader, "no majority of the nodes reports one leader"),
+        };
+        return Error::unavailable(Reason::NoLeader, message).with_advice("run `lectern-monitor doctor`");
     }
     let silent =
         cluster.voters().into_iter().filter(|number| !cluster.nodes.get(number).is_some_and(|it| it.reachable));

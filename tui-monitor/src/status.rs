@@ -2,13 +2,15 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_features::cluster::{Cluster, Member};
+use lectern_client::cluster::{Health, NodeHealth, NodeState};
+use lectern_features::cluster::{Cluster, Member, json};
 use lectern_session::{Result, Session, output};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use lectern_tui_kit::guide;
 
 use crate::cli::{Cli, Command, MembersCommand, WaitArg};
+use crate::model::role_label;
 use crate::node_command::NodeCommand;
 use crate::{add, address, admin_code, doctor, members, orders, purge, screens, time, tokens};
 
@@ -53,7 +55,7 @@ async fn status(wait_leader: Option<Duration>, session: &Session) -> Result<()> 
     if wait_leader.is_some() && cluster.leader.is_none() {
         return Err(orders::no_leader_error(&cluster));
     }
-    session.show(cluster.json(), || describe(&cluster))
+    session.show(json(&cluster), || describe(&cluster))
 }
 
 async fn watch(every: Duration, session: &Session) -> Result<()> {
@@ -70,7 +72,7 @@ async fn watch(every: Duration, session: &Session) -> Result<()> {
         };
         let line = summary(&cluster);
         if last.as_ref() != Some(&line) {
-            output::show(session.is_json(), cluster.json(), || {
+            output::show(session.is_json(), json(&cluster), || {
                 format!("{}  {line}", text::time_to_the_second(text::now_ms()))
             });
             last = Some(line);
@@ -79,27 +81,15 @@ async fn watch(every: Duration, session: &Session) -> Result<()> {
 }
 
 fn describe(cluster: &Cluster) -> String {
-    let (voters, up) = cluster.voter_counts();
-    let head = match cluster.leader {
-        Some(leader) => format!("Node {leader} leads in term {}.", cluster.term),
-        None if cluster.is_election_blocked() => {
-            format!("No leader in term {}: each node gives its reason below. Changes wait.", cluster.term)
-        }
-        None if up * 2 > voters => {
-            format!("No leader in term {}: the nodes are choosing one. Changes wait.", cluster.term)
-        }
-        None => format!(
-            "No majority: {up} of {voters} {} {}. Changes wait until a majority is back.",
-            if voters == cluster.nodes.len() { "nodes" } else { "voters" },
-            if up == 1 { "answers" } else { "answer" }
-        ),
-    };
-    let rows = cluster.nodes.iter().map(|(number, member)| {
+    let health = cluster.health();
+    let head = headline(cluster, &health);
+    let rows = health.nodes.iter().map(|&NodeHealth { number, state, .. }| {
+        let member = &cluster.nodes[&number];
         let status = &member.status;
         vec![
             number.to_string(),
             status.client_address.clone(),
-            member.role().to_owned(),
+            role_label(member, state).to_owned(),
             value_or_dash(member, || status.commit_index.to_string()),
             value_or_dash(member, || status.applied_index.to_string()),
             value_or_dash(member, || text::size(status.resident_bytes)),
@@ -113,8 +103,6 @@ fn describe(cluster: &Cluster) -> String {
     let lines = with_notice.map(|(number, member)| format!("\nNode {number}: {}", text::clean(&member.status.notice)));
     let outside =
         cluster.outside.iter().map(|(number, address)| format!("\n{}", screens::non_member_warning(*number, address)));
-    let stalled = cluster.nodes.iter().filter(|(number, node)| node.reachable && !cluster.is_replicating(**number));
-    let lines = lines.chain(stalled.map(|(number, _)| format!("\nNode {number} does not replicate; run `doctor`.")));
     let level = match cluster.feature_level {
         0 => String::new(),
         level => format!("\nFeature level {level}."),
@@ -125,6 +113,28 @@ fn describe(cluster: &Cluster) -> String {
         name => format!("\nYou are signed in as operator {}.", text::clean(name)),
     };
     format!("{head}\n\n{table}\n{level}{time}{}{}{operator}", lines.collect::<String>(), outside.collect::<String>())
+}
+
+/// Says who leads, whether students can submit, and what is wrong.
+fn headline(cluster: &Cluster, health: &Health) -> String {
+    let mut lines = Vec::new();
+    if let (Some(leader), true) = (health.leader, health.can_submit()) {
+        lines.push(format!("Node {leader} leads in term {}.", cluster.term));
+    }
+    lines.push(health.summary("node"));
+
+    for NodeHealth { number, state, .. } in &health.nodes {
+        match state {
+            NodeState::Down | NodeState::Behind => lines.push(format!("Node {number} is {}.", state.label())),
+            NodeState::NoAnswer => lines.push(format!("Node {number} answers its peers, but not this machine.")),
+            _ => {}
+        }
+    }
+    lines.extend(health.broken_links_sentence());
+    if !health.is_whole() {
+        lines.push("`lectern-monitor doctor` says what to do.".into());
+    }
+    lines.join("\n")
 }
 
 /// Returns a value that the node reported about itself, or a dash if the node is unreachable.
@@ -138,15 +148,17 @@ fn summary(cluster: &Cluster) -> String {
     if cluster.nodes.is_empty() {
         return "no node answers".into();
     }
-    let nodes: Vec<String> =
-        cluster.nodes.iter().map(|(number, member)| role_and_lag(*number, member, cluster)).collect();
-    format!("term {}: {}", cluster.term, nodes.join(", "))
+    let health = cluster.health();
+    let nodes: Vec<String> = health.nodes.iter().map(|node| role_and_lag(*node, cluster)).collect();
+    let outage = if health.can_submit() { "" } else { "; nobody can submit" };
+    format!("term {}: {}{outage}", cluster.term, nodes.join(", "))
 }
 
-fn role_and_lag(number: u64, member: &Member, cluster: &Cluster) -> String {
+fn role_and_lag(node: NodeHealth, cluster: &Cluster) -> String {
+    let member = &cluster.nodes[&node.number];
     let behind = cluster.commit_index().saturating_sub(member.status.applied_index);
-    let lag = if member.reachable && behind > 1000 { format!(" ({behind} behind)") } else { String::new() };
-    format!("{number} {}{lag}", member.role())
+    let lag = if node.state == NodeState::Behind { format!(" ({behind} behind)") } else { String::new() };
+    format!("{} {}{lag}", node.number, role_label(member, node.state))
 }
 
 #[cfg(test)]
@@ -161,7 +173,7 @@ mod tests {
         let nodes = (1..=3).map(|node_id| NodeStatus { node_id, ..NodeStatus::default() }).collect();
         let view = GetStatusResponse { self_: Some(own), term: 5, nodes, ..GetStatusResponse::default() };
         let report = describe(&Cluster::from_views(&[view]));
-        assert!(report.starts_with("No majority: 1 of 3 nodes answers."), "{report}");
+        assert!(report.starts_with("No majority: 1 of 3 nodes is up, and 2 are needed."), "{report}");
         let dead = report.lines().find(|line| line.starts_with("2 ")).unwrap();
         assert!(!dead.contains('0') && dead.contains('–'), "{dead}");
     }
@@ -172,8 +184,8 @@ mod tests {
         let view = GetStatusResponse { feature_level: 7, ..GetStatusResponse::default() };
         let cluster = Cluster::from_views(&[view, GetStatusResponse::default()]);
         assert!(describe(&cluster).contains("\nFeature level 7."), "{}", describe(&cluster));
-        assert_eq!(cluster.json()["feature_level"], 7);
-        assert!(Cluster::default().json()["feature_level"].is_null(), "no node reported a feature level");
+        assert_eq!(json(&cluster)["feature_level"], 7);
+        assert!(json(&Cluster::default())["feature_level"].is_null(), "no node reported a feature level");
     }
 
     #[test]

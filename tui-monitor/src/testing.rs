@@ -91,7 +91,7 @@ pub fn with_members(mut answer: PollResult, members: Vec<Member>) -> PollResult 
     }
     let seen_by_leader = own.node_id == leader;
     let known = members.iter().map(|member| NodeStatus {
-        last_contact_ms: Some(80 * member.node_id),
+        last_contact_ms: member.silent_ms.or(Some(80 * member.node_id)),
         ..status(member.node_id, leader, own.commit_index)
     });
     view.nodes = known.collect();
@@ -103,6 +103,16 @@ pub fn with_members(mut answer: PollResult, members: Vec<Member>) -> PollResult 
         }
     }
     view.membership = Some(membership);
+    answer
+}
+
+/// Makes the responding node report that it can't connect to the `lost` nodes.
+pub fn without(mut answer: PollResult, lost: &[u64]) -> PollResult {
+    let Ok(view) = &mut answer.result else { return answer };
+    for peer in view.nodes.iter_mut().filter(|peer| lost.contains(&peer.node_id)) {
+        peer.reachable = false;
+        peer.notice = "connection refused".into();
+    }
     answer
 }
 

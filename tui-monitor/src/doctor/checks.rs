@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 
 use lectern_proto::v1::{
-    BackupSchedule, BackupStep, MaintenanceStatus, MemberStanding, NodeStatus, WorkerKind, WorkerStatus,
+    BackupSchedule, BackupStep, MaintenanceStatus, NodeStatus, StallCause, WorkerKind, WorkerStatus,
 };
 use lectern_text as text;
 
-use super::{Facts, Finding, Level, Queue, histories};
-use crate::connection::describe_failure;
+use super::{Facts, Finding, Level, Queue, histories, nodes};
 
 const HOUR_MS: i64 = 60 * 60 * 1000;
 const DAY_MS: i64 = 24 * HOUR_MS;
@@ -29,7 +28,7 @@ const MAX_TIME_AHEAD_MS: i64 = 60_000;
 pub(super) fn all(facts: &Facts) -> Vec<Finding> {
     type Check = fn(&Facts, &mut Report) -> String;
     let checks: [(&str, Check); 8] = [
-        ("nodes", nodes),
+        ("nodes", nodes::check),
         ("clocks", clocks),
         ("certificates", certificates),
         ("disks", disks),
@@ -85,88 +84,6 @@ impl Facts {
 
 fn days(ms: i64) -> String {
     text::count(ms / DAY_MS, "day", "days")
-}
-
-fn nodes(facts: &Facts, report: &mut Report) -> String {
-    let cluster = &facts.cluster;
-    let (voters, up) = cluster.voter_counts();
-    let explained = histories::check(facts, report);
-    if cluster.leader.is_none() {
-        let remedy = if !histories::forks(facts).is_empty() {
-            "See the finding about different changes."
-        } else if !explained.is_empty() {
-            "See the findings above."
-        } else if up * 2 > voters {
-            "An election takes a second, so check again. If it lasts, see the other findings."
-        } else {
-            "Start the other nodes. If they are gone for good, see `lectern-server recover --help`."
-        };
-        report.add(Level::Problem, format!("There is no leader; {up} of {voters} voters can be reached."), remedy);
-    }
-    for (number, node) in cluster.nodes.iter().filter(|(number, _)| !explained.contains(number)) {
-        let NodeStatus { client_address, notice, damage, .. } = &node.status;
-        if !node.reachable {
-            let is_joining = cluster.member_status(*number) == Some(MemberStanding::Joining);
-            let (level, state) = if is_joining {
-                (Level::Warning, "has not finished joining")
-            } else {
-                (Level::Problem, "does not answer")
-            };
-            let remedy = format!(
-                "Start it and open its ports; `journalctl -u lectern` shows errors. If it is gone for good: \
-                 `lectern-monitor remove {number}`."
-            );
-            // A node that was restored as a new cluster runs, but has other certificates.
-            let refusal = notice.strip_prefix("refused: ").map(|why| format!(" Its peers report: {why}."));
-            let refusal = refusal.unwrap_or_default();
-            report.add(level, format!("Node {number} ({client_address}) {state}.{refusal}"), remedy);
-            continue;
-        }
-        replication(facts, &node.status, report);
-        if !notice.is_empty() && notice != damage {
-            let remedy = format!("`journalctl -u lectern` on node {number} has the details.");
-            report.add(Level::Warning, format!("Node {number} reports: {notice}."), remedy);
-        }
-    }
-    for (number, address) in &cluster.outside {
-        report.add(
-            Level::Warning,
-            format!("Node {number} ({address}) runs, but is no member."),
-            "Stop it, and keep its data with `lectern-server set-aside`.",
-        );
-    }
-    if cluster.nodes.len() == 2 && voters == 1 {
-        let remedy = "Add a third: `lectern-monitor add node HOST`.";
-        report.add(Level::Warning, "Two nodes can't replace each other: only one of them votes.", remedy);
-    }
-    let leader = cluster.leader.unwrap_or_default();
-    match cluster.nodes.len() {
-        1 => format!("Node {leader} is the only one."),
-        count => format!(
-            "{count} are up, and the cluster survives the loss of {}. Leader: node {leader}.",
-            cluster.failure_tolerance()
-        ),
-    }
-}
-
-/// Reports a node that answers `doctor`, but that the leader or another node can't work with.
-fn replication(facts: &Facts, node: &NodeStatus, report: &mut Report) {
-    let cluster = &facts.cluster;
-    let NodeStatus { node_id, peer_address, .. } = node;
-    let is_joining = |number| cluster.member_status(number) == Some(MemberStanding::Joining);
-    if is_joining(*node_id) {
-        return;
-    }
-    let mut links = cluster.broken_links.iter();
-    let link = links.find(|((from, to), _)| to == node_id && cluster.is_replicating(*from) && !is_joining(*from));
-    let link =
-        link.map(|((from, _), why)| format!("Node {from} can't connect to node {node_id}: {}.", describe_failure(why)));
-    let stalled = (!cluster.is_replicating(*node_id)).then(|| format!("Node {node_id} runs, but does not replicate."));
-    let sentences: Vec<String> = stalled.into_iter().chain(link).collect();
-    if !sentences.is_empty() {
-        let remedy = format!("Check its disk, and that {peer_address} and the other nodes can reach each other.");
-        report.add(Level::Problem, sentences.join(" "), remedy);
-    }
 }
 
 fn clocks(facts: &Facts, report: &mut Report) -> String {
@@ -236,6 +153,12 @@ fn not_reported(report: &mut Report) -> String {
 }
 
 fn disks(facts: &Facts, report: &mut Report) -> String {
+    for node in facts.answers() {
+        let Some(stall) = node.stall.filter(|stall| stall.cause() == StallCause::Disk) else { continue };
+        let span = text::span(stall.duration_ms / 1_000);
+        let message = format!("Node {} is stalled: its disk has completed no write for {span}.", node.node_id);
+        report.add(Level::Problem, message, "Check its storage; `dmesg` on that machine shows I/O errors.");
+    }
     for NodeStatus { node_id, damage, .. } in facts.answers().filter(|node| !node.damage.is_empty()) {
         let remedy = if facts.cluster.voters().iter().all(|voter| voter == node_id) {
             "Check the disk, and restore a backup: `lectern-server restore --help`.".into()
@@ -432,6 +355,7 @@ mod tests {
             let version = "0.3.0".into();
             let status = NodeStatus {
                 node_id,
+                uptime_seconds: 60,
                 version,
                 disk_free_bytes,
                 disk_total_bytes,
@@ -500,7 +424,7 @@ mod tests {
             (|it| node(it).other_histories = other(v1::HistoryKind::Former), "nodes", Problem, "set-aside"),
             (|it| maintenance(it).backup_fork = Some(v1::BackupFork::default()), "backups", Problem, "lost work"),
             (|it| maintenance(it).backup_schedule = Some(MISSED_HOURLY), "backups", Problem, "timer"),
-            (|it| it.cluster.membership = Some(stalled(3)), "nodes", Problem, "reach each other"),
+            (|it| silence(it, &[3]), "nodes", Problem, "its disk"),
             (|it| drop(it.cluster.broken_links.insert((2, 3), "refused".into())), "nodes", Problem, "reach each other"),
             (|it| node(it).rolled_back_nodes = vec![3], "nodes", Problem, "remove 3"),
             (|it| node(it).forked_nodes = vec![3], "nodes", Problem, "recover"),
@@ -575,21 +499,36 @@ mod tests {
         }
     }
 
-    fn stalled(node_id: u64) -> v1::Membership {
-        let member = v1::Member {
-            node_id,
-            standing: MemberStanding::Voter.into(),
-            silent_ms: Some(9_000),
-            ..Default::default()
-        };
-        v1::Membership { members: vec![member], ..Default::default() }
+    /// Makes the leader report that these nodes are connected, but acknowledge nothing.
+    fn silence(facts: &mut Facts, silent: &[u64]) {
+        let member = |&node_id: &u64| v1::Member { node_id, silent_ms: Some(9_000), ..Default::default() };
+        let membership = Some(v1::Membership { members: silent.iter().map(member).collect(), ..Default::default() });
+        facts.cluster.views.insert(1, v1::GetStatusResponse { leader_id: 1, membership, ..Default::default() });
+    }
+
+    fn complaints(facts: &Facts) -> Vec<String> {
+        all(facts).into_iter().filter(|it| it.level != Level::Ok).map(|it| it.message).collect()
     }
 
     #[test]
-    fn only_connected_and_replicating_voters_can_replace_another() {
-        let cluster = healthy().cluster;
-        assert_eq!(cluster.failure_tolerance(), 1);
-        assert_eq!(Cluster { membership: Some(stalled(3)), ..cluster.clone() }.failure_tolerance(), 0);
-        assert_eq!(Cluster { broken_links: [((2, 3), String::new())].into(), ..cluster }.failure_tolerance(), 0);
+    fn only_the_stalled_node_is_blamed() {
+        let outage = "Stalled: node 1 can't save changes. Nobody can submit.";
+        let mut facts = healthy();
+        silence(&mut facts, &[2, 3]);
+        assert_eq!(complaints(&facts), [outage, "Node 1 is stalled: it leads, but its entries reach no majority."]);
+
+        node(&mut facts).stall = Some(v1::Stall { cause: StallCause::Disk.into(), duration_ms: 9_000 });
+        assert_eq!(complaints(&facts), [outage, "Node 1 is stalled: its disk has completed no write for 9 seconds."]);
+    }
+
+    #[test]
+    fn blocked_client_port_is_reported() {
+        let mut facts = healthy();
+        let leader = NodeStatus { node_id: 1, client_unreachable: true, ..Default::default() };
+        facts
+            .cluster
+            .views
+            .insert(2, v1::GetStatusResponse { leader_id: 1, nodes: vec![leader], ..Default::default() });
+        assert_eq!(complaints(&facts), ["Node 2 can't forward calls to node 1."]);
     }
 }

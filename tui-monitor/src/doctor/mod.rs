@@ -5,6 +5,7 @@
 
 mod checks;
 mod histories;
+mod nodes;
 mod queue;
 
 use std::collections::BTreeMap;

@@ -1,5 +1,6 @@
 //! Detects events by comparing two successive views of the cluster.
 
+use lectern_client::cluster::{Condition, NodeState};
 use lectern_features::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, MemberStanding, NodeRole, NodeStatus};
 
@@ -21,6 +22,8 @@ pub fn between(before: &Cluster, after: &Cluster, at_ms: i64) -> Vec<Event> {
         let answering = (after.reachable(), after.nodes.len());
         return vec![cluster_event(EventKind::FirstSeen { leader: after.leader, term: after.term, answering })];
     }
+    let health_before = before.health();
+    let health_after = after.health();
     let mut events = Vec::new();
     for (number, member) in &after.nodes {
         let status_events = match before.nodes.get(number) {
@@ -29,7 +32,8 @@ pub fn between(before: &Cluster, after: &Cluster, at_ms: i64) -> Vec<Event> {
         };
         let membership = before.member(*number).zip(after.member(*number));
         let membership = membership.map(|(before, after)| membership_changes(before, after)).unwrap_or_default();
-        let kinds = status_events.into_iter().chain(membership);
+        let state = state_change(health_before.state(*number), health_after.state(*number));
+        let kinds = status_events.into_iter().chain(state).chain(membership);
         events.extend(kinds.map(|kind| Event { at_ms, node: Some(*number), kind }));
     }
     let is_joint = |cluster: &Cluster| cluster.membership.as_ref().is_some_and(|membership| membership.joint);
@@ -54,6 +58,19 @@ pub fn between(before: &Cluster, after: &Cluster, at_ms: i64) -> Vec<Event> {
     events
 }
 
+/// Returns the event for a node that becomes impaired, or replicates again.
+fn state_change(before: Option<NodeState>, after: Option<NodeState>) -> Option<EventKind> {
+    let replicates = |state: NodeState| state.is_up() && state != NodeState::Waiting;
+    match (before?, after?) {
+        (old, new) if old == new => None,
+        (_, NodeState::CutOff) => Some(EventKind::CutOff),
+        (_, NodeState::Stalled) => Some(EventKind::Stalled),
+        // The node's return is an event of its own.
+        (NodeState::Down | NodeState::NoAnswer, _) => None,
+        (old, new) => (replicates(new) && !replicates(old)).then_some(EventKind::Replicating),
+    }
+}
+
 /// Returns the events implied by a change in one node's status.
 fn status_changes(before: &Member, after: &Member, clusters: (&Cluster, &Cluster)) -> Vec<EventKind> {
     let (old, new) = (&before.status, &after.status);
@@ -70,14 +87,9 @@ fn status_changes(before: &Member, after: &Member, clusters: (&Cluster, &Cluster
     if !old.version.is_empty() && new.version != old.version {
         changes.push(EventKind::VersionChanged { now: new.version.clone(), before: old.version.clone() });
     }
-    if before.reachable && clusters.1.membership.as_ref().is_some_and(|membership| membership.seen_by_leader) {
-        let was_replicating = clusters.0.is_replicating(new.node_id);
-        if was_replicating != clusters.1.is_replicating(new.node_id) {
-            changes.push(if was_replicating { EventKind::CutOff } else { EventKind::Replicating });
-        }
-    }
-    // While a quorum follows a leader, a candidate gets no votes.
-    if clusters.1.leader.is_none() && new.role() == NodeRole::Candidate && old.role() != NodeRole::Candidate {
+    // A candidate gets no votes while a quorum follows a leader, or while there is no quorum.
+    let is_new_candidate = new.role() == NodeRole::Candidate && old.role() != NodeRole::Candidate;
+    if is_new_candidate && clusters.1.health().condition == Condition::Electing {
         changes.push(EventKind::BecameCandidate { term: clusters.1.term });
     }
     if new.notice != old.notice {

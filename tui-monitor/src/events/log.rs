@@ -71,7 +71,8 @@ impl Log {
                 *after_ms = unreachable_since.and_then(|since| reportable_gap(at_ms - since));
             }
             EventKind::Replicating => {
-                self.ongoing_since(node, |kind| *kind == EventKind::CutOff, |kind| *kind == EventKind::Replicating)?;
+                let began = |kind: &EventKind| matches!(kind, EventKind::CutOff | EventKind::Stalled);
+                self.ongoing_since(node, began, |kind| *kind == EventKind::Replicating)?;
             }
             EventKind::CaughtUp => {
                 self.ongoing_since(

@@ -61,9 +61,11 @@ pub enum EventKind {
     },
     /// The node stopped responding.
     Unreachable,
-    /// The node answers the monitor, but no longer the leader.
+    /// The node answers the monitor, but has lost the leader or the majority.
     CutOff,
-    /// The node answers the leader again.
+    /// The node is connected, but completes no write.
+    Stalled,
+    /// The node is no longer cut off or stalled.
     Replicating,
     /// The node is responding again.
     Reconnected {
@@ -162,6 +164,7 @@ impl Event {
             EventKind::NoLeader { .. }
             | EventKind::Unreachable
             | EventKind::CutOff
+            | EventKind::Stalled
             | EventKind::Notice(_)
             | EventKind::Behind(_)
             | EventKind::Degraded
@@ -209,7 +212,8 @@ impl EventKind {
                 let gap = after_ms.map(|ms| format!(" after {}", format_duration(ms)));
                 format!("{how}{}", gap.unwrap_or_default())
             }
-            Self::CutOff => "cut off from the leader".into(),
+            Self::CutOff => "cut off".into(),
+            Self::Stalled => "stalled".into(),
             Self::Replicating => "replicating again".into(),
             Self::FirstResponse => "connected".into(),
             Self::Restarted => "restarted".into(),

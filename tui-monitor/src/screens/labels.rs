@@ -1,7 +1,7 @@
 //! Text formatting and styles for metrics and events, shared by both screens.
 
-use lectern_features::cluster::Cluster;
 use lectern_proto::v1::{MemberStanding, PurgeStatus, ScrubStatus, SnapshotTransfer};
+use lectern_tui_kit::cluster::health_style;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 pub use lectern_tui_kit::widgets::graph::latency;
@@ -21,62 +21,25 @@ const CLOCK_WARNING_SECONDS: f64 = 0.5;
 
 /// Summarizes the cluster's health in one line, with a matching style.
 pub fn headline(live: &Live, ctx: &RenderContext) -> (String, Style) {
-    let (cluster, theme) = (&live.cluster, ctx.theme);
-    let (all, up) = (cluster.nodes.len(), cluster.reachable());
+    let theme = ctx.theme;
+    let health = &live.health;
     // The log starts once every node has been polled. Until then, a slow answer would look like a failure.
-    if !live.any_polled() || (up > 0 && live.log.newest_first().next().is_none()) {
+    if !live.any_polled() || (!health.is_offline() && live.log.newest_first().next().is_none()) {
         return ("Connecting …".into(), theme.dim);
     }
-    if up == 0 {
+    if health.is_offline() {
         let why = live
             .first_problem()
             .map(|(address, problem)| format!("{}: {}", text::clean(address), text::clean(problem)));
         return (format!("No node is reachable ({}). Retrying.", why.unwrap_or_default()), theme.bad);
     }
-    let Some(leader) = cluster.leader else { return (no_leader(cluster), theme.bad) };
 
-    // The nodes still name a leader for a moment after it has lost its followers.
-    let replicating = cluster.voters().into_iter().filter(|number| cluster.is_replicating(*number)).count();
-    if let Some(shortage) = shortage(cluster, replicating) {
-        return (format!("No quorum: {shortage}. Changes wait; nothing is lost."), theme.bad);
-    }
-
-    let up = cluster.nodes.keys().filter(|number| cluster.is_replicating(**number)).count();
-    let count = match all {
-        1 => "The only node is up.".into(),
-        2 if up == all => "Both nodes are up.".into(),
-        _ if up == all => format!("All {all} nodes are up."),
-        _ => format!("{up} of {all} nodes {} up.", if up == 1 { "is" } else { "are" }),
+    let summary = health.summary("node");
+    let headline = match health.leader {
+        Some(leader) if health.can_submit() => format!("{summary} Leader: node {leader}."),
+        _ => summary,
     };
-    let (more, style) = if up == all { ("", theme.good) } else { (" more", theme.warn) };
-    let tolerance = match cluster.failure_tolerance() {
-        0 => format!("One{more} failure stops submissions."),
-        1 => format!("Submissions continue if one{more} fails."),
-        spare => format!("Submissions continue if {spare}{more} fail."),
-    };
-    (format!("{count} {tolerance} Leader: node {leader}."), style)
-}
-
-/// Says how many voters are needed, if `up` of them are no quorum.
-fn shortage(cluster: &Cluster, up: usize) -> Option<String> {
-    let voters = cluster.voters().len();
-    let quorum = voters / 2 + 1;
-    // Only say "voters" if some nodes don't vote.
-    let noun = if voters == cluster.nodes.len() { "nodes" } else { "voters" };
-    let verb = if up == 1 { "is" } else { "are" };
-    (up < quorum).then(|| format!("{up} of {voters} {noun} {verb} up, and {quorum} are needed"))
-}
-
-fn no_leader(cluster: &Cluster) -> String {
-    let (_, up) = cluster.voter_counts();
-    let reason = if let Some(shortage) = shortage(cluster, up) {
-        shortage
-    } else if cluster.is_election_blocked() {
-        "see the nodes' warnings".into()
-    } else {
-        "an election is in progress".into()
-    };
-    format!("No leader: {reason}. Changes wait; nothing is lost.")
+    (headline, health_style(health, ctx))
 }
 
 /// Returns the warning for a node that responds but is no longer a cluster member.
@@ -93,7 +56,8 @@ pub fn role(row: &Row, ctx: &RenderContext) -> Span<'static> {
     let theme = ctx.theme;
     let style = match row.role {
         "unreachable" => theme.bad,
-        "candidate" => theme.warn,
+        _ if row.state.is_impaired() => theme.bad,
+        "candidate" | "waiting" => theme.warn,
         _ if row.is_leader => theme.accent,
         _ => theme.text,
     };

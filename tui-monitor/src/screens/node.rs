@@ -1,6 +1,7 @@
 //! The detail screen for one node: its own status, how other nodes see it, and its events.
 
 use crossterm::event::MouseEvent;
+use lectern_client::cluster::NodeState;
 use lectern_proto::v1::NodeStatus;
 use lectern_tui_kit::action::{Action, CLUSTER, Scope};
 use lectern_tui_kit::remote::RequestId;
@@ -185,6 +186,10 @@ fn headline(row: &Row, ctx: &RenderContext) -> (String, ratatui::style::Style) {
         }
         (None, Some(term)) if row.is_leader => {
             (sentence(&format!("{name} is the leader in term {term}")), theme.accent)
+        }
+        (None, Some(term)) if !row.state.is_up() || row.state == NodeState::Waiting => {
+            let style = if row.state.is_impaired() { theme.bad } else { theme.warn };
+            (sentence(&format!("{name} is {} in term {term}", row.role)), style)
         }
         (None, Some(term)) => (sentence(&format!("{name} is a {} in term {term}", row.role)), theme.text),
         (None, None) => (format!("Connecting to {name} …"), theme.dim),

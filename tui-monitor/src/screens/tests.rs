@@ -20,7 +20,7 @@ use crate::effects::{Effect, Message, Monitor, PollResult};
 use crate::launcher::DemoCommand;
 use crate::model::Model;
 use crate::node_command::NodeCommand;
-use crate::testing::{START_MS, address, answer, member, no_answer, with_members};
+use crate::testing::{START_MS, address, answer, member, no_answer, with_members, without};
 
 type MonitorHarness = Harness<Monitor>;
 
@@ -52,7 +52,7 @@ fn after_failover(mut monitor: MonitorHarness) -> MonitorHarness {
     deliver(&mut monitor, [no_answer(1, "connection refused")]);
     monitor.advance_time(700);
     let candidate = |node: u64, role: NodeRole| {
-        let mut reply = answer(node, 0, 8, commit);
+        let mut reply = without(answer(node, 0, 8, commit), &[1]);
         if let Ok(view) = &mut reply.result {
             view.self_.as_mut().expect("it spoke").role = role.into();
         }
@@ -60,14 +60,14 @@ fn after_failover(mut monitor: MonitorHarness) -> MonitorHarness {
     };
     deliver(&mut monitor, [candidate(2, NodeRole::Candidate), candidate(3, NodeRole::Follower)]);
     monitor.advance_time(500);
-    let mut behind = answer(3, 2, 8, commit);
+    let mut behind = without(answer(3, 2, 8, commit), &[1]);
     if let Ok(view) = &mut behind.result {
         let own = view.self_.as_mut().expect("it spoke");
         own.applied_index -= 150;
         own.clock_offset_seconds = Some(-1.25);
         own.notice = "the disk is almost full: 1.2 GiB of 40 GiB are free".into();
     }
-    let mut leader = answer(2, 2, 8, commit);
+    let mut leader = without(answer(2, 2, 8, commit), &[1]);
     if let Ok(view) = &mut leader.result {
         let transfer = SnapshotTransfer {
             node_id: 3,
@@ -152,7 +152,11 @@ fn explains_lost_majority() {
     let mut monitor = dark();
     deliver(
         &mut monitor,
-        [answer(2, 0, 7, 1_204), no_answer(1, "connection refused"), no_answer(3, "connection refused")],
+        [
+            without(answer(2, 0, 7, 1_204), &[1, 3]),
+            no_answer(1, "connection refused"),
+            no_answer(3, "connection refused"),
+        ],
     );
     assert_snapshots("no_majority", &mut monitor);
 }
@@ -165,15 +169,30 @@ fn isolated_leader_has_no_quorum() {
     }
 
     let monitor = with_cluster(dark(), &[1, 2, 3], &members);
-    monitor.assert_shows("No quorum: 1 of 3 nodes is up, and 2 are needed.");
+    monitor.assert_shows("2 of 3 nodes are up. Submissions wait until a leader is elected.");
     monitor.assert_hides("failure");
+}
+
+#[test]
+fn partition_is_no_election() {
+    let mut monitor = with_cluster(dark(), &[1, 2, 3], &voters(3));
+    monitor.size = (120, 40);
+    for _ in 0..3 {
+        monitor.advance_time(2_000);
+        deliver(&mut monitor, (1..=3).map(|node| without(answer(node, 0, 7, 1_204), &[1, 2, 3])));
+    }
+
+    monitor.assert_shows("No majority: the nodes can't reach each other. Nobody can submit.");
+    monitor.assert_shows("Links  1─×─2  1─×─3  2─×─3");
+    monitor.assert_shows("// cut off");
+    monitor.assert_hides("elect");
 }
 
 #[test]
 fn logs_a_partition_and_its_end() {
     let mut monitor = with_cluster(dark(), &[1, 2, 3], &voters(3));
     deliver(&mut monitor, [with_members(answer(1, 1, 7, 1_204), degraded()[..3].to_vec())]);
-    monitor.assert_shows("Node 3: cut off from the leader");
+    monitor.assert_shows("Node 3: cut off");
 
     deliver(&mut monitor, [answer(1, 1, 7, 1_204)]);
     monitor.assert_shows("Node 3: replicating again");
@@ -277,12 +296,15 @@ fn strips_control_characters_from_node_status() {
 
 /// Simulates a cluster of `members` led by node 1, in which only the nodes in `answering` are still reachable.
 fn with_cluster(mut monitor: MonitorHarness, answering: &[u64], members: &[Member]) -> MonitorHarness {
-    let silent = (1..=members.len() as u64).filter(|node| !answering.contains(node));
+    let silent: Vec<u64> = (1..=members.len() as u64).filter(|node| !answering.contains(node)).collect();
     let everyone = (1..=members.len() as u64).map(|node| with_members(answer(node, 1, 7, 1_204), members.to_vec()));
     deliver(&mut monitor, everyone);
     monitor.advance_time(72_000);
-    deliver(&mut monitor, answering.iter().map(|node| with_members(answer(*node, 1, 7, 1_204), members.to_vec())));
-    deliver(&mut monitor, silent.map(|node| no_answer(node, "connection refused")));
+    deliver(
+        &mut monitor,
+        answering.iter().map(|node| without(with_members(answer(*node, 1, 7, 1_204), members.to_vec()), &silent)),
+    );
+    deliver(&mut monitor, silent.iter().map(|node| no_answer(*node, "connection refused")));
     monitor
 }
 
@@ -588,8 +610,8 @@ fn click_selects_card_then_opens_it() {
 
 #[test]
 fn card_tells_isolated_node_from_dead_one() {
-    with_cluster(dark(), &[1, 2, 3, 4], &degraded()).assert_shows("cut off");
-    with_cluster(dark(), &[1, 2, 4], &degraded()).assert_hides("cut off");
+    with_cluster(dark(), &[1, 2, 3, 4], &degraded()).assert_shows("cut off 1:12");
+    with_cluster(dark(), &[1, 2, 4], &degraded()).assert_hides("cut off 1:12");
 }
 
 #[test]

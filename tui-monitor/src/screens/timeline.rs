@@ -1,5 +1,6 @@
 //! The pane that shows each node's Raft role over time.
 
+use lectern_client::cluster::NodeState;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::{graph, timeline};
@@ -34,7 +35,8 @@ pub fn view(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
     let inner = canvas.pane(area, "roles", false);
     let plot = Rect { x: inner.x + NAME_WIDTH, width: inner.width.saturating_sub(NAME_WIDTH + ROLE_WIDTH), ..inner };
     if inner.width >= MIN_WIDTH_FOR_LEGEND {
-        graph::view_border_label(timeline::legend(ctx), Rect { y: area.y, ..inner }, canvas);
+        let legend = timeline::legend(live.roles.values(), inner.width - NAME_WIDTH - 2, ctx);
+        graph::view_border_label(legend, Rect { y: area.y, ..inner }, canvas);
     }
     graph::view_time_axis(plot, canvas);
     let rows = live.rows();
@@ -42,7 +44,7 @@ pub fn view(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
         let mut spans = vec![Span::raw(text::pad(&format!("node {number}"), NAME_WIDTH.into(), ""))];
         spans.extend(timeline::spans(roles, plot.width.into(), ctx));
         if let Some(row) = rows.iter().find(|row| row.number == Some(*number)) {
-            let style = if row.reachable { ctx.theme.dim } else { ctx.theme.bad };
+            let style = if row.state.is_up() { ctx.theme.dim } else { ctx.theme.bad };
             spans.push(Span::styled(format!(" {}", role(row, ctx.now_ms)), style));
         }
         canvas.line(line, Line::from(spans));
@@ -53,6 +55,7 @@ pub fn view(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
 fn role(row: &Row, now_ms: i64) -> String {
     match row.answered_at_ms {
         _ if row.reachable => row.role.into(),
+        _ if row.state == NodeState::NoAnswer => row.state.label().into(),
         None => "down".into(),
         Some(at_ms) => timeline::down_for(now_ms - at_ms),
     }

@@ -1,11 +1,9 @@
 //! Works out why a call got no response. The last attempt's error may be a mere timeout, which doesn't reveal the
 //! cause. This module therefore asks every node for its status.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lectern_proto::v1::GetStatusResponse;
-
+use crate::cluster::{Cluster, Condition};
 use crate::{Client, ClientError, Reason};
 
 /// How long to wait for each node's status.
@@ -22,8 +20,8 @@ pub(crate) async fn diagnose_unreachable(client: &Client, reason: Option<String>
             .into_iter()
             .filter_map(|(_, view)| view.ok())
             .collect::<Vec<_>>();
-        if let Some((reason, message)) = diagnose_cluster(&views) {
-            return ClientError::unavailable(reason, message);
+        if let Some(error) = diagnose_cluster(&Cluster::from_views(&views), &reason) {
+            return error;
         }
     }
 
@@ -33,26 +31,34 @@ pub(crate) async fn diagnose_unreachable(client: &Client, reason: Option<String>
     ClientError::Unreachable { reason, message: message.into(), advice }
 }
 
-/// Returns an error reason and message if the nodes' statuses show that the cluster has no majority or no leader.
-fn diagnose_cluster(views: &[GetStatusResponse]) -> Option<(Reason, String)> {
-    let answered = views.iter().filter_map(|view| view.self_.as_ref()).map(|node| node.node_id);
-    let answered = answered.collect::<BTreeSet<_>>().len();
-    let members = views.iter().map(|view| view.nodes.len()).max().unwrap_or(0).max(answered);
-    let verb = if answered == 1 { "answers" } else { "answer" };
-    if answered == 0 {
-        None
-    } else if answered * 2 <= members {
-        Some((Reason::NoQuorum, format!("no majority: {answered} of {members} nodes {verb}")))
-    } else if views.iter().all(|view| view.leader_id == 0) {
-        Some((Reason::NoLeader, format!("no leader: {answered} of {members} nodes {verb}, and none of them leads")))
-    } else {
-        None
+/// Returns an error if the cluster's health explains the failure. `reason` is the one that the call would report.
+fn diagnose_cluster(cluster: &Cluster, reason: &str) -> Option<ClientError> {
+    let (voters, answered) = cluster.voter_counts();
+    let count = format!("{answered} of {voters} nodes {}", if answered == 1 { "answers" } else { "answer" });
+    let lasting = |reason: &str, message: String| {
+        let advice = Some("try again later, and tell the operator if it lasts".into());
+        Some(ClientError::Unreachable { reason: reason.into(), message, advice })
+    };
+
+    match cluster.health().condition {
+        Condition::Offline => None,
+        _ if answered * 2 <= voters => {
+            Some(ClientError::unavailable(Reason::NoQuorum, format!("no majority: {count}")))
+        }
+        Condition::Working | Condition::NoMajority => None,
+        Condition::Stalled => lasting(reason, "the server is stalled, and can't save changes".into()),
+        Condition::Partitioned => {
+            lasting(Reason::NoLeader.as_str(), format!("no majority: {count}, but they can't reach each other"))
+        }
+        Condition::Electing | Condition::Blocked => {
+            Some(ClientError::unavailable(Reason::NoLeader, format!("no leader: {count}, and none of them leads")))
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::v1::NodeStatus;
+    use lectern_proto::v1::{GetStatusResponse, NodeStatus};
 
     use super::*;
 
@@ -62,17 +68,27 @@ mod tests {
         GetStatusResponse { self_: Some(own), leader_id, nodes, ..GetStatusResponse::default() }
     }
 
+    fn diagnose(views: &[GetStatusResponse]) -> Option<ClientError> {
+        diagnose_cluster(&Cluster::from_views(views), "UNREACHABLE")
+    }
+
     #[test]
     fn distinguishes_no_quorum_from_no_leader() {
-        let (reason, message) = diagnose_cluster(&[view(1, 1)]).unwrap();
-        assert_eq!((reason, &*message), (Reason::NoQuorum, "no majority: 1 of 3 nodes answers"));
-        assert_eq!(
-            diagnose_cluster(&[view(1, 0), view(1, 0)]).unwrap().0,
-            Reason::NoQuorum,
-            "one node under two addresses"
-        );
-        assert_eq!(diagnose_cluster(&[view(1, 0), view(2, 0)]).unwrap().0, Reason::NoLeader);
-        assert_eq!(diagnose_cluster(&[view(1, 2), view(2, 2)]), None);
-        assert_eq!(diagnose_cluster(&[]), None);
+        let error = diagnose(&[view(1, 1)]).unwrap();
+        assert_eq!((error.reason(), &*error.to_string()), ("NO_QUORUM", "no majority: 1 of 3 nodes answers"));
+        assert_eq!(diagnose(&[view(1, 0), view(1, 0)]).unwrap().reason(), "NO_QUORUM", "one node under two addresses");
+        assert_eq!(diagnose(&[view(1, 0), view(2, 0)]).unwrap().reason(), "NO_LEADER");
+        assert!(diagnose(&[view(1, 2), view(2, 2)]).is_none());
+        assert!(diagnose(&[]).is_none());
+    }
+
+    #[test]
+    fn partition_is_no_election() {
+        let mut cluster = Cluster::from_views(&[view(1, 0), view(2, 0)]);
+        cluster.broken_links.insert((1, 2), "refused".into());
+
+        let error = diagnose_cluster(&cluster, "NO_LEADER").unwrap();
+        assert_eq!(error.to_string(), "no majority: 2 of 3 nodes answer, but they can't reach each other");
+        assert!(!error.advice().contains("electing"));
     }
 }

@@ -1,259 +1,48 @@
-//! Combines the status responses of individual nodes into one view of the cluster.
+//! The cluster's status as JSON.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use lectern_client::Client;
-use lectern_proto::v1::{self, ClusterTime, GetStatusResponse, MemberStanding, Membership, NodeRole, NodeStatus};
-use lectern_session::Result;
+use lectern_client::cluster::Health;
+pub use lectern_client::cluster::{Cluster, Member};
+use lectern_proto::v1::{self, ClusterTime, MemberStanding};
 use serde_json::{Value, json};
 
-/// How long after its start a node may still be unconnected to its peers.
-const CONNECTING_SECONDS: u64 = 3;
-
-/// The cluster's status, merged from its nodes' responses.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Cluster {
-    /// The leader, if a majority of voters report the same one.
-    pub leader: Option<u64>,
-    /// The leader's term, or the highest reported term if there is no leader. During an election, the leader's term can
-    /// be lower than a candidate's.
-    pub term: u64,
-    /// The cluster's feature level, or 0 if no node reported it. Releases that don't support this level can't join.
-    pub feature_level: u32,
-    /// The name of the operator that the nodes authenticated this client as. Empty if the client isn't an operator.
-    pub operator: String,
-    /// The members by node id. An unreachable member's entry holds the status last seen by another node.
-    pub nodes: BTreeMap<u64, Member>,
-    /// The membership according to the leader, or else the most up-to-date node.
-    pub membership: Option<Membership>,
-    /// Nodes that answered but were removed from the cluster, with their addresses.
-    pub outside: BTreeMap<u64, String>,
-    /// The state of the cluster's clock, according to the leader.
-    pub time: Option<ClusterTime>,
-    /// Why a node can't connect to a peer, by the ids of the node and the peer.
-    pub broken_links: BTreeMap<(u64, u64), String>,
+/// Returns the cluster's status as JSON.
+pub fn json(cluster: &Cluster) -> Value {
+    let health = cluster.health();
+    let nodes: Vec<Value> =
+        cluster.nodes.iter().map(|(number, node)| node_json(cluster, &health, *number, node)).collect();
+    let feature_level = Some(cluster.feature_level).filter(|level| *level > 0);
+    let mut value =
+        json!({"leader": cluster.leader, "term": cluster.term, "feature_level": feature_level, "nodes": nodes});
+    value["health"] = health_json(&health);
+    if !cluster.operator.is_empty() {
+        value["operator"] = cluster.operator.clone().into();
+    }
+    if let Some(ClusterTime { unconfirmed, ahead_ms }) = cluster.time {
+        value["time"] = json!({"confirmed": !unconfirmed, "ahead_ms": ahead_ms});
+    }
+    if !cluster.outside.is_empty() {
+        let outside = cluster.outside.iter().map(|(number, address)| json!({"node": number, "address": address}));
+        value["outside"] = outside.collect();
+    }
+    value
 }
 
-/// A member of the cluster.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Member {
-    /// The node's status, as reported by the node itself. If the node is unreachable, the status comes from another
-    /// node.
-    pub status: NodeStatus,
-    /// Whether the node answered the status request.
-    pub reachable: bool,
+fn health_json(health: &Health) -> Value {
+    let broken: Vec<_> = health.links.iter().filter(|link| link.is_broken).map(|link| link.ends).collect();
+    json!({
+        "condition": health.condition.name(), "can_submit": health.can_submit(),
+        "failure_tolerance": health.failure_tolerance, "broken_links": broken,
+    })
 }
 
-impl Cluster {
-    /// Fetches the status from every node and merges the responses. Fails if no node answers.
-    pub async fn fetch(client: &Client) -> Result<Self> {
-        // If the first responses reveal more nodes, ask again to include them.
-        let mut views = client.statuses().await;
-        let known = views.len();
-        if client.addresses().len() > known {
-            views = client.statuses().await;
-        }
-        let mut last_error = None;
-        let mut answers: Vec<GetStatusResponse> = Vec::new();
-        for (_, view) in views {
-            match view {
-                Ok(view) => answers.push(view),
-                Err(error) => last_error = Some(error),
-            }
-        }
-        match last_error {
-            Some(error) if answers.is_empty() => Err(error),
-            _ => Ok(Self::from_views(&answers)),
-        }
+fn node_json(cluster: &Cluster, health: &Health, number: u64, node: &Member) -> Value {
+    let mut value = status_json(node, number);
+    value["state"] = health.state(number).map(|state| state.label().replace(' ', "_")).into();
+    if let Some(member) = cluster.member(number) {
+        value["standing"] = member_status_label(member.standing()).into();
+        value["drained"] = member.drained.into();
     }
-
-    /// Counts the members that answered.
-    pub fn reachable(&self) -> usize {
-        self.nodes.values().filter(|member| member.reachable).count()
-    }
-
-    /// Returns the highest commit index that any node reports.
-    pub fn commit_index(&self) -> u64 {
-        self.nodes.values().map(|member| member.status.commit_index).max().unwrap_or(0)
-    }
-
-    /// Merges the nodes' status responses.
-    pub fn from_views(views: &[GetStatusResponse]) -> Self {
-        let views = &without_mistaken_recovery(views)[..];
-        let mut nodes: BTreeMap<u64, Member> = BTreeMap::new();
-        for view in views {
-            for status in &view.nodes {
-                nodes.entry(status.node_id).or_insert_with(|| Member { status: status.clone(), reachable: false });
-            }
-        }
-        let mut reports: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
-        for view in views {
-            let Some(own) = &view.self_ else { continue };
-            // A node that was asked twice only counts once.
-            reports.entry(own.node_id).or_insert_with(|| {
-                nodes.insert(own.node_id, Member { status: own.clone(), reachable: true });
-                (view.leader_id, view.term)
-            });
-        }
-        let membership = newest_membership(views);
-        let mut outside = BTreeMap::new();
-        if let Some(membership) = &membership {
-            // Exclude removed nodes, even if an outdated response still lists them as members.
-            let belongs = |number: u64| membership.members.iter().any(|member| member.node_id == number);
-            let gone = nodes.iter().filter(|(number, node)| node.reachable && !belongs(**number));
-            outside = gone.map(|(number, node)| (*number, node.status.client_address.clone())).collect();
-            nodes.retain(|number, _| belongs(*number));
-        }
-        let operator = views.iter().map(|view| view.operator.clone()).find(|name| !name.is_empty()).unwrap_or_default();
-        let highest = views.iter().map(|view| view.term).max().unwrap_or(0);
-        let feature_level = views.iter().map(|view| view.feature_level).max().unwrap_or(0);
-        let leads = |view: &&GetStatusResponse| view.self_.as_ref().is_some_and(|own| own.node_id == view.leader_id);
-        let time = views.iter().filter(leads).max_by_key(|view| view.term).and_then(|view| view.time);
-        let mut cluster = Self {
-            leader: None,
-            term: highest,
-            feature_level,
-            operator,
-            nodes,
-            membership,
-            outside,
-            time,
-            broken_links: broken_links(views),
-        };
-        let voters = cluster.voters();
-        let mut counts: BTreeMap<(u64, u64), usize> = BTreeMap::new();
-        for (_, report) in reports.into_iter().filter(|(number, _)| voters.contains(number)) {
-            *counts.entry(report).or_default() += 1;
-        }
-        let reported = counts.into_iter().find(|((leader, _), count)| *leader != 0 && *count * 2 > voters.len());
-        if let Some(((leader, term), _)) = reported {
-            (cluster.leader, cluster.term) = (Some(leader), term);
-        }
-        cluster
-    }
-
-    /// Returns the ids of the voting members. Members count as voters unless they are known to be learners.
-    pub fn voters(&self) -> BTreeSet<u64> {
-        let votes = |(number, member): (&u64, &Member)| {
-            let votes = match self.member_status(*number) {
-                Some(MemberStanding::Voter) => true,
-                // A leaving member can be a voter or a learner, so check its role.
-                Some(MemberStanding::Leaving) | None => member.status.role() != NodeRole::Learner,
-                Some(_) => false,
-            };
-            votes.then_some(*number)
-        };
-        self.nodes.iter().filter_map(votes).collect()
-    }
-
-    /// Returns the total number of voters and the number of reachable voters.
-    pub fn voter_counts(&self) -> (usize, usize) {
-        let voters = self.voters();
-        let up = voters.iter().filter(|number| self.nodes.get(number).is_some_and(|node| node.reachable)).count();
-        (voters.len(), up)
-    }
-
-    /// Returns true if there is no leader and every reachable voter reports a reason why it can't lead. In that case,
-    /// no election is in progress.
-    pub fn is_election_blocked(&self) -> bool {
-        let voters = self.voters();
-        let mut up = self.nodes.iter().filter(|(number, node)| node.reachable && voters.contains(number)).peekable();
-        self.leader.is_none() && up.peek().is_some() && up.all(|(_, node)| !node.status.notice.is_empty())
-    }
-
-    /// Returns how many more nodes can fail before the majority is lost.
-    pub fn failure_tolerance(&self) -> usize {
-        let mut working = self.voters();
-        let majority = working.len() / 2 + 1;
-        working.retain(|number| self.is_replicating(*number));
-        // Two voters that can't connect can't elect each other, so only one of them counts.
-        for (from, to) in self.broken_links.keys() {
-            if working.contains(from) {
-                working.remove(to);
-            }
-        }
-        working.len().saturating_sub(majority)
-    }
-
-    /// Returns true if a node answers, and the leader doesn't report that it has stopped replicating.
-    pub fn is_replicating(&self, number: u64) -> bool {
-        self.nodes.get(&number).is_some_and(|node| node.reachable)
-            && self.member(number).is_none_or(lectern_client::is_replicating)
-    }
-
-    /// Returns a node's membership record, if it is known.
-    pub fn member(&self, number: u64) -> Option<&v1::Member> {
-        self.membership.as_ref()?.members.iter().find(|member| member.node_id == number)
-    }
-
-    /// Returns a node's membership status, such as voter or learner.
-    pub fn member_status(&self, number: u64) -> Option<MemberStanding> {
-        self.member(number).map(v1::Member::standing)
-    }
-
-    /// Returns the cluster's status as JSON.
-    pub fn json(&self) -> Value {
-        let nodes: Vec<Value> = self.nodes.iter().map(|(number, node)| self.node_json(*number, node)).collect();
-        let feature_level = Some(self.feature_level).filter(|level| *level > 0);
-        let mut value =
-            json!({"leader": self.leader, "term": self.term, "feature_level": feature_level, "nodes": nodes});
-        if !self.operator.is_empty() {
-            value["operator"] = self.operator.clone().into();
-        }
-        if let Some(ClusterTime { unconfirmed, ahead_ms }) = self.time {
-            value["time"] = json!({"confirmed": !unconfirmed, "ahead_ms": ahead_ms});
-        }
-        if !self.outside.is_empty() {
-            let outside = self.outside.iter().map(|(number, address)| json!({"node": number, "address": address}));
-            value["outside"] = outside.collect();
-        }
-        value
-    }
-
-    fn node_json(&self, number: u64, node: &Member) -> Value {
-        let mut value = node.json(number);
-        if let Some(member) = self.member(number) {
-            value["standing"] = member_status_label(member.standing()).into();
-            value["drained"] = member.drained.into();
-        }
-        value
-    }
-}
-
-/// Drops the responses of nodes that were recovered although the cluster they left still has a leader.
-fn without_mistaken_recovery(views: &[GetStatusResponse]) -> Vec<GetStatusResponse> {
-    let epoch = |view: &GetStatusResponse| view.membership.as_ref().map(|membership| membership.epoch);
-    let oldest_live = views.iter().filter(|view| view.leader_id != 0).filter_map(epoch).min();
-
-    views.iter().filter(|view| oldest_live.is_none() || epoch(view) <= oldest_live).cloned().collect()
-}
-
-/// Returns the connection errors between nodes that both answered.
-fn broken_links(views: &[GetStatusResponse]) -> BTreeMap<(u64, u64), String> {
-    let settled = |view: &GetStatusResponse| {
-        view.self_.as_ref().filter(|own| own.uptime_seconds >= CONNECTING_SECONDS).map(|own| own.node_id)
-    };
-    let running: BTreeSet<u64> = views.iter().filter_map(settled).collect();
-    let mut links = BTreeMap::new();
-    for view in views {
-        let Some(from) = settled(view) else { continue };
-        let is_broken = |peer: &&NodeStatus| {
-            !peer.reachable && !peer.notice.is_empty() && peer.node_id != from && running.contains(&peer.node_id)
-        };
-        links.extend(view.nodes.iter().filter(is_broken).map(|peer| ((from, peer.node_id), peer.notice.clone())));
-    }
-    links
-}
-
-/// Returns the membership from the most up-to-date response. The response with the newest epoch wins, since nodes that
-/// were left out of a recovery have stale data. Ties are broken by preferring the leader's response, then the highest
-/// term, then the highest applied index.
-fn newest_membership(views: &[GetStatusResponse]) -> Option<Membership> {
-    let freshness = |view: &GetStatusResponse, membership: &Membership| {
-        (membership.epoch, membership.seen_by_leader, view.term, view.self_.as_ref().map_or(0, |own| own.applied_index))
-    };
-    let known = views.iter().filter_map(|view| view.membership.as_ref().map(|membership| (view, membership)));
-    known.max_by_key(|(view, membership)| freshness(view, membership)).map(|(_, membership)| membership.clone())
+    value
 }
 
 /// Returns the label for a membership status, such as `voter`, `learner`, `joining` or `leaving`.
@@ -267,44 +56,30 @@ pub fn member_status_label(standing: MemberStanding) -> &'static str {
     }
 }
 
-impl Member {
-    /// Returns the label for the node's role, such as `leader`, `follower` or `unreachable`.
-    pub fn role(&self) -> &'static str {
-        match self.status.role() {
-            _ if !self.reachable => "unreachable",
-            NodeRole::Leader => "leader",
-            NodeRole::Follower => "follower",
-            NodeRole::Candidate => "candidate",
-            NodeRole::Learner => "learner",
-            NodeRole::Unspecified => "unknown",
-        }
+/// Returns the node's status as JSON. For an unreachable node, unknown values are `null` instead of zero.
+fn status_json(member: &Member, number: u64) -> Value {
+    let status = &member.status;
+    let mut value = json!({
+        "node": number, "id": status.node_id, "address": status.client_address, "role": member.role(),
+        "commit": status.commit_index, "applied": status.applied_index, "reachable": member.reachable,
+        "first_index": status.first_index, "last_index": status.last_index, "version": status.version,
+        "uptime_seconds": status.uptime_seconds, "disk_free_bytes": status.disk_free_bytes,
+        "disk_total_bytes": status.disk_total_bytes, "disk_reserve_bytes": status.disk_reserve_bytes,
+        "resident_bytes": status.resident_bytes,
+        "clock_offset_seconds": status.clock_offset_seconds, "notice": status.notice,
+        "writes_applied_total": status.writes_applied_total, "elections_total": status.elections_total,
+        "commit_latency_p50_us": status.commit_latency_p50_us, "commit_latency_p99_us": status.commit_latency_p99_us,
+        "log_sync_p50_us": status.log_sync_p50_us, "log_sync_p99_us": status.log_sync_p99_us,
+        "log_bytes": status.log_bytes, "state_bytes": status.state_bytes,
+        "scrub": status.scrub.as_ref().map(scrub_json),
+        "purge": status.purge.as_ref().map(purge_json),
+        "snapshots": status.snapshots.iter().map(snapshot_json).collect::<Vec<_>>(),
+    });
+    if let (false, Some(fields)) = (member.reachable, value.as_object_mut()) {
+        let known = ["node", "id", "address", "role", "reachable", "notice"];
+        fields.iter_mut().filter(|(name, _)| !known.contains(&name.as_str())).for_each(|(_, it)| *it = Value::Null);
     }
-
-    /// Returns the node's status as JSON. For an unreachable node, unknown values are `null` instead of zero.
-    fn json(&self, number: u64) -> Value {
-        let status = &self.status;
-        let mut value = json!({
-            "node": number, "id": status.node_id, "address": status.client_address, "role": self.role(),
-            "commit": status.commit_index, "applied": status.applied_index, "reachable": self.reachable,
-            "first_index": status.first_index, "last_index": status.last_index, "version": status.version,
-            "uptime_seconds": status.uptime_seconds, "disk_free_bytes": status.disk_free_bytes,
-            "disk_total_bytes": status.disk_total_bytes, "disk_reserve_bytes": status.disk_reserve_bytes,
-            "resident_bytes": status.resident_bytes,
-            "clock_offset_seconds": status.clock_offset_seconds, "notice": status.notice,
-            "writes_applied_total": status.writes_applied_total, "elections_total": status.elections_total,
-            "commit_latency_p50_us": status.commit_latency_p50_us, "commit_latency_p99_us": status.commit_latency_p99_us,
-            "log_sync_p50_us": status.log_sync_p50_us, "log_sync_p99_us": status.log_sync_p99_us,
-            "log_bytes": status.log_bytes, "state_bytes": status.state_bytes,
-            "scrub": status.scrub.as_ref().map(scrub_json),
-            "purge": status.purge.as_ref().map(purge_json),
-            "snapshots": status.snapshots.iter().map(snapshot_json).collect::<Vec<_>>(),
-        });
-        if let (false, Some(fields)) = (self.reachable, value.as_object_mut()) {
-            let known = ["node", "id", "address", "role", "reachable", "notice"];
-            fields.iter_mut().filter(|(name, _)| !known.contains(&name.as_str())).for_each(|(_, it)| *it = Value::Null);
-        }
-        value
-    }
+    value
 }
 
 /// Returns the JSON of a disk purge.
@@ -333,6 +108,8 @@ fn snapshot_json(transfer: &v1::SnapshotTransfer) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use lectern_proto::v1::{GetStatusResponse, NodeRole, NodeStatus};
+
     use super::*;
 
     fn view(node: u64, leader: u64, term: u64) -> GetStatusResponse {
@@ -342,100 +119,13 @@ mod tests {
     }
 
     #[test]
-    fn leader_must_be_reported_by_majority() {
-        assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(2, 2, 5)]).leader, Some(2));
-        assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(3, 1, 4)]).leader, None);
-        assert_eq!(Cluster::from_views(&[view(1, 1, 5)]).leader, None, "one of three is no majority");
-        assert_eq!(
-            Cluster::from_views(&[view(1, 1, 5), view(1, 1, 5)]).leader,
-            None,
-            "duplicate views of a node count once"
-        );
-    }
-
-    fn with_members(mut view: GetStatusResponse, members: &[(u64, MemberStanding)]) -> GetStatusResponse {
-        let member = |(node_id, standing): &(u64, MemberStanding)| v1::Member {
-            node_id: *node_id,
-            standing: (*standing).into(),
-            ..v1::Member::default()
-        };
-        view.nodes =
-            members.iter().map(|(node_id, _)| NodeStatus { node_id: *node_id, ..NodeStatus::default() }).collect();
-        let seen_by_leader = view.self_.as_ref().is_some_and(|own| own.node_id == view.leader_id);
-        let members = members.iter().map(member).collect();
-        view.membership = Some(Membership { members, seen_by_leader, ..Membership::default() });
-        view
-    }
-
-    #[test]
-    fn learners_do_not_count_towards_majority() {
-        use MemberStanding::{Learner, Voter};
-        let members = [(1, Voter), (2, Voter), (3, Voter), (4, Learner), (5, Learner)];
-        let cluster =
-            Cluster::from_views(&[with_members(view(1, 1, 5), &members), with_members(view(2, 1, 5), &members)]);
-        assert_eq!((cluster.leader, cluster.voters()), (Some(1), BTreeSet::from([1, 2, 3])));
-        assert_eq!(cluster.json()["nodes"][3]["standing"], "learner");
-        let views: Vec<_> = [4, 5, 1].iter().map(|node| with_members(view(*node, 1, 5), &members)).collect();
-        assert_eq!(Cluster::from_views(&views).leader, None, "learners don't count towards a majority");
-    }
-
-    #[test]
-    fn removed_node_is_excluded_based_on_newest_membership() {
-        use MemberStanding::Voter;
-        let before = [(1, Voter), (2, Voter), (3, Voter), (4, Voter)];
-        let views = [with_members(view(4, 0, 4), &before), with_members(view(1, 1, 5), &before[..3])];
-        let cluster = Cluster::from_views(&views);
-        assert_eq!(cluster.nodes.keys().copied().collect::<Vec<_>>(), [1, 2, 3]);
-        assert!(cluster.member_status(4).is_none() && cluster.membership.as_ref().unwrap().seen_by_leader);
-        assert_eq!(
-            cluster.outside.keys().copied().collect::<Vec<_>>(),
-            [4],
-            "the removed node is listed as a non-member"
-        );
-        assert_eq!(cluster.json()["outside"][0]["node"], 4);
-    }
-
-    #[test]
-    fn recovered_node_outranks_only_nodes_without_leader() {
-        use MemberStanding::Voter;
-        let old = [(1, Voter), (2, Voter), (3, Voter)];
-        let mut recovered = with_members(view(1, 1, 5), &old[..1]);
-        recovered.membership.as_mut().unwrap().epoch = 1;
-        let live = [with_members(view(2, 2, 9), &old), with_members(view(3, 2, 9), &old), recovered.clone()];
-        assert_eq!(Cluster::from_views(&live).leader, Some(2));
-
-        let views = [with_members(view(2, 0, 9), &old), with_members(view(3, 0, 9), &old), recovered];
-        let cluster = Cluster::from_views(&views);
-        assert_eq!((cluster.leader, cluster.term), (Some(1), 5));
-        assert_eq!(cluster.outside.keys().copied().collect::<Vec<_>>(), [2, 3]);
-    }
-
-    #[test]
-    fn detects_blocked_election() {
-        let blocked = |node| {
-            let mut view = view(node, 0, 5);
-            view.self_.as_mut().unwrap().notice = "it has not met node 3".into();
-            view
-        };
-        assert!(Cluster::from_views(&[blocked(1), blocked(2)]).is_election_blocked());
-        assert!(!Cluster::from_views(&[blocked(1), view(2, 0, 5)]).is_election_blocked());
-        assert!(!Cluster::default().is_election_blocked());
-    }
-
-    #[test]
-    fn reports_term_of_leader_during_election() {
-        let cluster = Cluster::from_views(&[view(1, 1, 5), view(2, 1, 5), view(3, 0, 6)]);
-        assert_eq!((cluster.leader, cluster.term), (Some(1), 5));
-    }
-
-    #[test]
     fn json_includes_scrub_and_snapshot_progress() {
         let mut busy = view(1, 1, 5);
         let own = busy.self_.as_mut().unwrap();
         own.scrub = Some(v1::ScrubStatus { finished_at_ms: Some(0), running: true, bytes_done: 3, bytes_total: 9 });
         let transfer = v1::SnapshotTransfer { node_id: 3, sending: true, bytes_done: 7, ..Default::default() };
         own.snapshots = vec![transfer];
-        let node = &Cluster::from_views(&[busy]).json()["nodes"][0];
+        let node = &json(&Cluster::from_views(&[busy]))["nodes"][0];
         assert_eq!(
             (&node["scrub"]["finished_at"], &node["scrub"]["bytes_done"]),
             (&"1970-01-01T00:00:00Z".into(), &3.into())
@@ -445,7 +135,7 @@ mod tests {
             (&snapshot["node"], &snapshot["direction"], &snapshot["bytes_done"]),
             (&3.into(), &"sent".into(), &7.into())
         );
-        let silent = Cluster::from_views(&[view(1, 1, 5)]).json();
+        let silent = json(&Cluster::from_views(&[view(1, 1, 5)]));
         assert_eq!((&silent["nodes"][1]["scrub"], &silent["nodes"][1]["snapshots"]), (&Value::Null, &Value::Null));
     }
 
@@ -454,14 +144,25 @@ mod tests {
         let cluster = Cluster::from_views(&[view(1, 1, 5), view(2, 1, 6)]);
         assert_eq!(cluster.term, 6);
         assert_eq!(cluster.nodes[&3].role(), "unreachable");
-        assert_eq!(cluster.json()["nodes"][2]["reachable"], false);
+        assert_eq!(json(&cluster)["nodes"][2]["reachable"], false);
         for unknown in ["commit", "applied", "disk_free_bytes", "clock_offset_seconds", "version"] {
-            assert_eq!(cluster.json()["nodes"][2][unknown], Value::Null, "{unknown}");
+            assert_eq!(json(&cluster)["nodes"][2][unknown], Value::Null, "{unknown}");
         }
-        assert_eq!(cluster.json()["nodes"][0]["commit"], 0, "a reachable node's commit index is reported");
-        assert_eq!(
-            Cluster::from_views(&[]).json(),
-            json!({"leader": null, "term": 0, "feature_level": null, "nodes": []})
-        );
+        assert_eq!(json(&cluster)["nodes"][0]["commit"], 0, "a reachable node's commit index is reported");
+        assert_eq!(json(&cluster)["nodes"][2]["state"], "down");
+
+        let health = json!({"condition": "offline", "can_submit": false, "failure_tolerance": 0, "broken_links": []});
+        let expected = json!({"leader": null, "term": 0, "feature_level": null, "nodes": [], "health": health});
+        assert_eq!(json(&Cluster::default()), expected);
+    }
+
+    #[test]
+    fn json_includes_standing_and_former_members() {
+        let learner = v1::Member { node_id: 1, standing: MemberStanding::Learner.into(), ..Default::default() };
+        let membership = Some(v1::Membership { members: vec![learner], ..Default::default() });
+        let value = json(&Cluster::from_views(&[GetStatusResponse { membership, ..view(2, 0, 5) }]));
+
+        assert_eq!(value["nodes"][0]["standing"], "learner");
+        assert_eq!(value["outside"][0]["node"], 2);
     }
 }

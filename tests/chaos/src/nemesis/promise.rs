@@ -40,10 +40,11 @@ impl<S: Service> Nemesis<S> {
         // `doctor` makes its promise with the same code.
         let status = Cluster::from_views(&views);
         let leader_answered = status.membership.as_ref().is_some_and(|membership| membership.seen_by_leader);
-        if status.leader.is_none() || !leader_answered || status.failure_tolerance() == 0 {
+        let health = status.health();
+        if !health.can_submit() || !leader_answered || health.failure_tolerance == 0 {
             return Ok(());
         }
-        nodes.retain(|node| status.is_replicating(self.addresses.member_id(*node).into()));
+        nodes.retain(|node| health.is_up(self.addresses.member_id(*node).into()));
         let victim = nodes.pop().ok_or("no node replicates")?;
         self.log(&format!("doctor says that a node may fail: node {victim} killed"));
         *self.fault_counts.injected.entry("kill_as_promised").or_default() += 1;

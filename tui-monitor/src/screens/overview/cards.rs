@@ -1,5 +1,6 @@
 //! Draws a card for each node: its role, how much of the log it has, its trouble, and its machine.
 
+use lectern_client::cluster::NodeState;
 use lectern_proto::v1::NodeStatus;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::text;
@@ -84,11 +85,9 @@ impl Card<'_> {
         let badge =
             |label: &str, style: Style| Span::styled(format!(" {label} "), style.add_modifier(Modifier::REVERSED));
         match self.row.answered_at_ms {
+            Some(_) if self.row.state == NodeState::NoAnswer => badge(self.row.state.label(), self.ctx.theme.bad),
             Some(at_ms) if !self.row.reachable => badge(&down_for(self.ctx.now_ms - at_ms), self.ctx.theme.bad),
-            _ if self.is_cut_off() => {
-                let seconds = self.row.member.as_ref().and_then(|member| member.silent_ms).unwrap_or(0) / 1000;
-                badge(&format!("cut off {}:{:02}", seconds / 60, seconds % 60), self.ctx.theme.bad)
-            }
+            _ if self.row.state.is_impaired() => badge(&self.impairment(), self.ctx.theme.bad),
             _ if self.row.is_leader => badge(&role.content, self.ctx.theme.good),
             _ => role,
         }
@@ -114,21 +113,27 @@ impl Card<'_> {
         notes
     }
 
-    /// Returns true if the node answers the monitor, but not the leader.
-    fn is_cut_off(&self) -> bool {
-        self.row.reachable && self.row.number.is_some_and(|number| !self.live.cluster.is_replicating(number))
+    /// Returns the state with its duration, if that is known, such as `cut off 0:14`.
+    fn impairment(&self) -> String {
+        let label = self.row.state.label();
+        let stalled_ms = self.row.status.as_ref().and_then(|status| status.stall).map(|stall| stall.duration_ms);
+        let silent_ms = self.row.member.as_ref().and_then(|member| member.silent_ms);
+        match stalled_ms.or(silent_ms).map(|ms| ms / 1000) {
+            Some(seconds) => format!("{label} {}:{:02}", seconds / 60, seconds % 60),
+            None => label.into(),
+        }
     }
 
     /// Returns how many entries the node lacks. A second's writes don't count while it replicates.
     fn lag(&self) -> u64 {
         let behind = self.row.behind.unwrap_or(0);
         let in_flight = self.live.writes.per_second().last().unwrap_or(0).max(IN_STEP);
-        if self.row.reachable && !self.is_cut_off() && behind <= in_flight { 0 } else { behind }
+        if self.row.state.is_up() && behind <= in_flight { 0 } else { behind }
     }
 
     fn style(&self) -> Style {
         match self.lag() {
-            _ if !self.row.reachable || self.is_cut_off() => self.ctx.theme.bad,
+            _ if !self.row.state.is_up() => self.ctx.theme.bad,
             0 => self.ctx.theme.good,
             _ => self.ctx.theme.warn,
         }
@@ -146,8 +151,8 @@ impl Card<'_> {
         }
         match self.lag() {
             _ if self.row.is_leader => Line::raw(format!("committed {}", status.commit_index)),
-            0 if !self.row.reachable || self.is_cut_off() => Line::default(),
-            0 if self.live.cluster.leader.is_none() => Line::styled("no leader", self.ctx.theme.warn),
+            0 if !self.row.state.is_up() => Line::default(),
+            0 if self.live.health.leader.is_none() => Line::styled("no leader", self.ctx.theme.warn),
             0 => Line::raw("up to date"),
             1 => Line::styled("1 entry behind", self.style()),
             lag => Line::styled(format!("{lag} entries behind"), self.style()),

@@ -1,5 +1,6 @@
 //! The lines above the nodes. Their number depends only on the terminal, so that nothing moves during a failure.
 
+use lectern_tui_kit::cluster::link_lines;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 use ratatui::text::Line;
@@ -10,10 +11,12 @@ use crate::screens::labels;
 /// In a narrower terminal, the headline takes two lines.
 const HEADLINE_WIDTH: u16 = 76;
 
-/// Returns the headline, followed by the state of the demo's class or else by the most urgent note.
+/// Returns the headline, followed by as many as fit of the broken links, the demo's class and the most urgent note.
 pub fn lines(live: &Live, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let (headline, style) = labels::headline(live, ctx);
     let mut lines: Vec<Line<'static>> = text::wrapped(&headline, width, style).collect();
+    // Only plain mode has room for a second line of links.
+    lines.extend(link_lines(&live.health, if ctx.plain { width } else { u16::MAX }, ctx));
     if !live.class.is_empty() {
         lines.push(Line::styled(text::clean(&live.class), ctx.theme.info));
     }

@@ -159,7 +159,7 @@ impl<P: Program> App<P> {
             return area;
         }
 
-        let [mut long, short] = health.indicators(ctx);
+        let [mut long, short] = crate::cluster::title_indicators(health, ctx);
         // Hide the panel's shortcut while a text field has focus, since the key would type a character. Clicking the
         // indicator still works.
         let key = self.scope().filter(|_| !self.text_focus()).map(|scope| self.keymap.display_key(scope, &CLUSTER));

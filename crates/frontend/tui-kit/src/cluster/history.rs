@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 
 use lectern_client::StatusSample;
+use lectern_client::cluster::{Health, NodeHealth, NodeState};
 use lectern_proto::v1::{GetStatusResponse, LeadershipChange};
 use serde::{Deserialize, Serialize};
 
 use super::handover::{Handover, Samples};
-use super::health::{Health, Role};
 use crate::screen::Tone;
 use crate::text;
 use crate::widgets::series::{Rate, Series};
@@ -37,7 +37,7 @@ pub(crate) struct History {
     pub(crate) events: Vec<Event>,
     /// Each server's role over time, encoded as constants such as `timeline::LEADER`.
     pub(crate) roles: BTreeMap<u64, Series>,
-    /// The time of the last contact with each server that is down. Has no entry for a server if that time is unknown.
+    /// The time of the last contact with each server that is not up. Has no entry for a server if that time is unknown.
     pub(crate) down_since_ms: BTreeMap<u64, i64>,
     /// Committed log entries per second.
     pub(crate) writes: Rate,
@@ -95,14 +95,15 @@ impl History {
             *self = Self { cluster_id: status.cluster_id.clone(), ..Self::default() };
         }
         let before = self.health.take();
-        let health = sample.map_or_else(|| before.clone().unwrap_or_default().offline(), Health::of);
+        let health = sample
+            .map_or_else(|| before.clone().unwrap_or_default().offline(), |sample| health_of(sample, before.as_ref()));
         match (before.as_ref().map(Health::is_offline), health.is_offline()) {
             (Some(false), true) => self.log(now_ms, Tone::Bad, "No server is responding.".into()),
             (Some(true), false) => self.log(now_ms, Tone::Good, "The servers are back.".into()),
             _ => {}
         }
         if let Some(sample) = sample {
-            self.record_outages(before.as_ref(), &health, &sample.status, now_ms);
+            self.record_outages(before.as_ref(), &health, sample, now_ms);
             self.record_elections(sample, now_ms);
             self.record_metrics(sample, now_ms);
         }
@@ -121,33 +122,58 @@ impl History {
         }
     }
 
-    fn record_outages(&mut self, before: Option<&Health>, health: &Health, status: &GetStatusResponse, now_ms: i64) {
-        for (server, node) in health.servers.iter().zip(&status.nodes) {
-            let (number, role_before) = (server.number, role_of(server.number, before));
-            if server.is_up() {
-                match self.down_since_ms.remove(&number) {
-                    Some(since_ms) => {
-                        let span = match u64::try_from((now_ms - since_ms) / 1000).unwrap_or(0) {
-                            seconds @ ..120 => format!("{seconds} s"),
-                            seconds => text::span(seconds),
-                        };
-                        self.log(now_ms, Tone::Good, format!("Server {number} is back after {span}."));
-                    }
-                    None if role_before == Some(Role::Down) => {
-                        self.log(now_ms, Tone::Good, format!("Server {number} is back."));
-                    }
-                    None => {}
-                }
-            } else if role_before != Some(Role::Down) && !self.down_since_ms.contains_key(&number) {
-                // Use the last contact as the time of the failure, so that the failure is listed before the election
-                // that it caused.
-                let last_contact = node.last_contact_ms.and_then(|ms| i64::try_from(ms).ok()).map(|ms| now_ms - ms);
-                let last_seen_up = self.polled_at_ms.filter(|_| role_before.is_some_and(|role| role != Role::Unknown));
-                let Some(since_ms) = last_contact.max(last_seen_up) else { continue };
-                self.down_since_ms.insert(number, since_ms);
-                let role = if role_before == Some(Role::Leader) { " (leader)" } else { "" };
-                self.log(since_ms, Tone::Bad, format!("Server {number}{role} went down."));
+    fn record_outages(&mut self, before: Option<&Health>, health: &Health, sample: &StatusSample, now_ms: i64) {
+        for &server in &health.nodes {
+            let earlier = state_of(server.number, before).filter(|state| *state != NodeState::NoAnswer);
+            if server.state.is_up() {
+                self.record_return(server.number, earlier, now_ms);
+            } else if earlier != Some(server.state) {
+                self.record_failure(server, earlier, sample, now_ms);
             }
+        }
+    }
+
+    fn record_return(&mut self, number: u64, earlier: Option<NodeState>, now_ms: i64) {
+        if let Some(since_ms) = self.down_since_ms.remove(&number) {
+            let span = match u64::try_from((now_ms - since_ms) / 1000).unwrap_or(0) {
+                seconds @ ..120 => format!("{seconds} s"),
+                seconds => text::span(seconds),
+            };
+            self.log(now_ms, Tone::Good, format!("Server {number} is back after {span}."));
+        } else if earlier.is_some_and(|state| !state.is_up()) {
+            // It was never seen before, so it may have just joined.
+            self.log(now_ms, Tone::Good, format!("Server {number} is up."));
+        }
+    }
+
+    fn record_failure(&mut self, server: NodeHealth, earlier: Option<NodeState>, sample: &StatusSample, now_ms: i64) {
+        let number = server.number;
+        let what = match server.state {
+            NodeState::Down if sample.others.is_some() => "went down",
+            NodeState::Down => "lost contact",
+            NodeState::CutOff => "is cut off",
+            NodeState::Stalled => "is stalled",
+            _ => return,
+        };
+        let role = if earlier == Some(NodeState::Leader) { " (leader)" } else { "" };
+        let message = format!("Server {number}{role} {what}.");
+
+        // One kind of failure has turned into another.
+        if self.down_since_ms.contains_key(&number) {
+            if earlier.is_some() {
+                self.log(now_ms, Tone::Bad, message);
+            }
+            return;
+        }
+
+        // Use the last contact as the time of the failure, so that the failure is listed before the election that it
+        // caused.
+        let node = sample.status.nodes.iter().find(|node| node.node_id == number);
+        let last_contact = node.and_then(|node| i64::try_from(node.last_contact_ms?).ok()).map(|ms| now_ms - ms);
+        let last_seen_up = earlier.and(self.polled_at_ms);
+        if let Some(since_ms) = last_contact.max(last_seen_up) {
+            self.down_since_ms.insert(number, since_ms);
+            self.log(since_ms, Tone::Bad, message);
         }
     }
 
@@ -199,19 +225,14 @@ impl History {
     /// Extends each server's timeline. If a server had the same role in the previous poll, assumes that it had that
     /// role in between.
     fn record_roles(&mut self, before: Option<&Health>, health: &Health, now_ms: i64) {
-        self.roles.retain(|number, _| role_of(*number, Some(health)).is_some());
-        for server in &health.servers {
+        self.roles.retain(|number, _| health.state(*number).is_some());
+        for server in &health.nodes {
             let roles = self.roles.entry(server.number).or_default();
-            let value = match server.role {
-                Role::Leader => timeline::LEADER,
-                Role::Down => timeline::DOWN,
-                Role::Follower | Role::CatchingUp | Role::Spare | Role::Waiting => timeline::FOLLOWER,
-                Role::Unknown => {
-                    roles.advance_to(now_ms);
-                    continue;
-                }
+            let Some(value) = timeline::mark(server.state) else {
+                roles.advance_to(now_ms);
+                continue;
             };
-            let since_ms = self.polled_at_ms.filter(|_| role_of(server.number, before) == Some(server.role));
+            let since_ms = self.polled_at_ms.filter(|_| state_of(server.number, before) == Some(server.state));
             roles.record_span(since_ms.unwrap_or(now_ms), now_ms, value);
         }
     }
@@ -224,6 +245,19 @@ pub fn election_ms(changes: &[LeadershipChange], term: u64) -> Option<i64> {
     Some(changes[won].at_ms.saturating_sub(changes[previous + 1].at_ms)).filter(|ms| *ms > 0)
 }
 
-fn role_of(number: u64, health: Option<&Health>) -> Option<Role> {
-    health?.servers.iter().find(|server| server.number == number).map(|server| server.role)
+/// Returns the sample's health. A single node can't tell why a peer is missing, so an earlier explanation stands.
+fn health_of(sample: &StatusSample, before: Option<&Health>) -> Health {
+    let mut health = sample.health();
+    if sample.others.is_none() {
+        for server in &mut health.nodes {
+            if server.state == NodeState::Down && state_of(server.number, before) == Some(NodeState::CutOff) {
+                server.state = NodeState::CutOff;
+            }
+        }
+    }
+    health
+}
+
+fn state_of(number: u64, health: Option<&Health>) -> Option<NodeState> {
+    health?.state(number)
 }

@@ -1,12 +1,12 @@
 //! The cluster dashboard of the student and instructor programs: a health indicator in the title line, and a panel that
 //! docks beside any screen.
 //!
-//! `poll` gets the status, `health` interprets one response, `history` collects the responses, and `panel` draws
+//! `poll` gets the status, `history` collects the responses and their health, and `indicators` and `panel` draw
 //! them. Nodes are called "servers" in the text shown to students and staff.
 
 mod handover;
-pub(crate) mod health;
 pub(crate) mod history;
+mod indicators;
 pub(crate) mod panel;
 pub(crate) mod poll;
 #[cfg(test)]
@@ -14,3 +14,5 @@ mod tests;
 
 pub use handover::{Handover, Samples};
 pub use history::{Event, election_ms};
+pub(crate) use indicators::title_indicators;
+pub use indicators::{health_style, link_lines};

@@ -1,10 +1,11 @@
 //! Draws the cluster panel: the servers with their timelines, recent events, and graphs of writes and latency.
 
+use lectern_client::cluster::{Health, NodeHealth, NodeState};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
-use super::health::{Health, Role, Server};
 use super::history::{Event, History};
+use super::indicators::{dot, health_style, link_lines};
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::Tone;
 use crate::text;
@@ -25,6 +26,8 @@ const MIN_SIDE_HEIGHT: u16 = 20;
 const BOTTOM_HEIGHT: (u16, u16) = (9, 13);
 /// When docked at the bottom, the panel needs this many columns to show graphs.
 const MIN_WIDTH_FOR_GRAPHS: u16 = 76;
+/// The columns of the top border that the title and the legend's margins take.
+const TITLE_WIDTH: u16 = 11;
 /// The width of the text before a timeline, such as `● 2 catching up `.
 const LABEL_WIDTH: u16 = 16;
 
@@ -68,7 +71,7 @@ impl Panel<'_> {
     fn view_at_side(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
         let width = area.width - 2;
-        let mut intro: Vec<Line<'_>> = text::wrapped(&health.summary(), width, health.style(ctx)).collect();
+        let mut intro = summary_lines(health, width, ctx);
         let is_tall = area.height >= 30;
         if is_tall && health.voters() > 1 {
             let (majority, voters) = (health.majority(), health.voters());
@@ -77,17 +80,18 @@ impl Panel<'_> {
             intro.extend(text::wrapped(&rule, width, ctx.theme.dim));
             intro.push(Line::default());
         }
-        let server_rows = rows(health.servers.len());
+        let server_rows = rows(health.nodes.len());
         let graph_height = if is_tall { (area.height / 4).min(14) } else { area.height / 5 + 1 };
         let [servers, graphs] =
             Layout::vertical([Constraint::Fill(1), Constraint::Length(2 * graph_height)]).areas(area);
 
         let inner = canvas.pane(servers, "Servers", false);
-        graph::view_border_label(timeline::legend(ctx), Rect { y: inner.bottom(), ..inner }, canvas);
+        graph::view_border_label(self.legend(inner.width - 2, ctx), Rect { y: inner.bottom(), ..inner }, canvas);
         let [intro_area, rest] = split_top(inner, rows(intro.len()));
         canvas.lines(intro_area, intro);
         let [server_area, rest] = split_top(rest, server_rows);
         self.view_servers(health, server_area, canvas);
+        let rest = view_links(health, rest, canvas);
         let [_gap, events] = split_top(rest, 1);
         self.view_events(events, canvas);
 
@@ -96,7 +100,7 @@ impl Panel<'_> {
 
     fn view_at_bottom(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let summary: Vec<Line<'_>> = text::wrapped(&health.summary(), area.width, health.style(ctx)).collect();
+        let summary = summary_lines(health, area.width, ctx);
         let [summary_area, rest] = split_top(area, rows(summary.len()));
         canvas.lines(summary_area, summary);
 
@@ -105,10 +109,11 @@ impl Panel<'_> {
         let [left, right] = Layout::horizontal([Constraint::Fill(1), Constraint::Length(graph_width)]).areas(rest);
         let inner = canvas.pane(left, "Servers", false);
         if inner.width > 38 {
-            graph::view_border_label(timeline::legend(ctx), Rect { y: left.y, ..inner }, canvas);
+            graph::view_border_label(self.legend(inner.width - TITLE_WIDTH, ctx), Rect { y: left.y, ..inner }, canvas);
         }
-        let [servers, events] = split_top(inner, rows(health.servers.len()));
+        let [servers, events] = split_top(inner, rows(health.nodes.len()));
         self.view_servers(health, servers, canvas);
+        let events = view_links(health, events, canvas);
         self.view_events(events, canvas);
 
         self.view_graphs(right, canvas);
@@ -131,13 +136,14 @@ impl Panel<'_> {
     /// Draws the panel as sentences, for screen readers and small terminals.
     fn view_as_text(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
         let (ctx, history) = (canvas.ctx, self.history);
-        let servers = health.servers.iter().map(|server| format!("Server {}: {}.", server.number, self.role(server)));
+        let servers = health.nodes.iter().map(|server| format!("Server {}: {}.", server.number, self.role(server)));
+        let servers = servers.chain(health.broken_links_sentence());
         let metrics = [
             history.writes.per_second().last().map(|rate| format!("Writes: {}.", graph::rate(rate))),
             self.commit_latency().map(|latency| format!("Time to save: {latency}.")),
             history.round_trips.last().map(|us| format!("Response time: {}.", graph::latency(us))),
         ];
-        let mut lines: Vec<Line<'_>> = text::wrapped(&health.summary(), area.width, health.style(ctx)).collect();
+        let mut lines = summary_lines(health, area.width, ctx);
         for sentences in [servers.collect::<Vec<_>>(), metrics.into_iter().flatten().collect()] {
             lines.extend(text::wrapped(&sentences.join(" "), area.width, ctx.theme.text));
         }
@@ -150,32 +156,35 @@ impl Panel<'_> {
     /// many are hidden.
     fn view_servers(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let (all, height) = (health.servers.len(), usize::from(area.height));
+        let (all, height) = (health.nodes.len(), usize::from(area.height));
         let shown = if all > height { height.saturating_sub(1) } else { all };
-        let digits = health.servers.iter().map(|server| server.number.to_string().len()).max().unwrap_or(1);
+        let digits = health.nodes.iter().map(|server| server.number.to_string().len()).max().unwrap_or(1);
         let columns = usize::from(area.width.saturating_sub(LABEL_WIDTH)).saturating_sub(digits - 1);
-        let row = |server: &Server| {
-            let style = match server.role {
-                Role::Leader => ctx.theme.accent,
-                Role::Down | Role::Unknown => ctx.theme.bad,
+        let row = |server: &NodeHealth| {
+            let style = match server.state {
+                NodeState::Leader => ctx.theme.accent,
+                state if !state.is_up() => ctx.theme.bad,
                 _ => ctx.theme.text,
             };
             let role = text::pad(&self.role(server), usize::from(LABEL_WIDTH) - 4, "");
-            let mut spans =
-                vec![server.dot(ctx), Span::raw(format!(" {:>digits$} ", server.number)), Span::styled(role, style)];
+            let mut spans = vec![
+                dot(server.state, ctx),
+                Span::raw(format!(" {:>digits$} ", server.number)),
+                Span::styled(role, style),
+            ];
             if let Some(roles) = self.history.roles.get(&server.number) {
                 spans.extend(timeline::spans(roles, columns, ctx));
             }
             Line::from(spans)
         };
         let more = (shown < all).then(|| Line::styled(format!("and {} more", all - shown), ctx.theme.dim));
-        canvas.lines(area, health.servers[..shown].iter().map(row).chain(more));
+        canvas.lines(area, health.nodes[..shown].iter().map(row).chain(more));
     }
 
-    fn role(&self, server: &Server) -> String {
+    fn role(&self, server: &NodeHealth) -> String {
         match self.history.down_since_ms.get(&server.number) {
-            Some(since_ms) if server.role == Role::Down => timeline::down_for(self.local_ms - since_ms),
-            _ => server.role.label().into(),
+            Some(since_ms) if server.state == NodeState::Down => timeline::down_for(self.local_ms - since_ms),
+            _ => server.state.label().into(),
         }
     }
 
@@ -201,9 +210,25 @@ impl Panel<'_> {
         lines.map(line).collect()
     }
 
+    fn legend(&self, width: u16, ctx: &RenderContext) -> Line<'static> {
+        timeline::legend(self.history.roles.values(), width, ctx)
+    }
+
     fn commit_latency(&self) -> Option<String> {
         self.history.commits.last().map(graph::latency)
     }
+}
+
+fn summary_lines(health: &Health, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    text::wrapped(&health.summary("server"), width, health_style(health, ctx)).collect()
+}
+
+/// Draws the links if one is broken, and returns the rest of `area`.
+fn view_links(health: &Health, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
+    let lines = link_lines(health, area.width, canvas.ctx);
+    let [top, rest] = split_top(area, rows(lines.len()));
+    canvas.lines(top, lines);
+    rest
 }
 
 /// Splits off the top `height` rows, or all rows if there are fewer.

@@ -16,14 +16,13 @@ use crate::program::{Feed, Incoming, Program};
 const HEADER_INTERVAL: Duration = Duration::from_secs(40);
 /// How long an app that is signed in waits for its first heartbeat.
 const FIRST_HEARTBEAT_WAIT: Duration = Duration::from_secs(2);
-/// The average time between polls while the cluster panel is closed and there is no leader.
+/// The average time between polls while the cluster panel is closed and nothing commits.
 const OUTAGE_INTERVAL: Duration = Duration::from_secs(8);
 /// The average delay before the next poll when the connection to the cluster breaks or recovers.
 const LINK_CHANGE_DELAY: Duration = Duration::from_secs(2);
 /// The minimum time between polls while the cluster panel is open.
 const PANEL_INTERVAL: Duration = Duration::from_millis(800);
-/// The average time between polls while the cluster panel is open and there is no leader. Each such poll asks all
-/// nodes.
+/// The average time between polls while the cluster panel is open and nothing commits.
 const PANEL_OUTAGE_INTERVAL: Duration = Duration::from_millis(2_500);
 /// While the panel is open, the time between polls is this multiple of the last round-trip time. Polling therefore
 /// slows down when the leader is busy.
@@ -49,7 +48,7 @@ pub(crate) async fn run<P: Program>(
         let is_open = *panel_open.borrow();
         let was_down = is_down(&link.borrow());
         let has_heartbeat = tokio::select! {
-            // The dashboard needs the statistics, which only the leader has.
+            // The dashboard needs the leader's statistics, and every node's links.
             Ok(()) = heartbeats.changed(), if !is_open => true,
             () = sleep(pause) => false,
             () = link_has_changed(&mut link, was_down) => false,
@@ -62,9 +61,11 @@ pub(crate) async fn run<P: Program>(
         let is_open = *panel_open.borrow_and_update();
         let heartbeat = heartbeats.borrow_and_update().clone();
         let sample = if has_heartbeat {
-            heartbeat.map(|status| StatusSample { status, round_trip: None })
+            heartbeat.map(|status| StatusSample { status, round_trip: None, others: None })
+        } else if is_open {
+            probe.survey().await.ok()
         } else {
-            probe.sample(is_open).await.ok()
+            probe.sample().await.ok()
         };
         pause = pause_after(sample.as_ref(), is_open);
         feed.send(Incoming::Cluster(sample.map(Box::new))).await;
@@ -98,9 +99,9 @@ fn is_down(link: &Link) -> bool {
 
 /// Returns the pause before the next poll.
 pub(super) fn pause_after(sample: Option<&StatusSample>, is_open: bool) -> Duration {
-    let has_leader = sample.is_some_and(|sample| sample.leader().is_some());
+    let is_working = sample.is_some_and(|sample| sample.health().can_submit());
     let under_load = sample.and_then(|sample| sample.round_trip).unwrap_or_default() * ROUND_TRIPS_PER_PAUSE;
-    match (is_open, has_leader) {
+    match (is_open, is_working) {
         (true, true) => under_load.clamp(PANEL_INTERVAL, OUTAGE_INTERVAL),
         (true, false) => under_load.clamp(jitter(PANEL_OUTAGE_INTERVAL), OUTAGE_INTERVAL),
         (false, true) => jitter(HEADER_INTERVAL),

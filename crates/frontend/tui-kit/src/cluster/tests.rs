@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use lectern_client::StatusSample;
+use lectern_client::cluster::NodeState;
 use lectern_proto::v1::{LeadershipChange, Member, MemberStanding, Membership};
 use ratatui::layout::Rect;
 
-use super::health::{Health, Role};
 use super::history::History;
 use super::panel::{self, Panel};
 use super::poll::pause_after;
@@ -53,14 +53,14 @@ fn drawn(history: &History, (width, height): (u16, u16), plain: bool) -> String 
 
 #[test]
 fn summary_explains_impact_of_failed_servers() {
-    let summary = |size, leader, down: &[u64]| Health::of(&cluster_status(size, leader, down)).summary();
+    let summary = |size, leader, down: &[u64]| cluster_status(size, leader, down).health().summary("server");
     assert_eq!(summary(1, 1, &[]), "The only server is up. One failure stops submissions.");
     assert_eq!(summary(3, 1, &[]), "All 3 servers are up. Submissions continue if one fails.");
     assert_eq!(summary(5, 1, &[]), "All 5 servers are up. Submissions continue if 2 fail.");
     assert_eq!(summary(5, 1, &[2]), "4 of 5 servers are up. Submissions continue if one more fails.");
     assert_eq!(summary(3, 1, &[2]), "2 of 3 servers are up. One more failure stops submissions.");
-    assert_eq!(summary(3, 0, &[2]), "2 of 3 servers are up. Changes wait until a leader is elected.");
-    assert_eq!(summary(3, 0, &[2, 3]), "1 of 3 servers is up. Nothing can be saved until more are back.");
+    assert_eq!(summary(3, 0, &[2]), "2 of 3 servers are up. Submissions wait until a leader is elected.");
+    assert_eq!(summary(3, 0, &[2, 3]), "No majority: 1 of 3 servers is up, and 2 are needed. Nobody can submit.");
 }
 
 #[test]
@@ -69,18 +69,20 @@ fn learners_do_not_raise_failure_tolerance() {
     let standing = |node| if node > 3 { MemberStanding::Learner } else { MemberStanding::Voter };
     let member = |node_id| Member { node_id, standing: standing(node_id).into(), ..Member::default() };
     sample.status.membership = Some(Membership { members: (1..=5).map(member).collect(), ..Membership::default() });
-    let health = Health::of(&sample);
-    assert_eq!(health.summary(), "4 of 5 servers are up. One more failure stops submissions.");
-    assert_eq!(health.servers[4].role, Role::Spare);
+    let health = sample.health();
+    assert_eq!(health.summary("server"), "4 of 5 servers are up. One more failure stops submissions.");
+    assert_eq!(health.nodes[4].state, NodeState::Spare);
 }
 
 /// A hung process keeps its connections open, so an open connection doesn't prove that a server is up.
 #[test]
 fn silent_server_is_down() {
     let mut sample = cluster_status(3, 1, &[]);
-    let silent = Member { node_id: 3, silent_ms: Some(5_000), ..Member::default() };
-    sample.status.membership = Some(Membership { members: vec![silent], ..Membership::default() });
-    assert_eq!(Health::of(&sample).servers[2].role, Role::Down);
+    let standing = MemberStanding::Voter.into();
+    let member =
+        |node_id| Member { node_id, standing, silent_ms: (node_id == 3).then_some(5_000), ..Member::default() };
+    sample.status.membership = Some(Membership { members: (1..=3).map(member).collect(), ..Membership::default() });
+    assert_eq!(sample.health().nodes[2].state, NodeState::Down);
 }
 
 #[test]
@@ -88,9 +90,48 @@ fn lagging_server_is_catching_up() {
     let mut sample = cluster_status(3, 1, &[]);
     sample.status.self_.as_mut().unwrap().commit_index = 9_000;
     (sample.status.nodes[1].match_index, sample.status.nodes[2].match_index) = (8_990, 200);
-    let roles: Vec<Role> = Health::of(&sample).servers.iter().map(|server| server.role).collect();
-    assert_eq!(roles, [Role::Leader, Role::Follower, Role::CatchingUp]);
-    assert_eq!(Health::of(&sample).summary(), "All 3 servers are up. One failure stops submissions.");
+    let roles: Vec<NodeState> = sample.health().nodes.iter().map(|server| server.state).collect();
+    assert_eq!(roles, [NodeState::Leader, NodeState::Follower, NodeState::Behind]);
+    assert_eq!(sample.health().summary("server"), "All 3 servers are up. One failure stops submissions.");
+}
+
+/// Returns the answers of three running nodes, of which the `isolated` ones reach nobody.
+fn partition(leader: u64, isolated: &[u64]) -> StatusSample {
+    let view = |own: u64| {
+        let mut status = cluster_status(3, if isolated.contains(&own) { 0 } else { leader }, &[]).status;
+        for node in &mut status.nodes {
+            node.uptime_seconds = 60;
+            if node.node_id == own {
+                status.self_ = Some(node.clone());
+            } else if isolated.contains(&own) || isolated.contains(&node.node_id) {
+                node.reachable = false;
+                node.notice = "no route to 10.0.0.9".into();
+            }
+        }
+        status
+    };
+    StatusSample { status: view(1), round_trip: None, others: Some(vec![view(2), view(3)]) }
+}
+
+#[test]
+fn partition_is_neither_a_crash_nor_an_election() {
+    let mut history = History::default();
+    history.record(Some(&partition(1, &[])), 0);
+    history.record(Some(&partition(1, &[2])), 2_000);
+    for (size, plain, links) in [
+        ((80, 21), false, "Links  1─×─2  2─×─3  1───3"),
+        ((120, 37), false, "Links  1─×─2  2─×─3  1───3"),
+        ((120, 21), true, "No link between 1 and 2, or 2 and 3."),
+    ] {
+        let panel = drawn(&history, size, plain);
+        assert!(panel.contains(links) && !panel.contains("10.0.0.9"), "{panel}");
+    }
+
+    let heartbeat = StatusSample { others: None, ..partition(1, &[2]) };
+    history.record(Some(&heartbeat), 4_000);
+    history.record(Some(&partition(0, &[2, 3])), 6_000);
+    assert!(drawn(&history, (80, 21), false).contains("No majority: the servers can't reach each other."));
+    assert_eq!(messages(&history), ["Server 2 is cut off.", "Server 1 (leader) is cut off.", "Server 3 is cut off."]);
 }
 
 #[test]

@@ -12,5 +12,5 @@ pub fn cluster_status(size: u64, leader: u64, down: &[u64]) -> StatusSample {
     let nodes: Vec<NodeStatus> = (1..=size).map(node).collect();
     let own = nodes.iter().find(|node| node.reachable && (leader == 0 || node.node_id == leader)).cloned();
     let status = GetStatusResponse { self_: own, leader_id: leader, term: 1, nodes, ..GetStatusResponse::default() };
-    StatusSample { status, round_trip: Some(Duration::from_millis(2)) }
+    StatusSample { status, round_trip: Some(Duration::from_millis(2)), others: Some(Vec::new()) }
 }

@@ -1,0 +1,151 @@
+use lectern_proto::v1::{GetStatusResponse, LeadershipChange, Membership, Stall};
+
+use super::*;
+
+/// Returns the responses of a cluster that has settled after its faults. A leader of 0 is none.
+fn views(size: u64, leader: u64, down: &[u64], broken: &[[u64; 2]]) -> Vec<GetStatusResponse> {
+    let reaches = |from: u64, to: u64| !down.contains(&to) && !broken.contains(&[from.min(to), from.max(to)]);
+    let view = |own: u64| {
+        let node = |node_id| NodeStatus {
+            node_id,
+            reachable: reaches(own, node_id),
+            notice: if reaches(own, node_id) { String::new() } else { "refused".into() },
+            last_contact_ms: Some(10),
+            uptime_seconds: 60,
+            version: "0.7.0".into(),
+            ..NodeStatus::default()
+        };
+        let member = |node_id| Member {
+            node_id,
+            standing: MemberStanding::Voter.into(),
+            silent_ms: (own == leader && !reaches(own, node_id)).then_some(9_000),
+            ..Member::default()
+        };
+        GetStatusResponse {
+            self_: Some(node(own)),
+            leader_id: if reaches(own, leader) { leader } else { 0 },
+            nodes: (1..=size).map(node).collect(),
+            membership: Some(Membership { members: (1..=size).map(member).collect(), ..Membership::default() }),
+            ..GetStatusResponse::default()
+        }
+    };
+    (1..=size).filter(|node| !down.contains(node)).map(view).collect()
+}
+
+fn describe(health: &Health) -> String {
+    let states: Vec<&str> = health.nodes.iter().map(|node| node.state.label()).collect();
+    format!("{}: {}", health.condition.name(), states.join(", "))
+}
+
+fn story(views: &[GetStatusResponse]) -> String {
+    describe(&Cluster::from_views(views).health())
+}
+
+fn own(view: &mut GetStatusResponse) -> &mut NodeStatus {
+    view.self_.as_mut().unwrap()
+}
+
+fn stall(view: &mut GetStatusResponse, cause: StallCause) {
+    own(view).stall = Some(Stall { cause: cause.into(), duration_ms: 9_000 });
+}
+
+fn silence(leader: &mut GetStatusResponse, node: usize) {
+    leader.membership.as_mut().unwrap().members[node - 1].silent_ms = Some(9_000);
+}
+
+#[test]
+fn tells_crashes_from_partitions() {
+    let isolated = [[1, 3], [2, 3]];
+    assert_eq!(story(&views(3, 1, &[3], &[])), "working: leader, follower, down");
+    assert_eq!(story(&views(3, 1, &[], &isolated)), "working: leader, follower, cut off");
+    assert_eq!(story(&views(3, 3, &[], &isolated)), "electing: waiting, waiting, cut off");
+    assert_eq!(story(&views(3, 1, &[2, 3], &[])), "no_majority: waiting, down, down");
+    assert_eq!(story(&views(3, 0, &[2], &isolated)), "partitioned: cut off, down, cut off");
+    assert_eq!(story(&[]), "offline: ");
+}
+
+#[test]
+fn broken_link_between_followers_costs_the_tolerance() {
+    let health = Cluster::from_views(&views(3, 1, &[], &[[2, 3]])).health();
+    assert_eq!(health.summary("node"), "All 3 nodes are up. One failure stops submissions.");
+    assert_eq!(health.broken_links_sentence().unwrap(), "No link between 2 and 3.");
+}
+
+#[test]
+fn leader_that_cannot_commit_gets_the_blame() {
+    let mut reported = views(3, 1, &[], &[]);
+    stall(&mut reported[0], StallCause::Replication);
+    assert_eq!(story(&reported), "stalled: stalled, follower, follower");
+
+    let mut older = views(3, 1, &[], &[]);
+    silence(&mut older[0], 2);
+    assert_eq!(story(&older), "working: leader, stalled, follower");
+    silence(&mut older[0], 3);
+    assert_eq!(story(&older), "stalled: stalled, follower, follower");
+}
+
+#[test]
+fn hung_disk_gets_the_blame() {
+    let mut single = views(1, 1, &[], &[]);
+    stall(&mut single[0], StallCause::Disk);
+    assert_eq!(story(&single), "stalled: stalled");
+
+    let mut two = views(3, 1, &[3], &[]);
+    stall(&mut two[0], StallCause::Replication);
+    stall(&mut two[1], StallCause::Disk);
+    assert_eq!(story(&two), "stalled: leader, stalled, down");
+}
+
+#[test]
+fn returning_node_is_not_a_fault() {
+    let mut restarted = views(3, 1, &[], &[[1, 3], [2, 3]]);
+    own(&mut restarted[2]).uptime_seconds = 0;
+    assert_eq!(story(&restarted), "working: leader, follower, connecting");
+
+    let mut healed = views(3, 1, &[], &[]);
+    silence(&mut healed[0], 3);
+    healed[2].leadership_changes.push(LeadershipChange::default());
+    assert_eq!(story(&healed), "working: leader, follower, connecting");
+}
+
+#[test]
+fn election_is_blocked_if_every_voter_gives_a_reason() {
+    let mut views = views(3, 0, &[3], &[]);
+    own(&mut views[0]).notice = "it has not met node 3".into();
+    assert_eq!(story(&views), "electing: waiting, waiting, down");
+    own(&mut views[1]).notice = "it has not met node 3".into();
+    assert_eq!(story(&views), "blocked: waiting, waiting, down");
+}
+
+#[test]
+fn one_heartbeat_speaks_for_the_cluster() {
+    let mut heartbeat = views(3, 1, &[], &[]).remove(1);
+    *own(&mut heartbeat) = NodeStatus { node_id: 2, commit_index: 9_000, ..NodeStatus::default() };
+
+    let cluster = Cluster::from_views(&[heartbeat]);
+    assert_eq!(describe(&cluster.health_for_users()), "working: leader, follower, follower");
+    assert_eq!(describe(&cluster.health()), "working: no answer, follower, no answer");
+}
+
+/// Tries every set of broken links between five nodes, with and without a crash.
+#[test]
+fn promises_hold_in_every_partition() {
+    let pairs: Vec<[u64; 2]> = (1..=5).flat_map(|one| (one + 1..=5).map(move |other| [one, other])).collect();
+    for bits in 0..2_048_u32 {
+        let broken: Vec<_> = (0..10_usize).filter(|bit| bits & (1 << bit) != 0).map(|bit| pairs[bit]).collect();
+        let down = if bits < 1_024 { 0 } else { 5 };
+        let can_lead = |node: u64, victim: u64| {
+            let runs = |it: u64| it != down && it != victim;
+            let votes = (1..=5).filter(|&it| runs(it) && !broken.contains(&[node.min(it), node.max(it)]));
+            runs(node) && votes.count() >= 3
+        };
+        let survives = |victim| (1..=5).any(|node| can_lead(node, victim));
+
+        let cluster = Cluster::from_views(&views(5, 1, &[down], &broken));
+        let health = cluster.health();
+        assert_eq!(health, cluster.health_for_users(), "{broken:?}");
+        assert_eq!(health.can_submit(), can_lead(1, 0), "{broken:?}");
+        assert_eq!(health.condition == Condition::Partitioned, !survives(0), "{broken:?}");
+        assert!(health.failure_tolerance == 0 || (1..=5).all(survives), "{broken:?}");
+    }
+}

@@ -1,0 +1,100 @@
+//! The words for the cluster's health, so that all programs tell the same story.
+
+use super::{Condition, Health, NodeState};
+
+impl Condition {
+    /// Returns the name in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Working => "working",
+            Self::Electing => "electing",
+            Self::Blocked => "blocked",
+            Self::Stalled => "stalled",
+            Self::NoMajority => "no_majority",
+            Self::Partitioned => "partitioned",
+            Self::Offline => "offline",
+        }
+    }
+}
+
+impl NodeState {
+    /// Returns the state's name. JSON has it with underscores, so it must not change.
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Leader => "leader",
+            Self::Follower => "follower",
+            Self::Spare => "spare",
+            Self::Behind => "catching up",
+            Self::Waiting => "waiting",
+            Self::Connecting => "connecting",
+            Self::Stalled => "stalled",
+            Self::CutOff => "cut off",
+            Self::NoAnswer => "no answer",
+            Self::Down => "down",
+        }
+    }
+}
+
+impl Health {
+    /// Says how the cluster is, and whether students can submit. `noun` is "node" for operators, and otherwise "server".
+    pub fn summary(&self, noun: &str) -> String {
+        let cause = match self.condition {
+            Condition::Offline => return format!("No {noun} is responding. Check your network connection."),
+            Condition::Working => return format!("{} {}", self.count(noun), self.outlook()),
+            Condition::Electing => return format!("{} Submissions wait until a leader is elected.", self.count(noun)),
+            Condition::Blocked => format!("No leader: no {noun} is ready to lead"),
+            Condition::Stalled => format!("Stalled: {} can't save changes", self.stalled(noun)),
+            Condition::NoMajority => format!("No majority: {}", self.shortage(noun)),
+            Condition::Partitioned => format!("No majority: the {noun}s can't reach each other"),
+        };
+        format!("{cause}. Nobody can submit.")
+    }
+
+    /// Names the broken links, if there are any.
+    pub fn broken_links_sentence(&self) -> Option<String> {
+        let broken = self.links.iter().filter(|link| link.is_broken);
+        let pairs: Vec<String> = broken.map(|link| format!("{} and {}", link.ends[0], link.ends[1])).collect();
+        (!pairs.is_empty()).then(|| format!("No link between {}.", pairs.join(", or ")))
+    }
+
+    fn count(&self, noun: &str) -> String {
+        match (self.up(), self.nodes.len()) {
+            (1, 1) => format!("The only {noun} is up."),
+            (2, 2) => format!("Both {noun}s are up."),
+            (up, all) if up == all => format!("All {all} {noun}s are up."),
+            (up, all) => format!("{}.", share_up(up, all, noun)),
+        }
+    }
+
+    fn outlook(&self) -> String {
+        if self.up() < self.majority() {
+            return "The others don't answer here, but students can submit.".into();
+        }
+
+        let more = if self.up() == self.nodes.len() { "" } else { " more" };
+        match self.failure_tolerance {
+            0 => format!("One{more} failure stops submissions."),
+            1 => format!("Submissions continue if one{more} fails."),
+            spare => format!("Submissions continue if {spare}{more} fail."),
+        }
+    }
+
+    fn stalled(&self, noun: &str) -> String {
+        let stalled: Vec<_> = self.nodes.iter().filter(|node| node.state == NodeState::Stalled).collect();
+        match stalled[..] {
+            [only] => format!("{noun} {}", only.number),
+            _ => format!("the {noun}s"),
+        }
+    }
+
+    fn shortage(&self, noun: &str) -> String {
+        let up = self.nodes.iter().filter(|node| node.votes && node.state != NodeState::Down).count();
+        let noun = if self.voters() == self.nodes.len() { noun } else { "voter" };
+        let verb = if self.majority() == 1 { "is" } else { "are" };
+        format!("{}, and {} {verb} needed", share_up(up, self.voters(), noun), self.majority())
+    }
+}
+
+fn share_up(up: usize, all: usize, noun: &str) -> String {
+    format!("{up} of {all} {noun}s {} up", if up == 1 { "is" } else { "are" })
+}

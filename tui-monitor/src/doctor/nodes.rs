@@ -1,0 +1,121 @@
+//! The check of the nodes, which adds causes and remedies to the cluster's health.
+
+use lectern_client::cluster::{Condition, Health, NodeState};
+use lectern_proto::v1::{MemberStanding, NodeStatus, StallCause};
+
+use super::checks::Report;
+use super::{Facts, Level, histories};
+use crate::connection::describe_failure;
+
+pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
+    let cluster = &facts.cluster;
+    let health = cluster.health();
+    let explained = histories::check(facts, report);
+    if !health.can_submit() {
+        let remedy = match health.condition {
+            _ if !histories::forks(facts).is_empty() => "See the finding about different changes.",
+            _ if !explained.is_empty() => "See the findings above.",
+            Condition::Electing => "An election takes a second, so check again. If it lasts, see the other findings.",
+            Condition::NoMajority | Condition::Offline => {
+                "Start the other nodes. If they are gone for good, see `lectern-server recover --help`."
+            }
+            Condition::Partitioned => "Repair the network between the nodes. They then elect a leader by themselves.",
+            _ => "See the findings below.",
+        };
+        report.add(Level::Problem, health.summary("node"), remedy);
+    }
+
+    for (number, node) in cluster.nodes.iter().filter(|(number, _)| !explained.contains(number)) {
+        let NodeStatus { client_address, notice, damage, .. } = &node.status;
+        if health.state(*number) == Some(NodeState::NoAnswer) {
+            let message = format!("Node {number} ({client_address}) does not answer here, but its peers reach it.");
+            report.add(Level::Problem, message, "Check again. If it lasts, open that port to everybody.");
+            continue;
+        }
+        if !node.reachable {
+            let is_joining = cluster.member_status(*number) == Some(MemberStanding::Joining);
+            let (level, state) = if is_joining {
+                (Level::Warning, "has not finished joining")
+            } else {
+                (Level::Problem, "is down: it does not answer")
+            };
+            let remedy = format!(
+                "Start it and open its ports; `journalctl -u lectern` shows errors. If it is gone for good: \
+                 `lectern-monitor remove {number}`."
+            );
+            // A node that was restored as a new cluster runs, but has other certificates.
+            let refusal = notice.strip_prefix("refused: ").map(|why| format!(" Its peers report: {why}."));
+            let refusal = refusal.unwrap_or_default();
+            report.add(level, format!("Node {number} ({client_address}) {state}.{refusal}"), remedy);
+            continue;
+        }
+        replication(facts, &health, &node.status, report);
+        forwarding(facts, &node.status, report);
+        if !notice.is_empty() && notice != damage {
+            let remedy = format!("`journalctl -u lectern` on node {number} has the details.");
+            report.add(Level::Warning, format!("Node {number} reports: {notice}."), remedy);
+        }
+    }
+    for (number, address) in &cluster.outside {
+        report.add(
+            Level::Warning,
+            format!("Node {number} ({address}) runs, but is no member."),
+            "Stop it, and keep its data with `lectern-server set-aside`.",
+        );
+    }
+    if cluster.nodes.len() == 2 && health.voters() == 1 {
+        let remedy = "Add a third: `lectern-monitor add node HOST`.";
+        report.add(Level::Warning, "Two nodes can't replace each other: only one of them votes.", remedy);
+    }
+    let leader = health.leader.unwrap_or_default();
+    match cluster.nodes.len() {
+        1 => format!("Node {leader} is the only one."),
+        count => format!(
+            "{count} are up, and the cluster survives the loss of {}. Leader: node {leader}.",
+            health.failure_tolerance
+        ),
+    }
+}
+
+/// Reports a node that answers `doctor`, but that the leader or another node can't work with.
+fn replication(facts: &Facts, health: &Health, node: &NodeStatus, report: &mut Report) {
+    let cluster = &facts.cluster;
+    let NodeStatus { node_id, peer_address, .. } = node;
+    let is_joining = |number| cluster.member_status(number) == Some(MemberStanding::Joining);
+    if is_joining(*node_id) {
+        return;
+    }
+
+    // A node that is cut off can't connect to the healthy ones either, which is not their fault.
+    let counts = |from| !is_joining(from) && (health.is_up(from) || !health.is_up(*node_id));
+    let link = cluster.broken_links.iter().find(|((from, to), _)| to == node_id && counts(*from));
+    let link =
+        link.map(|((from, _), why)| format!("Node {from} can't connect to node {node_id}: {}.", describe_failure(why)));
+
+    let network = format!("Check that {peer_address} and the other nodes can reach each other.");
+    let packets = "Check its disk, and that its link carries full-size packets (MTU).";
+    let (level, state, remedy) = match health.state(*node_id) {
+        // The check of the disks reports this.
+        _ if node.stall.is_some_and(|stall| stall.cause() == StallCause::Disk) => return,
+        Some(NodeState::CutOff) => (Level::Problem, "runs, but is cut off", network.as_str()),
+        Some(NodeState::Stalled) if health.leader == Some(*node_id) => {
+            (Level::Problem, "is stalled: it leads, but its entries reach no majority", packets)
+        }
+        Some(NodeState::Stalled) => (Level::Problem, "is stalled: it is connected, but does not replicate", packets),
+        _ if link.is_some() => (Level::Problem, "has a broken link", network.as_str()),
+        Some(NodeState::Connecting) => (Level::Problem, "is still connecting", "Check again in a moment."),
+        Some(NodeState::Behind) => (Level::Warning, "is catching up", "Wait for it before you stop another node."),
+        _ => return,
+    };
+    let sentences: Vec<String> = std::iter::once(format!("Node {node_id} {state}.")).chain(link).collect();
+    report.add(level, sentences.join(" "), remedy);
+}
+
+/// Reports the peers whose client port a node can't reach.
+fn forwarding(facts: &Facts, node: &NodeStatus, report: &mut Report) {
+    let Some(view) = facts.cluster.views.get(&node.node_id) else { return };
+    for peer in view.nodes.iter().filter(|peer| peer.client_unreachable) {
+        let message = format!("Node {} can't forward calls to node {}.", node.node_id, peer.node_id);
+        report.add(Level::Warning, message, format!("Open {} to the other nodes.", peer.client_address));
+    }
+}
