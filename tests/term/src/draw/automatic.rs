@@ -35,7 +35,13 @@ impl Author {
         }
         if self.dice.chance(10) {
             let users = [user.to_owned()];
-            return self.send_as_staff(command!(EndQuizAttempts { assignment, users, reason: "left" }));
+            let no_more_attempts = self.dice.chance(50);
+            return self.send_as_staff(command!(EndQuizAttempts {
+                assignment,
+                users,
+                no_more_attempts,
+                reason: "left"
+            }));
         }
         self.send(user, command!(FinishQuizAttempt { assignment }))
     }

@@ -57,7 +57,8 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
             if let Some(note) = replaced_time_note(&settings, before.extra_seconds) {
                 session.note(&note);
             }
-            if settings.unlock.is_some() || settings.lock.is_some() || after.lock != before.lock {
+            let has_new_dates = settings.unlock.is_some() || settings.lock.is_some() || after.lock != before.lock;
+            if has_new_dates || after.extra_attempts > before.extra_attempts {
                 note_started(&assignment, &target, session).await;
             }
             if after.extra_seconds > before.extra_seconds {

@@ -59,7 +59,19 @@ async fn read_note(hw: &AssignmentRef, target: &Target, session: &Session) -> Re
     if !target.user.is_empty() {
         examinees.retain(|it| it.student.as_ref().is_some_and(|student| target.is_student(student)));
     }
-    Ok(describe(hw, &settings, &extension, &examinees))
+
+    let (barred, others): (Vec<_>, Vec<_>) = examinees.into_iter().partition(|it| it.barred);
+    let notes = [describe_barred(hw, &barred), describe(hw, &settings, &extension, &others)];
+    Ok(notes.into_iter().flatten().reduce(|first, second| format!("{first} {second}")))
+}
+
+/// Neither new dates nor extra attempts lift the bar of `quiz end`.
+fn describe_barred(hw: &AssignmentRef, barred: &[v1::Examinee]) -> Option<String> {
+    if barred.is_empty() {
+        return None;
+    }
+    let students = usernames(&barred.iter().collect::<Vec<_>>(), ",");
+    Some(format!("New attempts stay barred until you run `quiz reopen {hw} --student {students}`."))
 }
 
 fn describe(

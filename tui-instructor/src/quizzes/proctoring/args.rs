@@ -57,6 +57,9 @@ pub enum ProctorCommand {
         /// A student's username; may be given several times.
         #[arg(long = "student", value_name = "USER", value_delimiter = ',', required = true)]
         students: Vec<String>,
+        /// Also bar them from starting a quiz again, until `quiz reopen`. Their attempt may have ended already.
+        #[arg(long)]
+        no_more_attempts: bool,
         /// The reason, for the audit log.
         #[command(flatten)]
         reason: ReasonArg,

@@ -1,8 +1,10 @@
 //! The `quiz` subcommands for a running quiz or exam: `live`, `add-time`, `end` and `reopen`.
 
+use lectern_course_folder::settings::Requirement;
 use lectern_features::json;
 use lectern_features::messages::threads::ExamQuestions;
-use lectern_proto::v1;
+use lectern_proto::{Release, v1};
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Change as _, Query as _, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
@@ -13,6 +15,7 @@ use super::{
     End, Examinees, LeaveOut, NO_EXAMINEES, Reopen, add_time, added, answered, describe_reopening, last_submission,
     left_ms, state, submits_files, summary, time_left, usernames,
 };
+use crate::rule_change;
 
 pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
     match command {
@@ -30,10 +33,16 @@ pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
             let message = format!("Added {} for {students}.", text::span(seconds.into()));
             show(&done.examinees, done.now_ms, &message, session)
         }
-        ProctorCommand::End { quiz, students, reason } => {
-            let done = End::new(&quiz, students, reason.reason).apply(session).await?;
+        ProctorCommand::End { quiz, students, no_more_attempts, reason } => {
+            if no_more_attempts {
+                rule_change::require(&Requirement::new(Release::V0_7, "barring new attempts"), session).await?;
+            }
+            let done = End::new(&quiz, students, no_more_attempts, reason.reason).apply(session).await?;
+
             let message = format!("Ended {quiz} for {}.", usernames(&done.examinees).join(", "));
-            show(&done.examinees, done.now_ms, &message, session)
+            show(&done.examinees, done.now_ms, &message, session)?;
+            warn_if_attempts_remain(&quiz, done.examinees, session);
+            Ok(())
         }
         ProctorCommand::Reopen { quiz, whom, seconds, include_finished, include_earlier, reason } => {
             let may_surprise = whom.students.is_empty() && seconds.is_none() && !include_finished;
@@ -50,6 +59,19 @@ pub async fn run(command: ProctorCommand, session: &Session) -> Result<()> {
             }
             show_reopened(&done, session)
         }
+    }
+}
+
+fn warn_if_attempts_remain(quiz: &AssignmentRef, mut examinees: Vec<v1::Examinee>, session: &Session) {
+    examinees.retain(|it| it.can_start_again);
+    let names = usernames(&examinees);
+    if !names.is_empty() {
+        session.note(&format!(
+            "warning: {} can start again, because attempts remain. To prevent it, run: quiz end {quiz} --student {} \
+             --no-more-attempts",
+            names.join(", "),
+            names.join(",")
+        ));
     }
 }
 
@@ -115,7 +137,7 @@ fn to_json(examinee: &v1::Examinee, now_ms: i64) -> Value {
         "seconds_left": left_ms(examinee, now_ms).map(|ms| ms / 1000), "added_seconds": examinee.added_seconds,
         "questions_answered": examinee.questions_answered, "questions_total": examinee.questions_total,
         "last_saved_at": json::time(examinee.last_saved_at_ms), "reopened": examinee.reopened,
-        "sees_results": examinee.sees_results,
+        "sees_results": examinee.sees_results, "can_start_again": examinee.can_start_again, "barred": examinee.barred,
         "submissions": examinee.submissions, "last_submitted_at": json::time(examinee.last_submitted_at_ms),
     })
 }

@@ -9,7 +9,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{describe_reopening, left_ms, parse_minutes};
 use crate::app::Job;
-use crate::ui::fields::reason;
+use crate::ui::fields::{reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
 
@@ -32,12 +32,26 @@ pub(super) fn add_time(hw: &AssignmentRef, selection: ExamineeSelection, name: &
     .note("Attempts in progress get this time, even beyond the closing date.")
 }
 
-pub(super) fn end(hw: &AssignmentRef, users: Vec<String>, name: String) -> FormScreen {
+pub(super) fn end(hw: &AssignmentRef, users: Vec<String>, name: String, is_quiz: bool) -> FormScreen {
+    let mut fields = vec![reason()];
+    if is_quiz {
+        fields.push(toggle("bar", "No more attempts", true).hint("until you reopen it"));
+    }
+
     let hw = hw.clone();
-    FormScreen::new(format!("End {} for {name}", hw.assignment), "this", Form::new([reason()]), move |form| {
-        let change = super::End::new(&hw, users.clone(), form.text("reason"));
-        let message = format!("Ended for {name}.");
-        Ok(Job::change(change, move |_, cx| cx.toast(Tone::Good, message)))
+    FormScreen::new(format!("End {} for {name}", hw.assignment), "this", Form::new(fields), move |form| {
+        let bars = is_quiz && form.toggle("bar");
+        let change = super::End::new(&hw, users.clone(), bars, form.text("reason"));
+        let name = name.clone();
+        Ok(Job::change(change, move |done, cx| {
+            let (tone, outlook) = match done.examinees.first() {
+                Some(it) if it.barred => (Tone::Good, ", with no more attempts"),
+                Some(it) if it.can_start_again => (Tone::Plain, ", who can start again"),
+                Some(_) if bars => (Tone::Bad, ", but this server is too old to bar new attempts"),
+                _ => (Tone::Good, ""),
+            };
+            cx.toast(tone, format!("Ended for {name}{outlook}."));
+        }))
     })
     .verb("end")
     .note("The clock stops now. Saved answers and submissions count, but work that was not submitted doesn't.")

@@ -68,22 +68,23 @@ fn add_time(quiz: &AssignmentRef, whom: v1::ExamineeSelection, seconds: u32, rea
     v1::AddQuizTimeRequest { course, assignment, selection: Some(whom), seconds, reason }
 }
 
-/// Ends students' attempts, as if they had finished.
+/// Ends students' attempts, as if they had finished. A server that is too old to bar new attempts still ends them.
 #[derive(Clone, Debug, PartialEq)]
 pub struct End(v1::EndQuizAttemptsRequest);
 
 impl End {
-    fn new(quiz: &AssignmentRef, users: Vec<String>, reason: String) -> Self {
+    fn new(quiz: &AssignmentRef, users: Vec<String>, no_more_attempts: bool, reason: String) -> Self {
         let AssignmentRef { course, assignment } = quiz.clone();
-        Self(v1::EndQuizAttemptsRequest { course, assignment, users, reason, no_more_attempts: false })
+        Self(v1::EndQuizAttemptsRequest { course, assignment, users, reason, no_more_attempts })
     }
 }
 
 impl Change for End {
     type Output = v1::EndQuizAttemptsResponse;
 
-    async fn apply(self, session: &Session) -> Result<Self::Output> {
+    async fn apply(mut self, session: &Session) -> Result<Self::Output> {
         rule_change::require(&Requirement::new(Release::V0_6, "ending a student's attempt"), session).await?;
+        self.0.no_more_attempts &= session.supports(Release::V0_7).await?;
         session.call(self.0).await
     }
 }
@@ -115,7 +116,9 @@ fn has_asked(examinee: &v1::Examinee, thread: &v1::Thread) -> bool {
 /// Returns a label for a student's progress in a quiz, such as `not started`.
 fn state(examinee: &v1::Examinee) -> &'static str {
     match examinee.state() {
+        _ if examinee.barred => "barred",
         ExamineeState::InProgress if examinee.reopened => "reopened",
+        ExamineeState::InProgress if examinee.attempt > 1 => "new attempt",
         ExamineeState::InProgress => "in progress",
         ExamineeState::Submitted if submits_files(examinee) => "finished",
         ExamineeState::Submitted => "submitted",

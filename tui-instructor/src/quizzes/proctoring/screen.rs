@@ -102,7 +102,7 @@ impl Screen<Instructor> for LiveQuizScreen {
             ADD_TIME if !self.list.selected().is_some_and(is_running) => Some("Select an attempt in progress.".into()),
             REOPEN if !self.list.selected().is_some_and(has_ended) => Some("Select an attempt that has ended.".into()),
             ADD_TIME_FOR_ALL if !self.room().any(is_running) => Some("No attempt is in progress.".into()),
-            END_ATTEMPT if !self.list.selected().is_some_and(is_running) => {
+            END_ATTEMPT if !self.list.selected().is_some_and(|it| is_running(it) || it.can_start_again) => {
                 Some("Select an attempt in progress.".into())
             }
             REOPEN_ALL if !self.room().any(has_ended) => Some("No attempt has ended.".into()),
@@ -132,7 +132,7 @@ impl Screen<Instructor> for LiveQuizScreen {
             }
             END_ATTEMPT => {
                 let (selection, name) = self.selection(false);
-                cx.push(form::end(&self.hw, selection.users, name));
+                cx.push(form::end(&self.hw, selection.users, name, !self.shows_submissions));
             }
             REOPEN | REOPEN_ALL => {
                 let is_for_room = *action == REOPEN_ALL;

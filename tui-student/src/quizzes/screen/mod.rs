@@ -176,6 +176,9 @@ impl Screen<Student> for QuizScreen {
             MORE_TIME => MoreTimeScreen::unavailable(self.assignment()),
             START_ATTEMPT if self.quiz().is_none() => Some("The quiz is not loaded yet.".into()),
             START_ATTEMPT if self.start_request.is_under_way() => Some("The attempt is starting.".into()),
+            START_ATTEMPT if self.quiz().is_some_and(|quiz| quiz.barred) => {
+                Some("The staff have ended this quiz for you. Ask them to reopen it.".into())
+            }
             START_ATTEMPT if self.running_attempt().is_none() => {
                 let (begun, allowed) = self.attempt_counts();
                 labels::no_attempts_left_message(begun, allowed)

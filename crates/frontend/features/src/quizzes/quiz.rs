@@ -131,6 +131,7 @@ pub fn describe_rules(quiz: &v1::Quiz) -> Vec<String> {
     });
     let score_rule = format!("the {} score is kept", keep_name(quiz.keep()));
     lines.push(match quiz.allowed_attempts {
+        _ if quiz.barred => "no more attempts: the staff have ended this quiz for you".into(),
         0 => score_rule,
         1 => "1 attempt".into(),
         allowed => format!("{allowed} attempts: {score_rule}"),

@@ -41,7 +41,7 @@ pub fn quiz(quiz: &v1::Quiz) -> Value {
         "assignment_id": quiz.assignment_id, "course": quiz.course_slug, "slug": quiz.slug, "title": quiz.title,
         "revision": quiz.revision, "questions": quiz.questions, "points_possible": points(quiz.points_possible),
         "time_limit_seconds": (quiz.time_limit_seconds > 0).then_some(quiz.time_limit_seconds),
-        "lock_at": time(quiz.lock_at_ms), "allowed_attempts": quiz.allowed_attempts,
+        "lock_at": time(quiz.lock_at_ms), "allowed_attempts": quiz.allowed_attempts, "barred": quiz.barred,
         "keep": keep_name(quiz.keep()), "scores": when_name(quiz.scores()), "answers": when_name(quiz.answers()),
         "exam": quiz.exam, "needs_access_code": quiz.needs_access_code,
         "settings": quiz.settings.as_ref().map(settings),

@@ -60,6 +60,15 @@ pub(crate) fn continuations(store: &dyn Store, assignment: &AssignmentRecord, us
     Ok(latest(store, assignment.id(), user_id)?.map_or(0, |attempt| attempt.continuations))
 }
 
+/// If the staff have barred a student from new attempts, returns the number of the student's last attempt.
+pub(crate) fn barred_after(
+    store: &dyn Store,
+    assignment_id: &AssignmentId,
+    user_id: &UserId,
+) -> StoreResult<Option<u32>> {
+    Ok(latest(store, assignment_id, user_id)?.filter(|it| it.bars_attempts).map(|it| it.attempt))
+}
+
 /// Returns whether a student has an attempt in progress for the quiz.
 pub(crate) fn has_open_attempt(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<bool> {
     store.contains(tables::OpenQuizAttempts, (assignment_id, user_id))

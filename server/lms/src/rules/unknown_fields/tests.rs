@@ -76,6 +76,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("RegradeItemRequest.topic", "names the questions"),
     ("ReopenQuizAttemptsRequest.skip_earlier_sittings", "an option of the action"),
     ("ReopenQuizAttemptsRequest.skip_finished", "an option of the action"),
+    ("EndQuizAttemptsRequest.no_more_attempts", "an option of the action"),
     ("SetFinalGradeRequest.label", "a percentage is meant to replace it"),
     ("SetFinalGradeRequest.levels", "a percentage is meant to replace it"),
     ("SetGradeRequest.keep_curve", "an option of the action"),

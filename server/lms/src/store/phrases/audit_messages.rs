@@ -86,6 +86,7 @@ phrases! {
     room_code_until(at): "room code until {at}";
     time_added(seconds, students): "{seconds second} more for {students}";
     attempts_ended(students): "ended for {students}";
+    attempts_ended_and_barred(students): "ended for {students}, with no more attempts";
     attempts_reopened(students): "reopened for {students}, with the time that was left";
     attempts_reopened_for(seconds, students): "reopened for {students}, for {seconds second}";
     submitted_by_staff(attempt, at): "attempt {attempt}, dated {at}";

@@ -328,6 +328,8 @@ fn my_submission_state(
     let settings = assignment.settings.as_ref().unwrap_or(&unset);
     let uploading = submission::is_uploading(view, assignment.id(), user_id)?;
     let is_under_way = quiz::has_clock(assignment) && attempt::has_open_attempt(view.store, assignment.id(), user_id)?;
+    let has_finished = quiz::has_clock(assignment) && attempts > 0 && !is_under_way;
+    let barred_after = if has_finished { attempt::barred_after(view.store, assignment.id(), user_id)? } else { None };
     let can_be_late = dates.due_at_ms.is_some()
         && !dates.excused
         && dates::takes_submissions(settings)
@@ -349,7 +351,7 @@ fn my_submission_state(
         has_draft: drafts::has_any(view.store, assignment.id(), user_id)?,
         uploading,
         excused: dates.excused,
-        allowed_attempts: dates.allowed_attempts(settings),
+        allowed_attempts: barred_after.unwrap_or_else(|| dates.allowed_attempts(settings)),
         late_policy: policy.late.filter(|late| late.deduct > 0),
         late_days_left: lateness::late_days_left(view.store, assignment.course_id(), user_id, &policy)?,
         under_way: is_under_way,

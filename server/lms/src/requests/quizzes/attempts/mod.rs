@@ -35,6 +35,9 @@ pub(crate) fn start_quiz_attempt(
     let user_id = tx.actor.user_id().to_owned();
     let latest = attempt::latest(&*tx.store, assignment.id(), &user_id)?;
     let used = latest.as_ref().map_or(0, |latest| latest.attempt);
+    if latest.as_ref().is_some_and(|latest| latest.bars_attempts) {
+        return refuse(because::attempts_barred(&assignment.slug).with("used", used).with("allowed", used));
+    }
     if let Some(open) = latest.filter(attempt::is_in_progress) {
         let ends_at_ms = time::ends_at(&*tx.store, &access.course, &assignment, &open)?;
         if !time::is_over(ends_at_ms, tx.now_ms()) {

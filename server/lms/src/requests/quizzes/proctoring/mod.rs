@@ -15,7 +15,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::access::{enrollment, sections};
 use crate::records::quizzes::{attempt, quiz, results, score, time};
-use crate::records::{anonymous, audience, extension, grade, submission, timed};
+use crate::records::{anonymous, audience, dates, extension, grade, submission, timed};
 use crate::rules::quizzes::{attempt_record, closing, completion};
 use crate::rules::{audit, deadline_sweep};
 use crate::store::paging::{self, PageRequest};
@@ -80,7 +80,7 @@ pub(crate) fn add_quiz_time(tx: &mut Tx<'_, '_>, request: &v1::AddQuizTimeReques
     Ok(v1::AddQuizTimeResponse { examinees, now_ms: tx.now_ms() })
 }
 
-/// Ends students' attempts in progress, with the same effect as if they had finished.
+/// Ends students' attempts in progress, with the same effect as if they had finished. It can also bar new attempts.
 pub(crate) fn end_quiz_attempts(
     tx: &mut Tx<'_, '_>,
     request: &v1::EndQuizAttemptsRequest,
@@ -89,21 +89,30 @@ pub(crate) fn end_quiz_attempts(
     let quiz = open_to_proctor(&*tx.store, &access, &request.assignment)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     let selected = Selected::named(&*tx.store, &access, &request.users)?;
+    let bars = request.no_more_attempts && tx.is_at_least(levels::V0_7) && !timed::is_timed(&quiz);
 
     let mut examinees = Vec::new();
     for student in &selected.students {
         let latest = attempt::latest(&*tx.store, quiz.assignment_id(), student.user_id())?;
-        let Some(open) = latest.filter(attempt::is_in_progress) else {
+        let Some(mut latest) = latest.filter(|it| bars || attempt::is_in_progress(it)) else {
             let username = lookup::person(&*tx.store, student.user_id())?.username;
             return refuse(because::no_attempt_to_end(&username, &quiz.slug));
         };
 
-        let ends_at_ms = time::ends_at(&*tx.store, &access.course, &quiz, &open)?;
-        completion::complete(tx, &access.course, &quiz, open, ends_at_ms)?;
+        latest.bars_attempts = bars;
+        if attempt::is_in_progress(&latest) {
+            let ends_at_ms = time::ends_at(&*tx.store, &access.course, &quiz, &latest)?;
+            completion::complete(tx, &access.course, &quiz, latest, ends_at_ms)?;
+        } else {
+            attempt_record::put(tx, &latest);
+            attempt_record::notify(tx, &latest);
+        }
         examinees.push(examinee(&tx.view(), &access, &quiz, student)?);
     }
 
-    let change = audit_messages::attempts_ended(&names(&*tx.store, &examinees)?);
+    let names = names(&*tx.store, &examinees)?;
+    let change =
+        if bars { audit_messages::attempts_ended_and_barred(&names) } else { audit_messages::attempts_ended(&names) };
     write_audit(tx, &access, &quiz, &examinees, ("quiz.end", &change), &reason);
     Ok(v1::EndQuizAttemptsResponse { examinees, now_ms: tx.now_ms() })
 }
@@ -252,6 +261,7 @@ fn continue_attempt(
         added_seconds: 0,
         continuation: Some(continuation),
         continuations: ended.continuations + 1,
+        bars_attempts: false,
         ..ended.clone()
     };
     attempt_record::put(tx, &QuizAttemptRecord { reopened: true, ..ended });
@@ -275,6 +285,22 @@ fn can_see_results(view: &View<'_>, access: &CourseAccess, quiz: &AssignmentReco
         return Ok(grade::grade(view.store, quiz.id(), user_id)?.is_some_and(|grade| grade.posted && grade.attempt > 0));
     }
     results::are_scores_shown(view, &access.course, quiz, user_id)
+}
+
+/// Returns true if the quiz's dates and limit allow another attempt after `ended`.
+fn can_start_again(
+    view: &View<'_>,
+    access: &CourseAccess,
+    quiz: &AssignmentRecord,
+    ended: &QuizAttemptRecord,
+) -> Result<bool> {
+    if timed::is_timed(quiz) || ended.bars_attempts {
+        return Ok(false);
+    }
+
+    let dates = dates::effective(view.store, &access.course, quiz, ended.user_id())?;
+    let allowed = quiz.settings.as_ref().map_or(0, |settings| dates.allowed_attempts(settings));
+    Ok(!dates.is_past_lock(view.now_ms) && (allowed == 0 || ended.attempt < allowed))
 }
 
 /// The students that a proctor's command is for.
@@ -358,6 +384,8 @@ fn examinee(
         shown.set_state(if latest.timed_out { ExamineeState::TimedOut } else { ExamineeState::Submitted });
         shown.ends_at_ms = latest.completed_at_ms;
         shown.sees_results = can_see_results(view, access, quiz, user_id)?;
+        // Commands record this message, so older nodes must produce the same bytes.
+        shown.can_start_again = store.is_at_least(levels::V0_7)? && can_start_again(view, access, quiz, &latest)?;
     }
     let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
     Ok(v1::Examinee {
@@ -368,6 +396,7 @@ fn examinee(
         last_saved_at_ms: latest.questions.iter().filter_map(|question| question.saved_at_ms).max(),
         added_seconds: latest.added_seconds,
         reopened: latest.continuation.is_some(),
+        barred: latest.bars_attempts,
         ..shown
     })
 }

@@ -35,6 +35,11 @@ fn end(exam: &mut Exam, who: &str, users: &[&str]) -> RunResult<Vec<v1::Examinee
     exam.class.send(who, v1::EndQuizAttemptsRequest { users, ..on("q1") }).map(|it| it.examinees)
 }
 
+fn bar(exam: &mut Exam, user: &str) -> RunResult<v1::Examinee> {
+    let request = v1::EndQuizAttemptsRequest { users: vec![user.into()], no_more_attempts: true, ..on("q1") };
+    exam.class.send("tom", request).map(|mut it| it.examinees.remove(0))
+}
+
 fn list(exam: &Exam, who: &str) -> RunResult<Vec<v1::Examinee>> {
     exam.class.ask(who, &v1::ListExamineesRequest { ..on("q1") }).map(|it| it.examinees)
 }
@@ -228,4 +233,48 @@ fn late_attempt_stays_late_after_reopening() {
     reopen(&mut exam, named("ada"), 5).unwrap();
     exam.finish("ada", 2).unwrap();
     assert!(is_late(&exam, 2));
+}
+
+#[test]
+fn ending_says_whether_attempts_remain() {
+    let mut exam = Exam::new();
+    for remains in [true, false] {
+        exam.start("ada").unwrap();
+        assert_eq!(end(&mut exam, "tom", &["ada"]).unwrap()[0].can_start_again, remains);
+    }
+
+    exam.take("bob", &[]);
+    exam.advance_time(2 * HOUR_MS);
+    assert!(!list(&exam, "tom").unwrap()[1].can_start_again, "the quiz has closed");
+}
+
+#[test]
+fn bar_holds_until_reopening() {
+    let mut exam = Exam::new();
+    exam.start("ada").unwrap();
+
+    let ada = bar(&mut exam, "ada").unwrap();
+    assert!(ada.barred && !ada.can_start_again);
+    assert_eq!(exam.start("ada").unwrap_err(), "NO_ATTEMPTS_LEFT");
+    assert_eq!([exam.quiz("ada").allowed_attempts, exam.quiz("bob").allowed_attempts], [1, 2]);
+
+    assert!(!reopen(&mut exam, named("ada"), 0).unwrap()[0].barred);
+    exam.finish("ada", 2).unwrap();
+    assert_eq!(exam.start("ada").unwrap().attempt, 3);
+}
+
+/// The proctor may learn only from the warning that attempts remain.
+#[test]
+fn ended_attempt_can_be_barred() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[option(2)]);
+    let grade = exam.grade(&exam.class.ada);
+
+    for _ in 0..2 {
+        assert!(bar(&mut exam, "ada").unwrap().barred);
+    }
+
+    assert_eq!(exam.start("ada").unwrap_err(), "NO_ATTEMPTS_LEFT");
+    assert_eq!(exam.grade(&exam.class.ada), grade);
+    assert_eq!(bar(&mut exam, "bob").unwrap_err(), "WRONG_STATE");
 }

@@ -84,6 +84,9 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
     let user_id = view.actor.user_id();
     let overrides = extension::in_effect(view.store, &assignment, user_id)?;
     let dates = dates::with_override(view.store, &access.course, &assignment, &overrides)?;
+    let allowed_attempts = assignment.settings.as_ref().map_or(0, |settings| dates.allowed_attempts(settings));
+    let barred_after = attempt::barred_after(view.store, assignment.id(), user_id)?;
+
     let staff = access.is_staff();
     let quiz = v1::Quiz {
         assignment_id: assignment.assignment_id.clone(),
@@ -95,7 +98,7 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
         points_possible: assignment::points_possible(&assignment),
         time_limit_seconds: extended_time_limit(settings.time_limit_seconds, overrides.extra_seconds),
         lock_at_ms: dates.lock_at_ms,
-        allowed_attempts: assignment.settings.as_ref().map_or(0, |settings| dates.allowed_attempts(settings)),
+        allowed_attempts: barred_after.unwrap_or(allowed_attempts),
         keep: settings.keep,
         scores: settings.scores,
         answers: settings.answers,
@@ -103,7 +106,7 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
         needs_access_code: !settings.access_code.is_empty(),
         regrades: if staff { record.regrades } else { Vec::new() },
         settings: staff.then_some(settings),
-        barred: false,
+        barred: barred_after.is_some(),
         next_attempt: None,
     };
     let attempts = if access.is_student() { attempt::own(view, &access, &assignment)? } else { Vec::new() };

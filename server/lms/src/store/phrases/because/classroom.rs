@@ -36,6 +36,7 @@ refusals! {
         "reopen attempts that have ended, or give an extension before they start";
     no_attempt_to_end(student, slug) WrongState: "{student} is not taking `{slug}` now, so there is nothing to end",
         "check the list of who has started";
+    attempts_barred(slug) NoAttemptsLeft: "the staff have ended `{slug}` for you", "ask them to reopen it";
     nothing_to_reopen(student, slug) WrongState: "{student} has not started `{slug}`", "give an extension instead";
     attempt_still_open(student, slug) WrongState: "{student} is still taking `{slug}`", "add time instead";
     no_attempts_to_reopen(slug) WrongState: "none of these students has an attempt at `{slug}` that has ended";
