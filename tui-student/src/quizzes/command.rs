@@ -46,11 +46,11 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
 /// progress, since resuming it is free.
 async fn cost_warning(quiz: &AssignmentRef, session: &Session) -> Result<Option<String>> {
     let found = QuizOverview(quiz.clone()).run(session).await?;
-    let limit_seconds = found.quiz.map_or(0, |quiz| quiz.time_limit_seconds);
+    let rules = found.quiz.unwrap_or_default();
     let AssignmentRef { course, assignment } = quiz.clone();
     let found = session.call(v1::GetAssignmentRequest { course, assignment }).await?;
     let assignment = found.assignment.filter(|assignment| assignment.mine.is_some_and(|mine| !mine.under_way));
-    Ok(assignment.and_then(|assignment| late_rule::quiz_warning(&assignment, limit_seconds, found.now_ms)))
+    Ok(assignment.and_then(|assignment| late_rule::quiz_warning(&assignment, &rules, found.now_ms)))
 }
 
 async fn start(quiz: &AssignmentRef, code: Option<String>, session: &Session) -> Result<()> {

@@ -67,8 +67,10 @@ impl QuizScreen {
 
     /// Returns a warning if a new attempt has a cost, because it is a retake or is late.
     fn cost_warning(&self, now_ms: i64) -> Option<String> {
-        let limit_seconds = self.quiz().filter(|_| self.running_attempt().is_none())?.time_limit_seconds;
-        lectern_features::deadlines::late_rule::quiz_warning(self.assignment()?, limit_seconds, now_ms)
+        if self.running_attempt().is_some() {
+            return None;
+        }
+        lectern_features::deadlines::late_rule::quiz_warning(self.assignment()?, self.quiz()?, now_ms)
     }
 
     fn quiz(&self) -> Option<&v1::Quiz> {

@@ -208,22 +208,42 @@ pub fn keeps_on_time_attempt(assignment: &v1::Assignment) -> bool {
     has_one && !rule.is_some_and(|rule| rule.latest_counts)
 }
 
-/// Warns of the possible late penalty for starting a quiz at `now_ms`. Lateness is measured at the end of the attempt,
-/// which can be up to `limit_seconds` later.
-pub fn quiz_warning(assignment: &v1::Assignment, limit_seconds: u32, now_ms: i64) -> Option<String> {
-    let mine = assignment.mine?;
-    let end_ms = (now_ms + i64::from(limit_seconds) * 1000).min(mine.lock_at_ms.unwrap_or(i64::MAX));
-    let late = mine.due_at_ms.filter(|_| end_ms >= now_ms).and_then(|due| {
-        let at = text::time(due);
-        let now = cost_at(assignment, now_ms, "Finishing now");
-        let is_same = cost_at(assignment, end_ms, "Finishing now") == now;
-        let at_end = cost_at(assignment, end_ms, "Using all your time").filter(|_| !is_same);
-        let costs: Vec<String> = now.into_iter().chain(at_end).collect();
-        let tense = if due < now_ms { "was" } else { "is" };
-        (!costs.is_empty()).then(|| format!("It {tense} due {at}. {}", costs.join(" ")))
-    });
+/// Warns of what starting a quiz at `now_ms` can cost, because it is a retake or may end late.
+pub fn quiz_warning(assignment: &v1::Assignment, quiz: &v1::Quiz, now_ms: i64) -> Option<String> {
+    let late = late_attempt_warning(assignment, quiz, now_ms);
     let notices: Vec<String> = retake_notice(assignment).into_iter().chain(late).collect();
     (!notices.is_empty()).then(|| notices.join(" "))
+}
+
+/// Lateness is measured at the end of the attempt, against the attempt's own due date.
+fn late_attempt_warning(assignment: &v1::Assignment, quiz: &v1::Quiz, now_ms: i64) -> Option<String> {
+    let mine = assignment.mine?;
+    let usual_due_ms = mine.due_at_ms?;
+    if mine.lock_at_ms.is_some_and(|lock_ms| lock_ms < now_ms) {
+        return None;
+    }
+
+    let dates =
+        quiz.next_attempt.unwrap_or(v1::AttemptDates { due_at_ms: mine.due_at_ms, lock_at_ms: mine.lock_at_ms });
+    // A screen may have loaded the quiz before it became overdue.
+    let due_ms = if usual_due_ms < now_ms { usual_due_ms } else { dates.due_at_ms? };
+    let end_ms = (now_ms + i64::from(quiz.time_limit_seconds) * 1000).min(dates.lock_at_ms.unwrap_or(i64::MAX));
+    let mine = v1::MySubmissionState { due_at_ms: Some(due_ms), ..mine };
+    let attempt = v1::Assignment { mine: Some(mine), ..assignment.clone() };
+
+    let now = cost_at(&attempt, now_ms, "Finishing now");
+    let is_same = cost_at(&attempt, end_ms, "Finishing now") == now;
+    let at_end = if is_same { None } else { cost_at(&attempt, end_ms, "Using all your time") };
+    let costs: Vec<String> = now.into_iter().chain(at_end).collect();
+
+    let subject = if due_ms < now_ms {
+        "It was"
+    } else if due_ms > usual_due_ms {
+        "With your extra time, this attempt is"
+    } else {
+        "It is"
+    };
+    (!costs.is_empty()).then(|| format!("{subject} due {}. {}", text::time(due_ms), costs.join(" ")))
 }
 
 /// Converts a late rule to JSON. Each value has the same format as the matching option of the `late set` command.
@@ -313,13 +333,27 @@ mod tests {
     }
 
     #[test]
-    fn quiz_warns_if_attempt_could_end_late() {
+    fn extra_time_is_not_said_to_cost() {
         let quiz = assignment(rule(&[("steps", "deduct=20,every=1d")]), &[0]);
-        assert_eq!(quiz_warning(&quiz, 600, -700_000), None);
+        let next_attempt = Some(v1::AttemptDates { due_at_ms: Some(300_000), lock_at_ms: None });
+        let rules = v1::Quiz { time_limit_seconds: 900, next_attempt, ..Default::default() };
+
+        assert_eq!(quiz_warning(&quiz, &rules, -700_000), None);
+        assert!(quiz_warning(&quiz, &rules, -100_000).unwrap().starts_with("With your extra time"));
+        assert!(quiz_warning(&quiz, &rules, 100_000).unwrap().contains("Finishing now costs"));
+    }
+
+    #[test]
+    fn quiz_warns_if_attempt_could_end_late() {
+        let rules = v1::Quiz { time_limit_seconds: 600, ..Default::default() };
+        let quiz = assignment(rule(&[("steps", "deduct=20,every=1d")]), &[0]);
+        assert_eq!(quiz_warning(&quiz, &rules, -700_000), None);
         assert!(
-            quiz_warning(&quiz, 600, -100_000).unwrap().ends_with("Using all your time costs up to 20 of 100 points.")
+            quiz_warning(&quiz, &rules, -100_000)
+                .unwrap()
+                .ends_with("Using all your time costs up to 20 of 100 points.")
         );
-        assert!(quiz_warning(&quiz, 600, 100_000).unwrap().ends_with("Finishing now costs up to 20 of 100 points."));
+        assert!(quiz_warning(&quiz, &rules, 100_000).unwrap().ends_with("Finishing now costs up to 20 of 100 points."));
     }
 
     #[test]

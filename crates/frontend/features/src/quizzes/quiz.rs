@@ -123,10 +123,12 @@ pub fn describe(quiz: &v1::Quiz, due_at_ms: Option<i64>, attempts: &[v1::QuizAtt
 pub fn describe_rules(quiz: &v1::Quiz) -> Vec<String> {
     let mut lines = vec![text::count(quiz.questions, "question", "questions")];
     let limit = text::span(quiz.time_limit_seconds.into());
+    let may_overrun = quiz.next_attempt.is_some_and(|dates| dates.lock_at_ms > quiz.lock_at_ms);
+    let extra = if may_overrun { " plus your extra time" } else { "" };
     lines.push(match (quiz.time_limit_seconds, quiz.lock_at_ms.map(text::time)) {
         (0, Some(closes)) => format!("no time limit; it closes on {closes}"),
         (0, None) => "no time limit".into(),
-        (_, Some(closes)) => format!("{limit} from when you start, but not after {closes}"),
+        (_, Some(closes)) => format!("{limit} from when you start, but not after {closes}{extra}"),
         (_, None) => format!("{limit} from when you start"),
     });
     let score_rule = format!("the {} score is kept", keep_name(quiz.keep()));

@@ -1,7 +1,7 @@
 //! Calculates when a quiz attempt ends, and which due date applies to it.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, QuizAttemptRecord};
-use lectern_proto::v1::{CourseState, KeepScore, OverrideSettings};
+use lectern_proto::v1::{AttemptDates, CourseState, KeepScore, OverrideSettings};
 
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
@@ -134,6 +134,21 @@ pub(crate) fn dates_for_lateness(
     let (due, _) = dates::configured_due_and_lock(assignment, &overrides);
     let due = due.map(|due| extend_deadline(store, attempt, &overrides, due)).transpose()?;
     Ok(EffectiveDates { due_at_ms: due_with_extra.max(due), ..usual })
+}
+
+/// Returns the due and closing dates of an attempt that a student would start at `now_ms`.
+pub(crate) fn dates_of_new_attempt(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+    now_ms: i64,
+) -> StoreResult<AttemptDates> {
+    // Without a time limit, the attempt runs until the quiz closes for it.
+    let attempt = QuizAttemptRecord { user_id: user_id.into(), started_at_ms: now_ms, ..QuizAttemptRecord::default() };
+    let dates = dates_for_lateness(store, course, assignment, &attempt, i64::MAX)?;
+    let lock_at_ms = dates.lock_at_ms.and(ends_at(store, course, assignment, &attempt)?);
+    Ok(AttemptDates { due_at_ms: dates.due_at_ms, lock_at_ms })
 }
 
 /// Returns how long after the original attempt its continuation ended, or 0 if `attempt` continues none. The due date

@@ -278,3 +278,21 @@ fn ended_attempt_can_be_barred() {
     assert_eq!(exam.grade(&exam.class.ada), grade);
     assert_eq!(bar(&mut exam, "bob").unwrap_err(), "WRONG_STATE");
 }
+
+#[test]
+fn announced_due_date_decides_lateness() {
+    for (overdue_ms, late) in [(-MINUTE_MS, false), (10 * MINUTE_MS, true)] {
+        let mut exam = Exam::new();
+        let due_ms = exam.class.world.now_ms + 10 * MINUTE_MS;
+        exam.change_assignment(|it| it.due_at_ms = Some(due_ms));
+        exam.set_override("ada", v1::OverrideSettings { extra_seconds: 900, ..Default::default() });
+
+        let announced = ["ada", "bob"].map(|who| exam.quiz(who).next_attempt.unwrap().due_at_ms.unwrap());
+        assert_eq!(announced, [due_ms + 15 * MINUTE_MS, due_ms]);
+
+        exam.start("ada").unwrap();
+        exam.advance_time(announced[0] + overdue_ms - exam.class.world.now_ms);
+        exam.finish("ada", 1).unwrap();
+        assert_eq!(is_late(&exam, 1), late);
+    }
+}

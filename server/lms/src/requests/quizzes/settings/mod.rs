@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, EventKind, ItemPool, KeepScore, QuizEntry, QuizSet
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::quizzes::quiz::{self, Bank};
-use crate::records::quizzes::{attempt, bank};
+use crate::records::quizzes::{attempt, bank, time};
 use crate::records::{assignment, dates, extension};
 use crate::requests::quizzes::content;
 use crate::rules::quizzes::closing;
@@ -86,6 +86,11 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
     let dates = dates::with_override(view.store, &access.course, &assignment, &overrides)?;
     let allowed_attempts = assignment.settings.as_ref().map_or(0, |settings| dates.allowed_attempts(settings));
     let barred_after = attempt::barred_after(view.store, assignment.id(), user_id)?;
+    let next_attempt = if access.is_student() {
+        Some(time::dates_of_new_attempt(view.store, &access.course, &assignment, user_id, view.now_ms)?)
+    } else {
+        None
+    };
 
     let staff = access.is_staff();
     let quiz = v1::Quiz {
@@ -107,7 +112,7 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
         regrades: if staff { record.regrades } else { Vec::new() },
         settings: staff.then_some(settings),
         barred: barred_after.is_some(),
-        next_attempt: None,
+        next_attempt,
     };
     let attempts = if access.is_student() { attempt::own(view, &access, &assignment)? } else { Vec::new() };
     Ok(v1::GetQuizResponse { quiz: Some(quiz), attempts, now_ms: view.now_ms })
