@@ -83,7 +83,7 @@ impl Simulated for Instructor {
     fn run_subcommand(arguments: &clap::ArgMatches, session: Session) -> RunningSubcommand<'_> {
         Box::pin(async move {
             let command = cli::Command::from_arg_matches(arguments).map_err(|error| Error::usage(error.to_string()))?;
-            dispatch::run(command, session).await
+            Box::pin(dispatch::run(command, session)).await
         })
     }
 }

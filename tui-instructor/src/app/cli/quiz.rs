@@ -122,8 +122,8 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
     match command {
         QuizCommand::Read(command) => read(&command, session).await,
         QuizCommand::Create { quiz: hw, file, settings } => {
-            let quiz = quiz::command::read_file(&file)?;
-            let assignment = assignment_settings(&hw, &settings, session).await?;
+            let mut quiz = quiz::command::read_file(&file)?;
+            let assignment = assignment_settings(&hw, &settings, &mut quiz, session).await?;
             quiz::command::create(quiz::Create { hw, assignment, quiz }, session).await
         }
         QuizCommand::File { quiz } => quiz::command::export(&quiz, session).await,
@@ -147,10 +147,11 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
 async fn assignment_settings(
     hw: &AssignmentRef,
     args: &SettingsArgs,
+    rules: &mut v1::QuizSettings,
     session: &Session,
 ) -> Result<v1::AssignmentSettings> {
     assignment::command::require_audiences(args, session).await?;
     let course = course::get(&CourseArg::new(&hw.course), session).await?;
     let defaults = v1::AssignmentSettings { title: hw.assignment.clone(), published: true, ..quiz::default_settings() };
-    assignment::command::apply_args(args, defaults, &dates::zone(&course.time_zone)?)
+    quiz::exam::apply_flags(args, &defaults, rules, &dates::zone(&course.time_zone)?)
 }

@@ -1,20 +1,22 @@
 //! Runs the `assignment` subcommands.
 
-use jiff::tz::TimeZone;
 use lectern_features::coursework::assignment;
 use lectern_features::json;
+use lectern_features::quizzes::quiz;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Query as _, Result, Session, output};
+use lectern_session::{Change as _, Error, Query as _, Result, Session, output};
 use serde_json::json;
 
 use super::args::{AssignmentCommand, SettingsArgs};
 use super::duplicate::{self, Copies};
 use super::{
-    Assignments, Attachments, Create, Update, activity, course_zone, default_settings, delete, due_at_ms, update,
+    Assignments, Attachments, Create, Update, activity, course_zone, default_settings, delete, due_at_ms, reference,
+    update,
 };
 use crate::deadlines::extensions;
 use crate::messages::reminders;
+use crate::quizzes::quiz::{exam, set};
 use crate::results::groups;
 use crate::ui::dates;
 
@@ -25,7 +27,7 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
     match command {
         AssignmentCommand::Create { assignment: hw, settings, starter, attachments } => {
             let zone = course_zone(&hw.course, session).await?;
-            let settings = apply_args(&settings, default_settings(&hw.assignment), &zone)?;
+            let settings = settings.apply(&default_settings(&hw.assignment), &zone)?;
             let group = settings.group.clone();
             let attachments = Attachments { starter, files: attachments };
             let created = Create { hw: hw.clone(), settings, attachments }.apply(session).await?;
@@ -43,14 +45,17 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
             scale,
             consent,
         } => {
-            let zone = course_zone(&hw.course, session).await?;
             let current = assignment::get(&hw, session).await?;
-            let settings = apply_args(&settings, current.settings.clone().unwrap_or_default(), &zone)?;
-            let request =
-                v1::UpdateAssignmentRequest { forget_starters, ..update(&current, reason.reason, |it| *it = settings) };
+            let (settings, quiz) = edited_settings(&hw, &current, &settings, session).await?;
+            let request = update(&current, reason.reason.clone(), |it| *it = settings);
+            let request = v1::UpdateAssignmentRequest { forget_starters, ..request };
             let update = Update { request, attachments: Attachments { starter, files: attachments } };
+
             let Some(changed) = update.send(consent, scale, session).await? else { return Ok(()) };
             warn_about_changes(&hw, &current, &changed, session).await;
+            if let Some(quiz) = quiz {
+                save_quiz(&changed, quiz, reason.reason, session).await?;
+            }
             assignment::show_settings(&changed, session).await
         }
         AssignmentCommand::Duplicate { assignment, name, title, due, weeks, published } => {
@@ -79,6 +84,50 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
         }
         AssignmentCommand::Read(command) => assignment::read(&command, session).await,
     }
+}
+
+/// The settings of a quiz, before and after the flags of `assignment edit`.
+struct QuizEdit {
+    before: v1::QuizSettings,
+    after: v1::QuizSettings,
+    revision: u64,
+}
+
+/// Applies the flags to an assignment's settings, and to those of its quiz if it is one.
+async fn edited_settings(
+    hw: &AssignmentRef,
+    current: &v1::Assignment,
+    args: &SettingsArgs,
+    session: &Session,
+) -> Result<(v1::AssignmentSettings, Option<QuizEdit>)> {
+    let zone = course_zone(&hw.course, session).await?;
+    let settings = current.settings.clone().unwrap_or_default();
+    if !quiz::is_quiz(current) {
+        return Ok((args.apply(&settings, &zone)?, None));
+    }
+
+    let found = quiz::get(hw, session).await?.quiz.unwrap_or_default();
+    let before = found.settings.unwrap_or_default();
+    let mut after = before.clone();
+    let settings = exam::apply_flags(args, &settings, &mut after, &zone)?;
+    if after != before && found.revision == 0 {
+        return Err(Error::usage(format!("{hw} has no questions yet; add them first, with `quiz edit {hw}`")));
+    }
+    Ok((settings, Some(QuizEdit { before, after, revision: found.revision })))
+}
+
+async fn save_quiz(assignment: &v1::Assignment, edit: QuizEdit, reason: String, session: &Session) -> Result<()> {
+    let hw = reference(assignment);
+    let QuizEdit { before, after, revision } = edit;
+    if after != before {
+        session.call(set(&hw, after.clone(), revision, reason)).await?;
+    }
+
+    if after.time_limit_seconds != before.time_limit_seconds {
+        extensions::warn_fixed_extra_time(&hw, session).await;
+    }
+    exam::warn(&hw, &assignment.settings.clone().unwrap_or_default(), &after, session);
+    Ok(())
 }
 
 /// Fails if the options limit the assignment to some sections, and the server is too old to support that.
@@ -110,14 +159,4 @@ async fn note_earlier_starters(assignment: &AssignmentRef, session: &Session) {
              assignment edit {assignment} --forget-starters"
         ));
     }
-}
-
-/// Applies the command-line options to `settings`. Dates are parsed in `zone`.
-#[expect(clippy::needless_pass_by_value, reason = "callers have no further use for the old settings")]
-pub fn apply_args(
-    args: &SettingsArgs,
-    settings: v1::AssignmentSettings,
-    zone: &TimeZone,
-) -> Result<v1::AssignmentSettings> {
-    args.apply(&settings, zone)
 }

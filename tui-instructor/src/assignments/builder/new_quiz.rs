@@ -7,7 +7,7 @@ use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use super::quiz::{RESULTS_WHEN, question_numbers};
+use super::quiz::{RESULTS_WHEN, question_numbers, unlimited_exam};
 use crate::app::{Cx, Job, Model};
 use crate::assignments::assignment;
 use crate::assignments::assignment::form::dates;
@@ -78,6 +78,7 @@ fn form(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen
         }))
     })
     .zone(zone)
+    .confirm_if(|form| (form.toggle("exam") && number(form, "attempts") == 0).then(unlimited_exam))
     .note(
         "During an exam nobody can post, practise or ask the tutor. Press B on the quiz to change its other settings.",
     )
@@ -88,7 +89,7 @@ fn assignment_settings(form: &Form) -> Result<v1::AssignmentSettings, FieldError
     Ok(v1::AssignmentSettings {
         title: form.text("title"),
         unlock_at_ms,
-        due_at_ms,
+        due_at_ms: if form.toggle("exam") { due_at_ms.or(lock_at_ms) } else { due_at_ms },
         lock_at_ms,
         allowed_attempts: number(form, "attempts"),
         published: form.toggle("published"),

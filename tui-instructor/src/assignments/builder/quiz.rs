@@ -5,7 +5,7 @@ use lectern_questions::{format_span, parse_span};
 use lectern_session::Change;
 use lectern_session::args::AssignmentRef;
 use lectern_text::format::points;
-use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::screen::{Confirm, Tone};
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{AddQuestion, SaveQuestion};
@@ -47,6 +47,8 @@ pub fn rules(blueprint: &Blueprint) -> FormScreen {
         toggle("exam", "Exam", before.exam).hint("students cannot post, practise or ask the tutor meanwhile"),
         Field::text("code", "Access code").value(&before.access_code).hint("read out in the room; empty: none"),
     ]);
+    let attempts = blueprint.assignment.settings.as_ref().map_or(0, |settings| settings.allowed_attempts);
+    let was_exam = before.exam;
     let blueprint = blueprint.clone();
     FormScreen::new("Rules of the quiz", "the changed rules", form, move |form| {
         let change = blueprint.change_quiz(|settings| {
@@ -61,6 +63,16 @@ pub fn rules(blueprint: &Blueprint) -> FormScreen {
         });
         Ok(Job::save(change).saying("Rules saved."))
     })
+    .confirm_if(move |form| (form.toggle("exam") && !was_exam && attempts == 0).then(unlimited_exam))
+}
+
+/// Returns the question to ask before a quiz with unlimited attempts becomes an exam.
+pub(super) fn unlimited_exam() -> Confirm {
+    Confirm {
+        question: "Save an exam with unlimited attempts?".into(),
+        consequence: "Students can start it again. To prevent that, set Attempts to 1 in its settings.".into(),
+        yes: "save".into(),
+    }
 }
 
 /// Builds the form for the random questions at `index`, or for new ones.

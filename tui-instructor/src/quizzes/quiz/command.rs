@@ -3,17 +3,18 @@
 use std::path::Path;
 
 use lectern_features::courses::section::SectionArg;
+use lectern_features::coursework::assignment;
 use lectern_features::json;
 use lectern_features::quizzes::{quiz, quiz_json};
 use lectern_proto::v1::{self, QuizAttemptState, RegradeRule};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Change as _, Error, Result, Session, input, output};
+use lectern_session::{Change as _, Error, OptionalRead as _, Result, Session, input, output};
 use lectern_text::table::{cut, keep, spare};
 use lectern_text::{self as text, format};
 use serde_json::json;
 
 use super::args::RegradeArgs;
-use super::{Create, draw_row, fetch_attempts, fetch_statistics, format_share, format_two_decimals, row_label};
+use super::{Create, draw_row, exam, fetch_attempts, fetch_statistics, format_share, format_two_decimals, row_label};
 use crate::deadlines::extensions;
 use crate::grading::score_notes;
 use crate::results::groups;
@@ -31,9 +32,10 @@ pub fn read_file(file: &Path) -> Result<v1::QuizSettings> {
 }
 
 pub async fn create(create: Create, session: &Session) -> Result<()> {
-    let (quiz, in_group) = (create.hw.clone(), create.assignment.group.clone());
-    show(&quiz, &create.apply(session).await?, session)?;
-    groups::warn_if_uncounted(&quiz, &in_group, session).await;
+    let Create { hw, assignment, quiz } = create.clone();
+    show(&hw, &create.apply(session).await?, session)?;
+    exam::warn(&hw, &assignment, &quiz, session);
+    groups::warn_if_uncounted(&hw, &assignment.group, session).await;
     Ok(())
 }
 
@@ -81,9 +83,14 @@ pub async fn edit(
     let settings = read_quiz(name, &text)?;
     let limit_before = before.settings.map_or(0, |settings| settings.time_limit_seconds);
     let limit_changed = settings.time_limit_seconds != limit_before;
-    let request = super::set(quiz, settings, before.revision, reason);
+    let request = super::set(quiz, settings.clone(), before.revision, reason);
     let Some(changed) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     show(quiz, &changed, session)?;
+    if settings.exam
+        && let Some(found) = assignment::get(quiz, session).await.or_warn("the exam's dates and attempts")
+    {
+        exam::warn(quiz, &found.settings.unwrap_or_default(), &settings, session);
+    }
     if limit_changed {
         extensions::warn_fixed_extra_time(quiz, session).await;
     }

@@ -3,6 +3,7 @@
 pub mod args;
 pub mod command;
 mod create;
+pub mod exam;
 pub mod form;
 pub mod keys;
 pub mod screen;

@@ -30,6 +30,11 @@ impl<T: Settings> Flags<T> {
 
     /// Returns `before` with the given settings. Dates are parsed in `zone`.
     pub fn apply(&self, before: &T, zone: &TimeZone) -> lectern_session::Result<T> {
+        self.apply_with(before, zone, |_| {})
+    }
+
+    /// Like [`Self::apply`], but lets `adjust` change the settings before they are checked against each other.
+    pub fn apply_with(&self, before: &T, zone: &TimeZone, adjust: impl FnOnce(&mut T)) -> lectern_session::Result<T> {
         let mut settings = before.clone();
         for (index, given) in &self.given {
             let setting = &T::ALL[*index];
@@ -42,6 +47,7 @@ impl<T: Settings> Flags<T> {
             };
             super::set(setting, &mut settings, &typed, zone).map_err(Error::usage)?;
         }
+        adjust(&mut settings);
         settings.finish(before, &self.edited()).map_err(|invalid| Error::usage(invalid.message))?;
         Ok(settings)
     }

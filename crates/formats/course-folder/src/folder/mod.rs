@@ -10,6 +10,7 @@
 
 mod document;
 mod drafts;
+mod exams;
 mod exposure;
 mod follow;
 mod legacy;

@@ -141,7 +141,8 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
         response => response?,
     };
     let found = response.assignment.unwrap_or_default();
-    let mut blocks = vec![describe(&found, &group_slug(&found, session).await, response.now_ms)];
+    let shown = with_quiz_rules(&found, session).await;
+    let mut blocks = vec![describe(&shown, &group_slug(&found, session).await, response.now_ms)];
     blocks.extend(uncounted_attempt_note(assignment, &found, session).await);
     session.show(json::assignment(&found), || blocks.join("\n\n"))
 }
@@ -161,7 +162,26 @@ async fn uncounted_attempt_note(name: &AssignmentRef, found: &v1::Assignment, se
 /// Prints an assignment that was just created or changed, without its description.
 pub async fn show_settings(assignment: &v1::Assignment, session: &Session) -> Result<()> {
     let group = group_slug(assignment, session).await;
-    session.show(json::assignment(assignment), || summary_lines(assignment, &group, text::now_ms()).join("\n"))
+    let shown = with_quiz_rules(assignment, session).await;
+    session.show(json::assignment(assignment), || summary_lines(&shown, &group, text::now_ms()).join("\n"))
+}
+
+/// For staff, copies a quiz's time limit and access code to where a programming exam has them, so that both print alike.
+async fn with_quiz_rules(assignment: &v1::Assignment, session: &Session) -> v1::Assignment {
+    let mut shown = assignment.clone();
+    let settings = shown.settings.get_or_insert_default();
+    let is_quiz = settings.submission_types().any(|kind| kind == v1::SubmissionType::Quiz);
+    if !is_quiz || assignment.mine.is_some() || session.is_json() {
+        return shown;
+    }
+
+    let request = v1::GetQuizRequest { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
+    if let Some(rules) = session.call(request).await.or_warn("the quiz's rules").and_then(|it| it.quiz?.settings) {
+        settings.time_limit_seconds = rules.time_limit_seconds;
+        settings.access_code = rules.access_code;
+        settings.exam = rules.exam;
+    }
+    shown
 }
 
 /// Looks up the slug of the assignment's group. Returns an empty string if there is no group, the lookup fails or the

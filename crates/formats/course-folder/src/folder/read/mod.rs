@@ -14,7 +14,8 @@ use serde_json::Value;
 use super::document::{self, Lines};
 use super::links::{self, Link};
 use super::{
-    COURSE_FILE, FORMAT, Folder, Location, Original, SYLLABUS, Source, Today, exposure, is_junk, legacy, pages, schema,
+    COURSE_FILE, FORMAT, Folder, Location, Original, SYLLABUS, Source, Today, exams, exposure, is_junk, legacy, pages,
+    schema,
 };
 use crate::check::{self, is_safe_path};
 use crate::kinds::StoredFile;
@@ -343,6 +344,7 @@ impl Reader<'_> {
         let left_out = unselected.map(|path| lectern_markdown::path_key(path)).collect();
         self.folder.warnings.extend(links::warnings(&self.links, &course, &left_out));
         self.folder.warnings.extend(exposure::warnings(&course, self.commented));
+        self.folder.warnings.extend(exams::warning(&course));
         Ok(Folder { course, ..self.folder })
     }
 }
