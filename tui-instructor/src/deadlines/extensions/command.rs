@@ -6,8 +6,10 @@ use jiff::tz::TimeZone;
 use lectern_client::{Code, Reason};
 use lectern_features::courses::course;
 use lectern_features::courses::section::SectionArg;
+use lectern_features::coursework::assignment;
 use lectern_features::deadlines::extension_request;
 use lectern_features::json;
+use lectern_grading::timed::is_timed;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Error, Query as _, Result, Session};
@@ -48,8 +50,13 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
             let current = target.find(&Extensions::of(&assignment).run(session).await?).cloned().unwrap_or_default();
             let before = current.settings.unwrap_or_default();
             let mut after = apply_args(&settings, before, &dates::zone(&course.time_zone)?)?;
-            if settings.due.is_some() != settings.lock.is_some() && is_timed(&assignment, session).await? {
-                after = super::join_dates(after, &before);
+            if settings.due.is_some() != settings.lock.is_some() {
+                let own = assignment::get(&assignment, session).await?.settings.unwrap_or_default();
+                if is_timed(&own) {
+                    after = super::join_dates(after, &before);
+                } else if started::has_clock(&own) && settings.due.is_none() {
+                    after = super::fit_sitting(after, &own);
+                }
             }
             if !set(target.clone().set(&assignment, after, current.revision, reason.reason), consent, session).await? {
                 return Ok(());
@@ -81,11 +88,6 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
                 .map(drop)
         }
     }
-}
-
-async fn is_timed(hw: &AssignmentRef, session: &Session) -> Result<bool> {
-    let settings = lectern_features::coursework::assignment::get(hw, session).await?.settings;
-    Ok(settings.is_some_and(|settings| lectern_grading::timed::is_timed(&settings)))
 }
 
 fn target(args: ExtensionTargetArgs) -> Target {

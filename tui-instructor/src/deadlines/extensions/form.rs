@@ -67,6 +67,8 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
         let mut settings = settings(form)?;
         if is_timed {
             settings = super::join_dates(settings, &own);
+        } else if has_clock && settings.due == own.due && settings.lock != own.lock {
+            settings = super::fit_sitting(settings, &defaults);
         }
         if let Ok(seconds) = parse_length(&form.text("by")) {
             if settings != own {
@@ -86,7 +88,8 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
             return Err(FieldError { field: "by", message: "Type how much more time, such as 2 days.".into() });
         }
         let request = target.clone().set(&hw, settings, extension.revision, form.text("reason"));
-        if has_clock && (settings.unlock, settings.lock) != (own.unlock, own.lock) {
+        let has_new_dates = (settings.unlock, settings.lock) != (own.unlock, own.lock);
+        if has_clock && (has_new_dates || settings.extra_attempts > own.extra_attempts) {
             return Ok(save_new_dates(request, &hw, target));
         }
         Ok(Job::change(request, |set, cx| {

@@ -61,8 +61,20 @@ async fn read_note(hw: &AssignmentRef, target: &Target, session: &Session) -> Re
     }
 
     let (barred, others): (Vec<_>, Vec<_>) = examinees.into_iter().partition(|it| it.barred);
-    let notes = [describe_barred(hw, &barred), describe(hw, &settings, &extension, &others)];
+    let notes = [
+        describe_early_due_date(&settings, &extension),
+        describe_barred(hw, &barred),
+        describe(hw, &settings, &extension, &others),
+    ];
     Ok(notes.into_iter().flatten().reduce(|first, second| format!("{first} {second}")))
+}
+
+/// Warns if a sitting can be late, although the class's quiz is due when it closes.
+fn describe_early_due_date(settings: &v1::AssignmentSettings, extension: &v1::OverrideSettings) -> Option<String> {
+    let due_ms = extension.due.map_or(settings.due_at_ms, |date| date.at_ms)?;
+    let can_be_late = settings.due_at_ms == settings.lock_at_ms && due_ms < extension.lock?.at_ms?;
+    can_be_late
+        .then(|| format!("Attempts that end after {} are late, unless you move the due date too.", text::time(due_ms)))
 }
 
 /// Neither new dates nor extra attempts lift the bar of `quiz end`.
@@ -134,6 +146,7 @@ fn usernames(examinees: &[&v1::Examinee], separator: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::deadlines::extensions::fit_sitting;
 
     fn examinee(username: &str, state: ExamineeState) -> v1::Examinee {
         v1::Examinee {
@@ -179,6 +192,19 @@ mod tests {
             describe(&AssignmentRef::new("cs101", "exam"), &exam, &v1::OverrideSettings::default(), &room).unwrap();
 
         assert!(note.starts_with("The time limit still applies") && note.contains("quiz add-time"), "{note}");
+    }
+
+    #[test]
+    fn another_sitting_is_never_late_unannounced() {
+        let quiz = v1::AssignmentSettings { due_at_ms: Some(20), lock_at_ms: Some(20), ..Default::default() };
+        for (opens_ms, is_moved) in [(0, true), (15, false), (20, true), (30, true)] {
+            let [unlock, lock] = [opens_ms, opens_ms + 10].map(|at_ms| Some(v1::OverriddenDate { at_ms: Some(at_ms) }));
+
+            let sitting = fit_sitting(v1::OverrideSettings { unlock, lock, ..Default::default() }, &quiz);
+
+            assert_eq!(sitting.due == lock, is_moved, "{opens_ms}");
+            assert_eq!(describe_early_due_date(&quiz, &sitting).is_none(), is_moved, "{opens_ms}");
+        }
     }
 
     #[test]
