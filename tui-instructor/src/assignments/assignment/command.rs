@@ -140,6 +140,12 @@ pub async fn require_audiences(args: &SettingsArgs, session: &Session) -> Result
 }
 
 async fn warn_about_changes(hw: &AssignmentRef, before: &v1::Assignment, after: &v1::Assignment, session: &Session) {
+    if let Some(names) = super::removed_files(before, after) {
+        session.note(&format!(
+            "warning: removed {names}, because new files replace all attachments. To keep them, give all files at \
+             once: assignment edit {hw} --starter DIR --attach FILE"
+        ));
+    }
     if after.attachments != before.attachments {
         note_earlier_starters(hw, session).await;
     }

@@ -3,7 +3,7 @@
 use lectern_course_folder::settings::check_date_order;
 use lectern_proto::v1::{self, SubmissionType};
 use lectern_questions::parse_span;
-use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::screen::{Confirm, Tone};
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
 use super::{Assignment, Attachments, Create, Update, default_settings, is_published, reference, update};
@@ -124,6 +124,7 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
     fields.push(reason());
     let due_at_ms = before.due_at_ms;
     let current = assignment.clone();
+    let attached = assignment.attachments.clone();
     let title = format!("Settings of {}", assignment.slug);
 
     // The closing date moves with the due date, which must not happen out of sight.
@@ -140,8 +141,14 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
             forget_starters: has_files && form.toggle("forget"),
             ..update(&current, form.text("reason"), |it| *it = settings)
         };
-        let job = Job::save(Update { request, attachments: attachments(form)? });
-        Ok(job.saying(format!("Settings of {} saved.", current.slug)))
+        let current = current.clone();
+        Ok(Job::change(Update { request, attachments: attachments(form)? }, move |changed, cx| {
+            let saved = format!("Settings of {} saved.", current.slug);
+            match changed.and_then(|changed| super::removed_files(&current, &changed)) {
+                Some(names) => cx.toast(Tone::Plain, format!("{saved} Removed {names}.")),
+                None => cx.toast(Tone::Good, saved),
+            }
+        }))
     })
     .file_fields(&["attachments", "starter"])
     .on_conflict(Assignment::of(&reference(assignment)), move |latest, _, model| {
@@ -149,8 +156,28 @@ fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model
     })
     .zone(zone_of(&assignment.course_slug, model))
     .preview(|form, width, ctx| page::task(&form.text("description"), width, ctx))
-    .confirm_if(move |form| earlier_date(form, "due", due_at_ms).filter(|_| form.text("due").starts_with('+')))
+    .confirm_if(move |form| {
+        let earlier = earlier_date(form, "due", due_at_ms).filter(|_| form.text("due").starts_with('+'));
+        earlier.or_else(|| replacing_files(form, &attached))
+    })
     .note("Students with an extension keep their own dates.")
+}
+
+/// Returns a question if the form has new files, which would replace the attached ones.
+fn replacing_files(form: &Form, attached: &[v1::FileRef]) -> Option<Confirm> {
+    const MAX_NAMES: usize = 5;
+
+    if attached.is_empty() || (form.paths("attachments").is_empty() && form.paths("starter").is_empty()) {
+        return None;
+    }
+    let names: Vec<String> = attached.iter().take(MAX_NAMES).map(|file| lectern_text::clean(&file.name)).collect();
+    let more =
+        if attached.len() > MAX_NAMES { format!(" and {} more", attached.len() - MAX_NAMES) } else { String::new() };
+    Some(Confirm {
+        question: "Replace all attachments?".into(),
+        consequence: format!("Students get only the new files, in place of {}{more}.", names.join(", ")),
+        yes: "replace".into(),
+    })
 }
 
 /// Reads the settings. If a time limit lacks its closing date, the error is shown where that date is typed.

@@ -73,6 +73,13 @@ pub fn due_at_ms(assignment: &v1::Assignment) -> Option<i64> {
     assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
 }
 
+/// Names the attachments that an edit has removed, if there are any.
+fn removed_files(before: &v1::Assignment, after: &v1::Assignment) -> Option<String> {
+    let removed = before.attachments.iter().filter(|old| after.attachments.iter().all(|new| new.name != old.name));
+    let names: Vec<String> = removed.map(|file| lectern_text::clean(&file.name)).collect();
+    (!names.is_empty()).then(|| names.join(", "))
+}
+
 /// Returns the time zone in which a course's dates are typed.
 async fn course_zone(course: &str, session: &Session) -> Result<TimeZone> {
     crate::ui::dates::zone(&lectern_features::courses::course::get(&CourseArg::new(course), session).await?.time_zone)

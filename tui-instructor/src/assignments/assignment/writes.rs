@@ -145,10 +145,10 @@ impl Update {
 }
 
 impl Change for Update {
-    type Output = ();
+    type Output = Option<v1::Assignment>;
 
-    async fn apply(self, session: &Session) -> Result<()> {
-        self.send(ConsentArgs::default(), false, session).await.map(drop)
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        self.send(ConsentArgs::default(), false, session).await
     }
 }
 
