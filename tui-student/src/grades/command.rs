@@ -73,6 +73,7 @@ fn group_lines(groups: &[v1::AssignmentGroup], totals: &[v1::GroupTotal]) -> Vec
     let line = |(group, total): (&v1::AssignmentGroup, &v1::GroupTotal)| {
         let settings = group.settings.clone().unwrap_or_default();
         let weight = match settings.weight {
+            _ if !course_grade::applies_weight(total.usage()) => String::new(),
             0 => String::new(),
             weight if settings.bonus => format!(", a bonus of up to {}", format::percent(Some(weight.into()))),
             weight => format!(", weight {}", format::percent(Some(weight.into()))),
@@ -80,7 +81,7 @@ fn group_lines(groups: &[v1::AssignmentGroup], totals: &[v1::GroupTotal]) -> Vec
         let (score, possible) = (text::points(total.current_score), text::points(total.current_possible));
         format!("{}: {score} of {possible}{weight}", text::clean(&settings.name))
     };
-    groups.iter().zip(totals).map(line).collect()
+    groups.iter().zip(totals).filter(|(_, total)| total.usage() != v1::GroupUse::Scores).map(line).collect()
 }
 
 fn total_line(total: &v1::CourseTotal) -> String {

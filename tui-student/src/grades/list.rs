@@ -113,6 +113,7 @@ impl GradesTab {
         }
         let total = projection.and_then(|it| it.total.as_ref()).unwrap_or(&grades.total);
         let groups = grades.groups.iter().zip(projection.map_or(&grades.group_totals, |it| &it.group_totals));
+        let groups = groups.filter(|(_, total)| total.usage() != v1::GroupUse::Scores);
         lines.extend(groups.flat_map(|(group, total)| ctx.facts(group_facts(group, total, ctx), width)));
         let cost = late_rule::describe_for_course(&grades.policy, grades.late_days_left);
         let cost = cost.unwrap_or_else(|| "no late days; each assignment shows its own rule".into());
@@ -252,6 +253,7 @@ impl Screen<Student> for GradesTab {
 fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &RenderContext) -> Vec<Line<'static>> {
     let (theme, settings) = (ctx.theme, group.settings.clone().unwrap_or_default());
     let weight = match settings.weight {
+        _ if !course_grade::applies_weight(total.usage()) => String::new(),
         0 => String::new(),
         weight if settings.bonus => format!(" (bonus of up to {})", format::percent(Some(weight.into()))),
         weight => format!(" (weight {})", format::percent(Some(weight.into()))),

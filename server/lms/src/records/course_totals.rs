@@ -97,7 +97,8 @@ impl Ledger {
 
     /// Returns the total for each group. Ungrouped assignments come last, under an empty group id.
     pub(crate) fn group_totals(&self, totals: &Totals) -> Vec<GroupTotal> {
-        contract::group_totals(&self.groups, totals)
+        let groups = contract::group_totals(&self.groups, totals).into_iter().zip(self.rules.group_usage());
+        groups.map(|(total, usage)| GroupTotal { usage: (*usage).into(), ..total }).collect()
     }
 
     /// Returns the current and final grade, applying the final grade override if there is one.

@@ -120,11 +120,11 @@ fn totals(
     }
 
     let totals = ledger.totals(&marks);
-    let dropped = ledger.assignments.iter().zip(&totals.dropped).filter(|(_, dropped)| **dropped);
+    let dropped = (0..marks.len()).filter(|index| totals.dropped[*index] && ledger.rules.applies_drops(*index));
     Ok(v1::GradeProjection {
         total: Some(ledger.total(&totals, final_grade::visible(view.store, access, user_id)?)),
         group_totals: ledger.group_totals(&totals),
-        dropped: dropped.map(|(assignment, _)| assignment.slug.clone()).collect(),
+        dropped: dropped.map(|index| ledger.assignments[index].slug.clone()).collect(),
         after_deductions,
     })
 }

@@ -172,21 +172,24 @@ impl CourseRules {
             .groups
             .iter()
             .zip(&totals.course.groups)
-            .filter(|(group, _)| group.members.iter().any(|index| !totals.marks[*index].not_assigned));
-        let explained = groups.map(|(group, sums)| {
+            .zip(self.group_usage())
+            .filter(|((group, _), _)| group.members.iter().any(|index| !totals.marks[*index].not_assigned));
+        let explained = groups.map(|((group, sums), usage)| {
             let slugs = |is_listed: &dyn Fn(usize) -> bool| {
                 let listed = group.members.iter().filter(|index| is_listed(**index));
                 listed.map(|index| catalog.assignments[*index].slug.clone()).collect()
             };
+            let restored =
+                || group.members.iter().filter(|at| totals.dropped_in_final[**at] && !self.applies_drops(**at));
             ExplainedGroup {
                 name: group.name.clone(),
                 weight: group.weight,
                 bonus: group.bonus,
-                score: sums.r#final.score,
-                possible: sums.r#final.possible,
-                dropped: slugs(&|index| totals.dropped_in_final[index]),
+                score: sums.r#final.score + restored().filter_map(|at| totals.marks[*at].score).sum::<i64>(),
+                possible: sums.r#final.possible + restored().map(|at| catalog.assignments[*at].possible).sum::<i64>(),
+                dropped: slugs(&|index| totals.dropped_in_final[index] && self.applies_drops(index)),
                 excused: slugs(&|index| totals.marks[index].is_excused()),
-                usage: 0,
+                usage: (*usage).into(),
             }
         });
         explained.collect()
@@ -205,7 +208,7 @@ impl CourseRules {
                 .collect(),
             is_condition: column.formula.root.as_ref().is_ok_and(|root| root.shape.is_condition),
             notes: notes::notes(&self.program.catalog, &column.formula, now),
-            unused: false,
+            unused: !self.usage.columns.contains(&index),
         }
     }
 

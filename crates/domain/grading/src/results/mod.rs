@@ -12,8 +12,11 @@ mod notes;
 mod standing;
 #[cfg(test)]
 mod tests;
+mod usage;
 
-use lectern_proto::v1::{AssignmentGroup, CalculatedValue, CourseTotal, GradingPolicy, PointTotals, ResultRow};
+use lectern_proto::v1::{
+    AssignmentGroup, CalculatedValue, CourseTotal, GradingPolicy, GroupUse, PointTotals, ResultRow,
+};
 
 pub use self::bindings::{Occasion, bind};
 pub use self::check::{
@@ -21,6 +24,7 @@ pub use self::check::{
 };
 pub use self::explain::{OpenWork, Prerequisite};
 pub use self::standing::{Standing, standings};
+use self::usage::Usage;
 use crate::contract::{self, AssignmentInfo, Outline};
 use crate::formula::{Catalog, Evaluator, Failure, Formula, Item, Mode, Named, Number, Program};
 use crate::points::POINT;
@@ -41,6 +45,7 @@ pub struct CourseRules {
     /// The index of the column [`SCORE`].
     score: Option<usize>,
     show_points: bool,
+    usage: Usage,
     /// The course's plan, if excuses have to be checked against formulas.
     plan: Option<Plan>,
 }
@@ -101,7 +106,8 @@ impl CourseRules {
         }
         let score = program.column(SCORE);
         let scheme = contract::scheme(policy).unwrap_or_default();
-        let mut rules = Self { program, scheme, rows, score, show_points: policy.show_points, plan: None };
+        let usage = Usage::of(&program, &rows, score);
+        let mut rules = Self { program, scheme, rows, score, show_points: policy.show_points, usage, plan: None };
         // If the table ignores the course percentage, that number says nothing about passing.
         if score.is_none() && !rules.uses_weights() && rules.rows.iter().any(|row| row.standing == Standing::Fails) {
             for row in rules.rows.iter_mut().filter(|row| row.standing == Standing::ByScore) {
@@ -122,6 +128,16 @@ impl CourseRules {
         };
         self.score.is_some_and(column)
             || self.rows.iter().any(|row| label(row) || row.condition.as_ref().is_some_and(reads_total))
+    }
+
+    /// Returns what the course grade takes from each group. The last item is for the assignments in no group.
+    pub fn group_usage(&self) -> &[GroupUse] {
+        &self.usage.groups
+    }
+
+    /// Returns false if a formula reads the scores of the assignment's group, so that the group's drops have no effect.
+    pub fn applies_drops(&self, assignment: usize) -> bool {
+        self.usage.groups[self.program.catalog.assignments[assignment].group] != GroupUse::Scores
     }
 
     /// Returns true if a formula can't do without the assignment: it has its name, or gives it a place in a list.

@@ -482,3 +482,34 @@ proptest! {
         prop_assert!(total.problem.is_empty() || total.final_level.is_empty());
     }
 }
+
+#[test]
+fn explanation_says_what_the_grade_uses() {
+    use GroupUse::{Nothing, Percent, Scores, Total};
+
+    let course =
+        || Course::default().group("hw", 40, 10, "10 2").group("exam", 60, 100, "70").group("redo", 0, 10, "5");
+    for (course, expected) in [
+        (course(), [Total, Total, Nothing]),
+        (course().column("score", "total + redo"), [Total, Total, Scores]),
+        (course().column("score", "percent(hw) + part").column("part", "exam"), [Percent, Scores, Nothing]),
+        (course().column("score", "exam").column("aside", "total"), [Nothing, Scores, Nothing]),
+        (course().column("score", "exam").table(&["P: hw1 > 5", "F"]), [Scores, Scores, Nothing]),
+    ] {
+        let explained = course.explain();
+        assert_eq!(explained.groups.iter().map(v1::ExplainedGroup::usage).collect::<Vec<_>>(), expected);
+        assert!(explained.columns.iter().all(|column| column.unused == (column.name == "aside")));
+    }
+}
+
+#[test]
+fn score_that_counts_is_not_called_dropped() {
+    for (formula, dropped, points) in [("percent(lab)", 1, 10), ("mean(best(2, lab))", 0, 12)] {
+        let mut course = Course::default().group("lab", 100, 10, "EX 10 2").column("score", formula);
+        course.groups[0].settings.as_mut().unwrap().drop_lowest = 1;
+
+        let labs = course.explain().groups.remove(0);
+
+        assert_eq!((labs.dropped.len(), labs.score), (dropped, points * POINT), "{formula}");
+    }
+}

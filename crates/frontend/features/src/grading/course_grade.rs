@@ -2,7 +2,7 @@
 
 use lectern_grading::{Percent, contract};
 use lectern_proto::POINT;
-use lectern_proto::v1::{self, ConditionState};
+use lectern_proto::v1::{self, ConditionState, GroupUse};
 use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
@@ -200,11 +200,20 @@ impl Lines {
     }
 
     fn columns(&mut self, heading: &str, columns: &[v1::ExplainedColumn]) {
-        if !columns.is_empty() {
+        let (unused, used): (Vec<_>, Vec<_>) = columns.iter().partition(|column| column.unused);
+        if !used.is_empty() {
             self.heading(heading.into());
         }
-        for column in columns {
+        for column in used {
             self.column(column);
+        }
+
+        // Students see these values nowhere else. Their notes would name drops that don't affect the grade.
+        if !unused.is_empty() {
+            self.heading(format!("{heading} (not part of the grade)"));
+        }
+        for column in unused {
+            self.column(&v1::ExplainedColumn { notes: Vec::new(), ..column.clone() });
         }
     }
 
@@ -231,15 +240,22 @@ impl Lines {
 
     fn group(&mut self, group: &v1::ExplainedGroup, is_final: bool) {
         let name = if group.name.is_empty() { "In no group".into() } else { text::clean(&group.name) };
+        if group.usage() == GroupUse::Nothing {
+            return self.push(2, LineKind::Plain, format!("{name}: not part of the grade"));
+        }
+
         let percent = Percent::of(group.score, group.possible).map(|it| format!(" ({})", format::percent(Some(it.0))));
         let weight = match (group.weight, group.bonus) {
+            _ if !applies_weight(group.usage()) => String::new(),
             (0, false) => String::new(),
             (0, true) => ", bonus".into(),
             (weight, true) => format!(", bonus of up to {}", format::percent(Some(weight.into()))),
             (weight, false) => format!(", weight {}", format::percent(Some(weight.into()))),
         };
         let (score, possible) = (text::points(group.score), text::points(group.possible));
-        let points = if is_final {
+        let points = if group.usage() == GroupUse::Scores {
+            "counted by the formulas".into()
+        } else if is_final {
             format!("{score} of {possible}{}", percent.unwrap_or_default())
         } else {
             format!("{score} earned; graded and open work together are worth {possible}")
@@ -251,6 +267,11 @@ impl Lines {
             }
         }
     }
+}
+
+/// Returns true if a group's weight affects the course grade. Older servers don't say, so it is assumed to.
+pub fn applies_weight(usage: GroupUse) -> bool {
+    matches!(usage, GroupUse::Total | GroupUse::Unspecified)
 }
 
 /// Returns a formula on one line, cleaned for the terminal.
@@ -344,13 +365,16 @@ pub fn explanation_json(explanation: &v1::ExplainCourseGradeResponse) -> Value {
     let row = |row: &v1::ExplainedRow| json!({"label": row.label, "conditions": row.conditions.iter().map(condition_json).collect::<Vec<_>>()});
     let column = |column: &v1::ExplainedColumn| {
         let values: Vec<Value> = column.values.iter().map(value_json).collect();
-        json!({"name": column.name, "formula": column.formula, "values": values, "notes": column.notes})
+        json!({
+            "name": column.name, "formula": column.formula, "values": values, "notes": column.notes,
+            "unused": column.unused,
+        })
     };
     let group = |group: &v1::ExplainedGroup| {
         json!({
             "name": group.name, "weight": json::percent(Some(group.weight.into())), "bonus": group.bonus,
             "score": text::points(group.score), "possible": text::points(group.possible), "dropped": group.dropped,
-            "excused": group.excused,
+            "excused": group.excused, "usage": json::enum_name(group.usage().as_str_name(), "GROUP_USE"),
         })
     };
     let range = |range: &v1::GradeRange| json!({"from": range.from, "to": range.to, "label": range.label});
@@ -367,6 +391,27 @@ pub fn explanation_json(explanation: &v1::ExplainCourseGradeResponse) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn group_shows_only_what_the_grade_uses() {
+        for (usage, expected) in [
+            (GroupUse::Total, "Labs: 1 of 2 (50%), weight 40%"),
+            (GroupUse::Percent, "Labs: 1 of 2 (50%)"),
+            (GroupUse::Scores, "Labs: counted by the formulas"),
+            (GroupUse::Nothing, "Labs: not part of the grade"),
+        ] {
+            let labs = v1::ExplainedGroup {
+                name: "Labs".into(),
+                weight: 4_000,
+                score: POINT,
+                possible: 2 * POINT,
+                usage: usage.into(),
+                ..Default::default()
+            };
+            let lines = explain(&v1::ExplainCourseGradeResponse { groups: vec![labs], ..Default::default() });
+            assert_eq!(lines.last().unwrap().text, expected);
+        }
+    }
 
     #[test]
     fn final_grade_shows_percent_score_points_or_error() {

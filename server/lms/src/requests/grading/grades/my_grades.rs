@@ -56,8 +56,8 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
 
         let grade = v1::MyGrade {
             excused: marks[index].excused,
-            dropped: totals.dropped[index],
-            dropped_in_final: totals.dropped_in_final[index],
+            dropped: totals.dropped[index] && ledger.rules.applies_drops(index),
+            dropped_in_final: totals.dropped_in_final[index] && ledger.rules.applies_drops(index),
             ..my_grade(view, &access, assignment)?
         };
         bytes += grade.encoded_len();

@@ -277,8 +277,8 @@ impl<'a> Gradebook<'a> {
                 grade_revision: cell.grade_revision,
                 graded_attempt: cell.graded_attempt,
                 excused: cell.excused,
-                dropped: totals.dropped[index],
-                dropped_in_final: totals.dropped_in_final[index],
+                dropped: totals.dropped[index] && self.ledger.rules.applies_drops(index),
+                dropped_in_final: totals.dropped_in_final[index] && self.ledger.rules.applies_drops(index),
                 hidden: false,
                 frozen: cell.frozen,
                 away: cell.attempts == 0
