@@ -18,12 +18,14 @@ fn late_team_member_can_get_team_grade() {
     bob.run(&["submit", "cs101/project", &work]).ok();
 
     let joined = staff.run_without_json(&["team", "set", "cs101", "trio", "Red", "ada", "bob", "eve"]).ok().stderr;
-    assert!(joined.contains("eve joined Red after the team submitted cs101/project"), "{joined}");
+    assert!(joined.contains("submission of cs101/project doesn't count for eve"), "{joined}");
     let output = eve.text_output(&["assignment", "show", "cs101/project"]);
     assert!(output.contains("your team submitted before you joined it"), "{output}");
 
     let graded = staff.run_without_json(&["grade", "set", "cs101/project", "ada", "9"]).ok().stderr;
     assert!(graded.contains("grade set cs101/project eve 9 --only true"), "{graded}");
+    let report = staff.text_output(&["gradebook", "final", "cs101"]);
+    assert!(report.contains("No work, although a teammate has submitted: eve"), "{report}");
     staff.run(&["grade", "set", "cs101/project", "eve", "9", "--only", "true"]).ok();
     assert_eq!(eve.run(&["grade", "show", "cs101/project"]).json()["grade"]["score"], "9");
     let again = staff.run_without_json(&["grade", "set", "cs101/project", "ada", "8"]).ok().stderr;

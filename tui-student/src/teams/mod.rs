@@ -43,6 +43,14 @@ impl Query for TeamsOfSet {
     }
 }
 
+/// Says for whom an earlier submission doesn't count, and what to do about it.
+fn describe_unshared(work: &v1::UnsharedWork) -> String {
+    let names: Vec<&str> = work.left_out.iter().map(|member| &*member.name).collect();
+    let advice = if work.can_submit { "Submit it again as a team." } else { "If you did it together, tell the staff." };
+    let slug = &work.assignment_slug;
+    lectern_text::clean(&format!("The earlier submission of {slug} doesn't count for {}. {advice}", names.join(", ")))
+}
+
 fn join(course: &str, team_set: &str, team: String) -> v1::JoinTeamRequest {
     v1::JoinTeamRequest { course: course.to_owned(), team_set: team_set.to_owned(), team }
 }

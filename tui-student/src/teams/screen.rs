@@ -117,8 +117,13 @@ impl Listing<Student> for TeamSignUp {
             }
             None => "You aren't in a team. What you submit is yours alone.".into(),
         };
-        let below = canvas
-            .header(content_area, text::wrapped(&text::clean(&status), content_area.width, canvas.ctx.theme.info));
+
+        let theme = canvas.ctx.theme;
+        let mut lines: Vec<_> = text::wrapped(&text::clean(&status), content_area.width, theme.info).collect();
+        for work in &set.unshared_work {
+            lines.extend(text::wrapped(&super::describe_unshared(work), content_area.width, theme.warn));
+        }
+        let below = canvas.header(content_area, lines);
         rows.table().view(below, canvas, true);
     }
 }

@@ -29,17 +29,20 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
             let set = response.team.unwrap_or_default();
             team::show(&set, session)?;
-            latecomers::warn_after_team_change(&teams, &set, session).await;
+            latecomers::warn_after_team_change(&teams, Some(&set), session).await;
             Ok(())
         }
         TeamCommand::Draw { course, team_set, size } => {
-            let drawn = session.call(Teams::of(&course, &team_set).draw(size)).await?;
+            let teams = Teams::of(&course, &team_set);
+            let drawn = session.call(teams.draw(size)).await?;
             let value = json!({"teams": drawn.teams, "students": drawn.students});
-            session.show(value, || team::describe_draw(&drawn))
+            session.show(value, || team::describe_draw(&drawn))?;
+            latecomers::warn_after_team_change(&teams, None, session).await;
+            Ok(())
         }
         TeamCommand::Import { course, team_set, file, all_or_nothing, consent } => {
-            let mut file =
-                import::TeamFile::read(&Teams::of(&course, &team_set), &file, all_or_nothing, session).await?;
+            let teams = Teams::of(&course, &team_set);
+            let mut file = import::TeamFile::read(&teams, &file, all_or_nothing, session).await?;
             let preview = consent.preview;
             if !rule_change::confirm_import(&mut file.request, consent, session).await? {
                 return Ok(());
@@ -47,7 +50,11 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             let response = file.send(preview, session).await?;
             require_some(&response.rows)?;
             let totals = [("teams", response.teams), ("moved", response.moved), ("unchanged", response.unchanged)];
-            show_import(&response.rows, &totals, file.notes(), preview, session)
+            show_import(&response.rows, &totals, file.notes(), preview, session)?;
+            if !preview {
+                latecomers::warn_after_team_change(&teams, None, session).await;
+            }
+            Ok(())
         }
         TeamCommand::Delete { team: None, consent, .. } if consent.dry_run => {
             Err(Error::usage("--dry-run needs the name of a team"))

@@ -1,85 +1,126 @@
-//! Warns about members who joined a team after the team submitted. These members get neither the team's submission nor
-//! its grade. `team set` and `grade set` both print this warning.
+//! Finds members who have no work although a teammate has some. A submission counts only for those who were members at
+//! the time, so a latecomer gets neither the work nor its grade.
 
-use lectern_features::coursework::submission as work;
+use std::collections::BTreeMap;
+
+use lectern_features::coursework::assignment;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{OptionalRead as _, Query as _, Result, Session, output};
+use lectern_session::{OptionalRead as _, Result, Session};
 use lectern_text as text;
 
 use super::Teams;
+use crate::ui::records::summaries;
 
-/// Warns about members who joined a team after it had already submitted work. Call this after changing a team.
-pub async fn warn_after_team_change(teams: &Teams, team: &v1::Team, session: &Session) {
-    if session.is_json() {
-        return;
+/// A member who has no part in a teammate's submission.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Latecomer {
+    username: String,
+    assignment: String,
+    team: v1::Team,
+    /// The username of a teammate who has a submission.
+    teammate: String,
+    /// That teammate's score, if the work is graded.
+    score: Option<i64>,
+}
+
+impl Latecomer {
+    /// Returns an item for a list, such as `bob (hw1, submitted by ada)`.
+    pub fn label(&self) -> String {
+        format!("{} ({}, submitted by {})", self.username, self.assignment, self.teammate)
     }
-    let warnings = team_change_warnings(teams, team, session).await.or_warn("what the team has submitted");
-    for warning in warnings.unwrap_or_default() {
-        output::note(&warning);
+
+    fn warning(&self, course: &str) -> String {
+        let Self { username, teammate, .. } = self;
+        let hw = AssignmentRef::new(course, &self.assignment);
+        let score = self.score.map_or_else(|| "SCORE".into(), text::points);
+        format!(
+            "warning: {teammate}'s submission of {hw} doesn't count for {username}, who is in {} too. Ask the team to \
+             submit again, or run: grade set {hw} {username} {score} --only true",
+            text::clean(&self.team.name)
+        )
     }
 }
 
-async fn team_change_warnings(teams: &Teams, team: &v1::Team, session: &Session) -> Result<Vec<String>> {
-    let Teams { course, team_set } = teams;
-    let mut warnings = Vec::new();
-    for assignment in session.list(v1::ListAssignmentsRequest { course: course.clone(), ..Default::default() }).await? {
-        let set_id = assignment.settings.as_ref().map_or("", |settings| &settings.team_set);
-        let has_work = assignment.counts.is_some_and(|counts| counts.submitted > 0);
-        if has_work && (assignment.team_set == *team_set || set_id == team_set) {
-            let assignment = AssignmentRef::new(course, &assignment.slug);
-            warnings.extend(late_member_warning(&assignment, team, &submissions(&assignment, session).await?));
+/// Finds the latecomers in the students' work on any number of assignments.
+pub fn find(work: &[v1::SubmissionSummary]) -> Vec<Latecomer> {
+    let submitted = work.iter().filter(|row| row.attempts > 0);
+    let submitted: BTreeMap<_, _> =
+        submitted.filter_map(|row| Some(((&row.assignment_slug, &row.submitter.as_ref()?.user_id), row))).collect();
+
+    let mut found = Vec::new();
+    for row in work.iter().filter(|row| lacks_work(row)) {
+        // A row without a submission has the student's current team.
+        let (Some(student), Some(team)) = (&row.submitter, &row.team) else { continue };
+        let mut teammates =
+            team.members.iter().filter_map(|it| Some((it, *submitted.get(&(&row.assignment_slug, &it.user_id))?)));
+        if let Some((teammate, theirs)) = teammates.find(|(_, theirs)| !is_with_other_partners(theirs, team)) {
+            found.push(Latecomer {
+                username: student.username.clone(),
+                assignment: row.assignment_slug.clone(),
+                team: team.clone(),
+                teammate: teammate.username.clone(),
+                score: theirs.grade.as_ref().map(|grade| grade.entered_score),
+            });
         }
     }
-    Ok(warnings)
+    found
 }
 
-async fn submissions(assignment: &AssignmentRef, session: &Session) -> Result<Vec<v1::SubmissionSummary>> {
-    let AssignmentRef { course, assignment } = assignment.clone();
-    session.list(v1::ListSubmissionsRequest { course, assignment, ..Default::default() }).await
+/// A score for missing work settles nothing, unless a grader gave it to this member alone.
+fn lacks_work(row: &v1::SubmissionSummary) -> bool {
+    let is_settled = |grade: &v1::Grade| !grade.automatic && (grade.own || grade.entered_score > grade.curve_points);
+    row.attempts == 0 && !row.excused && !row.grade.as_ref().is_some_and(is_settled)
 }
 
-/// Warns about members who joined the user's team after the team submitted. Call this after grading the user's work.
-pub async fn warn_after_grading(assignment: &AssignmentRef, user: &str, session: &Session) {
+fn is_with_other_partners(row: &v1::SubmissionSummary, team: &v1::Team) -> bool {
+    row.team.as_ref().is_some_and(|authors| authors.team_id != team.team_id && authors.members.len() > 1)
+}
+
+/// Reads the latecomers of all assignments that use a team set.
+pub(super) async fn read(teams: &Teams, session: &Session) -> Result<Vec<Latecomer>> {
+    let Teams { course, team_set } = teams;
+    let mut found = Vec::new();
+    for assignment in assignment::all(course, session).await? {
+        let set_id = assignment.settings.as_ref().map_or("", |settings| &settings.team_set);
+        let is_partly_submitted =
+            assignment.counts.is_some_and(|counts| (1..counts.students).contains(&counts.submitted));
+        if is_partly_submitted && (assignment.team_set == *team_set || set_id == team_set) {
+            found.extend(find(&summaries(&AssignmentRef::new(course, &assignment.slug), false, session).await?));
+        }
+    }
+    Ok(found)
+}
+
+/// Warns about the latecomers of the team that has changed, or else of all teams in the set.
+pub(super) async fn warn_after_team_change(teams: &Teams, team: Option<&v1::Team>, session: &Session) {
+    for latecomer in read(teams, session).await.or_warn("what the teams have submitted").unwrap_or_default() {
+        if team.is_none_or(|team| team.team_id == latecomer.team.team_id) {
+            session.note(&latecomer.warning(&teams.course));
+        }
+    }
+}
+
+/// Warns about the latecomers in the user's team. Call this after grading the user's work.
+pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Session) {
+    // A script that grades the whole class would read the whole class's work for each student.
     if session.is_json() {
         return;
     }
-    if let Some(warning) = grading_warning(assignment, user, session).await.or_warn("the student's team").flatten() {
-        output::note(&warning);
+
+    let is_user = |it: &v1::PersonRef| it.user_id == user || it.username.eq_ignore_ascii_case(user);
+    for latecomer in of_assignment(hw, session).await.or_warn("the student's team").unwrap_or_default() {
+        if latecomer.team.members.iter().any(is_user) {
+            session.note(&latecomer.warning(&hw.course));
+        }
     }
 }
 
-async fn grading_warning(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<Option<String>> {
-    let Some(team_at_submission) = work::get(assignment, user, 0, session).await?.team else { return Ok(None) };
-    let team_set = lectern_features::coursework::assignment::get(assignment, session).await?.team_set;
-    let teams = Teams::of(&assignment.course, &team_set).run(session).await?;
-    let Some(current_team) = teams.into_iter().find(|team| team.team_id == team_at_submission.team_id) else {
-        return Ok(None);
-    };
-    Ok(late_member_warning(assignment, &current_team, &submissions(assignment, session).await?))
-}
-
-/// Returns a warning about the members who have no grade and aren't part of the team's submission. The warning names
-/// these members and explains how to grade them. Returns `None` if there are no such members.
-fn late_member_warning(assignment: &AssignmentRef, team: &v1::Team, rows: &[v1::SubmissionSummary]) -> Option<String> {
-    let row_of = |member: &v1::PersonRef| {
-        rows.iter().find(|row| row.submitter.as_ref().is_some_and(|person| person.user_id == member.user_id))
-    };
-    let rows: Vec<(&v1::PersonRef, &v1::SubmissionSummary)> =
-        team.members.iter().filter_map(|member| Some((member, row_of(member)?))).collect();
-    let is_from_team = |row: &v1::SubmissionSummary| row.team.as_ref().is_some_and(|it| it.team_id == team.team_id);
-    let (_, submitted) = rows.iter().find(|(_, row)| row.attempts > 0 && is_from_team(row))?;
-    let ungraded = rows.iter().filter(|(_, row)| row.attempts == 0 && row.grade.is_none());
-    let names: Vec<&str> = ungraded.map(|(member, _)| &*member.username).collect();
-    let first = *names.first()?;
-    let score = submitted.grade.as_ref().map_or_else(|| "SCORE".into(), |grade| text::points(grade.entered_score));
-    let (verb, them) = if names.len() == 1 { ("has", first) } else { ("have", "each of them") };
-    Some(format!(
-        "{} joined {} after the team submitted {assignment}, and {verb} no grade for it.\nTo give {them} the team's \
-         grade: grade set {assignment} {first} {score} --only true",
-        names.join(", "),
-        text::clean(&team.name)
-    ))
+async fn of_assignment(hw: &AssignmentRef, session: &Session) -> Result<Vec<Latecomer>> {
+    if assignment::get(hw, session).await?.team_set.is_empty() {
+        return Ok(Vec::new());
+    }
+    Ok(find(&summaries(hw, false, session).await?))
 }
 
 #[cfg(test)]
@@ -88,36 +129,55 @@ mod tests {
 
     use super::*;
 
-    #[test]
-    fn warns_about_late_member_until_graded() {
-        let person = |name: &str| v1::PersonRef { user_id: name.into(), username: name.into(), name: name.into() };
-        let team = v1::Team {
-            team_id: "red".into(),
-            name: "Red".into(),
-            members: ["olga", "pavel", "quinn"].map(person).into(),
-            ..Default::default()
-        };
-        let row = |name: &str, attempts, score: Option<i64>| v1::SubmissionSummary {
+    type Edit = fn(&mut v1::SubmissionSummary, &mut v1::SubmissionSummary);
+
+    fn person(name: &str) -> v1::PersonRef {
+        v1::PersonRef { user_id: name.into(), username: name.into(), name: name.into() }
+    }
+
+    fn team(name: &str, members: &[&str]) -> v1::Team {
+        v1::Team { team_id: name.into(), members: members.iter().copied().map(person).collect(), ..Default::default() }
+    }
+
+    /// Ada has submitted alone, and is now in a team with Bob.
+    fn labels(edit: Edit) -> Vec<String> {
+        let row = |name| v1::SubmissionSummary {
             submitter: Some(person(name)),
-            attempts,
-            team: (attempts > 0).then(|| team.clone()),
-            grade: score.map(|score| v1::Grade { entered_score: score * POINT, ..Default::default() }),
+            assignment_slug: "hw1".into(),
             ..Default::default()
         };
-        let assignment: AssignmentRef = "cs101/trio".parse().unwrap();
-        let rows = |score, quinn_score| [row("olga", 1, score), row("pavel", 1, score), row("quinn", 0, quinn_score)];
-        let warning = late_member_warning(&assignment, &team, &rows(None, None)).unwrap();
-        assert!(
-            warning.starts_with("quinn joined Red after the team submitted cs101/trio, and has no grade"),
-            "{warning}"
-        );
-        assert!(warning.ends_with("grade set cs101/trio quinn SCORE --only true"), "{warning}");
-        let warning = late_member_warning(&assignment, &team, &rows(Some(9), None)).unwrap();
-        assert!(warning.ends_with("grade set cs101/trio quinn 9 --only true"), "{warning}");
-        assert_eq!(late_member_warning(&assignment, &team, &rows(Some(9), Some(9))), None);
-        assert_eq!(
-            late_member_warning(&assignment, &team, &["olga", "pavel", "quinn"].map(|name| row(name, 0, None))),
-            None
-        );
+        let mut ada = v1::SubmissionSummary { attempts: 1, ..row("ada") };
+        let mut bob = v1::SubmissionSummary { team: Some(team("red", &["ada", "bob"])), ..row("bob") };
+        edit(&mut ada, &mut bob);
+        find(&[ada, bob]).iter().map(Latecomer::label).collect()
+    }
+
+    #[test]
+    fn finds_a_member_without_work() {
+        let edits: [Edit; 5] = [
+            |_, _| {},
+            |ada, _| ada.team = Some(team("red", &["ada", "cy"])),
+            |ada, _| ada.team = Some(team("blue", &["ada"])),
+            |_, bob| bob.grade = Some(v1::Grade::default()),
+            |_, bob| bob.grade = Some(v1::Grade { automatic: true, entered_score: POINT, ..Default::default() }),
+        ];
+        for (index, edit) in edits.into_iter().enumerate() {
+            assert_eq!(labels(edit), ["bob (hw1, submitted by ada)"], "{index}");
+        }
+    }
+
+    #[test]
+    fn settled_or_unrelated_work_is_not_listed() {
+        let edits: [Edit; 6] = [
+            |ada, _| ada.attempts = 0,
+            |ada, _| ada.assignment_slug = "hw2".into(),
+            |ada, _| ada.team = Some(team("blue", &["ada", "cy"])),
+            |_, bob| bob.excused = true,
+            |_, bob| bob.grade = Some(v1::Grade { own: true, ..Default::default() }),
+            |_, bob| bob.grade = Some(v1::Grade { entered_score: POINT, ..Default::default() }),
+        ];
+        for (index, edit) in edits.into_iter().enumerate() {
+            assert!(labels(edit).is_empty(), "{index}");
+        }
     }
 }

@@ -84,3 +84,21 @@ impl Teams {
         v1::DeleteTeamSetRequest { course, team_set }
     }
 }
+
+/// The teams of one set, and the members who have no part in a teammate's work.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Overview(Teams);
+
+impl Query for Overview {
+    type Output = (Vec<v1::Team>, Vec<latecomers::Latecomer>);
+    // Submissions and grades are left out, because each would read the whole class's work again.
+    const EVENTS: &[EventKind] = Teams::EVENTS;
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        Ok((self.0.run(session).await?, latecomers::read(&self.0, session).await?))
+    }
+}

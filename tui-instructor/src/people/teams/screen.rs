@@ -4,13 +4,17 @@ use lectern_features::courses::team::members;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{ASSIGN_RANDOM_TEAMS, IMPORT_TEAMS, MOVE_MEMBER, TEAM_SETS_SCOPE, TEAMS_SCOPE};
-use super::{TeamSets, Teams, form};
+use super::latecomers::Latecomer;
+use super::{Overview, TeamSets, Teams, form};
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::section_filter::SectionFilter;
@@ -101,7 +105,7 @@ struct TeamList {
 
 impl Listing<Instructor> for TeamList {
     type Row = v1::Team;
-    type Query = Teams;
+    type Query = Overview;
 
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &str = "No team is selected.";
@@ -118,7 +122,7 @@ impl Listing<Instructor> for TeamList {
             Column::new("members", Width::Fill(1), |team: &v1::Team, _| Line::raw(members(team))).min_width(30),
         ];
         let table = Table::new(columns, |team: &v1::Team| team.team_id.clone(), empty);
-        LiveTable::new(self.teams.clone(), table, "the teams")
+        LiveTable::with_rows(Overview(self.teams.clone()), table, "the teams", |(teams, _)| teams.clone())
     }
 
     fn title(&self) -> String {
@@ -148,7 +152,12 @@ impl Listing<Instructor> for TeamList {
                 cx.start(Job::save(teams.delete(&team.name)).confirm(question).saying("Team deleted."));
             }
             (MOVE_MEMBER, Some(team)) => {
-                cx.push(form::move_member(teams, team, rows.value().map(Vec::as_slice).unwrap_or_default(), None));
+                cx.push(form::move_member(
+                    teams,
+                    team,
+                    rows.value().map(|(all, _)| all.as_slice()).unwrap_or_default(),
+                    None,
+                ));
             }
             (ASSIGN_RANDOM_TEAMS, _) => cx.push(form::draw(teams, self.max_size)),
             (IMPORT_TEAMS, _) => cx.push(form::import(teams)),
@@ -160,4 +169,22 @@ impl Listing<Instructor> for TeamList {
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
         self.filter.answered(rows.table_mut(), cx);
     }
+
+    fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
+        let warning = rows.value().and_then(|(_, latecomers)| describe_latecomers(latecomers));
+        let lines = warning.map(|warning| text::wrapped(&warning, area.width, canvas.ctx.theme.warn));
+        let below = canvas.header(area, lines.into_iter().flatten());
+        rows.view(below, canvas);
+    }
+}
+
+fn describe_latecomers(all: &[Latecomer]) -> Option<String> {
+    const MAX_NAMED: usize = 3;
+
+    if all.is_empty() {
+        return None;
+    }
+    let named: Vec<String> = all.iter().take(MAX_NAMED).map(Latecomer::label).collect();
+    let more = if all.len() > MAX_NAMED { format!(" and {} more", all.len() - MAX_NAMED) } else { String::new() };
+    Some(format!("No credit until the team submits again: {}{more}.", named.join(", ")))
 }

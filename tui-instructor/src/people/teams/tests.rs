@@ -3,7 +3,7 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
 use super::import::PreviewImport;
-use super::{TeamSets, Teams};
+use super::{Overview, TeamSets, Teams};
 use crate::app::Instructor;
 use crate::tests::fake::teams::{team_sets, teams};
 use crate::tests::fake::{Call, Fake, person};
@@ -13,6 +13,7 @@ use crate::ui::import::Preview;
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &TeamSets| fake.if_busy(team_sets));
     call.query(|_: &Teams| fake.if_busy(teams));
+    call.query(|_: &Overview| (fake.if_busy(teams), Vec::new()));
     call.query(|query: &PreviewImport| preview(&query.teams.course, &query.teams.team_set));
 }
 

@@ -8,6 +8,7 @@ use lectern_text as text;
 use super::report::{Sources, Unfinished, hidden_grades};
 use super::teams;
 use crate::grading::score_notes;
+use crate::people::teams::latecomers::{self, Latecomer};
 
 /// The maximum number of students or assignments that a warning lists by name. For the rest, it only gives a count.
 const MAX_NAMED: usize = 8;
@@ -53,6 +54,11 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         ),
         ("below_calculated", "Typed below what the autograder, quiz or rubric gives", notes(sources, below_calculated)),
         ("not_curved", "Not curved, unlike the class", notes(sources, not_curved)),
+        (
+            "left_out_of_team",
+            "No work, although a teammate has submitted",
+            latecomers::find(sources.team_work).iter().map(Latecomer::label).collect(),
+        ),
         ("unequal_teams", "Teammates have different raw scores", teams::unequal(sources.team_work)),
         ("not_scaled", "More than twice the assignment's points", not_scaled(sources.book)),
         (

@@ -13,6 +13,7 @@
 pub(crate) mod import;
 mod open_work;
 pub(crate) mod sets;
+mod unshared;
 
 use lectern_proto::internal::v1::AssignmentRecord;
 

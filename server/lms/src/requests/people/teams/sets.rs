@@ -11,6 +11,7 @@ use crate::access::enrollment;
 use crate::records::quizzes::draw::Draw;
 use crate::records::team::{self, find_set, team, team_in_set, to_proto};
 use crate::requests::people::teams::open_work::OpenWork;
+use crate::requests::people::teams::unshared;
 use crate::rules::quizzes::exams;
 use crate::rules::{audit, deadline_sweep};
 use crate::store::paging::{self, PageRequest};
@@ -94,8 +95,11 @@ pub(crate) fn delete_team_set(
 /// Returns the course's team sets, each with the caller's own team.
 pub fn list_team_sets(view: &View<'_>, request: &v1::ListTeamSetsRequest) -> Result<v1::ListTeamSetsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
-    let sets = team::sets(view.store, access.course.id())?;
-    let team_sets = sets.into_iter().map(|set| set_to_proto(view, &access, set)).collect::<StoreResult<_>>()?;
+    let mut team_sets = Vec::new();
+    for set in team::sets(view.store, access.course.id())? {
+        let unshared_work = unshared::of_caller(view, &access, &set.set_id)?;
+        team_sets.push(v1::TeamSet { unshared_work, ..set_to_proto(view, &access, set)? });
+    }
     Ok(v1::ListTeamSetsResponse { team_sets })
 }
 

@@ -664,3 +664,37 @@ fn rejects_unsafe_team_set_changes() {
     let audit = class.view_of("ines").audit().unwrap();
     assert!(audit.iter().any(|entry| entry.action == "team.set" && entry.after == "ada, bob"));
 }
+
+/// Returns whom `who` is told to be left out of `hw1`, and whether the team can still submit it.
+fn unshared(class: &Class, who: &str) -> Option<(Vec<String>, bool)> {
+    let mut sets = class.ask(who, &v1::ListTeamSetsRequest { course: "cs101".into() }).unwrap().team_sets;
+    let work = sets[0].unshared_work.pop()?;
+    Some((work.left_out.into_iter().map(|it| it.username).collect(), work.can_submit))
+}
+
+#[test]
+fn new_partners_learn_what_to_submit_again() {
+    let mut class = class();
+    submit(&mut class, "carl", "alone").unwrap();
+    set_team(&mut class, "ines", "Beta", &["bob", "carl"]).unwrap();
+    for who in ["bob", "carl"] {
+        assert_eq!(unshared(&class, who), Some((vec!["bob".into()], true)));
+    }
+
+    submit(&mut class, "carl", "together").unwrap();
+    assert_eq!(unshared(&class, "bob"), None);
+
+    set_team(&mut class, "ines", "Alpha", &["ada", "bob"]).unwrap();
+    assert_eq!(unshared(&class, "ada"), None, "that was another team's work");
+}
+
+#[test]
+fn missed_work_is_hidden_from_a_new_partner() {
+    let mut class = class();
+    submit(&mut class, "carl", "alone").unwrap();
+    class.world.now_ms += 2 * HOUR_MS;
+    set_team(&mut class, "ines", "Beta", &["bob", "carl"]).unwrap();
+
+    assert_eq!(unshared(&class, "bob"), Some((vec!["bob".into()], false)));
+    assert_eq!(unshared(&class, "carl"), None);
+}
