@@ -4,6 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_spreadsheet::fold;
+
 use crate::columns::{Column, Columns};
 
 /// Words for one person, or for what identifies them.
@@ -11,11 +13,16 @@ const PERSON_WORDS: &[&str] = &["member", "student", "person", "name", "email", 
 /// Words for several people in one cell.
 const LIST_WORDS: &[&str] = &["members", "students", "partners", "teammates", "names", "emails", "usernames"];
 /// Words that tell one member's columns from another's. So do numbers and single letters.
-const ROLE_WORDS: &[&str] = &["leader", "partner", "teammate", "second", "third", "fourth"];
+const ROLE_WORDS: &[&str] = &[
+    "leader", "partner", "teammate", "second", "third", "fourth", "fifth", "sixth", "1st", "2nd", "3rd", "4th", "5th",
+    "6th",
+];
 /// Words for a part of a name.
 const NAME_PART_WORDS: &[&str] = &["first", "last", "given", "family", "firstname", "lastname", "surname"];
 /// Other words that such a header may have, as in `Your e-mail address`.
-const FILLER_WORDS: &[&str] = &["", "and", "of", "team", "group", "your", "s", "e", "address", "id", "full", "user"];
+const FILLER_WORDS: &[&str] = &[
+    "", "and", "of", "team", "group", "your", "s", "e", "address", "id", "full", "user", "sis", "optional", "required",
+];
 
 /// What the cells of a column hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,15 +40,22 @@ pub(super) enum Content {
 /// The columns about one member, such as `Student 1 name` and `Student 1 email`, or one column with a list.
 pub(super) type Member = Vec<(usize, Content)>;
 
-/// Returns the members that a row can have, from left to right.
-pub(super) fn find(columns: &Columns) -> Vec<Member> {
+/// Returns the members that a row can have, from left to right. The columns in `ids` are known to identify a student.
+pub(super) fn find(columns: &Columns, ids: &[usize]) -> Vec<Member> {
     let mut members: Vec<Member> = Vec::new();
-    let mut by_position: BTreeMap<Vec<&str>, usize> = BTreeMap::new();
+    let mut by_position: BTreeMap<Vec<String>, usize> = BTreeMap::new();
     let mut seen = BTreeSet::new();
     for (at, head) in columns.header.iter().enumerate() {
         let is_about_team =
             columns.position(Column::Team) == Some(at) || ["team name", "group name"].contains(&&**head);
-        let Some((position, content)) = parse(head).filter(|_| !is_about_team) else { continue };
+        let parsed = if is_about_team {
+            None
+        } else if ids.contains(&at) {
+            Some((Vec::new(), Content::Person))
+        } else {
+            parse(head).or_else(|| parse_without_remark(&columns.titles[at]))
+        };
+        let Some((position, content)) = parsed else { continue };
 
         let is_repeated = !seen.insert(head);
         let member = if is_repeated || content == Content::List {
@@ -55,8 +69,23 @@ pub(super) fn find(columns: &Columns) -> Vec<Member> {
     members
 }
 
+/// Parses a title such as `Member 3 (if you have one)`. In `Name (reviewer)`, the brackets are no mere remark, so the rest
+/// must say by itself that it is about a member.
+fn parse_without_remark(title: &str) -> Option<(Vec<String>, Content)> {
+    let outside: Vec<&str> = title.split(['(', ')', '[', ']']).step_by(2).collect();
+    let head = fold(&outside.join(" "));
+    let names_member = ["member", "student", "partner", "teammate", "your"].iter().any(|word| head.contains(word));
+    parse(&head).filter(|(position, _)| names_member || !position.is_empty())
+}
+
 /// Parses a folded header. Returns the words that say which member it is about, such as `2` in `member2 email`.
-fn parse(head: &str) -> Option<(Vec<&str>, Content)> {
+fn parse(head: &str) -> Option<(Vec<String>, Content)> {
+    // Elsewhere, `number` identifies nobody, and `first` is a part of a name.
+    let mut head = head.replace("student number", "student id");
+    for noun in ["member", "student", "person", "partner", "team", "group"] {
+        head = head.replace(&format!("first {noun}"), &format!("1st {noun}"));
+    }
+
     let mut words = Vec::new();
     let mut position = Vec::new();
     for word in head.split(' ') {
@@ -69,10 +98,10 @@ fn parse(head: &str) -> Option<(Vec<&str>, Content)> {
 
         words.push(letters);
         if !is_known {
-            position.push(letters);
+            position.push(letters.to_owned());
         }
         if !number.is_empty() {
-            position.push(number);
+            position.push(number.to_owned());
         }
     }
 

@@ -1,15 +1,17 @@
 //! Imports teams from Canvas's group files, from similar lists, and from sign-up sheets.
 
 mod member_columns;
+mod merged_cells;
 mod sign_up;
 #[cfg(test)]
 mod tests;
 
 use lectern_spreadsheet::{Line, to_csv_preserving_lines};
 
+use self::member_columns::Member;
 use crate::columns::{Column, Columns};
 use crate::files::{File, FileError, Note, Notes, Sheet};
-use crate::grades::{Course, StudentIndex};
+use crate::grades::{Course, Student, StudentIndex};
 
 const HEADER: [&str; 3] = ["team", "user_id", "login_id"];
 
@@ -40,7 +42,7 @@ struct Membership {
     login: String,
 }
 
-/// Reads a table of people and their teams. A sheet without ids or usernames is matched against the members of `course`.
+/// Reads a table of people and their teams. A sign-up sheet is matched against the members of `course`.
 pub fn read_teams(file: &File, course: &Course) -> Result<Teams, FileError> {
     let sheet = Sheet::open_where(file, |sheet| {
         Columns::take_header(&sheet.name, &mut sheet.lines.clone()).is_ok_and(|columns| lists_teams(&columns))
@@ -53,13 +55,20 @@ pub fn read_teams(file: &File, course: &Course) -> Result<Teams, FileError> {
     }
 
     let mut notes = sheet.notes();
+    let students = StudentIndex::new(course);
+    let ids = id_columns(&columns, &lines, &students);
+    let members = member_columns::find(&columns, &ids);
+    if members.len() == 1 {
+        merged_cells::fill_teams(&columns, &mut lines, &mut notes);
+    }
+
     lines.retain(|line| is_usable(&columns, line, &mut notes));
-    if has_ids(&columns) && !is_numbered_form(&columns, &lines, course) {
+    if !ids.is_empty() && !lines.iter().any(|line| is_sign_up(line, &ids, &members, &students)) {
         let memberships = read_by_id(&columns, &lines, &mut notes);
         return Ok(to_teams(memberships, notes.notes));
     }
 
-    let memberships = sign_up::read(&columns, &lines, course, &mut notes);
+    let memberships = sign_up::read(&columns, &members, &lines, &students, &mut notes);
     if memberships.is_empty()
         && let Some(first) = notes.notes.iter().find(|note| note.left_out)
     {
@@ -70,17 +79,31 @@ pub fn read_teams(file: &File, course: &Course) -> Result<Teams, FileError> {
     Ok(to_teams(memberships, notes.notes))
 }
 
-/// Returns true if the only ids are those that a form gave to its responses, as Microsoft Forms does in a column `ID`.
-fn is_numbered_form(columns: &Columns, lines: &[Line], course: &Course) -> bool {
+/// Returns the positions of the columns with students' ids or usernames. Microsoft Forms numbers its responses in a
+/// column `ID`, which is not one of them.
+fn id_columns(columns: &Columns, lines: &[Line], students: &StudentIndex<'_>) -> Vec<usize> {
     let is_plain_id = columns.position(Column::User).is_some_and(|at| columns.header[at] == "id");
-    let students = StudentIndex::new(course);
     let is_anybodys = |line: &Line| students.has(columns.cell(line, Column::User));
+    if is_plain_id && !columns.has(Column::Login) && has_members(columns) && !lines.iter().any(is_anybodys) {
+        return Vec::new();
+    }
+    [Column::User, Column::Login].into_iter().filter_map(|column| columns.position(column)).collect()
+}
 
-    is_plain_id && !columns.has(Column::Login) && has_members(columns) && !lines.iter().any(is_anybodys)
+/// Returns true if looking up a row's ids is not enough, because it names a partner or has only an email address in them.
+fn is_sign_up(line: &Line, ids: &[usize], members: &[Member], students: &StudentIndex<'_>) -> bool {
+    let is_address = |cell: &str| {
+        let is_id = |student: &Student| student.username.eq_ignore_ascii_case(cell) || student.sis_id == cell;
+        cell.contains('@') && students.with_id_or_name(cell).is_ok_and(|student| !is_id(student))
+    };
+    let mut partners = members.iter().filter(|member| member.iter().all(|(at, _)| !ids.contains(at)));
+
+    ids.iter().all(|at| is_address(line.cell(*at)))
+        || partners.any(|member| sign_up::names_student(member, line, students))
 }
 
 fn has_members(columns: &Columns) -> bool {
-    !member_columns::find(columns).is_empty()
+    !member_columns::find(columns, &[]).is_empty()
 }
 
 fn has_ids(columns: &Columns) -> bool {
@@ -100,10 +123,15 @@ fn is_usable(columns: &Columns, line: &Line, notes: &mut Notes<'_>) -> bool {
 
     // Canvas also lists people who have no group.
     if columns.cell(line, Column::Team).is_empty() {
-        notes.add_skipped(line.line, line.cell(0), "has no team");
+        notes.add_skipped(line.line, first_entry(line), "has no team");
         return false;
     }
     true
+}
+
+/// Returns a row's first cell that isn't empty.
+fn first_entry(line: &Line) -> &str {
+    line.cells.iter().find(|cell| !cell.is_empty()).map_or("", String::as_str)
 }
 
 /// Reads one member from each row. The server looks them up.

@@ -6,33 +6,29 @@ use std::collections::BTreeMap;
 use lectern_spreadsheet::{Line, unescape_formula};
 
 use super::Membership;
-use super::member_columns::{self, Content, Member};
+use super::member_columns::{Content, Member};
 use crate::columns::{Column, Columns};
 use crate::files::Notes;
-use crate::grades::{Course, Student, StudentIndex};
+use crate::grades::{Student, StudentIndex};
 use crate::unread::{describe_unread, unread_columns};
 
 /// What separates the people in one cell.
 const SEPARATORS: [char; 5] = [',', ';', '\n', '&', '/'];
 
 /// Reads the members that each row lists. Adds a note for each entry that names no student, or one who has a team already.
-pub(super) fn read(columns: &Columns, lines: &[Line], course: &Course, notes: &mut Notes<'_>) -> Vec<Membership> {
-    let students = StudentIndex::new(course);
-    let members = member_columns::find(columns);
-
+pub(super) fn read(
+    columns: &Columns,
+    members: &[Member],
+    lines: &[Line],
+    students: &StudentIndex<'_>,
+    notes: &mut Notes<'_>,
+) -> Vec<Membership> {
     let mut memberships: Vec<Membership> = Vec::new();
     let mut by_username: BTreeMap<&str, usize> = BTreeMap::new();
     for line in lines {
         let team = columns.cell(line, Column::Team);
-        for (entry, found) in members.iter().flat_map(|member| identify(member, line, &students)) {
-            let student = match found {
-                Ok(student) => student,
-                Err(problem) => {
-                    notes.add_skipped(line.line, &entry, problem);
-                    continue;
-                }
-            };
-
+        let found: Vec<_> = members.iter().flat_map(|member| match_or_note(member, line, students, notes)).collect();
+        for (entry, student) in found {
             // Each member of a team may have filled in the form.
             if let Some(earlier) = by_username.get(&*student.username).map(|at| &memberships[*at]) {
                 if earlier.team.to_lowercase() != team.to_lowercase() {
@@ -59,6 +55,39 @@ pub(super) fn read(columns: &Columns, lines: &[Line], course: &Course, notes: &m
 /// What a student typed, and who that is.
 type Entry<'a> = (String, Result<&'a Student, String>);
 
+/// Returns true if a row names a student in this member's columns.
+pub(super) fn names_student(member: &Member, line: &Line, students: &StudentIndex<'_>) -> bool {
+    identify(member, line, students).iter().any(|(_, found)| found.is_ok())
+}
+
+/// Returns the students in one member's columns, and adds a note for every entry that matches nobody.
+fn match_or_note<'a>(
+    member: &Member,
+    line: &Line,
+    students: &StudentIndex<'a>,
+    notes: &mut Notes<'_>,
+) -> Vec<(String, &'a Student)> {
+    let entries = identify(member, line, students);
+    let first_match = entries.iter().find_map(|(_, found)| found.as_ref().ok().copied());
+
+    let mut matched = Vec::new();
+    for (entry, found) in entries {
+        match (found, first_match) {
+            (Ok(student), _) => matched.push((entry, student)),
+            // Students spell their names in many ways, so one match among the member's cells is enough.
+            (Err(_), Some(student)) if member.iter().all(|(_, content)| *content != Content::List) => {
+                notes.add_remark(
+                    line.line,
+                    &entry,
+                    format!("was not recognised, and is taken to mean {}", student.username),
+                );
+            }
+            (Err(problem), _) => notes.add_skipped(line.line, &entry, problem),
+        }
+    }
+    matched
+}
+
 /// Finds the people that a row names in one member's columns.
 fn identify<'a>(member: &Member, line: &Line, students: &StudentIndex<'a>) -> Vec<Entry<'a>> {
     let cell = |at: usize| unescape_formula(line.cell(at)).trim();
@@ -76,13 +105,6 @@ fn identify<'a>(member: &Member, line: &Line, students: &StudentIndex<'a>) -> Ve
     if !name_parts.is_empty() {
         let name = name_parts.join(" ");
         entries.push((name.clone(), students.with_name(&name)));
-    }
-
-    // Students spell their names in many ways, so one match among the member's cells is enough.
-    if entries.iter().any(|(_, found)| found.is_ok()) {
-        entries.retain(|(_, found)| found.is_ok());
-    } else {
-        entries.truncate(1);
     }
     entries
 }

@@ -1,5 +1,4 @@
 use super::*;
-use crate::grades::Student;
 
 fn course() -> Course {
     let student = |(username, name): (&str, &str)| Student {
@@ -32,16 +31,23 @@ fn ordinary_sheets_give_the_same_teams() {
         "team,login_id\nOwls,ada\nOwls,bob\nFoxes,cy\n",
         "Group,Email\nOwls,Ada@example.org\nOwls,bob@example.org\nFoxes,cy@example.org\n",
         "Group,First name,Last name\nOwls,Ada,Lovelace\nOwls,Bob,Floyd\nFoxes,Cy,Kay\n",
-        "Name,Email,Team\nAddy L.,ada@example.org,Owls\nBob Floyd,,Owls\nCy Kay,cy@example.org,Foxes\n",
+        "Name,Email,Team\nAda Lovelace,ada@example.org,Owls\nBob Floyd,,Owls\nCy Kay,cy@example.org,Foxes\n",
         "Team name,Member 1,Member 2,Member 3\nOwls,ada,\"Floyd, Bob\",\nFoxes,cy@example.org,-,\n",
         "Team number,Team leader,Team member 2 email address\nOwls,Ada Lovelace,bob@example.org\nFoxes,cy,\n",
         "Email Address,Team name,Team members\nada@example.org,Owls,Bob Floyd\ncy@example.org,Foxes,\n",
+        "Team,Student ID,Partner student ID\nOwls,id-ada,id-bob\nFoxes,id-cy,\n",
+        "Team,Student number,Partner's student number\nOwls,id-ada,id-bob\nFoxes,id-cy,\n",
+        "Team,user_id,Teammates (separate with commas)\nOwls,id-ada,Bob Floyd\nFoxes,id-cy,\n",
+        "Username,Team\nada@example.org,Owls\nbob@example.org,Owls\ncy@example.org,Foxes\n",
+        "Username,Team name,Member 1,Member 2\nada@example.org,Owls,Ada Lovelace,Bob Floyd\ncy@example.org,Foxes,,\n",
+        "Team,Member 1 [required],Member 2 (if you have one)\nOwls,ada,bob\nFoxes,cy,\n",
+        "Team,First member's name,2nd member\nOwls,Ada Lovelace,bob\nFoxes,Cy Kay,\n",
         "Team,Member,Member\nOwls,ada,bob\nFoxes,cy,\n",
         "Team;Student1;Student2\nOwls;Ada Lovelace;Bob Floyd\nFoxes;;Cy Kay\n",
         "Team,Members\nOwls,\"Ada Lovelace, Bob Floyd\"\nFoxes,Cy Kay\n",
         "Team,Team members\nOwls,\"Ada <ada@example.org>\nbob@example.org\"\nFoxes,cy\n",
         "Group,Student 1 name,Student 1 e-mail,Student 2 name,Student 2 e-mail\n\
-         Owls,A. L.,ada@example.org,Robert,bob@example.org\nFoxes,Cy Kay,,,\n",
+         Owls,Ada Lovelace,ada@example.org,Bob Floyd,bob@example.org\nFoxes,Cy Kay,,,\n",
         "Team,Your email,Partner's email\n\
          Owls,ada@example.org,bob@example.org\nowls,bob@example.org,ada@example.org\nFoxes,cy@example.org,\n",
     ] {
@@ -60,8 +66,8 @@ fn names_each_entry_that_it_cannot_place() {
         notes(&teams),
         [
             "2 Jo March: is the name of several people in cs101; give an email address",
-            "3 ada@example.org: is also in Owls, on line 2, and stays there",
             "3 bbo: matches no student of cs101; check the spelling",
+            "3 ada@example.org: is also in Owls, on line 2, and stays there",
             "0 : the column `Reviewer` was not read",
         ]
     );
@@ -106,4 +112,38 @@ fn sheet_without_members_is_refused() {
     let file = File { name: "teams.csv".into(), bytes: "Team,Topic\nOwls,Sorting\n".into() };
     let error = read_teams(&file, &course()).unwrap_err();
     assert!(error.problem.contains("columns for its members"), "{error}");
+}
+
+#[test]
+fn every_unmatched_cell_gets_a_note() {
+    for (header, is_left_out) in [("Email,First member", true), ("Email,Member", false), ("Email,Name", false)] {
+        let teams = read(&format!("Team,{header}\nOwls,ada@example.org,Bob Flyod\nFoxes,eve@example.org,Eve\n"));
+
+        let noted: Vec<_> = teams.notes.iter().map(|note| (&*note.subject, note.left_out)).collect();
+        assert_eq!(noted, [("Bob Flyod", is_left_out), ("eve@example.org", true), ("Eve", true)], "{header}");
+    }
+}
+
+#[test]
+fn other_people_in_a_row_are_not_members() {
+    for sheet in
+        ["Team,Email,Name (reviewer)\nOwls,ada@example.org,Bob Floyd\n", "team,login_id,name\nOwls,ada,Bob Floyd\n"]
+    {
+        assert_eq!(rows(&read(sheet)), ["Owls,,ada"], "{sheet}");
+    }
+}
+
+#[test]
+fn team_named_once_keeps_its_rows() {
+    let teams = read("Team,Username\nOwls,ada\n,bob\nFoxes,cy\n");
+    assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob", "Foxes,,cy"]);
+    assert_eq!(notes(&teams), ["3 bob: has no team, so it continues Owls from the row above"]);
+}
+
+#[test]
+fn student_without_a_team_joins_none() {
+    for list in ["Owls,ada\n,bob\nOwls,cy", ",bob\nOwls,ada\n,jo1\nFoxes,cy", "Owls,ada\n,bob"] {
+        let teams = read(&format!("Team,Username\n{list}\n"));
+        assert!(notes(&teams)[0].ends_with("bob: has no team"), "{list}");
+    }
 }
