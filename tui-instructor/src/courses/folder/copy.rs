@@ -1,5 +1,7 @@
 //! The `course copy` subcommand, which copies a course for another term and shifts its dates.
 
+use std::collections::BTreeSet;
+
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use lectern_course_folder::{Course, Parts, Shift, first_date, normalize};
@@ -56,6 +58,8 @@ struct Summary {
     due: Vec<DueDateChange>,
     zone: TimeZone,
     first_day: FirstDay,
+    /// The quizzes that lose regrades, each with a warning.
+    lost_regrades: Vec<(String, String)>,
 }
 
 pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
@@ -72,7 +76,12 @@ pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
     };
     let (summary, made) =
         if args.preview { dry_run(&options, session).await? } else { copy(&options, session).await? };
-    show(args, &summary, &made, session)
+    show(args, &summary, &made, session)?;
+
+    for (quiz, warning) in &summary.lost_regrades {
+        session.note(&format!("warning: {}/{quiz}: {warning}.", args.from));
+    }
+    Ok(())
 }
 
 /// Works out the new due dates, and which parts of the course a copy would create. Changes nothing.
@@ -91,7 +100,8 @@ async fn prepare(options: &CopyOptions, session: &Session) -> Result<(Live, Want
     let (mut course, zone) = apply_options(options, source.parts.to_course().map_err(invalid)?)?;
     normalize(&mut course);
     let first_day = FirstDay::prepare(&mut course, &source);
-    let summary = Summary { due: due_dates(&source.course, &course), zone, first_day };
+    let summary =
+        Summary { due: due_dates(&source.course, &course), zone, first_day, lost_regrades: lost_regrades(&source) };
     let mut original = source.course.clone();
     original.about.slug.clone_from(&options.to);
     let original = Some(Parts::of(&original).map_err(invalid)?);
@@ -107,7 +117,7 @@ impl Query for PreviewCopy {
     const EVENTS: &[v1::EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let (Summary { due, zone, first_day }, _) = Box::pin(dry_run(&self.0, session)).await?;
+        let (Summary { due, zone, first_day, lost_regrades }, _) = Box::pin(dry_run(&self.0, session)).await?;
         let describe = |due: &DueDateChange| match due.after {
             Some(_) => {
                 let [before, after] = [due.before, due.after].map(|ms| format_time(ms, &zone));
@@ -117,6 +127,7 @@ impl Query for PreviewCopy {
         };
         let action = v1::ImportAction::Create.into();
         let rows = due.iter().map(|due| (due.assignment.clone(), describe(due))).chain(first_day.rows());
+        let rows = lost_regrades.into_iter().chain(rows);
         let rows = rows.map(|(subject, message)| v1::ImportRow { action, subject, message, line: 0 }).collect();
         let counts = vec![(u32::try_from(due.len()).unwrap_or(u32::MAX), "assignments")];
         Ok(Preview { change: self.0.clone(), rows, counts })
@@ -212,6 +223,27 @@ fn parse_shift(text: &str) -> std::result::Result<i64, String> {
     }
 }
 
+/// Names the regraded questions of each quiz, which the copy scores as they are written.
+fn lost_regrades(source: &Live) -> Vec<(String, String)> {
+    let mut warnings = Vec::new();
+    for (quiz, regrades) in &source.regrades {
+        // A corrected answer key is part of the question, so the copy has it.
+        let lost = regrades.iter().filter(|it| !matches!(it.rule(), v1::RegradeRule::NewKey | v1::RegradeRule::None));
+        let numbers: BTreeSet<u32> = lost.map(|it| it.item).collect();
+        let noun = match numbers.len() {
+            0 => continue,
+            1 => "question",
+            _ => "questions",
+        };
+        let numbers = numbers.iter().map(u32::to_string).collect::<Vec<_>>().join(", ");
+        warnings.push((
+            quiz.clone(),
+            format!("regrades of {noun} {numbers} are not copied, so correct the {noun} in the copy"),
+        ));
+    }
+    warnings
+}
+
 fn due_dates(before: &Course, after: &Course) -> Vec<DueDateChange> {
     let both = before.assignments.iter().zip(&after.assignments);
     both.map(|(before, after)| DueDateChange {
@@ -232,7 +264,7 @@ fn format_time(ms: Option<i64>, zone: &TimeZone) -> String {
 }
 
 fn show(args: &CopyCourseArgs, summary: &Summary, outcome: &Outcome, session: &Session) -> Result<()> {
-    let Summary { due, zone, first_day } = summary;
+    let Summary { due, zone, first_day, .. } = summary;
     let date = |due: &DueDateChange| json!({"assignment": due.assignment, "due_at_before": json::time(due.before), "due_at": json::time(due.after)});
     let value = json!({
         "from": args.from.to_string(), "course": args.to, "preview": args.preview, "made": outcome.made,
@@ -261,6 +293,24 @@ fn show(args: &CopyCourseArgs, summary: &Summary, outcome: &Outcome, session: &S
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn names_regrades_that_the_copy_loses() {
+        use v1::RegradeRule::{AlsoRight, FullPoints, NewKey};
+
+        let regrade = |item, rule: v1::RegradeRule| v1::ItemRegrade { item, rule: rule.into(), ..Default::default() };
+        let regrades = [
+            ("exam".into(), vec![regrade(7, AlsoRight), regrade(3, FullPoints), regrade(7, AlsoRight)]),
+            ("quiz".into(), vec![regrade(1, NewKey)]),
+        ];
+
+        let lost = lost_regrades(&Live { regrades: regrades.into(), ..Live::default() });
+
+        assert!(
+            matches!(&lost[..], [(quiz, text)] if quiz == "exam" && text.contains("questions 3, 7 are")),
+            "{lost:?}"
+        );
+    }
 
     #[test]
     fn parses_shift_in_days_or_weeks() {

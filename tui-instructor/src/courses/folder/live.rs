@@ -54,6 +54,8 @@ pub struct Live {
     pub used_by: BTreeMap<String, Vec<String>>,
     /// The slugs of the assignments in which a student has an extension, which no folder holds.
     pub with_student_extensions: BTreeSet<String>,
+    /// The quizzes' regrades, which no folder holds, by the assignment's slug.
+    pub regrades: BTreeMap<String, Vec<v1::ItemRegrade>>,
 }
 
 struct Lists {
@@ -268,6 +270,7 @@ impl Live {
         }
         if let Some(quiz) = details.quiz.filter(|quiz| quiz.revision > 0) {
             self.identify(PartId::new(Kind::Quiz, slug), id, quiz.revision);
+            self.regrades.insert(slug.clone(), quiz.regrades);
             self.course.quizzes.push(Quiz::new(slug, &quiz.settings.unwrap_or_default())?);
         }
         if details.overrides.iter().any(|it| it.student.is_some()) {
