@@ -19,7 +19,8 @@ refusals! {
     bad_holiday(text) InvalidArgument: "`{text}` is not a date", "write it as 2026-12-25";
     too_many_holidays(most) TooMany: "a course can have at most {most} holidays";
     too_few_extra_units(name, allowance, extra) InvalidArgument:
-        "{name} was given only {extra} more of `{allowance}`", "take back at most that many";
+        "{name} was given only {extra} more of `{allowance}`",
+        "take back at most that many. The other units can't be taken away, so for a penalty, lower the score instead";
     retake_unpaid(slug, cost, allowance, name, left) WrongState:
         "`{slug}` costs {cost} of the allowance `{allowance}`, and {name} has {left} left",
         "an instructor can add more";
