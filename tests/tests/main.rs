@@ -15,6 +15,7 @@ mod course_life;
 mod crowds;
 mod disks;
 mod documents;
+mod exam_guide;
 mod exams;
 mod failover;
 mod failpoints;
