@@ -99,6 +99,33 @@ fn documented_recipes_produce_expected_grades() {
 
 #[test]
 #[ignore = "slow"]
+fn equal_labs_survive_an_excuse() {
+    let class = Class::with_nodes(1);
+    let staff = |line: &str| drop(class.instructor.run_line(line).ok());
+    let current = || class.student.run_line("grade explain cs101").json()["total"]["current"].take();
+    staff("group create cs101/exams --weight 75");
+    class.assignment("final", &["--points", "100", "--group", "exams"]);
+    for (slug, points) in [("lab1", "20"), ("lab2", "10"), ("lab3", "50")] {
+        class.assignment(slug, &["--points", points, "--post-manually", "false"]);
+    }
+    staff("grade set cs101/lab1 ada 18");
+    staff("grade set cs101/lab2 ada 2");
+
+    run(&class, "All labs count equally");
+    assert_eq!(current(), "90.00");
+    staff("grade set cs101/lab3 ada 60");
+    assert_eq!(current(), "75.00");
+    staff("extend set cs101/lab1 --student ada --excused true");
+    assert_eq!(current(), "60.00");
+
+    // Ada has 20% and 60% in her labs, and no score in the exam.
+    staff("assignment edit cs101/lab2 --points 500 --scale");
+    run(&class, "Equal labs that keep their points");
+    assert_eq!(result(&class).0, "24.00");
+}
+
+#[test]
+#[ignore = "slow"]
 fn documented_late_rules_produce_expected_scores() {
     let class = Class::with_nodes(1);
     let work = class.file("work.txt", "my work");
