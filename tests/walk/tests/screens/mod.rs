@@ -9,6 +9,7 @@ mod late_rules;
 mod materials;
 mod policy;
 mod previews;
+mod proctoring;
 mod roles;
 mod stored;
 mod teams;

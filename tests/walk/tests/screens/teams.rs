@@ -137,3 +137,15 @@ fn student_joins_and_leaves_after_confirmation() {
     eva.press("y");
     assert_eq!(members(&server, "Beta"), ["bob"]);
 }
+
+#[test]
+fn both_apps_name_a_member_without_work() {
+    let server = class();
+    let ines = on_red(&server, "e space e v a ctrl-s");
+    ines.assert_shows("eva (lab, submitted by");
+
+    let mut ada = User::<Student>::open(&server, "ada");
+    ada.choose("cs1/lab");
+    ada.press("M");
+    ada.assert_shows("The earlier submission of lab doesn't count for");
+}
