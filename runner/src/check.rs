@@ -1,6 +1,7 @@
 //! Runs one check: copies the submission into a workspace, runs the bundle's tests in a sandbox, and returns the
 //! outcome.
 
+use std::cell::Cell;
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -17,7 +18,7 @@ use crate::helper::Helper;
 use crate::history::{self, History, Unpacked};
 use crate::limits::MAX_WALL_TIME;
 use crate::machine::try_sandbox;
-use crate::process::{Program, ProgramResult};
+use crate::process::{Parts, Program, ProgramResult};
 use crate::root::{Layer, Root};
 use crate::safe_folder::Folder;
 use crate::sandbox::Mount;
@@ -139,6 +140,7 @@ impl Runner {
                     report.output = format!("{}\n{ignored}", report.output).trim_start().into();
                 }
 
+                report.was_starved = stage.was_starved.get();
                 report.remove_escapes();
                 for test in report.tests.iter_mut().filter(|test| test.status == Status::Failed) {
                     test.output = stack_trace::shorten(&test.output);
@@ -172,6 +174,8 @@ pub struct Workspace<'a> {
     began: Instant,
     /// The time limit for all programs of the check combined.
     timeout: Duration,
+    /// True once a step has timed out while it was starved of CPU.
+    was_starved: Cell<bool>,
     /// True if [`OVERRIDES`] contains replacements for system programs.
     has_overrides: bool,
     /// The variables that tell package managers to use the environment's caches.
@@ -237,6 +241,7 @@ impl<'a> Workspace<'a> {
             scratch,
             began: Instant::now(),
             timeout: work.timeout,
+            was_starved: Cell::new(false),
             has_overrides: false,
             cache_variables: environment.variables(),
             is_online: false,
@@ -393,16 +398,22 @@ impl<'a> Workspace<'a> {
 
     /// Runs one step in a sandbox and waits for it to finish.
     pub fn run(&self, step: Step) -> Result<ProgramResult> {
+        self.run_in_parts(step, &|| 0)
+    }
+
+    /// Runs a step whose time limits start again whenever `current` returns a higher index.
+    pub(crate) fn run_in_parts(&self, step: Step, current: &dyn Fn() -> usize) -> Result<ProgramResult> {
         let mut limits = step.limits.filter(|_| !self.is_online).unwrap_or(*self.limits);
         // All steps of a check share one overall deadline.
-        limits.wall = limits.wall.min(self.time_left());
+        let timeout = self.time_left();
+        limits.wall = limits.wall.min(timeout);
         let mut sandbox = self.sandbox(step.directory)?;
         sandbox.obeys_permissions = !self.is_online && self.bundle.runs_as_ordinary_user(&step.command);
         sandbox.mounts.extend(self.mounts.iter().cloned());
         if self.has_overrides {
             sandbox.variables.push(("PATH".into(), format!("{OVERRIDES}:{}", self.root.path_variable()).into()));
         }
-        Program {
+        let ended = Program {
             sandbox: &sandbox,
             command: step.command,
             input: step.input,
@@ -411,7 +422,10 @@ impl<'a> Workspace<'a> {
             limits: &limits,
             scratch_dir: self.scratch.path(),
         }
-        .run(self.runner.machine.bubblewrap())
+        .run_in_parts(self.runner.machine.bubblewrap(), Parts { current, timeout })?;
+
+        self.was_starved.set(self.was_starved.get() || ended.was_starved);
+        Ok(ended)
     }
 }
 

@@ -50,6 +50,7 @@ pub mod sandbox;
 mod seccomp;
 mod stack_trace;
 mod state;
+mod stopwatch;
 mod system;
 mod tools;
 mod trace;

@@ -21,7 +21,8 @@ use crate::overlay::Overlays;
 use crate::process_group::ProcessGroup;
 use crate::safe_folder::{Folder, Size};
 use crate::sandbox::Sandbox;
-use crate::usage::{self, Usage};
+use crate::stopwatch::{Sample, Stopwatch};
+use crate::usage::{self, ProcessTree};
 use crate::{Captured, LimitReached, Limits, seccomp, user_ids};
 
 /// Ends the error of a sandbox that doesn't start.
@@ -96,6 +97,15 @@ pub struct Program<'a> {
     pub scratch_dir: &'a Path,
 }
 
+/// Divides a program's work into parts, each of which gets the time limits anew.
+#[derive(Clone, Copy)]
+pub(crate) struct Parts<'a> {
+    /// Returns the index of the part that is running.
+    pub current: &'a dyn Fn() -> usize,
+    /// The wall-clock limit of all parts together.
+    pub timeout: Duration,
+}
+
 /// The exit code and output of a finished program.
 #[derive(Debug)]
 pub struct ProgramResult {
@@ -103,6 +113,8 @@ pub struct ProgramResult {
     pub code: i32,
     /// The limit that stopped the program, or one of its processes.
     pub limit_reached: Option<LimitReached>,
+    /// True if the program reached the wall-clock limit while it was starved of CPU.
+    pub was_starved: bool,
     /// The captured stdout, including stderr if the two were merged.
     pub output: Captured,
     /// The captured stderr. Empty if it was merged into stdout.
@@ -113,6 +125,11 @@ impl Program<'_> {
     /// Runs the program and waits for it to finish. An error means that the sandbox couldn't be started, so nothing
     /// ran.
     pub fn run(self, bubblewrap: &Path) -> Result<ProgramResult> {
+        self.run_in_parts(bubblewrap, Parts { current: &|| 0, timeout: Duration::MAX })
+    }
+
+    /// Runs a program whose time limits apply to each of its `parts`.
+    pub(crate) fn run_in_parts(self, bubblewrap: &Path, parts: Parts<'_>) -> Result<ProgramResult> {
         let start_error = |error: io::Error| Error::environment(format!("the sandbox can't be started: {error}"));
         let status = self.scratch_dir.join("status");
         fs::write(&status, "").map_err(|error| Error::io(&status, error))?;
@@ -120,10 +137,11 @@ impl Program<'_> {
         let process_group = ProcessGroup::new().map_err(start_error)?;
         let (mut child, output, errors) = self.start(bubblewrap, &status, &process_group).map_err(start_error)?;
         let configured = self.configure_child(&mut child, delegated.as_deref());
+        let mut stopwatch = Stopwatch::default();
         let watched = match &configured {
             Ok(group) => self
                 .send_input(&mut child)
-                .and_then(|()| watch(&mut child, self.limits, self.scratch_dir, group.as_ref()))
+                .and_then(|()| watch(&mut child, self.limits, self.scratch_dir, group.as_ref(), parts, &mut stopwatch))
                 .map_err(|error| error.to_string()),
             Err(error) => Err(error.to_string()),
         };
@@ -144,7 +162,8 @@ impl Program<'_> {
             let message = message.trim().trim_start_matches("bwrap: ");
             return Err(Error::environment(format!("the sandbox can't be started: {message}{CHECK_HINT}")));
         }
-        Ok(ProgramResult { code: exit_code(exit_status), limit_reached, output, errors })
+        let was_starved = matches!(limit_reached, Some(LimitReached::Wall(_))) && stopwatch.is_starved();
+        Ok(ProgramResult { code: exit_code(exit_status), limit_reached, was_starved, output, errors })
     }
 
     /// Spawns the process that will execute bubblewrap. Also starts threads that read the process's stdout and stderr.
@@ -250,9 +269,12 @@ fn watch(
     limits: &Limits,
     scratch_dir: &Path,
     group: Option<&Cgroup>,
+    parts: Parts<'_>,
+    stopwatch: &mut Stopwatch,
 ) -> io::Result<Option<LimitReached>> {
     let (began, mut last_disk_check) = (Instant::now(), Instant::now());
     let files = Folder::open(scratch_dir)?;
+    let mut tree = ProcessTree::new(child.id());
     let mut memory_limit = None;
     loop {
         // Poll more often at first, since most runs are short.
@@ -269,13 +291,17 @@ fn watch(
         if process_limit.is_some() {
             return Ok(process_limit);
         }
-        let usage = Usage::measure(child.id());
-        if usage.cpu >= limits.cpu {
-            return Ok(Some(LimitReached::Cpu(limits.cpu)));
+
+        let usage = tree.measure();
+        let part = (parts.current)();
+        stopwatch.record(Sample { wall: began.elapsed(), cpu: usage.cpu, is_active: usage.is_active, part });
+        let timeout = (began.elapsed() >= parts.timeout).then_some(LimitReached::Wall(parts.timeout));
+        match stopwatch.limit_reached(limits).or(timeout) {
+            Some(reached @ LimitReached::Wall(_)) => return Ok(memory_limit.or(Some(reached))),
+            Some(reached) => return Ok(Some(reached)),
+            None => {}
         }
-        if began.elapsed() >= limits.wall {
-            return Ok(memory_limit.or(Some(LimitReached::Wall(limits.wall))));
-        }
+
         if usage.processes >= limits.processes {
             return Ok(Some(LimitReached::Processes));
         }

@@ -44,6 +44,8 @@ pub struct Report {
     pub leaderboard: Vec<Value>,
     /// The limit that stopped the run, if any.
     pub limit_reached: Option<LimitReached>,
+    /// True if a program timed out while it was starved of CPU, so that another run may score more.
+    pub was_starved: bool,
     /// Where the scores come from.
     pub origin: Origin,
 }

@@ -8,9 +8,7 @@ use std::time::Duration;
 use lectern_client::{Client, SmallFiles, now_ms, v1};
 use lectern_files::zip_file;
 use lectern_proto::{CHECKER_SAMPLES, PUBLIC_TESTS};
-use lectern_runner::{
-    Bundle, History, LimitReached, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work, compiler_errors,
-};
+use lectern_runner::{Bundle, History, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work, compiler_errors};
 use lectern_session::Error;
 use tokio::sync::OnceCell;
 
@@ -27,7 +25,7 @@ const CHECK_MARGIN_MS: i64 = 90_000;
 /// The minimum time for a check, even if its lease seems to end sooner. A lease can seem too short if this machine's
 /// clock is ahead.
 const MIN_CHECK_TIME: Duration = Duration::from_mins(10);
-/// A run that reached the wall-clock limit is only retried if it took less than this many milliseconds.
+/// A run that was starved of CPU is only retried if it took less than this many milliseconds.
 const MAX_REPEATED_MS: i64 = 6 * 60_000;
 /// The file that a submission's text is written to.
 const TEXT_FILE: &str = "submission.txt";
@@ -184,11 +182,15 @@ impl Worker {
             let check = || runner.check(&prepared.bundle, &prepared.environment, &work, &limits);
             let began_ms = now_ms();
             let first = check()?;
-            // A wall-clock timeout may just mean that the machine was busy, so retry once. Assume that the retry takes
-            // as long as the first run, and skip the retry if it would outlast the lease.
+            // Retry once if a busy machine may have caused a timeout. Assume that the retry takes as long as the first
+            // run, and skip the retry if it would outlast the lease.
             let is_time_left =
                 2 * now_ms() - began_ms + REPORT_MARGIN_MS < ends_at_ms && now_ms() - began_ms < MAX_REPEATED_MS;
-            let mut outcome = if hit_wall_limit(&first) && is_time_left { check()? } else { first };
+            let was_starved = matches!(&first, Outcome::Checked(report) if report.was_starved);
+            if was_starved {
+                tracing::warn!("a test run timed out while it was starved of CPU; lower `jobs`, or free this machine");
+            }
+            let mut outcome = if was_starved && is_time_left { check()? } else { first };
             if wants_traces {
                 runner.add_traces(&mut outcome, &prepared.bundle, &prepared.environment, &work, &limits);
             }
@@ -347,11 +349,6 @@ fn safe_relative_path(name: &str) -> Option<PathBuf> {
     is_inside.then(|| path.to_owned())
 }
 
-/// Returns true if the wall-clock limit stopped the run.
-fn hit_wall_limit(outcome: &Outcome) -> bool {
-    matches!(outcome, Outcome::Checked(report) if matches!(report.limit_reached, Some(LimitReached::Wall(_))))
-}
-
 /// Converts a checker's configured limits, using the default for any limit that is 0.
 pub fn limits(configured: v1::CheckLimits) -> Limits {
     let default = Limits::default();
@@ -369,8 +366,6 @@ pub fn limits(configured: v1::CheckLimits) -> Limits {
 
 #[cfg(test)]
 mod tests {
-    use lectern_runner::Report;
-
     use super::*;
 
     #[test]
@@ -388,14 +383,5 @@ mod tests {
         let limits = limits(configured);
         assert_eq!((limits.cpu, limits.wall), (Duration::from_secs(5), MAX_WALL_TIME));
         assert_eq!((limits.memory, limits.processes), (64 << 20, 9));
-    }
-
-    #[test]
-    fn retries_only_after_wall_clock_timeout() {
-        let ended_by = |limit_reached| Outcome::Checked(Report { limit_reached, ..Report::default() });
-        assert!(hit_wall_limit(&ended_by(Some(LimitReached::Wall(MAX_WALL_TIME)))));
-        for reached in [None, Some(LimitReached::Cpu(MAX_WALL_TIME)), Some(LimitReached::Memory)] {
-            assert!(!hit_wall_limit(&ended_by(reached)));
-        }
     }
 }
