@@ -12,6 +12,7 @@ mod images;
 mod isolation;
 mod preparation;
 mod projects;
+mod pytest_batches;
 mod service;
 #[path = "../../tests/src/skip.rs"]
 mod skip;

@@ -16,6 +16,7 @@ pub(crate) mod ignored_edits;
 pub(crate) mod junit;
 pub(crate) mod project;
 pub(crate) mod pytest;
+mod pytest_batch;
 mod reports;
 mod size;
 pub(crate) mod unit_tests;

@@ -5,18 +5,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::time::Duration;
 
 use lectern_bundle::test_files::{Layout, file_name};
 use lectern_session::{Error, Result};
 use serde::Deserialize;
 
 use super::classroom::shares;
-use super::doctests;
 use super::size::check_tests;
 use super::unit_tests::{self, DIRECTORY, Language};
-use crate::check::{Step, Workspace, describe_failure};
-use crate::process::shell;
+use super::{doctests, pytest_batch};
+use crate::check::Workspace;
 use crate::state::remove;
 use crate::{Bundle, MAX_TEST_OUTPUT, Outcome, Report, Status, Test, truncate_middle};
 
@@ -25,7 +23,6 @@ pub const SUBFOLDER_SIGNS: [&str; 7] =
     ["from tests", "import tests", "\"tests/", "'tests/", ".parent.parent", ".parents[1]", "dirname(os.path.dirname("];
 /// The files that can configure pytest, in its order of precedence.
 const SETTINGS: [&str; 4] = ["pytest.ini", "pyproject.toml", "tox.ini", "setup.cfg"];
-const MAX_REPORT_BYTES: u64 = 16 << 20;
 
 /// A line of the driver's report.
 #[derive(Deserialize)]
@@ -111,26 +108,18 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
     let settings = SETTINGS.into_iter().find(|name| files.paths().any(|path| path == *name));
     let settings = settings.map_or_else(|| "/dev/null".into(), |name| format!("{folder}{name}"));
     let misnamed = describe_misnamed(workspace)?;
-    let (mut tests, mut log) = (Vec::new(), String::new());
-    for (index, TestFile { path, source, functions }) in test_files(workspace.bundle).enumerate() {
-        let report = format!("results/pytest-{index}.jsonl");
-        let mut command = shell(r#"exec python3 -c "$0" "/autograder/$1" "./$2" -c "$3" --confcutdir=."#);
-        command
-            .extend([include_str!("pytest_driver.py"), &report, &format!("{folder}{path}"), &settings].map(Into::into));
-        let limits = Some(workspace.limits().with_timeout(Duration::MAX));
-        let ended =
-            workspace.run(Step { command, directory: DIRECTORY, input: Vec::new(), merge_stderr: true, limits })?;
-        let report = workspace.files()?.read(report, MAX_REPORT_BYTES).ok().flatten().unwrap_or_default();
-        let printed = truncate_middle(&ended.output.text(), MAX_TEST_OUTPUT);
-        let failure = describe_failure(&ended).unwrap_or_else(|| "pytest did not run this test.".into());
-        let fallback = format!("{}\n{failure}", truncate_middle(printed.trim(), 2_000));
+
+    let paths: Vec<String> = test_files(workspace.bundle).map(|file| format!("{folder}{}", file.path)).collect();
+    let runs = pytest_batch::run_all(workspace, &paths, &settings)?;
+
+    let mut tests = Vec::new();
+    for (TestFile { source, functions, .. }, run) in test_files(workspace.bundle).zip(&runs.files) {
         let worth = points.by_ref().take(functions.len()).sum();
-        let scored = score(functions, &String::from_utf8_lossy(&report), worth, fallback.trim());
+        let scored = score(functions, &run.report, worth, &run.fallback);
         tests.extend(scored.into_iter().map(|test| test.with_tag(file_name(source))));
-        log.push_str(&printed);
     }
 
-    let mut report = Report { log, ..Report::from_tests(tests) };
+    let mut report = Report { log: runs.log, ..Report::from_tests(tests) };
     if report.score < report.max_score {
         report.output = misnamed;
     }

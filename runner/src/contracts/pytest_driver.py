@@ -1,10 +1,12 @@
-"""Runs one file of pytest tests, with limits for each test.
+"""Runs files of pytest tests, with limits for each test.
 
-pytest runs in a child process. If a test hangs or kills it, a new child continues with the next test.
-Each line of the report is JSON: the collected `cases`, the result of one `case`, or an `error` of the whole file.
+This process imports pytest, but never a test or the student's code. Each file runs in a child process. If a test hangs
+or kills it, a new child continues with the next test.
+
+Each line of a file's report is JSON: the collected `cases`, the result of one `case`, or an `error` of the whole file.
 The line with the `cases` also has `titles`: the names that the course's plugins gave to some of them.
 
-Arguments: the report's path, the test file, and options for pytest.
+Arguments: the start of the reports' paths, pytest's configuration file, and the test files.
 """
 
 # ruff: noqa: E402
@@ -18,6 +20,8 @@ import sys
 sys.path = [folder for folder in sys.path if folder]
 
 import contextlib
+import gc
+import importlib
 import inspect
 import json
 import multiprocessing
@@ -32,6 +36,11 @@ CPU_SECONDS = 10
 # A test that waits gets more time, so that a busy machine fails no correct work.
 WALL_FACTOR = 3
 MAX_OUTPUT = 8000
+OUT_OF_MEMORY = "Stopped because it needed too much memory."
+SEPARATOR = "\0lectern: next file\0"
+# What a new sandbox resets: processes, files in memory, System V objects, and the network. Any packet changes `snmp`.
+VOLATILE_FOLDERS = ["/proc", "/dev/shm", "/run"]
+VOLATILE_FILES = ["/proc/sysvipc/msg", "/proc/sysvipc/sem", "/proc/sysvipc/shm", "/proc/net/snmp"]
 LIBRARY_FRAME = re.compile(r"^(\S*/lib/python\S*|<frozen [^>]*>):\d+: in .*\n(    .*\n)*", re.MULTILINE)
 SKIP_DECORATOR = re.compile(r"^\s*@(unittest\.)?skip\b", re.MULTILINE)
 
@@ -130,7 +139,7 @@ def explain(code: int | None, seconds: float) -> str:
     if code == -signal.SIGPROF:
         return f"Stopped after {seconds:g} s of processor time."
     if code == -signal.SIGKILL:
-        return "Stopped because it needed too much memory."
+        return OUT_OF_MEMORY
     return f"The program crashed (signal {-code})." if code < 0 else f"The program ended with exit code {code}."
 
 
@@ -156,11 +165,14 @@ def supervise(done: set[str]) -> Iterator[dict[str, Any]]:
     reason = explain(child.exitcode, seconds)
     with contextlib.suppress(ProcessLookupError):
         os.killpg(child.pid, signal.SIGKILL)
+    child.join(seconds)
     if "end" not in event:
         yield {"case": case, "passed": False, "output": reason} if case else {"error": reason}
 
 
-def main() -> None:
+def run_file() -> bool:
+    """Runs the file that `sys.argv` names, and writes its report. Returns true if it stayed within the memory limit."""
+    fits = True
     cases: set[str] = set()
     done: set[str] = set()
     with open(sys.argv[1], "w", encoding="utf-8", errors="replace") as report:
@@ -168,11 +180,47 @@ def main() -> None:
             before = len(done)
             for event in supervise(done):
                 cases.update(event.get("cases", []))
+                fits = fits and OUT_OF_MEMORY not in event.values()
                 if "case" in event:
                     done.add(event["case"])
                 print(json.dumps(event, ensure_ascii=False), file=report, flush=True)
             if len(done) == before or len(done) >= len(cases):
-                return
+                return fits
+
+
+def volatile_state() -> list[str]:
+    """Describes what a test could leave behind in the sandbox, apart from files on disk."""
+    state = []
+    for folder in VOLATILE_FOLDERS:
+        with contextlib.suppress(OSError):
+            state += sorted(os.listdir(folder))
+    for path in VOLATILE_FILES:
+        with contextlib.suppress(OSError), open(path, encoding="utf-8") as file:
+            state.append(file.read())
+    return state
+
+
+def preload() -> None:
+    """Imports pytest's own plugins once for all children. If their list has moved, each child imports them."""
+    with contextlib.suppress(ImportError, AttributeError):
+        for name in importlib.import_module("_pytest.config").default_plugins:
+            importlib.import_module(f"_pytest.{name}")
+        # A child's garbage collector would otherwise visit these objects, which copies their memory.
+        gc.freeze()
+
+
+def main() -> None:
+    prefix, settings, *paths = sys.argv[1:]
+    preload()
+    fresh = volatile_state()
+
+    for index, path in enumerate(paths):
+        if index > 0:
+            print(SEPARATOR, end="", flush=True)
+        sys.argv[1:] = [f"{prefix}-{index}.jsonl", path, "-c", settings, "--confcutdir=."]
+        # The runner notes the memory limit for a whole sandbox, so it would blame a later file too.
+        if not run_file() or volatile_state() != fresh:
+            return  # The remaining files get a new sandbox.
 
 
 main()
