@@ -114,10 +114,15 @@ fn schedule_expiry(tx: &mut Tx<'_, '_>, check: &CheckRecord, lease: &CheckLeaseR
 
 /// Returns true if the process that holds the lease has asked for work recently.
 pub(super) fn is_holder_alive(tx: &Tx<'_, '_>, lease: &CheckLeaseRecord) -> StoreResult<bool> {
+    Ok(holder_lost_at_ms(tx, lease)? > tx.now_ms())
+}
+
+/// Returns when the process that holds the lease counts as gone, unless it asks for work again.
+fn holder_lost_at_ms(tx: &Tx<'_, '_>, lease: &CheckLeaseRecord) -> StoreResult<i64> {
     let runner = tx.store.get(tables::CheckRunners, lease.runner_user_id())?.unwrap_or_default();
     let seen = runner.processes.iter().find(|it| it.process == lease.process);
     let lost_ms = seen.map_or(0, |it| it.seen_at_ms) + REASSIGN_AFTER_MS;
-    Ok(dates::after_outages(&*tx.store, lost_ms)? > tx.now_ms())
+    dates::after_outages(&*tx.store, lost_ms)
 }
 
 /// Runs the scheduled job for a lease. The job ends the lease if the lease has expired or its runner process is gone.
@@ -129,7 +134,9 @@ pub(crate) fn expire_if_due(tx: &mut Tx<'_, '_>, entry: &ScheduledLeaseEnd) -> S
     let Some(lease) = check.lease.clone().filter(|lease| lease.lease_id == entry.lease_id) else { return Ok(()) };
     let end_ms = dates::after_outages(&*tx.store, lease.ends_at_ms)?;
     if end_ms >= tx.now_ms() && is_holder_alive(tx, &lease)? {
-        schedule_expiry(tx, &check, &lease, end_ms);
+        // Release 0.6 looked again after a fixed time, so it could notice a dead runner two minutes late.
+        let next_ms = if tx.is_at_least(levels::V0_7) { end_ms.min(holder_lost_at_ms(tx, &lease)?) } else { end_ms };
+        schedule_expiry(tx, &check, &lease, next_ms);
         return Ok(());
     }
     fail(tx, &check, "", "")

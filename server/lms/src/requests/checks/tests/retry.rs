@@ -30,6 +30,23 @@ fn retry_does_not_wait_for_lost_runner() {
     assert_eq!(checked.lease("robin", 1).len(), 1);
 }
 
+#[test]
+fn lease_expires_from_the_last_heartbeat() {
+    for (level, waiting) in [(levels::V0_7, 1), (levels::V0_6, 0)] {
+        let mut checked = CheckFixture::new(graded());
+        checked.class.world.set_feature_level(level);
+        checked.submit("ada", "7");
+        checked.lease("robin", 1);
+        checked.class.advance(10_000);
+        checked.lease("robin", 0);
+
+        checked.class.advance(REASSIGN_AFTER_MS - 1_000);
+        assert_eq!(checked.counts(), [0, 1, 0, 0]);
+        checked.class.advance(2_000);
+        assert_eq!(checked.counts()[0], waiting, "at level {level}");
+    }
+}
+
 /// The end of a runner process can only be reported by the account that the process ran under.
 #[test]
 fn leases_of_ended_process_are_released_immediately() {
