@@ -48,7 +48,8 @@ pub fn is_pending(check: &v1::Check) -> bool {
 /// Describes a check's progress or score, such as `queued, 3 ahead` or `2 of 3 points`.
 pub fn status_text(check: &v1::Check) -> String {
     match (check.state(), &check.report, check.shown_at_ms) {
-        (CheckState::Waiting, ..) if check.before == 0 => "next in the queue".into(),
+        // Lists have no positions, so 0 doesn't mean that the check is next.
+        (CheckState::Waiting, ..) if check.before == 0 => "queued".into(),
         (CheckState::Waiting, ..) => format!("queued, {} ahead", check.before),
         (CheckState::Running, ..) => "being tested".into(),
         (CheckState::Failed, ..) if !check.compiler_errors.is_empty() => "doesn't compile, so it has no score".into(),
@@ -350,7 +351,7 @@ mod tests {
     #[test]
     fn shows_queue_position_of_waiting_check() {
         let waiting = |before| v1::Check { state: CheckState::Waiting.into(), before, ..Default::default() };
-        assert_eq!([0, 3].map(|before| status_text(&waiting(before))), ["next in the queue", "queued, 3 ahead"]);
+        assert_eq!([0, 3].map(|before| status_text(&waiting(before))), ["queued", "queued, 3 ahead"]);
         let hidden = v1::Check { report: None, shown_at_ms: Some(0), ..checked(Vec::new()) };
         assert!(status_text(&hidden).contains(&text::time(0)));
     }
