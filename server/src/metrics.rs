@@ -102,6 +102,11 @@ pub const METRICS: &[Metric] = &[
     Metric::counter("lectern_shed_calls_total", "Reloads and autosaves that were put off because of overload"),
     Metric::counter("lectern_guesses_total", "Passwords and codes that were checked"),
     Metric::counter("lectern_http2_warnings_total", "Warnings about HTTP/2 connections"),
+    Metric::gauge("lectern_autograder_queue_length", "Test runs that wait for a runner, up to 10,000"),
+    Metric::gauge(
+        "lectern_autograder_oldest_wait_seconds",
+        "How long the oldest test run has waited for a runner, not counting reruns",
+    ),
     Metric::counter("lectern_searches_total", "Searches answered by this node"),
     Metric::gauge("lectern_search_index_bytes", "Bytes of the search index on disk"),
     Metric::gauge("lectern_search_passages", "Passages in the search index"),

@@ -203,6 +203,16 @@ groups:
           summary: "The search index of {{ $labels.instance }} is full"
           description: "New things are found by their titles only. Raise search_mib in server.toml, or make room on the disk."
 
+  - name: lectern-autograder
+    rules:
+      - alert: LecternTestsWait
+        expr: min(lectern_autograder_oldest_wait_seconds) > 600
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A test run has waited for a runner for over ten minutes"
+          description: "Run `lectern-monitor doctor`. If all runners work, add one."
+
   - name: lectern-tutor
     rules:
       - alert: LecternTutorDown

@@ -50,6 +50,7 @@ mod membership;
 mod node_status;
 mod pending;
 mod purger;
+mod queue_metrics;
 mod raft_thread;
 mod readers;
 mod scrub;

@@ -136,6 +136,7 @@ pub fn start(config: &Config, peer_listener: TcpListener) -> Result<Running, Sta
         runtime.spawn(mail::run(node.clone(), settings.clone()));
     }
     runtime.spawn(measure_sizes(node.clone(), opened.data.clone(), opened.log.clone()));
+    runtime.spawn(super::queue_metrics::run(node.clone()));
     runtime.spawn(disk_monitor::watch(node.clone(), opened.data.clone(), config.limits.disk_reserve_mib << 20));
     let longest_election =
         Duration::from_millis(config.timing.tick_ms.saturating_mul(u64::from(config.timing.election_ticks_max)));

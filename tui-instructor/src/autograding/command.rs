@@ -254,6 +254,8 @@ fn to_json(target: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
     json!({
         "assignment": target.to_string(), "checker": checker,
         "waiting": counts.waiting, "running": counts.running, "checked": counts.checked, "failed": counts.failed,
+        "queued_tests": found.queue.map(|queue| queue.length),
+        "oldest_wait_seconds": found.queue.and_then(|queue| queue.oldest_wait_ms).map(|ms| ms / 1_000),
         "runners": found.runners, "rerun": found.rerun.as_ref().map(rerun_json),
         "paused_runners": found.paused_runners.iter().map(paused).collect::<Vec<_>>(),
     })

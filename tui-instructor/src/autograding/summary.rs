@@ -63,6 +63,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         "Queue    {} waiting, {} running, {} tested{failed}",
         counts.waiting, counts.running, counts.checked
     ));
+    lines.extend(found.queue.and_then(describe_backlog));
     if counts.failed > 0 {
         lines.push("Failed   `test results` says why. Fix the cause, then run `test set` and `test rerun`".into());
     }
@@ -77,6 +78,13 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     }));
     lines.extend(found.rerun.as_ref().map(|rerun| format!("Rerun    {}", format_rerun(rerun))));
     lines
+}
+
+/// Describes the queue that all courses share, unless it is empty.
+fn describe_backlog(queue: v1::QueueStatus) -> Option<String> {
+    let length = text::count(queue.length, "test run", "test runs");
+    let oldest = queue.oldest_wait_ms.map(|ms| format!("; oldest wait {}", text::span(ms.unsigned_abs() / 1_000)));
+    (queue.length > 0).then(|| format!("Backlog  {length} in all courses{}", oldest.unwrap_or_default()))
 }
 
 /// Describes the score that earns full points, and adds a line if the tests report a different maximum.

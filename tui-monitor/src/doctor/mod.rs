@@ -100,7 +100,8 @@ pub async fn check(session: &Session) -> Result<Checkup> {
         }
     }
 
-    let findings = checks::all(&Facts { cluster, workers, unreachable_tutors, now_ms: text::now_ms() });
+    let mut findings = checks::all(&Facts { cluster, workers, unreachable_tutors, now_ms: text::now_ms() });
+    queue.check_wait(&mut findings);
     Ok(Checkup { findings, queue })
 }
 
@@ -121,11 +122,11 @@ pub async fn run(session: &Session, stop_reason: Option<String>) -> Result<()> {
     let count = |level| findings.iter().filter(|finding| finding.level == level).count();
     let (problems, warnings) = (count(Level::Problem), count(Level::Warning));
     let rows: Vec<Value> = findings.iter().map(Finding::json).collect();
-    let queued = if let Queue::Length(length) = queue { Some(length) } else { None };
-    session
-        .show(json!({"problems": problems, "warnings": warnings, "findings": rows, "queued_tests": queued}), || {
-            findings.iter().map(Finding::text).collect::<Vec<_>>().join("\n")
-        })?;
+    let value = json!({
+        "problems": problems, "warnings": warnings, "findings": rows,
+        "queued_tests": queue.length(), "oldest_wait_seconds": queue.oldest_wait_seconds(),
+    });
+    session.show(value, || findings.iter().map(Finding::text).collect::<Vec<_>>().join("\n"))?;
     if problems == 0 {
         return Ok(());
     }

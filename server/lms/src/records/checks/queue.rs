@@ -5,7 +5,7 @@
 //! all other students have had their first. Reruns start only when no other checks are waiting.
 
 use lectern_proto::internal::v1::CheckRecord;
-use lectern_proto::v1::CheckState;
+use lectern_proto::v1::{CheckState, QueueStatus};
 
 use crate::records::checks::{check, checker};
 use crate::store::keys::ID_BYTES;
@@ -28,10 +28,21 @@ pub(crate) fn is_waiting(check: &CheckRecord) -> bool {
     check.state() == CheckState::Waiting
 }
 
-/// Returns the number of checks that wait for a runner, up to `MAX_COUNTED`.
-pub(crate) fn length(store: &dyn Store) -> StoreResult<u32> {
-    let rows = store.range(Table::CheckQueue, &[], None, Order::Ascending, MAX_COUNTED)?;
-    Ok(u32::try_from(rows.len()).unwrap_or(u32::MAX))
+/// Returns the length and the oldest wait of the autograder's queue, over all courses.
+pub fn status(store: &dyn Store, now_ms: i64) -> StoreResult<QueueStatus> {
+    let checks = store.range(Table::CheckQueue, &[], None, Order::Ascending, MAX_COUNTED)?;
+    let runs = store.range(Table::PublicRunQueue, &[], None, Order::Ascending, MAX_COUNTED)?;
+
+    let checks_since = checks.iter().filter_map(|(key, _)| {
+        let (class, _, _, since_ms, _) = tables::CheckQueue.parts(key);
+        (class == INTERACTIVE).then_some(since_ms)
+    });
+    let runs_since = runs.first().map(|(key, _)| tables::PublicRunQueue.parts(key).0);
+
+    Ok(QueueStatus {
+        length: u32::try_from(MAX_COUNTED.min(checks.len() + runs.len())).unwrap_or(u32::MAX),
+        oldest_wait_ms: checks_since.chain(runs_since).min().map(|since_ms| (now_ms - since_ms).max(0)),
+    })
 }
 
 /// Returns the check's key in the queue table, which determines its position.

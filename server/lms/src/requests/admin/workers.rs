@@ -5,7 +5,8 @@
 
 use lectern_proto::internal::v1::{AdmitWorker, UserRecord};
 use lectern_proto::v1::{
-    AccountRights, JoinWorkerResponse, ListWorkersResponse, User, UserState, Worker, WorkerKind, WorkerStatus,
+    AccountRights, JoinWorkerResponse, ListWorkersResponse, QueueStatus, User, UserState, Worker, WorkerKind,
+    WorkerStatus,
 };
 
 use crate::access::context::Tx;
@@ -73,8 +74,8 @@ pub fn worker_statuses(store: &dyn Store, now_ms: i64) -> Result<ListWorkersResp
             workers.extend(worker_status(store, record, now_ms)?);
         }
     }
-    let queued = queue::length(store)?;
-    Ok(ListWorkersResponse { workers, checks_waiting: queued > 0, queued_checks: Some(queued), oldest_wait_ms: None })
+    let QueueStatus { length, oldest_wait_ms } = queue::status(store, now_ms)?;
+    Ok(ListWorkersResponse { workers, checks_waiting: length > 0, queued_checks: Some(length), oldest_wait_ms })
 }
 
 fn worker_status(store: &dyn Store, record: UserRecord, now_ms: i64) -> Result<Option<WorkerStatus>> {

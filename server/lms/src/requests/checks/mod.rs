@@ -12,6 +12,7 @@ pub(crate) mod runners;
 pub(crate) mod settings;
 pub(crate) mod summary;
 
+pub use crate::records::checks::queue::status as queue_status;
 pub use approvals::list_approvals;
 pub(crate) use approvals::trust_checkers;
 pub use public_runs::get_public_run;

@@ -310,15 +310,18 @@ pub fn get_checker(view: &View<'_>, request: &v1::GetCheckerRequest) -> Result<v
         return Ok(v1::GetCheckerResponse { checker, ..v1::GetCheckerResponse::default() });
     }
     let rerun = record.rerun.as_ref().filter(|_| access.is_instructor());
+    let of_sections = section_counts(view.store, &access, &assignment)?;
+    // The whole queue would show a limited teaching assistant when other sections submit.
+    let queue = if of_sections.is_some() { None } else { Some(checks::queue::status(view.store, view.now_ms)?) };
     Ok(v1::GetCheckerResponse {
         checker,
-        counts: Some(section_counts(view.store, &access, &assignment)?.or(record.counts).unwrap_or_default()),
+        counts: Some(of_sections.or(record.counts).unwrap_or_default()),
         rerun: rerun.map(|rerun| reruns::to_proto(view.store, rerun)).transpose()?,
         runners: runners::active_process_count(view)?,
         paused_runners: runners::paused(view)?,
         trial: record.trial.clone(),
         has_trials,
-        queue: None,
+        queue,
     })
 }
 
