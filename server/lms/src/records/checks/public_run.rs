@@ -5,11 +5,11 @@ use lectern_proto::internal::v1::{PublicRunRecord, RunQuotaRecord};
 use lectern_proto::v1::{self, CheckLease, CheckerSettings};
 use lectern_proto::{DEFAULT_RUNS_PER_DAY, PUBLIC_TESTS};
 
-use crate::records::checks::checker;
+use crate::records::checks::{checker, queue};
 use crate::records::file;
 use crate::store::prelude::*;
 use crate::store::tables::{self, Key, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup};
 
 /// How long a run of the public tests counts towards the user's daily quota.
 pub(crate) const QUOTA_WINDOW_MS: i64 = 24 * 60 * 60 * 1000;
@@ -64,7 +64,11 @@ pub(crate) fn next(store: &dyn Store, prepares: bool) -> StoreResult<Option<Publ
 /// Returns the number of checks and other public runs that are queued ahead of `run`.
 pub(crate) fn count_ahead(store: &dyn Store, run: &PublicRunRecord) -> StoreResult<u32> {
     let own = tables::PublicRunQueue.key(queue_key(run));
-    let checks = store.range(Table::CheckQueue, &[], None, Order::Ascending, MAX_COUNTED)?.len();
+    let checks = if store.is_at_least(levels::V0_7)? {
+        queue::count_newest(store, MAX_COUNTED)?
+    } else {
+        store.range(Table::CheckQueue, &[], None, Order::Ascending, MAX_COUNTED)?.len()
+    };
     let runs = store.range(Table::PublicRunQueue, &[], Some(&own[..]), Order::Ascending, MAX_COUNTED)?.len();
     Ok(u32::try_from(checks + runs).unwrap_or(u32::MAX))
 }

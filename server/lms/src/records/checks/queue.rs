@@ -3,6 +3,11 @@
 //! Courses are served round-robin. Within a course, each student has one slot for their newest attempt, and keeps that
 //! slot when submitting again. Older attempts run after everyone's newest attempt. No student gets a second turn until
 //! all other students have had their first. Reruns start only when no other checks are waiting.
+//!
+//! Runs of the public tests have their own table. They go after the newest attempts, and before everything else.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
 
 use lectern_proto::internal::v1::CheckRecord;
 use lectern_proto::v1::{CheckState, QueueStatus};
@@ -16,6 +21,8 @@ use crate::store::{Order, Store, StoreExt, StoreResult, prefix_end};
 /// The queue's priority classes. Each queue key starts with its class.
 const INTERACTIVE: u32 = 0;
 const RERUNS: u32 = 1;
+/// The lane of each student's newest attempt. Superseded attempts have higher lanes.
+const NEWEST_LANE: u32 = 0;
 /// The length of the class prefix in a queue key.
 const CLASS_BYTES: usize = size_of::<u32>();
 /// The number of queue rows to read at a time.
@@ -26,6 +33,11 @@ const MAX_COUNTED: usize = 10_000;
 /// Returns true if the check is waiting for a runner.
 pub(crate) fn is_waiting(check: &CheckRecord) -> bool {
     check.state() == CheckState::Waiting
+}
+
+/// Returns true if the check is neither a superseded attempt nor a rerun.
+pub(crate) fn is_newest(check: &CheckRecord) -> bool {
+    !check.rerun && check.lane == NEWEST_LANE
 }
 
 /// Returns the length and the oldest wait of the autograder's queue, over all courses.
@@ -90,6 +102,46 @@ pub(crate) fn next(
         }
     }
     Ok(None)
+}
+
+/// Returns the next check that is a student's newest attempt. The arguments are those of [`next`].
+pub(crate) fn next_newest(
+    store: &dyn Store,
+    prepares: bool,
+    skip: impl Fn(&CheckRecord) -> bool,
+    mut row_budget: usize,
+) -> StoreResult<Option<Next>> {
+    for lane in newest_lanes(store)? {
+        if let Some(found) = next_between(store, (&lane.start, &lane.end), prepares, &skip, &mut row_budget)? {
+            return Ok(Some(found));
+        }
+    }
+    Ok(None)
+}
+
+/// Counts the waiting checks that are a student's newest attempt, up to `limit`.
+pub(crate) fn count_newest(store: &dyn Store, limit: usize) -> StoreResult<usize> {
+    let mut count = 0;
+    for lane in newest_lanes(store)? {
+        count += store.range(Table::CheckQueue, &lane.start, Some(&lane.end), Order::Ascending, limit - count)?.len();
+    }
+    Ok(count)
+}
+
+/// Returns the key range of each course's newest attempts, in the order of the courses' turns.
+fn newest_lanes(store: &dyn Store) -> StoreResult<Vec<Range<Vec<u8>>>> {
+    let last = last_course_id(store)?;
+    let end = tables::CheckQueue.prefix(RERUNS);
+    let mut from = tables::CheckQueue.prefix(INTERACTIVE);
+
+    let mut lanes = BTreeMap::new();
+    while let Some((key, _)) = store.range(Table::CheckQueue, &from, Some(&end), Order::Ascending, 1)?.pop() {
+        let (_, course_id, ..) = tables::CheckQueue.parts(&key);
+        let start_of = |lane: u32| tables::CheckQueue.prefix((INTERACTIVE, course_id, lane));
+        lanes.insert(turn(course_id.as_bytes(), &last), start_of(NEWEST_LANE)..start_of(NEWEST_LANE + 1));
+        from = prefix_end(&key[..CLASS_BYTES + ID_BYTES]).unwrap_or_else(|| end.clone());
+    }
+    Ok(lanes.into_values().collect())
 }
 
 fn next_between(

@@ -177,16 +177,39 @@ pub(super) fn next_for(
     free: usize,
 ) -> StoreResult<Option<PublicRunRecord>> {
     let Some(next) = public_run::next(view.store, prepares)? else { return Ok(None) };
-    let runner_id = view.actor.user_id();
-    let runs = leased(view.store, runner_id)?.into_iter().filter_map(|run| run.lease);
-    let mut has_room = free > runs.filter(|lease| lease.process == process).count();
-    if free == 1 {
-        for check_id in view.store.get(tables::CheckRunners, runner_id)?.unwrap_or_default().check_ids {
-            let lease = check(view.store, &check_id)?.and_then(|check| check.lease);
-            has_room &= lease.is_none_or(|lease| lease.process != process);
-        }
-    }
+    let has_room = free > count_runs(view, process)? && (free > 1 || count_checks(view, process)? == 0);
     Ok(has_room.then_some(next))
+}
+
+/// Returns the public run that takes a slot from a superseded attempt or a rerun.
+///
+/// It may take the last of the `free` slots, which wouldn't stay idle anyway. Public runs still stop at half of the
+/// process's slots, because a superseded attempt may be the one that counts.
+pub(super) fn next_overtaking(
+    view: &View<'_>,
+    process: &str,
+    prepares: bool,
+    free: usize,
+) -> StoreResult<Option<PublicRunRecord>> {
+    let Some(next) = public_run::next(view.store, prepares)? else { return Ok(None) };
+    let has_room = free + count_checks(view, process)? > count_runs(view, process)?;
+    Ok(has_room.then_some(next))
+}
+
+/// Counts the public runs that a process of the calling runner has leased.
+fn count_runs(view: &View<'_>, process: &str) -> StoreResult<usize> {
+    let leases = leased(view.store, view.actor.user_id())?.into_iter().filter_map(|run| run.lease);
+    Ok(leases.filter(|lease| lease.process == process).count())
+}
+
+/// Counts the checks that a process of the calling runner has leased.
+fn count_checks(view: &View<'_>, process: &str) -> StoreResult<usize> {
+    let mut count = 0;
+    for check_id in view.store.get(tables::CheckRunners, view.actor.user_id())?.unwrap_or_default().check_ids {
+        let lease = check(view.store, &check_id)?.and_then(|check| check.lease);
+        count += usize::from(lease.is_some_and(|lease| lease.process == process));
+    }
+    Ok(count)
 }
 
 /// Leases waiting public runs to a runner process that has `free` idle slots.

@@ -12,6 +12,7 @@ use crate::records::checks::queue::{self, Next};
 use crate::records::checks::{check, checker, work};
 use crate::records::{file, git_history};
 use crate::requests::checks::{public_runs, report};
+use crate::rules::checks::public_runs::grant as grant_run;
 use crate::rules::checks::{leases, outcome, storage, trials};
 use crate::store::paging::PAGE_BYTES;
 use crate::store::phrases::because;
@@ -111,10 +112,23 @@ pub(crate) fn lease_checks(tx: &mut Tx<'_, '_>, request: &v1::LeaseChecksRequest
 
     let should_skip = |check: &CheckRecord| should_leave_to_others(check, &process, &alive);
     while granted.len() < max_leases && bytes < PAGE_BYTES {
-        let next = queue::next(&*tx.store, request.prepares, should_skip, &mut scan_budget)?;
+        let mut next = queue::next(&*tx.store, request.prepares, should_skip, &mut scan_budget)?;
         if let Some(trial) = trials::take_turn(tx, &mut waiting_trials, next.as_ref())? {
             granted.extend(trials::lease(tx, trial, &process)?);
             continue;
+        }
+
+        // A student is waiting for a public run, so only the newest attempts of other courses go before it.
+        if tx.is_at_least(levels::V0_7)
+            && matches!(&next, Some(Next::Ready(check)) if !queue::is_newest(check))
+            && let Some(run) =
+                public_runs::next_overtaking(&tx.view(), &process, request.prepares, max_leases - granted.len())?
+        {
+            next = queue::next_newest(&*tx.store, request.prepares, should_skip, MAX_ROWS_SCANNED)?;
+            if next.is_none() {
+                granted.extend(grant_run(tx, run, &process)?);
+                continue;
+            }
         }
 
         match next {
@@ -129,7 +143,7 @@ pub(crate) fn lease_checks(tx: &mut Tx<'_, '_>, request: &v1::LeaseChecksRequest
             None => break,
         }
     }
-    // Submissions have priority, so lease runs of the public tests only if no submission was found.
+    // With no check left, runs of the public tests get some of the idle slots.
     if granted.is_empty() && scan_budget > 0 {
         granted = public_runs::lease(tx, &process, request.prepares, max_leases)?;
     }

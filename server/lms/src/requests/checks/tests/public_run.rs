@@ -10,7 +10,7 @@ use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, 
 use crate::requests::checks::tests::public::upload;
 use crate::requests::coursework::files;
 use crate::store::levels;
-use crate::store::tables::Table;
+use crate::store::tables::{self, Table};
 
 const WORK: &[(&str, &[u8])] = &[("src/main.py", b"work")];
 const MINUTE_MS: i64 = 60_000;
@@ -111,6 +111,59 @@ fn submissions_have_priority_over_public_runs() {
     checked.report("robin", &submission, report(7));
     let leased: Vec<String> = checked.lease("robin", 2).into_iter().map(|lease| lease.check_id).collect();
     assert_eq!(leased, [first]);
+}
+
+/// Leases to one free slot at a time. Returns each submission's text, or `run` for a public run.
+fn lease_in_turn(checked: &mut CheckFixture) -> Vec<String> {
+    let leases = std::iter::from_fn(|| checked.lease("robin", 1).pop());
+    leases.map(|lease| if lease.wants_traces { "run".into() } else { lease.text }).collect()
+}
+
+#[test]
+fn public_run_overtakes_superseded_attempts() {
+    for (level, ahead, order) in [(levels::V0_7, 1, &["new", "run", "old"][..]), (levels::V0_6, 2, &["new", "old"])] {
+        let mut checked = fixture(None);
+        checked.class.world.set_feature_level(level);
+        checked.submit("bob", "old");
+        checked.submit("bob", "new");
+        queue(&mut checked, "ada");
+
+        assert_eq!(get(&checked, "ada").unwrap().check.unwrap().before, ahead);
+        assert_eq!(checked.checker("ines").queue.unwrap().length, 3);
+        assert_eq!(lease_in_turn(&mut checked), order);
+    }
+}
+
+#[test]
+fn superseded_attempts_keep_half_of_the_slots() {
+    let mut checked = fixture(None);
+    checked.submit("bob", "old");
+    checked.submit("bob", "new");
+    checked.lease("rita", 1);
+    queue(&mut checked, "ada");
+    queue(&mut checked, "bob");
+
+    assert_eq!(lease_in_turn(&mut checked), ["run", "old"]);
+}
+
+#[test]
+fn public_run_waits_for_newest_attempts_of_other_courses() {
+    let mut checked = fixture(None);
+    checked.submit("bob", "old");
+    checked.submit("bob", "new");
+    let newest = super::all_checks(&checked).into_values().find(|check| check.lane == 0).unwrap();
+    for _ in 0..3 {
+        let mut other = newest.clone();
+        other.check_id = checked.class.world.id();
+        other.course_id.clone_from(&checked.class.other_course_id);
+        let key = tables::CheckQueue.key(crate::records::checks::queue::key(&other));
+        checked.class.put(Table::Checks, tables::Checks.key(&other.check_id), &other);
+        checked.class.put_raw(Table::CheckQueue, key, Vec::new());
+    }
+    queue(&mut checked, "ada");
+
+    assert_eq!(get(&checked, "ada").unwrap().check.unwrap().before, 4);
+    assert_eq!(lease_in_turn(&mut checked), ["new", "new", "new", "new", "run", "old"]);
 }
 
 #[test]
