@@ -124,6 +124,35 @@ fn autogrades_submission_and_shows_results() {
     runner.terminate();
 }
 
+#[test]
+#[ignore = "needs bubblewrap"]
+fn waiting_tests_are_reported_until_they_finish() {
+    let fixture = Fixture::new();
+    let class = &fixture.class;
+    fixture.set_checker(&["--total", "3"]);
+    fixture.submit(&class.student, "42", 0);
+    let commands: [&[&str]; 4] = [
+        &["grade", "post", "cs101/hw1"],
+        &["grade", "post", "cs101", "--all"],
+        &["grade", "export", "cs101/hw1"],
+        &["gradebook", "export", "cs101"],
+    ];
+    let warns = |command| class.instructor.run_without_json(command).ok().stderr.contains("may change: hw1 (ada).");
+
+    assert_eq!(commands.map(warns), [true; 4]);
+    let shown = class.instructor.text_output(&["test", "show", "cs101/hw1"]);
+    assert!(shown.contains("1 test run in all courses; oldest wait"), "{shown}");
+    let report = class.cluster.run_as_operator(&["doctor"]).stdout;
+    assert!(report.contains("The oldest test run has waited"), "{report}");
+    wait::until("the queue's metric", TIMEOUT, || {
+        (class.cluster.metric_sum(1, "lectern_autograder_queue_length") == 1).then_some(())
+    });
+
+    let _runner = fixture.start_runner("first");
+    fixture.await_grade("ada");
+    assert_eq!(commands.map(warns), [false; 4]);
+}
+
 /// The command and the list of tests stay through a correction, and the public tests run without the solution.
 #[test]
 #[ignore = "needs bubblewrap"]

@@ -14,7 +14,7 @@ use super::grade_file::{self, GradeImport};
 use super::{BulkChange, PastChanges};
 use crate::grading::bulk::args::{BulkChangeArgs, BulkCommand, RuleArgs};
 use crate::grading::bulk::criteria;
-use crate::grading::grades::EXCUSED_NOTE;
+use crate::grading::grades::{EXCUSED_NOTE, waiting_tests};
 use crate::ui::import_rows::{format_notes, notes_to_json};
 use crate::ui::table_file::Export;
 use crate::ui::{import_rows, table_file};
@@ -29,6 +29,7 @@ pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
         }
         BulkCommand::Export { assignment, output, force } => {
             let destination = table_file::destination(output.as_deref(), force)?;
+            waiting_tests::warn(&assignment, &[], session).await?;
             let csv = criteria::export(&assignment, session).await?;
             table_file::write(Export::Scores, &csv, destination, output.as_deref(), force, session)
         }

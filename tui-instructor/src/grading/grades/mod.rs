@@ -8,6 +8,7 @@ pub mod running_exams;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;
+pub mod waiting_tests;
 
 use lectern_client::Reason;
 use lectern_features::coursework::submission;

@@ -91,10 +91,12 @@ impl Posting<'_> {
     }
 
     /// Asks `question`, then posts or hides the grades of `users`. An empty list means all students.
-    fn ask(&self, question: Confirm, users: Vec<String>, hide: bool, cx: &mut Cx<'_>) -> Ticket<()> {
-        let above_total =
-            if hide { None } else { grades::above_total::warning(&self.hw.assignment, self.rows, &users) };
-        let question = grades::screen::with_warning(question, above_total);
+    fn ask(&self, mut question: Confirm, users: Vec<String>, hide: bool, cx: &mut Cx<'_>) -> Ticket<()> {
+        if !hide {
+            let slug = &self.hw.assignment;
+            question = grades::screen::with_warning(question, grades::above_total::warning(slug, self.rows, &users));
+            question = grades::screen::with_warning(question, grades::waiting_tests::warning(slug, self.rows, &users));
+        }
 
         let post = Job::change(grades::post(self.hw, users, hide), move |response, cx| {
             let done = if hide { "hidden" } else { "posted" };

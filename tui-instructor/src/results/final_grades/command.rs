@@ -5,7 +5,7 @@ use lectern_features::grading::course_grade::{current_grade, final_grade};
 use lectern_features::json;
 use lectern_grading::contract;
 use lectern_proto::v1;
-use lectern_session::args::CourseArg;
+use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_session::{Change as _, Query as _, Result, Session, output};
 use lectern_text::table::{cut, keep, spare};
 use lectern_text::{self as text, format};
@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 
 use super::report::{exams_to_post, tested_to_post};
 use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total, list_assignments};
-use crate::grading::grades::above_total;
 use crate::grading::grades::command::may_post;
+use crate::grading::grades::{above_total, waiting_tests};
 use crate::results::policy;
 
 /// Shows each student's final grade, and warns about anything unfinished, such as unposted grades or open extensions.
@@ -78,6 +78,7 @@ pub async fn post_all(course: &str, yes: bool, session: &Session) -> Result<()> 
     }
 
     above_total::warn(course, &tested_to_post(&assignments), &[], session).await?;
+    waiting_tests::warn(&AssignmentRef::new(course, ""), &[], session).await?;
     let posted = PostAll { course: course.into() }.apply(session).await?;
     session.show(json!({"changed": posted.changed, "skipped": posted.skipped}), || posted.describe())
 }

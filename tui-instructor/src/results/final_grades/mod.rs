@@ -45,6 +45,7 @@ impl Query for FinalGrades {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let course = &self.course;
+        let waiting = grades::waiting_tests::read(&AssignmentRef::new(course, ""), &[], session).await?;
         let book = records::gradebook(course, session).await?;
         let assignments = list_assignments(course, session).await?;
         let policy = Policy::of(course).run(session).await?.policy;
@@ -71,7 +72,11 @@ impl Query for FinalGrades {
             notes: &notes,
             team_work: &team_work,
         };
-        Ok(Report { above_total, ..sources.report() })
+        let mut report = Report { above_total, ..sources.report() };
+        if let Some(message) = waiting {
+            report.warnings.insert(0, warnings::Warning { kind: grades::waiting_tests::KIND, message });
+        }
+        Ok(report)
     }
 }
 

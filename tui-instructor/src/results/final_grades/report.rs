@@ -10,6 +10,7 @@ use lectern_proto::v1;
 use lectern_text as text;
 
 use super::warnings::{self, Warning};
+use crate::grading::grades::waiting_tests;
 
 /// A course's final grades and unfinished work.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -161,6 +162,12 @@ impl Sources<'_> {
 }
 
 impl Report {
+    /// Returns the warning about grades whose tests haven't finished.
+    pub fn waiting_tests(&self) -> Option<String> {
+        let warning = self.warnings.iter().find(|warning| warning.kind == waiting_tests::KIND)?;
+        Some(warning.message.clone())
+    }
+
     /// Joins the warnings with `separator`. Returns `None` if nothing is unfinished.
     pub fn summary(&self, separator: &str) -> Option<String> {
         let sentences: Vec<&str> = self.warnings.iter().map(|warning| &*warning.message).collect();

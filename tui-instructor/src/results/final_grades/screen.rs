@@ -168,6 +168,7 @@ impl Screen<Instructor> for FinalGradesScreen {
                 let assignments = self.list.value().map(|report| report.exams_to_post.clone()).unwrap_or_default();
                 let exams = StillWorking { course: self.course.clone(), assignments };
                 let above_total = self.list.value().and_then(|report| report.above_total.clone());
+                let question = with_warning(question, self.list.value().and_then(Report::waiting_tests));
                 self.posting = confirm_posting(post, with_warning(question, above_total), exams, cx);
             }
             OPEN | SET_FINAL_GRADE => {

@@ -35,7 +35,7 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
             session.require_token()?;
             let destination = table_file::destination(output.as_deref(), force)?;
             let section = SectionArg { section }.load(&course.to_string(), session).await?;
-            let mut csv = GradebookCsv { course: course.to_string() }.run(session).await?;
+            let mut csv = GradebookCsv { course: course.to_string() }.run(session).await?.csv;
             if let Some(section) = section {
                 csv = keep_section(&csv, &section)?;
             }

@@ -4,12 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Query, Result, Session};
 use lectern_sis::{Filled, Note, Score, fill_grades};
 use lectern_spreadsheet::to_csv;
 use lectern_text as text;
 
 use crate::grading::bulk::grade_file::CourseInfo;
+use crate::grading::grades::waiting_tests;
 use crate::ui::import::Preview;
 use crate::ui::private_files::SaveFile;
 use crate::ui::table_file::escape_cell;
@@ -64,6 +66,7 @@ impl Fill {
         let Self { course, assignment, like, path } = self;
         let file = import_rows::read_file(like)?;
         records::wait_for_recalculation(course, session).await?;
+        let waiting = waiting_tests::read(&AssignmentRef::new(course, assignment), &[], session).await?;
         let info = CourseInfo::fetch(course, assignment, session).await?;
         let (scores, unposted) = scores(&info.book);
         let filled = fill_grades(&file, &info.course, info.named.as_ref(), &scores)
@@ -74,6 +77,7 @@ impl Fill {
             encode_csv(&filled, file.bytes.starts_with(UTF8_BOM))
         };
         let Filled { written, mut notes, .. } = filled;
+        notes.extend(waiting.map(|message| Note { file: file.name.clone(), message, ..Note::default() }));
         let unposted = written.intersection(&unposted).count();
         if unposted > 0 {
             let count = text::count(unposted, "score is", "scores are");

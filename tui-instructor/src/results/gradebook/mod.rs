@@ -25,6 +25,15 @@ use crate::ui::records;
 /// The reason in the audit trail when the user excuses a student by typing `ex` into a cell.
 const EXCUSE_REASON: &str = "excused in the gradebook";
 
+/// A table of grades.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct GradeTable {
+    /// The table, as CSV.
+    pub csv: Vec<u8>,
+    /// The warning about grades whose tests hadn't finished when the export began.
+    pub waiting_tests: Option<String>,
+}
+
 /// The gradebook in Canvas's columns, once all rule changes are applied to it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct GradebookCsv {
@@ -33,12 +42,13 @@ pub struct GradebookCsv {
 }
 
 impl Query for GradebookCsv {
-    type Output = Vec<u8>;
+    type Output = GradeTable;
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         records::wait_for_recalculation(&self.course, session).await?;
-        session.client().export_gradebook(&self.course).await
+        let waiting_tests = grades::waiting_tests::read(&AssignmentRef::new(&self.course, ""), &[], session).await?;
+        Ok(GradeTable { csv: session.client().export_gradebook(&self.course).await?, waiting_tests })
     }
 }
 
@@ -50,11 +60,12 @@ pub struct ScoresCsv {
 }
 
 impl Query for ScoresCsv {
-    type Output = Vec<u8>;
+    type Output = GradeTable;
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        criteria::export(&self.hw, session).await
+        let waiting_tests = grades::waiting_tests::read(&self.hw, &[], session).await?;
+        Ok(GradeTable { csv: criteria::export(&self.hw, session).await?, waiting_tests })
     }
 }
 

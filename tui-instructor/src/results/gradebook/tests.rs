@@ -3,7 +3,7 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
 use super::fill::Fill;
-use super::{GradebookCsv, SavedCell, ScoresCsv, SetCell, Statistics};
+use super::{GradeTable, GradebookCsv, SavedCell, ScoresCsv, SetCell, Statistics};
 use crate::app::Instructor;
 use crate::tests::fake::data::{gradebook, statistics};
 use crate::tests::fake::{Call, Fake, PAGE_SIZE, Scenario, event};
@@ -13,8 +13,8 @@ use crate::ui::records::GradebookPage;
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|page: &GradebookPage| fake.if_busy(|| gradebook(fake.students, &page.token)));
-    call.query(|_: &GradebookCsv| b"Student,ID\n".to_vec());
-    call.query(|_: &ScoresCsv| b"student,score\n".to_vec());
+    call.query(|_: &GradebookCsv| GradeTable { csv: b"Student,ID\n".to_vec(), waiting_tests: None });
+    call.query(|_: &ScoresCsv| GradeTable { csv: b"student,score\n".to_vec(), waiting_tests: None });
     call.query(|query: &Statistics| fake.if_busy(|| statistics(&query.hw)));
     call.change(|change: &SetCell| {
         let SetCell::Score(typed) = change else {

@@ -3,6 +3,7 @@
 pub(crate) mod best;
 pub(crate) mod checker;
 pub(crate) mod metadata;
+pub(crate) mod pending;
 pub(crate) mod public_run;
 pub(crate) mod queue;
 pub(crate) mod share;

@@ -5,6 +5,7 @@ mod public;
 mod public_run;
 mod retry;
 mod total;
+mod waiting;
 
 use std::collections::BTreeMap;
 
