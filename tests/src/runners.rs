@@ -2,7 +2,7 @@
 
 use std::fs::{File, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process};
@@ -50,8 +50,13 @@ impl Runners {
 
     /// Starts a runner that checks one submission at a time. Runners with the same name share a state directory.
     pub fn start(&self, class: &Class, name: &str) -> Runner {
+        self.start_program(&bin("lectern-runner"), class, name)
+    }
+
+    /// Starts `program` as a runner, for example that of an older release.
+    pub fn start_program(&self, program: &Path, class: &Class, name: &str) -> Runner {
         let log = File::create(class.cluster.path(&format!("{name}.log"))).expect("writable");
-        let mut command = Command::new(bin("lectern-runner"));
+        let mut command = Command::new(program);
         command.arg("--state").arg(self.path(name)).args(["serve", "--jobs", "1", "--config"]);
         command.arg(self.path("config/runner.toml")).stdin(Stdio::null()).stderr(log);
         Runner(command.spawn().expect("lectern-runner starts"))
@@ -59,6 +64,11 @@ impl Runners {
 }
 
 impl Runner {
+    /// Returns the process's id.
+    pub fn pid(&self) -> u32 {
+        self.0.id()
+    }
+
     /// Sends SIGTERM and asserts that the runner exits successfully.
     pub fn terminate(mut self) {
         kill_process(Pid::from_child(&self.0), Signal::TERM).expect("it runs");

@@ -117,13 +117,23 @@ pub fn sequential_rate(dir: &Path) -> io::Result<f64> {
 }
 
 /// Returns the CPU seconds that a process has used, or 0 if it has exited.
-#[allow(clippy::cast_precision_loss, reason = "ticks of a process are far below 2^52")]
 pub fn cpu_seconds(process: u32) -> f64 {
+    stat_seconds(process, 14)
+}
+
+/// Returns the CPU seconds of the children that a process has waited for.
+pub fn children_cpu_seconds(process: u32) -> f64 {
+    stat_seconds(process, 16)
+}
+
+/// Adds the user time in a field of `/proc/PID/stat` to the system time in the next.
+#[allow(clippy::cast_precision_loss, reason = "ticks of a process are far below 2^52")]
+fn stat_seconds(process: u32, user_field: usize) -> f64 {
     let stat = fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
-    // The process name is in parentheses and may contain spaces, so skip past the name. User time and system time are
-    // fields 14 and 15 of the line, which makes them the 12th and 13th fields after the name.
+    // The process name is in parentheses and may contain spaces, so skip past the name. Field 3 follows it.
     let after = stat.rsplit_once(')').map_or("", |(_, after)| after);
-    let ticks: u64 = after.split_whitespace().skip(11).take(2).filter_map(|field| field.parse::<u64>().ok()).sum();
+    let ticks: u64 =
+        after.split_whitespace().skip(user_field - 3).take(2).filter_map(|field| field.parse::<u64>().ok()).sum();
     ticks as f64 / TICKS_PER_SECOND
 }
 

@@ -10,7 +10,7 @@
 //!
 //! The subcommands measure only Lectern. [`deadline`] plays a class whose programs are open, and [`storm`] sends bare
 //! submissions; both exit with 1 if a guarantee is violated. [`costs`] measures what must not grow with use,
-//! [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules,
+//! [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules, [`grading`] the autograder,
 //! [`programs`] measures the full-screen programs, [`pushes`] measures `git push` with a long history, [`folder`]
 //! measures `course plan`, and [`sandbox`] measures the cost of a check in an image.
 //!
@@ -26,6 +26,7 @@ mod etcd;
 mod etcd_api;
 mod folder;
 mod grades;
+mod grading;
 mod growth;
 mod history;
 mod lectern;
@@ -93,6 +94,7 @@ enum LecternBenchmark {
     Storm(storm::Storm),
     Growth(growth::Growth),
     Grades(grades::Grades),
+    Grading(grading::Grading),
     Programs(programs::Programs),
     Pushes(pushes::Pushes),
     Folder(folder::Folder),
@@ -124,6 +126,7 @@ fn measure(args: &Args) -> BenchResult<ExitCode> {
         }
         Some(LecternBenchmark::Growth(growth)) => growth.run(&runtime).map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Grades(grades)) => grades.run(&runtime).map(|()| ExitCode::SUCCESS),
+        Some(LecternBenchmark::Grading(grading)) => grading.run(&runtime).map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Programs(programs)) => programs.run().map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Pushes(pushes)) => pushes.run().map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Folder(folder)) => folder.run().map(|()| ExitCode::SUCCESS),
