@@ -30,9 +30,6 @@ const OPTIONS_WITH_VALUE: [&str; 9] =
 const SYSTEM_PATHS: [&str; 5] = ["/usr/", "/bin", "/sbin", "/opt/", "/etc/"];
 /// The ways that a script can refer to the home folder.
 const HOME_PATHS: [&str; 3] = ["/root", "$HOME", "~"];
-/// The extensions of the files that students write.
-const SOURCE_EXTENSIONS: [&str; 14] =
-    ["c", "cc", "cpp", "cs", "go", "h", "hs", "java", "js", "py", "rb", "rs", "sh", "ts"];
 /// Compilers, interpreters and test tools. Students don't write commands with these names.
 const KNOWN_TOOLS: &[&str] = &[
     "bats",
@@ -298,7 +295,7 @@ impl Scan<'_> {
         }
         let name = file_name(word);
         if word.contains("submission/") || !self.files.contains_key(name) {
-            if is_plain(name) && SOURCE_EXTENSIONS.contains(&extension(name)) {
+            if is_plain(name) && lectern_text::languages::is_code(name) {
                 self.needs.submitted_files.insert(name.into());
             }
         } else {

@@ -18,16 +18,10 @@ const MAX_FILES: usize = 40;
 const MAX_TITLE_BYTES: usize = 100;
 /// If a student submits text instead of files, the tests receive the text in a file with this name.
 const TEXT_FILE: &str = "submission.txt";
-/// The file extensions of source code. The contents of other files, such as essays and data, are never read or sent
-/// with a question.
-const CODE_EXTENSIONS: [&str; 22] = [
-    "c", "cc", "cpp", "cs", "go", "h", "hpp", "hs", "java", "js", "kt", "ml", "php", "py", "r", "rb", "rkt", "rs",
-    "scala", "sh", "sql", "ts",
-];
 
+/// Returns true for a small source file. Other files, such as essays and data, are never read or sent with a question.
 fn is_code(name: &str, size: u64) -> bool {
-    let extension = name.rsplit_once('.').map(|(_, extension)| extension.to_lowercase()).unwrap_or_default();
-    size <= MAX_FILE_BYTES && CODE_EXTENSIONS.contains(&extension.as_str())
+    size <= MAX_FILE_BYTES && lectern_text::languages::is_code(name)
 }
 
 fn source_file(name: &str, bytes: &[u8]) -> SourceFile {

@@ -10,8 +10,6 @@ const PROGRAMMING_SIGNS: &[&str] =
 /// Verbs that ask for code when a noun from `UNITS` follows, as in "write a function".
 const REQUESTS: &[&str] = &["write", "implement"];
 const UNITS: &[&str] = &["function", "functions", "method", "methods", "class", "script", "query", "code"];
-/// The extensions of source files.
-const SOURCE_EXTENSIONS: &str = "c cc cpp cs go h hs ipynb java js kt m ml php py r rb rkt rs scala sh sql swift ts";
 /// Code that starts with one of these words is a statement.
 const KEYWORDS: &[&str] = &["def", "elif", "for", "if", "return", "while", "SELECT"];
 /// A larger number that the student doesn't have yet is taken for a constant of the solution.
@@ -76,7 +74,8 @@ pub fn is_about_programs(conversation: &str) -> bool {
 
 /// Returns true if files with this extension contain source code.
 pub fn is_source_extension(extension: &str) -> bool {
-    SOURCE_EXTENSIONS.split(' ').any(|known| known.eq_ignore_ascii_case(extension.trim_start_matches('.')))
+    let name = format!("work.{}", extension.to_lowercase());
+    lectern_text::languages::is_code(&name) || lectern_extract::is_notebook(&name)
 }
 
 /// The code that a student already has.

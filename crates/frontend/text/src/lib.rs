@@ -3,6 +3,7 @@
 mod clean;
 pub mod dates;
 pub mod format;
+pub mod languages;
 pub mod screen_time;
 pub mod table;
 pub mod zone;

@@ -16,22 +16,6 @@ use super::readable;
 use super::work::ComparedWork;
 use crate::autograding::bundles;
 
-/// JPlag's language names, each with its file extensions.
-const LANGUAGES: [(&str, &[&str]); 13] = [
-    ("java", &["java"]),
-    ("python3", &["py"]),
-    ("c", &["c", "h"]),
-    ("cpp", &["cpp", "cc", "cxx", "hpp"]),
-    ("csharp", &["cs"]),
-    ("go", &["go"]),
-    ("javascript", &["js", "mjs"]),
-    ("typescript", &["ts"]),
-    ("kotlin", &["kt"]),
-    ("rlang", &["r"]),
-    ("rust", &["rs"]),
-    ("scala", &["scala"]),
-    ("swift", &["swift"]),
-];
 /// The JPlag language to use if no file has a known extension.
 const FALLBACK_LANGUAGE: &str = "text";
 /// Starter code is only passed to JPlag if it has at least this many lines. JPlag rejects shorter starter code, and
@@ -202,9 +186,7 @@ fn language_of(path: &str) -> Option<&'static str> {
         return Some(FALLBACK_LANGUAGE);
     }
 
-    let (_, extension) = path.rsplit_once('.')?;
-    let extension = extension.to_lowercase();
-    LANGUAGES.iter().find(|(_, extensions)| extensions.contains(&&*extension)).map(|(language, _)| *language)
+    lectern_text::languages::of(path)?.jplag
 }
 
 /// Returns JPlag's arguments for the exported folder.

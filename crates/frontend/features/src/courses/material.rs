@@ -10,6 +10,7 @@ use lectern_proto::v1::EventKind;
 use lectern_session::args::{AssignmentRef, CourseArg, ForceArg, PagesArg};
 use lectern_session::{Error, OptionalRead as _, Query, Result, Session};
 use lectern_text as text;
+use lectern_text::languages;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
@@ -134,10 +135,7 @@ pub fn is_page(material: &v1::Material) -> bool {
 
 /// Returns true for source code and data that are plain text.
 pub fn is_source(material: &v1::Material) -> bool {
-    const EXTENSIONS: &str = "c cc cpp cs css csv go h hpp hs java jl js json kt m ml py qmd r rb rkt rmd rs rst s scala \
-                              sh sql tex toml ts tsv yaml yml";
-    let extension = path_of(material).rsplit_once('.').map_or("", |(_, extension)| extension);
-    EXTENSIONS.split(' ').any(|known| known.eq_ignore_ascii_case(extension))
+    languages::of(path_of(material)).is_some_and(|language| language.kind != languages::Kind::Page)
 }
 
 /// Returns a page's text as Markdown, if the material is Markdown or a notebook.

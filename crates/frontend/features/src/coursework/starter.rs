@@ -11,6 +11,7 @@ use lectern_proto::v1::{self, SubmissionType};
 use lectern_session::args::{AssignmentRef, ForceArg};
 use lectern_session::{Error, Result, Session, output};
 use lectern_text as text;
+use lectern_text::languages;
 use serde::{Deserialize, Serialize};
 
 use crate::coursework::assignment::{accepts, accepts_file};
@@ -237,13 +238,8 @@ impl StarterFile {
 /// Returns true if the starter files have code in subfolders, and the server accepts them all. The work wouldn't run
 /// without that code, even if the student hasn't changed it.
 fn is_project(details: &v1::Assignment, unpacked: &[Unpacked]) -> bool {
-    const CODE: [&str; 22] = [
-        "c", "cc", "cpp", "cs", "css", "go", "h", "hpp", "hs", "html", "java", "jl", "js", "kt", "ml", "py", "r", "rb",
-        "rs", "scala", "swift", "ts",
-    ];
-    let is_nested_code = |name: &String| {
-        name.contains('/') && name.rsplit_once('.').is_some_and(|(_, end)| CODE.contains(&&*end.to_lowercase()))
-    };
+    let is_nested_code =
+        |name: &String| name.contains('/') && languages::of(name).is_some_and(|it| it.kind != languages::Kind::Data);
     let mut names = details.attachments.iter().map(|file| &file.name).chain(unpacked.iter().map(|file| &file.name));
 
     let Some(settings) = &details.settings else { return false };
