@@ -6,9 +6,9 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use lectern_bundle::discovery::UnitTests;
+use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
-use lectern_bundle::project::names::is_source;
 use lectern_bundle::protection::{Protection, WITHHELD_FILES};
 use lectern_bundle::route::{Route, explain_no_tests};
 use lectern_bundle::test_files::{Layout, TestFiles};
@@ -17,6 +17,7 @@ use lectern_bundle::{MAX_FILES, MAX_LIST_BYTES, REQUIREMENTS_FILE, VISIBILITY_FI
 use lectern_files::tar;
 use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_session::{Error, Result};
+use lectern_text::languages::is_code;
 use rustix::fs::FileType;
 use zip::ZipArchive;
 
@@ -133,12 +134,17 @@ impl Bundle {
             (Some(Route::Project(project)), _) => {
                 // The environment depends on the commands.
                 digest.update(format!("{:?} {:?} {:?}", plan.build, plan.run, plan.solved).as_bytes());
+                if plan.edition != Edition::V0_6 {
+                    digest.update(plan.edition.name().as_bytes());
+                }
                 (Contract::Project(project), UnitTests::new(), UnitTests::new())
             }
             (None, Some(contract)) => {
                 (contract, files.discovery.tests().unzip().1.unwrap_or_default(), UnitTests::new())
             }
-            (None, None) => return Err(Error::local_file(format!("{} {}", path.display(), explain_no_tests(&paths)))),
+            (None, None) => {
+                return Err(Error::local_file(format!("{} {}", path.display(), explain_no_tests(&paths, &files))));
+            }
         };
         let is_listed = matches!(contract, Contract::Gradescope | Contract::Project(_));
         let test_list = plan.tests.take().filter(|_| is_listed).map_or(TestList::Any, TestList::Only);
@@ -200,6 +206,13 @@ impl Bundle {
         self.contract.project().is_some() || !self.doctests.is_empty()
     }
 
+    /// Returns true if unit tests come with code that students complete.
+    pub fn has_starter_code(&self) -> bool {
+        let tests = self.restored_files();
+        matches!(self.contract, Contract::Pytest | Contract::Junit | Contract::C)
+            && self.files.paths().any(|path| is_code(path) && !tests.contains(&path))
+    }
+
     /// Returns true if a source file that stands in for a missing one is the same as in the `solution`.
     pub fn holds_file_of(&self, solution: &Path) -> bool {
         let layout = if self.unit_tests.is_empty() { Layout::Repository } else { Layout::UnitTests };
@@ -208,7 +221,7 @@ impl Bundle {
             fs::read(solution.join(path)).is_ok_and(|own| fs::read(self.folder.join(path)).is_ok_and(|it| it == own))
         };
         !self.contract.is_script()
-            && self.files.paths().any(|path| is_source(path) && !tests.contains(&path) && is_same(path))
+            && self.files.paths().any(|path| is_code(path) && !tests.contains(&path) && is_same(path))
     }
 
     /// Returns true if the tests can't start before their libraries were downloaded, which needs an approval.

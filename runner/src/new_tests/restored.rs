@@ -5,10 +5,12 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_bundle::project::names::{is_build_file, is_source, is_test_program, source_stems};
+use lectern_bundle::edition::Edition;
+use lectern_bundle::project::names::{is_build_file, is_test_program, source_stems};
 use lectern_client::walk_directory;
 use lectern_runner::Runner;
 use lectern_session::{Error, Result};
+use lectern_text::languages::is_code;
 
 use super::roles::is_hidden;
 
@@ -20,17 +22,17 @@ pub type Files = BTreeMap<String, PathBuf>;
 /// Returns the source and build files of a solution.
 pub fn program_files(solution: &Path) -> Result<Files> {
     let files = walk_directory(solution)?.files.into_iter().filter(|file| !is_hidden(&file.name));
-    Ok(files.filter(|file| is_source(&file.name) || is_build_file(&file.name)).map(|it| (it.name, it.path)).collect())
+    Ok(files.filter(|file| is_code(&file.name) || is_build_file(&file.name)).map(|it| (it.name, it.path)).collect())
 }
 
 /// Returns the test programs that the solution needs to pass. `passes` tests a folder.
 pub fn find(solution: &Path, runner: &Runner, passes: impl Fn(&Path) -> Result<bool>) -> Result<Files> {
     let files = program_files(solution)?;
-    let stems = source_stems(files.keys().map(String::as_str));
+    let stems = source_stems(files.keys().map(String::as_str), Edition::NEWEST);
 
     // A test that no command uses may be secret, and would cost the protection.
     let mut restored = Files::new();
-    for (name, path) in files.iter().filter(|(name, _)| is_test_program(name, &stems)) {
+    for (name, path) in files.iter().filter(|(name, _)| is_test_program(name, &stems, Edition::NEWEST)) {
         let copy = runner.state().create_scratch()?;
         runner.state().copy(solution, copy.path(), true, &[])?;
         fs::remove_file(copy.path().join(name)).map_err(|error| Error::io(name, error))?;

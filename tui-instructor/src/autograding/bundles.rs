@@ -6,6 +6,7 @@ use std::fs::File;
 use std::io::{self, Cursor, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
+use lectern_bundle::edition::Edition;
 use lectern_bundle::plan::{PLAN_FILE, TestPlan, is_runner_guard};
 use lectern_bundle::{Bundle, Choices, MAX_FILES};
 use lectern_client::private_file;
@@ -30,9 +31,10 @@ pub fn open(path: &Path, choices: &Choices) -> Result<Bundle> {
 /// Adds the plan of the stored `zip` to the choices, so that corrected tests keep their commands and their list of tests.
 pub async fn with_earlier_plan(mut choices: Choices, zip: Option<&v1::FileRef>, session: &Session) -> Result<Choices> {
     let Some(zip) = zip.filter(|zip| is_zip(&zip.name)) else { return Ok(choices) };
+    let bytes = transfer::download_bytes(zip, session).await?;
 
     // Tests that can't be unpacked must stay replaceable.
-    let _ = unpack(&transfer::download_bytes(zip, session).await?, |file, content| {
+    let _ = unpack(&bytes, |file, content| {
         match file.name.split_once('/').map_or(&*file.name, |(_, inside)| inside) {
             PLAN_FILE => choices.earlier = TestPlan::parse(&String::from_utf8_lossy(content)).ok(),
             "run_autograder" => choices.was_script = true,
@@ -40,6 +42,10 @@ pub async fn with_earlier_plan(mut choices: Choices, zip: Option<&v1::FileRef>, 
         }
         Ok(())
     });
+
+    if !choices.was_script {
+        choices.earlier_edition = Edition::of_zip(Cursor::new(bytes));
+    }
     Ok(choices)
 }
 

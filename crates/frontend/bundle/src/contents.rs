@@ -1,6 +1,6 @@
 //! Reads a bundle's zip file once, and keeps what the instructor app needs to know about its files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::Path;
@@ -42,6 +42,8 @@ const METADATA_SIGNS: [&[u8]; 8] =
 const LIBRARY_ENDINGS: [&str; 9] = [SETUP, "Cargo.toml", ".jar", ".whl", ".egg", ".pyz", ".zip", "gz", ".xz"];
 /// Signs that tests report values for Gradescope's leaderboard or Autolab's scoreboard.
 const LEADERBOARD_SIGNS: [&[u8]; 4] = [b"\"leaderboard\"", b"'leaderboard'", b"@leaderboard", b"\"scoreboard"];
+/// The decorators of `gradescope-utils` that change a score or what students see.
+const DECORATORS: [&str; 6] = ["@weight", "@visibility", "@partial_credit", "@hide_errors", "@number", "@tags"];
 
 /// The files of a bundle.
 #[derive(Debug, Default)]
@@ -60,6 +62,8 @@ pub(crate) struct Contents {
     pub reads_metadata: bool,
     /// True if the tests seem to report values for a leaderboard.
     pub has_leaderboard: bool,
+    /// The decorators of `gradescope-utils` that the tests use.
+    pub decorators: BTreeSet<&'static str>,
 }
 
 impl Contents {
@@ -100,6 +104,12 @@ impl Contents {
 
         let text = String::from_utf8_lossy(content);
         self.files.add(&name, &text);
+        if text.contains("gradescope_utils") && !name.contains("gradescope_utils/") {
+            let text = text.replace("@decorators.", "@");
+            let is_used = |decorator: &&str| text.lines().any(|line| line.trim_start().starts_with(*decorator));
+            self.decorators.extend(DECORATORS.into_iter().filter(is_used));
+        }
+
         if ENTRY_POINTS.contains(&name.as_str()) || name == VISIBILITY_FILE || name == LIST_FILE {
             self.texts.insert(name.clone(), text.into_owned());
         } else if inline_tests::is_rust(&name) && text.contains("test") {

@@ -10,7 +10,7 @@ use std::path::Path;
 use zip::ZipArchive;
 
 use crate::archive::list_files;
-use crate::project::names;
+use crate::edition::Edition;
 use crate::test_files::file_name;
 
 /// Returns the `helpers` with source code that the `tests` in `zip` don't name, directly or through another helper.
@@ -19,7 +19,7 @@ pub(crate) fn unused(zip: &Path, tests: &BTreeSet<&str>, helpers: &BTreeSet<Stri
     let indices: BTreeMap<_, _> = list_files(&mut archive)?.into_iter().map(|(index, path)| (path, index)).collect();
 
     let mut by_module: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for path in helpers.iter().filter(|path| names::is_source(path)) {
+    for path in helpers.iter().filter(|path| Edition::V0_6.is_code(path)) {
         by_module.entry(module_name(path)).or_default().push(path);
     }
 

@@ -5,6 +5,7 @@ mod archive;
 pub mod classroom;
 mod contents;
 pub mod discovery;
+pub mod edition;
 pub mod expected_tests;
 mod helpers;
 pub mod plan;
@@ -33,8 +34,9 @@ use lectern_session::{Error, Result};
 use crate::archive::{Built, Edits, Zip};
 use crate::contents::{Contents, FIRST_COMMAND_LIST};
 use crate::discovery::Framework;
+use crate::edition::Edition;
 use crate::expected_tests::ExpectedTests;
-use crate::plan::{PLAN_FILE, RUNNER_GUARD, TestPlan};
+use crate::plan::{PLAN_FILE, TestPlan};
 use crate::project::Project;
 use crate::protection::{Judge, Protection};
 use crate::route::{Route, explain_no_tests};
@@ -70,6 +72,8 @@ pub struct Choices {
     pub starter: Option<PathBuf>,
     /// The plan of the tests that these replace. Corrected tests keep what they don't change.
     pub earlier: Option<TestPlan>,
+    /// The rules of the project that these tests replace. They stay, unless the test command changes.
+    pub earlier_edition: Option<Edition>,
     /// True if the tests that these replace were a script.
     pub was_script: bool,
 }
@@ -190,7 +194,7 @@ impl Bundle {
                 return Err(Error::local_file(format!(
                     "{} {}",
                     display_path.display(),
-                    explain_no_tests(&contents.names)
+                    explain_no_tests(&contents.names, &contents.files)
                 )));
             }
         };
@@ -206,7 +210,7 @@ impl Bundle {
             None => contents.script().is_some() && plan.tests.is_some(),
         };
         let marked = if is_guarded {
-            Some(zip.edited(&Edits::from([(RUNNER_GUARD.into(), Some(Vec::new()))]))?)
+            Some(zip.edited(&Edits::from([(plan.edition.runner_guard().into(), Some(Vec::new()))]))?)
         } else if judge == Judge::Runner || (uses(Framework::Pytest) && contents.has(REQUIREMENTS_FILE)) {
             Some(zip.marked()?)
         } else {
@@ -332,8 +336,9 @@ fn read_source(path: &Path, choices: &Choices) -> Result<(Zip, Contents, TestPla
 /// Combines the choices with the bundle's own plan, or else with the earlier one.
 fn choose_plan(contents: &Contents, choices: &Choices) -> Result<TestPlan> {
     let mut plan = contents.plan.clone();
-    let earlier = choices.earlier.clone().filter(|_| plan == TestPlan::default()).unwrap_or_default();
-    if contents.entry_point().is_none() && plan == TestPlan::default() {
+    let is_blank = plan == TestPlan { edition: plan.edition, ..TestPlan::default() };
+    let earlier = choices.earlier.clone().filter(|_| is_blank).unwrap_or_default();
+    if contents.entry_point().is_none() && is_blank {
         plan.build.clone_from(&earlier.build);
         plan.run.clone_from(&earlier.run);
         plan.doctests = earlier.doctests;
@@ -352,17 +357,39 @@ fn choose_plan(contents: &Contents, choices: &Choices) -> Result<TestPlan> {
     // What a solution has shown holds until the next one, unless other commands or another kind of tests report them.
     let route = contents.route(&plan)?;
     let is_project = matches!(route, Some(Route::Project(_)));
+    if is_project {
+        plan.edition = choose_edition(&contents.plan, choices);
+    }
     if choices.solution.is_some() && is_project {
         return Ok(TestPlan { tests: None, helpers: [].into(), solved: Vec::new(), ..plan });
     }
     let is_script = route.is_none() && contents.script().is_some();
     let is_same_kind = if choices.was_script { is_script } else { is_project && plan.run == earlier.run };
     if choices.solution.is_none() && is_same_kind {
-        plan.tests = plan.tests.or(earlier.tests);
+        if plan.edition == earlier.edition {
+            plan.tests = plan.tests.or(earlier.tests);
+        }
         plan.helpers.extend(earlier.helpers);
         plan.solved.extend(earlier.solved);
     }
     Ok(plan)
+}
+
+/// Returns the rules for a project whose folder has the plan `own`. Other rules could rename its tests, and criteria
+/// and hidden tests refer to those names.
+fn choose_edition(own: &TestPlan, choices: &Choices) -> Edition {
+    let keeps_command = |before: Option<&TestPlan>| {
+        let before = before.and_then(|plan| plan.run.clone());
+        choices.run.as_deref().is_none_or(|run| plan::command(run) == before)
+    };
+
+    if own.tests.is_some() && keeps_command(Some(own)) {
+        return own.edition;
+    }
+    match choices.earlier_edition {
+        Some(earlier) if keeps_command(choices.earlier.as_ref()) => earlier.max(own.edition),
+        _ => Edition::NEWEST,
+    }
 }
 
 /// Fails if the plan asks for something that the bundle can't give, or shows that the bundle is the solution.

@@ -6,30 +6,28 @@ use std::path::Path;
 
 use lectern_session::{Error, Result};
 use serde_json::{Value, json};
-use zip::ZipArchive;
 
+use crate::edition::Edition;
 use crate::expected_tests::ExpectedTests;
 
 /// The file with the plan, at the top of a bundle.
 pub const PLAN_FILE: &str = "lectern-tests.json";
-/// An empty entry in the zip file of a bundle that runners before 0.6 would misgrade. They refuse any path that has a
-/// `.` as a part, and quote it in their error.
-pub(crate) const RUNNER_GUARD: &str = "./These tests need lectern-runner 0.6 or later";
 
 /// Returns true if a zip file's entry exists only to stop older runners.
 pub fn is_runner_guard(name: &str) -> bool {
-    name.ends_with(RUNNER_GUARD)
+    Edition::ALL.iter().any(|edition| name.ends_with(edition.runner_guard()))
 }
 
 /// Returns true if a path is a zip file that was uploaded with its plan.
 pub fn is_guarded(path: &Path) -> bool {
-    let archive = File::open(path).ok().filter(|_| path.is_file()).and_then(|file| ZipArchive::new(file).ok());
-    archive.is_some_and(|archive| archive.file_names_raw().any(|name| name.ends_with(RUNNER_GUARD.as_bytes())))
+    path.is_file() && File::open(path).ok().and_then(Edition::of_zip).is_some()
 }
 
 /// What the instructor has chosen, and what their solution has shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TestPlan {
+    /// The rules for a project's commands and files.
+    pub edition: Edition,
     /// The command that builds a project.
     pub build: Option<String>,
     /// The command that runs a project's tests.
@@ -63,6 +61,10 @@ impl TestPlan {
             let paths = || paths(value).ok_or_else(|| wrong("a list of paths inside the project"));
 
             match field.as_str() {
+                "rules" => {
+                    let known = Edition::ALL.into_iter().find(|edition| value == edition.name());
+                    plan.edition = known.ok_or_else(|| wrong("\"0.6\", \"0.7\" or a newer version of Lectern"))?;
+                }
                 "build" => plan.build = command()?,
                 "run" => plan.run = command()?,
                 "doctests" => plan.doctests = switch()?,
@@ -83,6 +85,9 @@ impl TestPlan {
     /// Returns the text of [`PLAN_FILE`], with one file or test on each line.
     pub fn to_text(&self) -> String {
         let mut fields = Vec::new();
+        if self.edition != Edition::default() {
+            fields.push(format!("\"rules\": \"{}\"", self.edition.name()));
+        }
         for (name, command) in [("build", &self.build), ("run", &self.run)] {
             fields.extend(command.iter().map(|command| format!("\"{name}\": {}", json!(command))));
         }
@@ -130,6 +135,7 @@ mod tests {
 
         let plan = TestPlan {
             run: Some("echo \"a\"\nmake".into()),
+            edition: Edition::V0_7,
             doctests: true,
             helpers: ["a.h".to_owned()].into(),
             solved: vec!["src/a.c".into()],
@@ -145,6 +151,7 @@ mod tests {
     fn unusable_plan_is_refused() {
         for (text, reason) in [
             ("{", "is not JSON"),
+            (r#"{"rules": "0.8"}"#, "a newer version of Lectern for `rules`"),
             ("[]", "must be an object"),
             (r#"{"tests": []}"#, "lists no tests"),
             (r#"{"tests": [{"name": "a"}], "weights": 1}"#, "the field `weights`"),

@@ -72,7 +72,7 @@ impl Entry {
     /// Returns true if a person who reviews the tests should read this file. That applies to scripts, package
     /// manifests and the instructor's commands, but not to lock files.
     pub fn is_for_review(&self) -> bool {
-        let is_lock = self.file_name().contains("lock") || self.file_name() == "go.sum";
+        let is_lock = project::names::is_lock_file(&self.name);
         let has_commands = self.file_name() == PLAN_FILE && !self.text.is_empty();
         (self.is_script() || self.is_manifest() || self.is_project_manifest() || has_commands) && !is_lock
     }

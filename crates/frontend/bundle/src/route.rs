@@ -5,7 +5,7 @@ use lectern_session::Result;
 use crate::discovery::{Framework, UnitTests};
 use crate::plan::TestPlan;
 use crate::project::Project;
-use crate::test_files::TestFiles;
+use crate::test_files::{TestFiles, file_name};
 
 /// How a bundle's tests are run.
 #[derive(Clone, Debug, PartialEq)]
@@ -63,7 +63,17 @@ impl Route {
 }
 
 /// Explains what a bundle without tests lacks. It is meant to follow the bundle's name.
-pub fn explain_no_tests(paths: &[String]) -> String {
+pub fn explain_no_tests(paths: &[String], files: &TestFiles) -> String {
+    for (path, text) in files.manifests.iter().filter(|(path, _)| file_name(path) == "package.json") {
+        if let Err(error) = serde_json::from_str::<serde_json::Value>(text) {
+            return format!("has a {} that is not JSON: {error}", lectern_text::clean(path));
+        }
+    }
+    if let Some(path) = files.discovery.skipping_file() {
+        let path = lectern_text::clean(path);
+        return format!("has only tests that are skipped, as in {path}. Remove their `skip` decorators in this copy");
+    }
+
     format!(
         "has no tests that Lectern knows. If a command runs them, give it with --run. Without that, the folder needs a \
          package.json with a test script, a Cargo.toml, a go.mod, a CMakeLists.txt, a Makefile with the target `test`, \

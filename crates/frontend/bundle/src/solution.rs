@@ -9,6 +9,7 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use lectern_session::{Error, Result};
+use lectern_text::languages;
 use zip::ZipArchive;
 
 use crate::archive::{Built, Edits, Listing, list_files};
@@ -53,11 +54,31 @@ impl Sample {
         fs::read(path).map(Some).map_err(|error| Error::io(path, error))
     }
 
-    /// Returns true if the sample has source code that the bundle lacks.
-    fn adds_code(&self, given: &BTreeSet<&str>, project: &Project) -> bool {
-        let mut added = self.files.keys().filter(|name| !given.contains(name.as_str()));
-        added.any(|name| names::is_source(name) && !project.ignores(name))
+    /// Returns the files that the bundle lacks, and that a person may have written to solve the task.
+    fn added_files(&self, given: &BTreeSet<&str>, project: &Project) -> Result<Vec<&str>> {
+        let mut added = Vec::new();
+        for name in self.files.keys().map(String::as_str).filter(|name| !given.contains(name)) {
+            let is_other = project.ignores(name) || names::is_documentation(name) || names::is_leftover(name);
+            if !is_other && !names::is_compiled(&self.read(name)?.unwrap_or_default()) {
+                added.push(name);
+            }
+        }
+        Ok(added)
     }
+}
+
+/// Returns true if the `text` of the file `user` reads or imports the file `added`. Writing to it doesn't count.
+fn uses(user: &str, text: &str, added: &str) -> bool {
+    let name = file_name(added);
+    let mut before_names = text.match_indices(name).map(|(at, _)| text[..at].trim_end()).peekable();
+    if before_names.peek().is_some() {
+        return !before_names.any(|before| before.ends_with('>') || before.ends_with(" tee"));
+    }
+
+    // An import leaves out the extension, which both files then share.
+    let mut words = text.split(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter));
+    Path::new(user).extension() == Path::new(added).extension()
+        && words.any(|word| word.eq_ignore_ascii_case(names::stem(added)))
 }
 
 /// How a file of the bundle relates to the samples.
@@ -68,6 +89,8 @@ struct Version {
     /// Whether the starter's copy is the same. `None` if there is no starter code, or it lacks the file.
     is_as_starter: Option<bool>,
     is_compiled: bool,
+    /// True if it uses a file that only the solution has.
+    uses_added: bool,
 }
 
 /// Compares files, whatever their line ends are.
@@ -80,6 +103,7 @@ fn compare_files(
     given: &BTreeSet<&str>,
     solution: &Sample,
     starter: Option<&Sample>,
+    added: &[&str],
 ) -> Result<Vec<Version>> {
     let unreadable = |error: zip::result::ZipError| Error::io(zip, io::Error::other(error));
     let mut archive = ZipArchive::new(File::open(zip).map_err(|error| Error::io(zip, error))?).map_err(unreadable)?;
@@ -97,7 +121,11 @@ fn compare_files(
         let is_as = |sample: &Sample| Ok::<_, Error>(sample.read(&name)?.map(|other| is_same(&content, &other)));
         let is_as_solution = is_as(solution)?;
         let is_as_starter = starter.map(is_as).transpose()?.flatten();
-        versions.push(Version { name, is_as_solution, is_as_starter, is_compiled: names::is_compiled(&content) });
+        let is_compiled = names::is_compiled(&content);
+
+        let text = String::from_utf8_lossy(&content);
+        let uses_added = !names::is_documentation(&name) && added.iter().any(|added| uses(&name, &text, added));
+        versions.push(Version { name, is_as_solution, is_as_starter, is_compiled, uses_added });
     }
     Ok(versions)
 }
@@ -122,13 +150,16 @@ pub(crate) fn compare(
     let given: BTreeSet<&str> = contents.files.paths().collect();
     let solution = Sample::open(folders.solution, &given)?;
     let starter = folders.starter.map(|folder| Sample::open(folder, &given)).transpose()?;
-    let versions = compare_files(zip, &given, &solution, starter.as_ref())?;
+    let added = project.map(|project| solution.added_files(&given, project)).transpose()?.unwrap_or_default();
+    let versions = compare_files(zip, &given, &solution, starter.as_ref(), &added)?;
+
+    // A stray file must not make a solved project pass for starter code. Some tools find code that nothing names.
+    let adds_work = versions.iter().any(|it| it.uses_added) || added.iter().any(|name| languages::is_code(name));
 
     let is_task =
         |it: &&Version| !restored.contains(&*it.name) && !it.is_compiled && !names::is_documentation(&it.name);
     let tasks = || versions.iter().filter(is_task);
-    let is_starter = tasks().any(|it| it.is_as_solution == Some(false))
-        || project.is_some_and(|project| solution.adds_code(&given, project));
+    let is_starter = tasks().any(|it| it.is_as_solution == Some(false)) || adds_work;
     let has_starter = is_starter || tasks().any(|it| it.is_as_starter == Some(false));
     let nested = nested_folder(folders.bundle, folders.solution);
 
@@ -146,7 +177,7 @@ pub(crate) fn compare(
         if project.is_some() && !is_changed && (is_beside || (is_solved && is_derived)) {
             comparison.edits.insert(name.clone(), None);
         } else if restored.contains(name.as_str()) {
-            if is_changed && !version.is_compiled && !name.contains("lock") {
+            if is_changed && !version.is_compiled && !names::is_lock_file(name) {
                 comparison.changed_tests.push(name.clone());
             }
         } else if is_changed || names::is_documentation(name) || (project.is_none() && contents.files.is_students(name))

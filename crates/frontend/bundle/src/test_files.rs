@@ -7,6 +7,7 @@ use lectern_session::{Error, Result};
 use lectern_text as text;
 
 use crate::discovery::{Discovery, UnitTests};
+use crate::edition::Edition;
 use crate::project;
 use crate::protection::WITHHELD_FILES;
 
@@ -87,9 +88,11 @@ impl TestFiles {
         lines.join("\n") + "\n"
     }
 
-    /// Returns whether the instructor's list names a file, or `None` if there is no list.
-    pub(crate) fn is_in_list(&self, path: &str) -> Option<bool> {
-        Some(self.listed.as_ref()?.iter().any(|line| is_within(path, line)))
+    /// Returns whether the instructor's list names a project's file, or `None` if there is no list. From release 0.7,
+    /// an empty list counts as none.
+    pub(crate) fn is_in_list(&self, path: &str, edition: Edition) -> Option<bool> {
+        let listed = self.listed.as_ref().filter(|lines| !lines.is_empty() || edition == Edition::V0_6)?;
+        Some(listed.iter().any(|line| is_within(path, line)))
     }
 
     /// Returns true if the instructor has said that a file is the students' to write.

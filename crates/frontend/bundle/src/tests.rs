@@ -39,7 +39,8 @@ fn expected_tests_stop_only_older_graders() {
 
     let saved = Bundle::open(earlier.upload_path()).unwrap();
     let bundle = saved.with_plan(&list(r#"{"tests": [{"name": "a"}, {"name": "b"}]}"#)).unwrap();
-    let files = ["run_autograder", "setup.sh", PLAN_FILE, RUNNER_GUARD].map(|name| format!("hw/{name}"));
+    let files =
+        ["run_autograder", "setup.sh", PLAN_FILE, Edition::V0_6.runner_guard()].map(|name| format!("hw/{name}"));
     assert_eq!(entry_names(bundle.upload_path()), files);
     assert_eq!(entry_names(bundle.public_path()), files[..3]);
 

@@ -5,7 +5,8 @@ use lectern_proto::v1::{self, CheckerSettings};
 use lectern_text as text;
 
 use crate::discovery::{Framework, UnitTests, test_name};
-use crate::plan::TestPlan;
+use crate::edition::Edition;
+use crate::plan::{PLAN_FILE, TestPlan};
 use crate::project::{Project, inline_tests};
 use crate::route::Route;
 use crate::test_files::{LIST_FILE, Layout, file_name, name_some};
@@ -103,7 +104,38 @@ impl Bundle {
         }
 
         notes.extend(self.unused_command_note());
+        notes.extend(self.decorator_note());
+        notes.extend(self.edition_note());
         notes
+    }
+
+    /// Warns about Gradescope's decorators, which only its own test runner reads.
+    fn decorator_note(&self) -> Option<String> {
+        let decorators: Vec<_> = self.contents.decorators.iter().collect();
+        if decorators.is_empty() || (self.route.is_none() && self.contents.script().is_some()) {
+            return None;
+        }
+        Some(format!(
+            "Gradescope's decorators have no effect unless a run_autograder runs the tests: {}. Hide tests in \
+             visibility.toml, and weight them with --criteria.",
+            name_some(&decorators)
+        ))
+    }
+
+    /// Says how to get the newest rules, if they would make a difference.
+    fn edition_note(&self) -> Option<String> {
+        let project = self.project()?;
+        let plan = TestPlan { edition: Edition::NEWEST, ..self.plan().clone() };
+        let newest = Project::find(&self.contents.files, &plan).ok()??;
+        if newest.scripts == project.scripts && newest.restored == project.restored {
+            return None;
+        }
+        Some(format!(
+            "These tests follow the rules of Lectern {}, so that their names stay. For the newest rules, put \"rules\": \
+             \"{}\" into {PLAN_FILE}, and give your solution again.",
+            project.edition.name(),
+            Edition::NEWEST.name()
+        ))
     }
 
     /// Says how to use the project's own command, if other tests take precedence over it.

@@ -86,7 +86,9 @@ fn remove_ignored_entries(submission: &Folder, path: &Path, bundle: &Bundle, pro
     for entry in top.entries()?.into_iter().filter(|entry| entry.kind != FileType::RegularFile) {
         let name = format!("{}{}", project.folder, entry.name.to_string_lossy());
         let is_given = students_files(bundle, project).iter().any(|file| Path::new(file).starts_with(&name));
-        if project.ignores(&name) && !is_given && !bundle.files.is_students(&name) {
+        let is_ignored =
+            if entry.kind == FileType::Directory { project.ignores_folder(&name) } else { project.ignores(&name) };
+        if is_ignored && !is_given && !bundle.files.is_students(&name) {
             remove(&path.join(&project.folder).join(&entry.name))?;
         }
     }
@@ -103,7 +105,7 @@ fn moved_sources<'a>(
 ) -> Vec<&'a str> {
     let own = students_files(bundle, project);
     let is_new = |path: &String| {
-        names::is_source(path)
+        project.edition.is_code(path)
             && !own.contains(path.as_str())
             && !project.restored.contains(path)
             && !ignored.contains(path)
@@ -112,7 +114,7 @@ fn moved_sources<'a>(
     if !is_whole || !submitted.iter().any(is_new) {
         return Vec::new();
     }
-    own.iter().copied().filter(|path| names::is_source(path)).collect()
+    own.iter().copied().filter(|path| project.edition.is_code(path)).collect()
 }
 
 /// Returns a submitted Rust file with the instructor's tests in place of its own.
@@ -124,6 +126,11 @@ fn with_given_tests(name: &str, submission: &Folder, given: &Folder, bundle: &Bu
     let submitted = submission.read(name, MAX_SOURCE_BYTES).ok().flatten().unwrap_or_default();
     let tests = read_text(given, name).ok().flatten().unwrap_or_default();
     Some(inline_tests::restore(&String::from_utf8_lossy(&submitted), &tests))
+}
+
+/// Returns true if the instructor's project came with a program or an object file.
+pub(super) fn has_compiled_files(bundle: &Bundle) -> bool {
+    Folder::open(bundle.folder()).is_ok_and(|given| bundle.files.paths().any(|name| is_compiled(&given, name)))
 }
 
 fn is_compiled(folder: &Folder, name: &str) -> bool {

@@ -5,6 +5,7 @@ use std::fs::{self, File};
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
+use lectern_bundle::edition::Edition;
 use lectern_bundle::{Bundle, Choices};
 use lectern_course_folder::{Archive, StoredFile};
 use lectern_features::coursework::transfer;
@@ -108,7 +109,9 @@ impl Files {
         bundles::pack(&contents, path).map_err(|error| Error::io(path, error))?;
         // The temporary path would mean nothing to the user.
         let shown = path.display().to_string();
-        let bundle = bundles::open(path, &Choices::default());
+        // Only the directory's own plan can ask for newer rules.
+        let choices = Choices { earlier_edition: Some(Edition::V0_6), ..Choices::default() };
+        let bundle = bundles::open(path, &choices);
         let bundle = bundle.map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))?;
 
         // The server's copy must stay equal to the directory, so nothing can be left out.

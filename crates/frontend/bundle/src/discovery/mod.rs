@@ -79,6 +79,11 @@ impl Discovery {
         all.filter(|path| !tests.contains_key(path)).collect()
     }
 
+    /// Returns a Python file with tests that a decorator skips.
+    pub(crate) fn skipping_file(&self) -> Option<&str> {
+        self.python.skipping_file.as_deref()
+    }
+
     /// Returns true if a C file is a test program, even one without usable tests.
     pub fn is_c_program(&self, path: &str) -> bool {
         self.c.contains_key(path)

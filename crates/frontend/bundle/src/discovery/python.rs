@@ -13,6 +13,8 @@ pub(super) struct Modules {
     functions: BTreeMap<String, Vec<String>>,
     /// The files that look like tests by their name and an assertion.
     likely: Vec<String>,
+    /// A file with tests that a decorator skips.
+    pub skipping_file: Option<String>,
     /// The setting `python_files`.
     file_patterns: Vec<String>,
     /// The setting `python_functions`.
@@ -24,6 +26,9 @@ impl Modules {
         self.functions.insert(path.into(), functions(text));
         if is_named_as_test(path) && file_name(path) != "conftest.py" && text.contains("assert") {
             self.likely.push(path.into());
+            if text.contains("@pytest.mark.skip") || text.contains("@unittest.skip") {
+                self.skipping_file = Some(path.into());
+            }
         }
     }
 

@@ -1,12 +1,12 @@
 #!/bin/bash
-# Runs the tests of a CMake project that is built, or only the one that $TEST names.
+# Runs the tests of a CMake project that is built, or only the one that $TEST names. Arguments go to CTest.
 cd build || exit
 
 has_tests() { ctest -N "$@" | grep -q 'Test  *#'; }
 if [ -n "$TEST" ] && has_tests -R "^$PATTERN\$"; then
-  exec ctest -V -R "^$PATTERN\$"
+  exec ctest -V "$@" -R "^$PATTERN\$"
 elif has_tests; then
-  exec ctest -V --timeout 60
+  exec ctest -V --timeout 60 "$@"
 fi
 
 # Many projects build their test programs, but don't register them with CTest.

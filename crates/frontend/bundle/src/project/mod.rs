@@ -1,18 +1,22 @@
 //! Recognises a project that has its own test command, and tells the instructor's files from the students'.
 
+mod command_line;
 pub mod inline_tests;
 pub mod names;
 mod recipes;
+mod scripts;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_session::{Error, Result};
 use lectern_text as text;
 
+use crate::edition::Edition;
 use crate::plan::TestPlan;
 use crate::test_files::{TestFiles, file_name};
 use recipes::RECIPES;
 pub use recipes::Recipe;
+pub use scripts::Scripts;
 
 /// A repository with tests, and the commands that run them.
 #[derive(Clone, Debug, PartialEq)]
@@ -25,6 +29,10 @@ pub struct Project {
     pub build: Option<String>,
     /// The instructor's test command, which replaces the recipe's.
     pub run: Option<String>,
+    /// The rules that chose the scripts and the restored files.
+    pub edition: Edition,
+    /// What a runner starts.
+    pub scripts: Box<Scripts>,
     /// True if the recipe has to download packages, which needs an approval.
     pub downloads: bool,
     /// The files that replace a student's copies.
@@ -50,6 +58,13 @@ impl Project {
         // The usual spelling of a recipe's command selects it, with its options for a report.
         let named = plan.run.as_deref().and_then(|run| usable.iter().find(|it| it.0.commands.contains(&run)));
         let run = plan.run.clone().filter(|_| named.is_none());
+
+        // With arguments, it still runs beside its own manifest, unless they lead there themselves.
+        let with_arguments = candidates.iter().copied().find(|(recipe, path)| {
+            let folder = path.split_once('/').map(|(folder, _)| folder);
+            let starts_tool = |run: &str| recipe.is_started_by(run) && folder.is_none_or(|it| !run.contains(it));
+            plan.edition >= Edition::V0_7 && run.as_deref().is_some_and(starts_tool)
+        });
         let found = match (named.or(usable.first()), &run) {
             (Some(found), None) => Some(**found),
             (_, Some(_)) => candidates.first().copied(),
@@ -57,8 +72,9 @@ impl Project {
             (None, None) => return Ok(None),
         };
 
-        // An instructor's commands start at the top of the project, as they would in a shell.
-        let (recipe, manifest) = found.filter(|(_, path)| run.is_none() || !path.contains('/')).unzip();
+        // Other commands start at the top of the project, as they would in a shell.
+        let found = found.filter(|(_, path)| run.is_none() || !path.contains('/'));
+        let (recipe, manifest) = with_arguments.or(found).unzip();
         let manifest = manifest.unwrap_or_default();
         let own_manifests = manifests.iter().filter(|(path, _)| recipe.is_some_and(|it| names::is_own_file(it, path)));
         let makefiles = manifests.iter().filter(|(path, _)| names::is_makefile(path));
@@ -68,13 +84,18 @@ impl Project {
             folder: manifest.strip_suffix(file_name(manifest)).unwrap_or_default().to_owned(),
             build: plan.build.clone(),
             run,
+            edition: plan.edition,
+            scripts: Box::default(),
             downloads: recipe.is_some_and(|it| own_manifests.into_iter().any(|(_, text)| (it.downloads)(text))),
             restored: BTreeSet::new(),
-            stems: names::source_stems(files.paths().chain(plan.solved.iter().map(String::as_str))),
+            stems: names::source_stems(files.paths().chain(plan.solved.iter().map(String::as_str)), plan.edition),
             solved: plan.solved.clone(),
             makefiles: makefiles.map(|(_, text)| text.as_str()).collect::<Vec<_>>().join("\n"),
         };
         project.restored = project.choose_restored(files, plan);
+
+        let package = manifests.get(&format!("{}package.json", project.folder));
+        *project.scripts = Scripts::of(&project, package.map_or("", String::as_str));
         Ok(Some(project))
     }
 
@@ -85,13 +106,13 @@ impl Project {
         let mentioned: BTreeSet<&str> = words.collect();
 
         let is_guessed = |path: &str| {
-            let is_test = files.looks_like_test(path) || names::is_test_program(path, &self.stems);
+            let is_test = files.looks_like_test(path) || names::is_test_program(path, &self.stems, self.edition);
             let is_started = names::is_test_script(path) && mentioned.contains(file_name(path));
             is_test || is_started || self.is_found_by_tool(path) || plan.helpers.contains(path)
         };
 
         let is_restored = |path: &&str| {
-            let is_chosen = files.is_in_list(path).unwrap_or_else(|| is_guessed(path));
+            let is_chosen = files.is_in_list(path, self.edition).unwrap_or_else(|| is_guessed(path));
             (is_chosen || self.is_manifest(path)) && !files.is_students(path)
         };
         files.paths().filter(is_restored).map(str::to_owned).collect()
@@ -111,21 +132,16 @@ impl Project {
 
     /// Returns true if a file that a student has added could change which tests run, or how.
     pub fn ignores(&self, path: &str) -> bool {
-        // make would take such a file as the finished target, and skip its commands.
-        let is_target = !file_name(path).contains('.') && recipes::has_target(&self.makefiles, file_name(path));
         // Rust's modules must stay, because the student's code declares them. Their tests are taken out instead.
-        let is_test = names::is_test_program(path, &self.stems) && !inline_tests::is_rust(path);
-        is_target || is_test || self.is_found_by_tool(path)
+        let is_test = names::is_test_program(path, &self.stems, self.edition) && !inline_tests::is_rust(path);
+        is_test || self.ignores_folder(path)
     }
 
-    /// Returns the command that builds the project. It may be empty.
-    pub fn build_command(&self) -> &str {
-        self.build.as_deref().or(self.recipe.map(|recipe| recipe.build)).unwrap_or_default()
-    }
-
-    /// Returns the command that runs the tests.
-    pub fn test_command(&self) -> &str {
-        self.run.as_deref().or(self.recipe.map(|recipe| recipe.test)).unwrap_or_default()
+    /// Returns true if a tool would take anything at this path, even a folder, as its own.
+    pub fn ignores_folder(&self, path: &str) -> bool {
+        // make would take it as the finished target, and skip its commands.
+        let is_target = !file_name(path).contains('.') && recipes::has_target(&self.makefiles, file_name(path));
+        is_target || self.is_found_by_tool(path)
     }
 
     /// Returns the test command as people type it.

@@ -5,12 +5,9 @@ use std::collections::BTreeSet;
 use lectern_grading::test_names::matches_wildcards;
 
 use super::Recipe;
+use crate::edition::Edition;
 use crate::test_files::{C_LIBRARIES, file_name};
 
-const SOURCE_EXTENSIONS: [&str; 22] = [
-    "c", "cc", "cpp", "cs", "cxx", "go", "h", "hpp", "hs", "java", "js", "kt", "ml", "php", "pl", "py", "rb", "rs",
-    "scala", "sh", "swift", "ts",
-];
 const MAKEFILES: [&str; 3] = ["GNUmakefile", "makefile", "Makefile"];
 /// The build files of the tools that have no recipe, and of those that projects combine with others.
 const BUILD_FILES: [&str; 28] = [
@@ -104,9 +101,15 @@ pub fn is_build_file(path: &str) -> bool {
     is_makefile(path) || matches_any(&BUILD_FILES, path)
 }
 
-/// Returns true if a file has the extension of a programming language.
-pub fn is_source(path: &str) -> bool {
-    path.rsplit_once('.').is_some_and(|(_, extension)| SOURCE_EXTENSIONS.contains(&extension))
+/// Returns true for a file in which a package manager records versions.
+pub fn is_lock_file(path: &str) -> bool {
+    matches_any(&["*.lock", "*.lockfile", "*-lock.json", "*-lock.yaml", "npm-shrinkwrap.json", "go.sum"], path)
+}
+
+/// Returns true for a file that a run, a build or an editor leaves behind.
+pub(crate) fn is_leftover(path: &str) -> bool {
+    let is_output = matches_any(&["*.log", "*.out", "*.gc*", "build/", "coverage/", "dist/"], path);
+    is_output || is_lock_file(path) || matches_any(&[".*", "*~", "*.bak", "*.orig", "*.tmp"], path)
 }
 
 pub(crate) fn is_documentation(path: &str) -> bool {
@@ -139,18 +142,26 @@ pub fn is_compiled(start: &[u8]) -> bool {
     MAGIC_NUMBERS.iter().any(|magic| start.starts_with(magic))
 }
 
-fn stem(path: &str) -> &str {
-    file_name(path).rsplit_once('.').map_or("", |(stem, _)| stem)
+pub(crate) fn stem(path: &str) -> &str {
+    let name = file_name(path);
+    name.rsplit_once('.').map_or(name, |(stem, _)| stem)
+}
+
+fn may_be_program(path: &str, edition: Edition) -> bool {
+    match edition {
+        Edition::V0_6 => edition.is_code(path),
+        Edition::V0_7 => !is_documentation(path),
+    }
 }
 
 /// Returns the names of the source files among `paths`, without their folders and extensions.
-pub fn source_stems<'a>(paths: impl Iterator<Item = &'a str>) -> BTreeSet<String> {
-    paths.filter(|path| is_source(path)).map(|path| stem(path).to_owned()).collect()
+pub fn source_stems<'a>(paths: impl Iterator<Item = &'a str>, edition: Edition) -> BTreeSet<String> {
+    paths.filter(|path| may_be_program(path, edition)).map(|path| stem(path).to_owned()).collect()
 }
 
 /// Returns true for names such as `test_half.c` and `tests/half.c`. `half_test.c` needs `half` among the
 /// [`source_stems`], because `primality_test.c` may be the task.
-pub fn is_test_program(path: &str, stems: &BTreeSet<String>) -> bool {
+pub fn is_test_program(path: &str, stems: &BTreeSet<String>, edition: Edition) -> bool {
     let is_test = |word: &str| matches!(word, "test" | "tests" | "Test" | "Tests");
     let own = stem(path);
     let is_camel_case = own.strip_prefix("Test").is_some_and(|rest| rest.starts_with(char::is_uppercase));
@@ -160,7 +171,7 @@ pub fn is_test_program(path: &str, stems: &BTreeSet<String>) -> bool {
         || own.split(['_', '-']).next().is_some_and(is_test)
         || is_camel_case
         || subject.is_some_and(|subject| stems.contains(subject));
-    is_source(path) && is_named
+    may_be_program(path, edition) && is_named
 }
 
 #[cfg(test)]
@@ -176,10 +187,11 @@ mod tests {
             ("half_test.go", true),
             ("primality_test.c", false),
             ("testament.py", false),
-            ("tests/1.out", false),
+            ("test_half.rkt", true),
+            ("test_plan.md", false),
         ] {
-            let stems = source_stems(["src/half.go", path].into_iter());
-            assert_eq!(is_test_program(path, &stems), expected, "{path}");
+            let stems = source_stems(["src/half.go", path].into_iter(), Edition::NEWEST);
+            assert_eq!(is_test_program(path, &stems, Edition::NEWEST), expected, "{path}");
         }
     }
 }

@@ -1,5 +1,7 @@
 //! The commands that fetch, build and test a project, for each kind of manifest. To support another tool, add a row.
 //!
+//! Stored tests depend on each `test` and `single` as it is. Newer tests take theirs from [`super::Scripts`].
+//!
 //! The commands run in bash, in the manifest's folder. They can use these variables:
 //!
 //! - `CACHE` is a folder that the preparation fills, and every run can read.
@@ -36,6 +38,13 @@ pub struct Recipe {
     pub test: &'static str,
     /// Runs one test, after a crash or an endless loop has kept it from running.
     pub single: &'static str,
+}
+
+impl Recipe {
+    /// Returns true if a command starts this recipe's tool.
+    pub(super) fn is_started_by(&self, command: &str) -> bool {
+        command.split_whitespace().next() == self.commands[0].split(' ').next()
+    }
 }
 
 impl PartialEq for Recipe {
@@ -227,7 +236,7 @@ pub(super) fn has_target(makefile: &str, name: &str) -> bool {
     targets.any(|target| target == name)
 }
 
-fn parse_package(manifest: &str) -> serde_json::Value {
+pub(super) fn parse_package(manifest: &str) -> serde_json::Value {
     serde_json::from_str(manifest).unwrap_or_default()
 }
 

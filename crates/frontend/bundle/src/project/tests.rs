@@ -3,13 +3,15 @@ use std::io::Read as _;
 
 use zip::ZipArchive;
 
-use crate::plan::{PLAN_FILE, RUNNER_GUARD, TestPlan};
+use crate::edition::Edition;
+use crate::plan::{PLAN_FILE, TestPlan};
 use crate::route::Route;
 use crate::tests::folder;
 use crate::{Bundle, Choices, preparation};
 
 type Files<'a> = &'a [(&'a str, &'a str)];
 
+const RUNNER_GUARD: &str = "./These tests need lectern-runner";
 const MAKEFILE: (&str, &str) = ("Makefile", "test: check.c half.c\n\tcc check.c half.c && ./a.out");
 const STARTER: Files = &[MAKEFILE, ("check.c", "main"), ("half.c", "stub"), ("half.h", "header"), ("README.md", "")];
 const SOLUTION: Files = &[MAKEFILE, ("check.c", "main"), ("half.c", "secret"), ("half.h", "header")];
@@ -56,11 +58,11 @@ fn manifest_selects_the_recipe() {
         ("Cargo.toml", "[dev-dependencies]\nrand = \"0.8\"".into(), "cargo test", true),
         ("src/go.mod", "module a\nrequire b v1".into(), "go test", true),
         ("CMakeLists.txt", "include(FetchContent)".into(), "ctest", true),
-        ("Makefile", "X := 1\nall check: a".into(), "make -k check", false),
+        ("Makefile", "X := 1\nall check: a".into(), "make_and_run check", false),
     ] {
         let bundle = open(&[(manifest, &text), ("notes.txt", "")], &Choices::default());
 
-        assert!(bundle.project().unwrap().test_command().contains(sign), "{text}");
+        assert!(bundle.project().unwrap().scripts.test.contains(sign), "{text}");
         assert_eq!(bundle.has_setup, downloads, "{text}");
         assert!(uploaded(&bundle).contains(RUNNER_GUARD));
     }
@@ -74,7 +76,7 @@ fn folders_of_release_0_5_keep_their_route() {
     assert!(bundle.file_notes().iter().any(|note| note.contains("--run 'make test'")));
     assert!(!uploaded(&bundle).contains(RUNNER_GUARD));
 
-    assert_eq!(open(files, &run("make test")).project().unwrap().test_command(), "make -k test");
+    assert_eq!(open(files, &run("make test")).project().unwrap().short_command(), "make test");
     assert_eq!(open(files, &Choices { doctests: true, ..Choices::default() }).declared_total, Some(20_000));
 }
 
@@ -152,11 +154,12 @@ fn classroom_repository_restores_its_manifest() {
 fn corrected_tests_keep_their_plan() {
     let text = r#"{"run": "./check", "helpers": ["half.h"], "tests": [{"name": "a"}]}"#;
     let earlier = Some(TestPlan::parse(text).unwrap());
-    let corrected = open(STARTER, &Choices { earlier: earlier.clone(), ..Choices::default() });
+    let earlier_edition = Some(Edition::V0_6);
+    let corrected = open(STARTER, &Choices { earlier: earlier.clone(), earlier_edition, ..Choices::default() });
     assert_eq!(Some(corrected.plan()), earlier.as_ref());
 
-    let other = open(STARTER, &Choices { earlier: earlier.clone(), ..run("") });
-    assert_eq!(other.plan(), &TestPlan::default());
+    let other = open(STARTER, &Choices { earlier: earlier.clone(), earlier_edition, ..run("") });
+    assert_eq!(other.plan(), &TestPlan { edition: Edition::NEWEST, ..TestPlan::default() });
     let script = open(&[("run_autograder", "")], &Choices { earlier, ..Choices::default() });
     assert_eq!(script.plan(), &TestPlan::default());
 }
@@ -176,4 +179,86 @@ fn approval_covers_manifests_and_commands() {
     let entries = preparation::entries(File::open(bundle.upload_path()).unwrap()).unwrap();
     let shown: Vec<_> = entries.iter().filter(|it| it.is_for_review()).map(|it| (&*it.name, &*it.text)).collect();
     assert_eq!(shown, [("go.mod", "module a"), (PLAN_FILE, "run: go test ./a")]);
+}
+
+#[test]
+fn stored_projects_keep_their_rules() {
+    let files = [("go.mod", "module a"), ("a_test.go", ""), ("test-files.txt", "# none")];
+    let text = r#"{"run": "go test -v .", "tests": [{"name": "TestA"}]}"#;
+    let earlier = TestPlan::parse(text).ok();
+    let repeated = Choices { earlier, earlier_edition: Some(Edition::V0_6), ..run("go test -v .") };
+    let with_plan = |plan| [&files[..], &[(PLAN_FILE, plan)]].concat();
+    let guard = |bundle: &Bundle| Edition::of_zip(File::open(bundle.upload_path()).unwrap());
+
+    let upgraded = open(&with_plan(r#"{"rules": "0.7"}"#), &repeated);
+    assert_eq!(restored(&upgraded), ["a_test.go", "go.mod"]);
+    assert_eq!((guard(&upgraded), &upgraded.plan().tests), (Some(Edition::V0_7), &None));
+
+    let recorded = with_plan(text);
+    for old in [open(&files, &repeated), open(&recorded, &Choices::default()), solved(&recorded, &[("a.go", "")], None)]
+    {
+        let scripts = &old.project().unwrap().scripts;
+        assert_eq!((&*scripts.test, &*scripts.single), ("go test -v .", ""));
+        assert_eq!(restored(&old), ["go.mod"]);
+        assert_eq!(guard(&old), Some(Edition::V0_6));
+        assert_eq!(old.setup_digest, upgraded.setup_digest);
+        assert!(old.file_notes().concat().contains("rules of Lectern 0.6"));
+    }
+}
+
+#[test]
+fn options_never_collide() {
+    for (script, command, expected) in [
+        ("jest --bail 2 -w 4 src", "npm test -- add", "'jest src add --ci "),
+        ("tsc && jest --maxWorkers=2 && eslint .", "npm test", "tests.json\" && eslint .'"),
+        ("mocha -R nyan -b \\\"a b\\\"", "A=1 npm run test --silent", "'export A=1 && mocha \"a b\" $("),
+        ("node --test --test-reporter spec", "npm t a.js", "'node --test-reporter=tap --test a.js'"),
+        ("npm test", "npm test", "npm test"),
+        ("", "npx vitest --reporter=dot a", "npx vitest a --run "),
+        ("", "cargo test -q --test a -- --ignored", "cargo test --test a --no-fail-fast -- --ignored"),
+        ("", "cd a&&go test -json . -args b", "cd a && go test . -v -args b"),
+        ("", "pip install pytest && python3 -m pytest a", "install pytest && python3 -m pytest a --maxfail=0"),
+        ("", "make clean && make test", "\nmake clean && make_and_run test"),
+        ("", "go test -json | tee log", "go test -json | tee log"),
+    ] {
+        let package = format!(r#"{{"scripts": {{"test": "{script}"}}}}"#);
+        let bundle = open(&[("package.json", &package)], &run(command));
+
+        let test = &bundle.project().unwrap().scripts.test;
+        assert!(test.contains(expected), "{test}");
+    }
+}
+
+#[test]
+fn added_file_shows_a_starter_in_any_language() {
+    for extension in [".js", ".mjs", ".unheard", ""] {
+        let [test, helper, task] = ["test_price", "rate", "price"].map(|stem| format!("{stem}{extension}"));
+        let starter =
+            [("Makefile", "test:\n\trun >shown.txt"), (test.as_str(), "import price, rate"), (helper.as_str(), "2")];
+        let solution = [&starter[..], &[(task.as_str(), "secret")]].concat();
+        assert_eq!(restored(&solved(&starter, &solution, None)), ["Makefile", helper.as_str(), test.as_str()]);
+
+        let with_strays = [&solution[..], &[("price.log", ""), ("shown.txt", ""), ("import.txt", "")]].concat();
+        assert!(!uploaded(&solved(&solution, &with_strays, None)).contains("secret"));
+    }
+}
+
+#[test]
+fn ignored_decorators_are_named() {
+    let test = ("test_a.py", "import gradescope_utils\n@weight(2)\n@visibility('hidden')\ndef test_a(): assert 1");
+    let notes = |files: Files| open(files, &Choices::default()).file_notes().concat();
+
+    assert!(notes(&[test]).contains("@visibility, @weight"));
+    assert_eq!(notes(&[test, ("run_autograder", "")]), "");
+}
+
+#[test]
+fn refusal_names_its_cause() {
+    for (file, cause) in [
+        (("package.json", r#"{"scripts": {},}"#), "trailing comma at line 1"),
+        (("test_a.py", "@pytest.mark.skip\ndef test_a(): assert 1"), "skipped, as in test_a.py"),
+    ] {
+        let error = Bundle::open(folder(&[file]).path()).unwrap_err().to_string();
+        assert!(error.contains(cause), "{error}");
+    }
 }
