@@ -29,7 +29,7 @@ pub(crate) fn describe(workspace: &Workspace) -> String {
     };
     // Tools write these themselves.
     let is_edit = |path: &str| {
-        !path.contains("lock") && !path.split('/').any(|part| names::is_built_folder(part) || part == "build")
+        !names::is_lock_file(path) && !path.split('/').any(|part| names::is_built_folder(part) || part == "build")
     };
 
     let restored = bundle.restored_files();
