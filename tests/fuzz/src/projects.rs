@@ -28,6 +28,10 @@ pub(crate) fn test_output(bytes: &[u8]) {
     for test in solution.tests.iter().chain(&student.tests) {
         assert_eq!(test.score > 0, test.status == Status::Passed, "{test:?}");
     }
+    // Conflicting verdicts get no score.
+    if student.damage.is_some() {
+        return;
+    }
     for test in solution.tests.iter().filter(|test| test.status == Status::Passed) {
         assert!(student.tests.iter().any(|found| found.name == test.name), "{solution:?} against {student:?}");
     }

@@ -6,10 +6,10 @@ use std::sync::LazyLock;
 use fancy_regex::Regex;
 
 use super::reading::{Format, Reading};
-use super::{POINT, status};
+use super::{POINT, noise, status};
 use crate::Test;
 
-/// A longer line isn't searched for a result.
+/// Only the end of a longer line is searched for a result.
 const MAX_LINE_BYTES: usize = 2_000;
 /// Matches no line.
 const NEVER: &str = r"^\b\B";
@@ -38,7 +38,7 @@ const ROWS: [Row; 4] = [
         suite: NEVER,
         start: r"^\[ RUN      \] (?<name>\S+)",
         output: NEVER,
-        result: r"\[ +(?:(?<passed>OK)|(?<skipped>SKIPPED)|FAILED) +\] (?<name>[^\s,]+)(?:, where .*)? \(\d+ ms\)$",
+        result: r"\[ +(?:(?<passed>OK)|(?<skipped>SKIPPED)|FAILED) +\] (?<name>[^\s,]+)(?:, where (?<parameters>.*))? \(\d+ ms\)$",
         verdict: NEVER,
         end: r"^\[-{10}\]|^make(?:\[\d+\])?: ",
     },
@@ -125,6 +125,9 @@ impl Progress {
         if let (Some(place), Some(message)) = (part("place"), part("message")) {
             test.output = format!("{place}: {message}");
         }
+        if let Some(parameters) = part("parameters") {
+            test.output.extend([parameters, "\n"]);
+        }
 
         // Go prints a panic after the results of a subtest and of its parents.
         let is_failed_child = |current: &usize| {
@@ -145,7 +148,7 @@ fn read(index: usize, output: &str) -> Reading {
     let mut running = None;
 
     for line in output.lines() {
-        let searched = if line.len() > MAX_LINE_BYTES { "" } else { line };
+        let searched = noise::tail(line, MAX_LINE_BYTES);
 
         if let Ok(Some(result)) = result.captures(searched) {
             progress.finish(&result);

@@ -10,6 +10,7 @@ mod ctest;
 mod jest;
 mod junit;
 mod lines;
+mod noise;
 mod reading;
 mod tap;
 mod verdicts;
@@ -21,8 +22,9 @@ use crate::expected::TestList;
 use crate::safe_folder::Folder;
 use crate::{Bundle, Origin, Report, Status, Test};
 pub use junit::{junit, junit_with};
-pub use reading::{Format, Reading, Run};
+pub use reading::{Damage, Format, Reading, Run};
 pub use tap::tap;
+pub(crate) use verdicts::explanations;
 
 const POINT: i64 = lectern_grading::points::POINT;
 /// The maximum size of all reports together, in bytes.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_bundle::expected_tests::ExpectedTests;
 
+use super::noise::{self, Names};
 use super::{Counting, POINT, ctest, jest, junit, lines, status, tap, verdicts};
 use crate::contracts::c::reports_failure;
 use crate::{Status, Test};
@@ -28,6 +29,15 @@ pub enum Format {
     ExitCode,
 }
 
+/// Why a test that has run may lack its result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Damage {
+    /// Other output is mixed into the results, or a report is malformed.
+    Garbled,
+    /// The command printed more than is kept.
+    Truncated,
+}
+
 /// The results in one format.
 #[derive(Debug)]
 pub struct Reading {
@@ -41,6 +51,8 @@ pub struct Reading {
     pub is_interrupted: bool,
     /// True if a file of tests failed as a whole.
     pub lacks_file: bool,
+    /// Why results may be lost.
+    pub damage: Option<Damage>,
 }
 
 /// What a run of the test command has left.
@@ -57,14 +69,17 @@ pub struct Run<'a> {
 
 impl Reading {
     pub(crate) fn new(format: Format, tests: Vec<Test>) -> Self {
-        Self { format, tests, unfinished: Vec::new(), is_interrupted: false, lacks_file: false }
+        Self { format, tests, unfinished: Vec::new(), is_interrupted: false, lacks_file: false, damage: None }
     }
 
     /// Reads a run. The format is the one that has most of the `expected` tests, or else the most exact one that has
     /// any tests.
     pub fn of(run: &Run, expected: Option<&ExpectedTests>) -> Self {
-        let names: BTreeSet<&str> = expected.iter().flat_map(|list| &list.0).map(|test| test.name.as_str()).collect();
-        let verdicts = verdicts::read(run.output, &names);
+        let mut names = Names::new();
+        for test in expected.iter().flat_map(|list| &list.0) {
+            *names.entry(&test.name).or_default() += 1;
+        }
+        let verdicts = verdicts::read(run.output, &names, run.failure.is_none());
         let by_exit_code = read_exit_code(run, &verdicts);
 
         let printed_xml = run.output.find("<testsuite").map(|start| read_xml(&run.output[start..]));
@@ -72,22 +87,27 @@ impl Reading {
         readings.extend(printed_xml);
         readings.push(ctest::read(run.output));
         readings.extend(lines::read_all(run.output));
-        readings.push(read_tap(run.output, Format::Named));
-        // Failures alone may be the program's own log, so they define no tests.
-        if expected.is_some() || verdicts.tests.iter().any(|test| test.status == Status::Passed) {
+        readings.push(read_tap(&noise::separate_tap(run.output, &names), Format::Named));
+        // Failures alone may be the program's own log, so they define no tests. These lines name no suite.
+        let has_passed = verdicts.tests.iter().any(|test| test.status == Status::Passed);
+        if expected.map_or(has_passed, |list| list.0.iter().any(|test| test.suite.is_empty())) {
             readings.push(verdicts);
         }
+        let damage = readings.iter().find_map(|reading| reading.damage);
         readings.retain(|reading| !reading.is_empty());
         readings.push(by_exit_code);
 
         // The first of equals wins.
-        let matches = |reading: &Self| reading.all().filter(|test| names.contains(test.name.as_str())).count();
+        let matches = |reading: &Self| names.values().sum::<usize>() - reading.missing(&names).values().sum::<usize>();
         let best = readings.into_iter().rev().max_by_key(matches);
         let mut reading = best.expect("the exit code is always a reading");
 
         if reading.format == Format::ExitCode && expected.is_some() && matches(&reading) == 0 {
             reading.tests.clear();
             reading.is_interrupted = true;
+        }
+        if matches(&reading) == 0 {
+            reading.damage = damage;
         }
         if reading.format == Format::Go {
             reading.replace_parents(&names);
@@ -97,6 +117,17 @@ impl Reading {
             test.output.clear();
         }
         reading
+    }
+
+    /// Returns how many tests of each `expected` name haven't started.
+    pub(super) fn missing<'a>(&self, expected: &Names<'a>) -> Names<'a> {
+        let mut missing = expected.clone();
+        for test in self.all() {
+            if let Some(count) = missing.get_mut(test.name.as_str()) {
+                *count = count.saturating_sub(1);
+            }
+        }
+        missing
     }
 
     fn all(&self) -> impl Iterator<Item = &Test> {
@@ -125,7 +156,7 @@ impl Reading {
 
     /// Counts Go's subtests instead of their parents, unless a parent is `expected`. If a parent fails although none of
     /// its subtests does, they fail with it.
-    fn replace_parents(&mut self, expected: &BTreeSet<&str>) {
+    fn replace_parents(&mut self, expected: &Names) {
         let parents_of = |test: &Test| -> Vec<String> {
             test.name.match_indices('/').map(|(end, _)| test.name[..end].to_owned()).collect()
         };
@@ -142,7 +173,7 @@ impl Reading {
             }
         }
 
-        let counts = |test: &Test| !parents.contains(&test.name) || expected.contains(test.name.as_str());
+        let counts = |test: &Test| !parents.contains(&test.name) || expected.contains_key(test.name.as_str());
         self.tests.retain(counts);
         self.unfinished.retain(counts);
     }
@@ -160,6 +191,7 @@ fn read_files(files: &[(String, String)]) -> Reading {
             Some("tap") => read_tap(text, Format::Report),
             _ => jest::read(text).unwrap_or_else(|| Reading::new(Format::Report, Vec::new())),
         };
+        all.damage = all.damage.or(reading.damage);
         if !reading.is_empty() {
             format = extension;
             all.append(reading);
@@ -169,8 +201,9 @@ fn read_files(files: &[(String, String)]) -> Reading {
 }
 
 fn read_xml(text: &str) -> Reading {
-    let (tests, _) = junit::parse(text, Status::Failed, false, Counting::Subtests).unwrap_or_default();
-    Reading::new(Format::Report, tests)
+    let (tests, error) = junit::parse(text, Status::Failed, false, Counting::Subtests).unwrap_or_default();
+    let damage = (error.is_some() && text.contains("<testsuite")).then_some(Damage::Garbled);
+    Reading { damage, ..Reading::new(Format::Report, tests) }
 }
 
 fn read_tap(text: &str, format: Format) -> Reading {

@@ -1,4 +1,8 @@
+use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::ExpectedTest;
+use lectern_bundle::plan::TestPlan;
+use lectern_bundle::route::Route;
+use lectern_bundle::test_files::TestFiles;
 use proptest::prelude::*;
 
 use super::*;
@@ -90,7 +94,71 @@ fn jest_names_tests_after_their_groups() {
     assert!(reading.lacks_file && reading.tests[0].suite == "a.test.js");
 }
 
+#[test]
+fn unclear_verdict_is_not_guessed() {
+    for (output, passed, damage) in [
+        ("push... lookup failed\nPASSED\npop... ok\n2 of 2 tests passed", 2, None),
+        ("push... cache OK\nFAILED\npop... PASSED", 1, Some(Damage::Garbled)),
+        ("push... PASSED\npop... wrong\n1 of 2 tests passed", 1, None),
+        ("push... PASSED\npop... NOT PASSED", 1, None),
+        ("push... PASSED\npop... expected OK", 1, Some(Damage::Garbled)),
+        ("push... ok\nFAILED\npop... PASSED", 1, Some(Damage::Garbled)),
+        ("push... FAILED\npop... PASSED\nFAILED", 1, None),
+        ("push... PASSED\npop... ", 1, None),
+        ("<testsuite><testcase name='push'/></b><testcase name='pop'/>", 1, Some(Damage::Garbled)),
+    ] {
+        let reading = read(output, &["push", "pop"]);
+        assert_eq!((passed_names(&reading).len(), reading.damage), (passed, damage), "{output}");
+    }
+}
+
+/// The summary repeats each failure, in a line that looks like a hand-written test's.
+#[test]
+fn google_test_keeps_message_and_parameters() {
+    let output = "[ RUN      ] A.b/0\na.cc:3: Failure\n[  FAILED  ] A.b/0, where GetParam() = 3 (1 ms)\n\
+                  [----------]\n[  FAILED  ] A.b/0, where GetParam() = 3";
+
+    assert_eq!(summary(&read(output, &["A.b/0"])), ["A.b/0-a.cc:3: Failure\nGetParam() = 3"]);
+}
+
+fn passed_names(reading: &Reading) -> BTreeSet<&str> {
+    reading.tests.iter().filter(|test| test.status == Status::Passed).map(|test| test.name.as_str()).collect()
+}
+
+/// How tools print a test, with their words for passing and failing. The submission's code runs at `~`.
+const STYLES: [[&str; 3]; 11] = [
+    ["~VERDICT: NAME", "PASS", "FAIL"],
+    ["~[ VERDICT ] NAME", "OK", "FAIL"],
+    ["~VERDICT NAME", "✓", "✗"],
+    ["~NAME VERDICT", "passed", "failed"],
+    ["NAME... ~VERDICT", "PASSED", "FAILED"],
+    ["NAME: ~VERDICT", "ok", "FAIL"],
+    ["~VERDICT 1 - NAME", "ok", "not ok"],
+    ["~t.c:3:NAME:VERDICT", "PASS", "FAIL"],
+    ["test NAME ... ~VERDICT", "ok", "FAILED"],
+    ["=== RUN   NAME\n~--- VERDICT: NAME (0.00s)", "PASS", "FAIL"],
+    ["[ RUN      ] NAME\n~[ VERDICT ] NAME (0 ms)", "      OK", " FAILED "],
+];
+
 proptest! {
+    #[test]
+    fn debugging_output_changes_no_result(
+        [style, passed, failed] in prop::sample::select(STYLES.to_vec()),
+        runs in prop::array::uniform3((any::<bool>(), r"((x=3|here|42|é: \[1, 2\]|got a book|z{600})[ \n]?){0,3}")),
+    ) {
+        let names = ["push", "pop", "push_two"];
+        let mut lines = Vec::new();
+        let mut wanted = BTreeSet::new();
+        for (name, (is_passed, noise)) in names.into_iter().zip(&runs) {
+            let verdict = if *is_passed { passed } else { failed };
+            lines.push(style.replace("NAME", name).replace("VERDICT", verdict).replace('~', noise));
+            wanted.extend(is_passed.then_some(name));
+        }
+
+        let reading = read(&lines.join("\n"), &names);
+        prop_assert_eq!(passed_names(&reading), wanted);
+    }
+
     #[test]
     fn any_output_can_be_read(lines in prop::collection::vec(
         r"(=== RUN   |--- (PASS|FAIL): |test |\[ RUN      \] |1: |1/1 Test #1: |(not )?ok 1 |FAIL: |<testsuite>)?[aé/ :.]{0,6}( \(0.0s\)| \.\.\. ok|   Passed 0.1 sec)?",
@@ -100,6 +168,17 @@ proptest! {
             let reading = read(&lines.join("\n"), expected);
             prop_assert!(reading.tests.iter().all(|test| (test.score == POINT) == (test.status == Status::Passed)));
         }
+    }
+
+    /// The bundle's crate has no property tests of its own.
+    #[test]
+    fn any_command_gets_a_script(command in r#"((npm|test|run|--|go|cargo|make|jest|-t|A=é|&&|['"\\|]) ?){1,8}"#) {
+        let mut files = TestFiles::default();
+        files.add("package.json", &serde_json::json!({"scripts": {"test": command}}).to_string());
+        let plan = TestPlan { edition: Edition::NEWEST, run: Some(command), ..TestPlan::default() };
+
+        let route = Route::find(&files, &plan, false).unwrap().unwrap();
+        prop_assert!(!route.project().unwrap().scripts.test.is_empty());
     }
 
     /// This lives here because the bundle's crate has no property tests.
