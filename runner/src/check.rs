@@ -149,7 +149,7 @@ impl Runner {
                 bundle.hints.add_to(&mut report.tests);
                 Outcome::Checked(report.truncate_outputs())
             }
-            failed @ Outcome::Failed { .. } => failed,
+            unscored => unscored,
         })
     }
 }

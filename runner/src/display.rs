@@ -14,9 +14,10 @@ fn to_full_check(outcome: &Outcome, is_protected: bool) -> v1::Check {
             report: Some(to_proto_report(report.clone(), is_protected)),
             ..v1::Check::default()
         },
-        Outcome::Failed { reason, output } => v1::Check {
+        Outcome::Failed { reason, output } | Outcome::Unreadable { reason, output } => v1::Check {
             state: CheckState::Failed.into(),
             failure: format!("{reason}\n{}", output.trim()),
+            unreadable: matches!(outcome, Outcome::Unreadable { .. }),
             ..v1::Check::default()
         },
     }
@@ -30,6 +31,10 @@ pub fn to_staff(outcome: &Outcome) -> v1::Check {
 /// Returns the outcome as a student sees it before the due date. The score counts only the visible tests.
 pub fn to_student(outcome: &Outcome, is_protected: bool) -> v1::Check {
     let mut check = to_full_check(outcome, is_protected);
+    if let Outcome::Unreadable { reason, .. } = outcome {
+        check.failure.clone_from(reason);
+    }
+
     let Some(report) = &mut check.report else { return check };
     let all = report.tests.len();
     report.tests.retain(|test| test.visibility() == TestVisibility::Visible);

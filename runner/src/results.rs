@@ -21,6 +21,13 @@ pub enum Outcome {
         /// The checker's output.
         output: String,
     },
+    /// The tests ran, but some results are garbled or truncated. Any score would be a guess, so the staff decide.
+    Unreadable {
+        /// What happened, in one line that students may see.
+        reason: String,
+        /// The tests without a result, and what was printed. It may quote hidden tests.
+        output: String,
+    },
 }
 
 /// The test results of a submission. Scores are in ten-thousandths of a point.
@@ -48,6 +55,8 @@ pub struct Report {
     pub was_starved: bool,
     /// Where the scores come from.
     pub origin: Origin,
+    /// True if a project was built, and one of its tests then failed.
+    pub fails_after_build: bool,
 }
 
 /// Where a report's scores come from.
@@ -200,6 +209,9 @@ impl Outcome {
                 "tests": report.tests.iter().map(Test::to_json).collect::<Vec<_>>(),
             }),
             Self::Failed { reason, output } => json!({"outcome": "failed", "reason": reason, "output": output}),
+            Self::Unreadable { reason, output } => {
+                json!({"outcome": "failed", "reason": reason, "output": output, "unreadable": true})
+            }
         }
     }
 }
@@ -207,7 +219,7 @@ impl Outcome {
 /// Describes the first difference between two outcomes for the same submission. Returns `None` if they agree.
 pub fn describe_difference(first: &Outcome, second: &Outcome) -> Option<String> {
     let (Outcome::Checked(first), Outcome::Checked(second)) = (first, second) else {
-        let is_failed = |outcome: &Outcome| matches!(outcome, Outcome::Failed { .. });
+        let is_failed = |outcome: &Outcome| !matches!(outcome, Outcome::Checked(_));
         return (is_failed(first) != is_failed(second)).then(|| "the checker failed in one of them".into());
     };
     let name = |test: Option<&Test>| test.map(|test| test.name.clone()).unwrap_or_default();

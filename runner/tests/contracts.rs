@@ -327,7 +327,7 @@ fn legacy_score(fixture: &Fixture) -> String {
     let environment = runner.environment(&bundle, &System::Host).unwrap();
     match runner.check(&bundle, &environment, &Work::of(&fixture.path("submission")), &Limits::default()).unwrap() {
         Outcome::Checked(report) => lectern_grading::points::format(report.score),
-        Outcome::Failed { reason, .. } => reason,
+        Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => reason,
     }
 }
 

@@ -219,7 +219,7 @@ fn checker_from_release_0_3_keeps_its_rules() {
         let environment = runner.environment(&bundle, &System::Host).unwrap();
         match runner.check(&bundle, &environment, &Work::of(&fixture.path("submission")), &Limits::default()).unwrap() {
             Outcome::Checked(report) => lectern_grading::points::format(report.score),
-            Outcome::Failed { reason, .. } => reason,
+            Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => reason,
         }
     };
     let upload = lectern_bundle::Bundle::open(&fixture.path("bundle")).unwrap();

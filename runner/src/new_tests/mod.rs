@@ -195,7 +195,7 @@ fn first_failure(bundle: &Bundle, work: &Path, image: Option<&ImageRef>, runner:
     let environment = runner.environment(bundle, &runner.system_for(bundle, image)?)?;
     match runner.check(bundle, &environment, &Work::of(work), &Limits::default())? {
         Outcome::Checked(report) => Ok(report.tests.into_iter().find(|test| test.status == Status::Failed)),
-        Outcome::Failed { reason, .. } => Err(Error::autograder(reason)),
+        Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => Err(Error::autograder(reason)),
     }
 }
 

@@ -66,6 +66,7 @@ fn request(lease: &v1::CheckLease, verdict: &Verdict) -> v1::ReportCheckRequest 
         Verdict::Tried(_) => (None, String::new()),
         Verdict::NeedsApproval(reason)
         | Verdict::NotCompiled { reason, .. }
+        | Verdict::Unreadable(reason)
         | Verdict::TestsFailed(reason)
         | Verdict::RunnerFailed(reason)
         | Verdict::GivenBack(reason) => (None, truncate_middle(reason.trim(), MAX_REASON_BYTES)),
@@ -80,7 +81,7 @@ fn request(lease: &v1::CheckLease, verdict: &Verdict) -> v1::ReportCheckRequest 
         failure,
         trial,
         compiler_errors,
-        unreadable: false,
+        unreadable: matches!(verdict, Verdict::Unreadable(_)),
     }
 }
 

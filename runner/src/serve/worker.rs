@@ -39,6 +39,8 @@ pub enum Verdict {
     TestsFailed(String),
     /// A script wrote no result, and its compiler found `errors` in the submitted files.
     NotCompiled { reason: String, errors: String },
+    /// The tests ran, but their results are garbled or truncated. Students may see the first line.
+    Unreadable(String),
     /// The tests can't run until an administrator approves them.
     NeedsApproval(String),
     /// A trial run ended, with or without problems.
@@ -59,7 +61,9 @@ impl Verdict {
         let [checked, tests_failed, runner_failed, given_back] = Self::OUTCOMES;
         match self {
             Self::Checked(_) | Self::Tried(_) => checked,
-            Self::TestsFailed(_) | Self::NotCompiled { .. } | Self::NeedsApproval(_) => tests_failed,
+            Self::TestsFailed(_) | Self::NotCompiled { .. } | Self::Unreadable(_) | Self::NeedsApproval(_) => {
+                tests_failed
+            }
             Self::RunnerFailed(_) => runner_failed,
             Self::GivenBack(_) => given_back,
         }
@@ -75,6 +79,7 @@ impl Verdict {
                 format!("the tests failed: {}", first_line(reason))
             }
             Self::NotCompiled { .. } => "the submission doesn't compile".into(),
+            Self::Unreadable(_) => "the results can't be read".into(),
             Self::RunnerFailed(reason) => format!("this runner failed: {}", first_line(reason)),
             Self::GivenBack(reason) => format!("given back: {}", first_line(reason)),
         }
@@ -335,6 +340,7 @@ fn to_verdict(outcome: Outcome, bundle: &Bundle, folder: &Path) -> Verdict {
         Outcome::Checked(report) => {
             Verdict::Checked(Box::new(report::to_proto_report(report, bundle.protection.is_enforced())))
         }
+        Outcome::Unreadable { reason, output } => Verdict::Unreadable(format!("{reason}\n{output}")),
         Outcome::Failed { reason, output } => {
             let reason = format!("{reason}\n{}", output.trim());
             if errors.is_empty() { Verdict::TestsFailed(reason) } else { Verdict::NotCompiled { reason, errors } }

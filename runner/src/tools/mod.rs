@@ -180,7 +180,7 @@ impl<'a> Tools<'a> {
         let Some(problem) = problem else { return Ok(outcome) };
         let output = match outcome {
             Outcome::Checked(report) => report.log,
-            Outcome::Failed { output, .. } => output,
+            Outcome::Failed { output, .. } | Outcome::Unreadable { output, .. } => output,
         };
         Ok(Outcome::Failed { reason: problem.to_string(), output })
     }

@@ -100,7 +100,7 @@ fn lines(outcome: &Outcome) -> impl Iterator<Item = &str> {
         Outcome::Checked(report) => {
             report.tests.iter().map(|test| &test.output).chain([&report.output, &report.log]).collect()
         }
-        Outcome::Failed { output, .. } => vec![output],
+        Outcome::Failed { output, .. } | Outcome::Unreadable { output, .. } => vec![output],
     };
     texts.into_iter().flat_map(|text| text.lines())
 }

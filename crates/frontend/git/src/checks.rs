@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use lectern_features::checks::check::UNREADABLE_ADVICE;
 use lectern_proto::v1::{self, CheckState, TestResult};
 use lectern_session::{OptionalRead as _, Session, output};
 use lectern_text as text;
@@ -51,6 +52,9 @@ fn describe(check: &v1::Check) -> String {
         CheckState::Checked => format_report(check),
         CheckState::Failed if !check.compiler_errors.is_empty() => {
             format!("Your work doesn't compile, so it has no score.\n{}", text::clean_body(&check.compiler_errors))
+        }
+        CheckState::Failed if check.unreadable => {
+            format!("The tests' results can't be read, so your work has no score. {UNREADABLE_ADVICE}")
         }
         CheckState::Failed => {
             "The tests could not be run. This doesn't mean that your work is wrong. Your instructor was notified."

@@ -10,7 +10,7 @@ use ulid::Ulid;
 
 use crate::check::{Step, Workspace, describe_failure};
 use crate::contracts::formats::without_escapes;
-use crate::contracts::reports::{Reading, Run};
+use crate::contracts::reports::{Damage, Format, Reading, Run};
 use crate::contracts::unit_tests::DIRECTORY;
 use crate::safe_folder::Folder;
 use crate::{LimitReached, Limits};
@@ -69,7 +69,10 @@ impl Commands<'_> {
         let files = self.reports(&reports, began)?;
         let command = self.project.short_command();
         let run = Run { command, files: &files, output: &ended.output, failure: ended.failure.as_deref() };
-        let reading = Reading::of(&run, expected);
+        let mut reading = Reading::of(&run, expected);
+        if ended.is_cut && (reading.format != Format::Report || files.is_empty()) {
+            reading.damage = Some(Damage::Truncated);
+        }
         Ok((ended, reading))
     }
 

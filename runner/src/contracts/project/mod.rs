@@ -9,15 +9,16 @@ use std::time::Duration;
 
 use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::project::Project;
-use lectern_bundle::test_files::file_name;
+use lectern_bundle::test_files::{file_name, name_some};
 use lectern_grading::points::POINT;
 use lectern_session::Result;
 
 use super::classroom::shares;
-use super::reports::{Format, Reading};
+use super::reports::{Damage, Format, Reading, explanations};
 use super::size::check_tests;
 use super::unit_tests::{BUILD_TEST, Case};
 use crate::check::Workspace;
+use crate::compiler_errors::shows_failed_build;
 use crate::{Limits, Origin, Outcome, Report, Status, Test, expected, truncate_middle};
 pub(crate) use command::Commands;
 use command::Ended;
@@ -46,9 +47,9 @@ pub(crate) fn check(workspace: &Workspace, project: &Project) -> Result<Outcome>
 
     let failed_build = build(commands)?;
     let is_built = failed_build.is_none();
-    let (ended, mut reading) = match failed_build {
+    let (mut ended, mut reading) = match failed_build {
         Some(ended) => (ended, Reading::new(Format::Named, Vec::new())),
-        None => commands.test(project.test_command(), None, expected, *workspace.limits())?,
+        None => commands.test(&project.scripts.test, None, expected, *workspace.limits())?,
     };
     if let Err(error) = check_tests(reading.tests.len()) {
         return Ok(Outcome::Failed { reason: format!("The report can't be used: {error}."), output: String::new() });
@@ -56,15 +57,60 @@ pub(crate) fn check(workspace: &Workspace, project: &Project) -> Result<Outcome>
 
     let Some(expected) = expected else { return Ok(record(project, &ended, reading)) };
     if is_built {
+        reruns::go_past_failures(commands, &mut ended, &mut reading, expected)?;
         reruns::complete(commands, &ended, &mut reading, expected)?;
     }
-    Ok(Outcome::Checked(score(workspace, &ended, reading, expected)))
+    // An endless loop that prints has reached a limit, and that is a result.
+    if let Some(damage) = reading.damage.filter(|_| ended.limit_reached.is_none()) {
+        return Ok(unreadable(damage, &ended, &reading, expected));
+    }
+
+    let has_started = is_built && has_started(&ended, &reading, expected);
+    let report = score(workspace, &ended, reading, expected);
+    Ok(Outcome::Checked(Report { fails_after_build: has_started && report.score < report.max_score, ..report }))
+}
+
+/// Builds the submission and runs its tests once, without reading their results.
+pub(crate) fn run_once(workspace: &Workspace, project: &Project) -> Result<()> {
+    let commands = Commands { workspace, project };
+    if build(commands)?.is_none() {
+        commands.run(&project.scripts.test, *workspace.limits())?;
+    }
+    Ok(())
+}
+
+/// Returns true if a failure of this run comes from its tests. Under make, a failed build has the same exit code.
+fn has_started(ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> bool {
+    let failed: BTreeSet<&str> =
+        reading.tests.iter().filter(|it| it.status == Status::Failed).map(|it| &*it.name).collect();
+    match reading.format {
+        Format::Verdicts | Format::ExitCode => ended.limit_reached.is_none() && !shows_failed_build(&ended.output),
+        _ => expected.0.iter().any(|test| failed.contains(test.name.as_str())),
+    }
+}
+
+fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> Outcome {
+    let reason = match damage {
+        Damage::Garbled => "Some results are garbled, probably by output of the code.",
+        Damage::Truncated => "Some results are lost, because the code prints more than 1 MiB.",
+    };
+
+    let passed: Vec<Test> = reading.tests.iter().filter(|test| test.status == Status::Passed).cloned().collect();
+    let others: Vec<&str> = reruns::missing(&passed, expected).iter().map(|(test, _)| test.name.as_str()).collect();
+    let output = format!(
+        "{} of {} passed. Failed or unreadable: {}.\n{}",
+        expected.0.len() - others.len(),
+        lectern_text::count(expected.0.len(), "test", "tests"),
+        name_some(&others),
+        describe(ended)
+    );
+    Outcome::Unreadable { reason: reason.into(), output }
 }
 
 /// Builds the submission. Returns how the build ended if it failed.
 fn build(commands: Commands) -> Result<Option<Ended>> {
     let link = commands.project.recipe.map(|recipe| recipe.link).unwrap_or_default();
-    let build = commands.project.build_command();
+    let build = &commands.project.scripts.build;
     if link.is_empty() && build.is_empty() {
         return Ok(None);
     }
@@ -94,9 +140,12 @@ fn record(project: &Project, ended: &Ended, mut reading: Reading) -> Outcome {
     }
 
     // make and a shell's `&&` stop at the first program that fails.
-    let runs_all = project.run.is_none() && project.recipe.is_some_and(|recipe| !recipe.single.is_empty());
+    let runs_all = !project.scripts.single.is_empty();
     let is_listed = reading.format == Format::Report
         || (runs_all && !matches!(reading.format, Format::Verdicts | Format::ExitCode));
+    // pytest reports a file that it can't import as a test.
+    reading.lacks_file |=
+        project.scripts.is_pytest && reading.tests.iter().any(|it| it.output.contains("collection failure"));
     let is_whole = !reading.is_interrupted && !reading.lacks_file && ended.limit_reached.is_none();
     let has_tests = !reading.tests.is_empty();
 
@@ -131,6 +180,14 @@ fn score(workspace: &Workspace, ended: &Ended, mut reading: Reading, expected: &
     // The log may have the input of a hidden test.
     let shows_log = bundle.visibility_patterns().next().is_none();
 
+    let is_hand_written = reading.format == Format::Verdicts;
+    if is_hand_written && !shows_log {
+        // The lines after a verdict may come from the next test.
+        for test in &mut reading.tests {
+            test.output.truncate(test.output.find('\n').unwrap_or(test.output.len()));
+        }
+    }
+
     let has_all = reading.tests.len() >= expected.0.len();
     if ended.failure.is_some() && has_all && reading.tests.iter().all(|test| test.status == Status::Passed) {
         reading.fail_last(&if shows_log { describe(ended) } else { ended.failure.clone().unwrap_or_default() });
@@ -144,7 +201,14 @@ fn score(workspace: &Workspace, ended: &Ended, mut reading: Reading, expected: &
     let is_explained = report.tests.first().is_some_and(|test| test.name == BUILD_TEST && test.max_score == 0);
     if shows_log && !is_explained && report.score < report.max_score {
         let has_nothing = report.origin == Origin::NoTests && others.is_empty();
-        let cause = if has_nothing { Case::failed(&describe(ended)).output } else { others.join("\n") };
+        let cause = if has_nothing {
+            Case::failed(&describe(ended)).output
+        } else if is_hand_written {
+            let printed = truncate_middle(&explanations(&ended.output), MAX_LOG_BYTES);
+            if printed.is_empty() { others.join("\n") } else { printed }
+        } else {
+            others.join("\n")
+        };
         report.output = format!("{cause}\n{}", report.output).trim().into();
     }
 

@@ -1,4 +1,4 @@
-//! Runs the tests that a crash or an endless loop has kept from running, each by itself.
+//! Runs the tests that a crash or an endless loop has kept from running, or that make has skipped after a failure.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -7,7 +7,8 @@ use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use lectern_session::Result;
 
 use super::command::{Commands, Ended};
-use crate::compiler_errors::build_errors;
+use super::placement::has_compiled_files;
+use crate::compiler_errors::{build_errors, shows_failed_build};
 use crate::contracts::reports::{Format, Reading};
 use crate::{Limits, Status, Test};
 
@@ -25,7 +26,7 @@ pub(super) fn complete(
     expected: &ExpectedTests,
 ) -> Result<()> {
     let workspace = commands.workspace;
-    let is_interrupted = reading.is_interrupted || ended.limit_reached.is_some();
+    let is_interrupted = reading.is_interrupted || reading.damage.is_some() || ended.limit_reached.is_some();
     let has_passed = reading.tests.iter().any(|test| test.status == Status::Passed);
     let is_built = || has_passed || build_errors(&ended.output, workspace.bundle, &workspace.submitted).is_empty();
 
@@ -52,19 +53,54 @@ pub(super) fn complete(
         }
     }
 
+    if missing(&reading.tests, expected).is_empty() {
+        reading.damage = None;
+    }
     reading.tests.extend(unfinished.into_iter().map(|test| explain(test, ended)));
+    Ok(())
+}
+
+/// Adds the results of the programs that make has skipped, because an earlier one in their rule failed.
+pub(super) fn go_past_failures(
+    commands: Commands,
+    ended: &mut Ended,
+    reading: &mut Reading,
+    expected: &ExpectedTests,
+) -> Result<()> {
+    let script = &commands.project.scripts.past_failures;
+    let skipped = missing(&reading.tests, expected);
+    if script.is_empty() || skipped.is_empty() || ended.failure.is_none() || ended.limit_reached.is_some() {
+        return Ok(());
+    }
+    let (again, found) = commands.test(script, None, Some(expected), *commands.workspace.limits())?;
+
+    // After a failed build, make may start the instructor's program, or an earlier one whose tests have the same names.
+    let may_be_stale = skipped.iter().any(|(_, earlier)| *earlier > 0) || has_compiled_files(commands.workspace.bundle);
+    // If no test accounts for the failure, the step that failed is a condition for those after it.
+    let is_flawless =
+        missing(&found.tests, expected).is_empty() && found.tests.iter().all(|test| test.status == Status::Passed);
+    if found.format == Format::ExitCode || is_flawless || (may_be_stale && shows_failed_build(&again.output)) {
+        return Ok(());
+    }
+
+    let known = reading.tests.len();
+    for (test, earlier) in skipped {
+        reading.tests.extend(found.tests.iter().filter(|result| is_result_of(result, test)).nth(earlier).cloned());
+    }
+    reading.damage = reading.damage.or(found.damage);
+    ended.limit_reached = again.limit_reached;
+    if reading.tests.len() > known {
+        reading.format = found.format;
+        ended.output = again.output;
+    }
     Ok(())
 }
 
 /// Returns the command that runs one test. It is empty if there is none.
 fn single_command(commands: Commands<'_>, format: Format) -> &str {
-    let project = commands.project;
-    match project.recipe.filter(|recipe| project.run.is_none() && !recipe.single.is_empty()) {
-        Some(recipe) => recipe.single,
-        // Any GoogleTest program takes the test's name from its environment.
-        None if format == Format::GoogleTest => project.test_command(),
-        None => "",
-    }
+    let scripts = &commands.project.scripts;
+    // Any GoogleTest program takes the test's name from its environment.
+    if scripts.single.is_empty() && format == Format::GoogleTest { &scripts.test } else { &scripts.single }
 }
 
 fn is_result_of(result: &Test, test: &ExpectedTest) -> bool {
@@ -72,7 +108,7 @@ fn is_result_of(result: &Test, test: &ExpectedTest) -> bool {
 }
 
 /// Returns the expected tests without a result, each with the number of earlier tests that have its name.
-fn missing<'a>(results: &[Test], expected: &'a ExpectedTests) -> Vec<(&'a ExpectedTest, usize)> {
+pub(super) fn missing<'a>(results: &[Test], expected: &'a ExpectedTests) -> Vec<(&'a ExpectedTest, usize)> {
     let mut reported: BTreeMap<(&str, &str), usize> = BTreeMap::new();
     for result in results {
         *reported.entry((&result.suite, &result.name)).or_default() += 1;

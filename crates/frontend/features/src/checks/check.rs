@@ -23,6 +23,10 @@ pub enum Part {
     Output(String),
 }
 
+/// Tells a student what to do about a submission whose results can't be read.
+pub const UNREADABLE_ADVICE: &str =
+    "Your instructor was notified. If your code prints debugging output, remove it and submit again.";
+
 /// Fetches the check for one of a user's attempts. An empty `user` means the caller, and an `attempt` of 0 means the
 /// latest attempt.
 pub async fn get(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<Option<v1::Check>> {
@@ -53,6 +57,7 @@ pub fn status_text(check: &v1::Check) -> String {
         (CheckState::Waiting, ..) => format!("queued, {} ahead", check.before),
         (CheckState::Running, ..) => "being tested".into(),
         (CheckState::Failed, ..) if !check.compiler_errors.is_empty() => "doesn't compile, so it has no score".into(),
+        (CheckState::Failed, ..) if check.unreadable => "no score, because the results can't be read".into(),
         (CheckState::Failed, ..) => "could not be tested because of an autograder error".into(),
         (_, Some(report), _) if has_score(check) => score(report),
         (_, _, Some(at_ms)) => format!("tested; results are hidden until {}", text::time(at_ms)),
@@ -84,6 +89,9 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     let mut parts = Vec::new();
     for output in [&check.compiler_errors, &check.failure].into_iter().filter(|output| !output.is_empty()) {
         parts.push(Part::Output(output.clone()));
+    }
+    if check.unreadable && check.failure.is_empty() {
+        parts.push(Part::Remark(UNREADABLE_ADVICE.into()));
     }
     let Some(report) = &check.report else { return parts };
     let mut shown: Vec<&str> = Vec::new();
@@ -162,6 +170,9 @@ pub fn to_json(check: &v1::Check) -> Value {
         "hidden_tests": check.hidden_tests, "shown_at": json::time(check.shown_at_ms), "failure": check.failure,
         "score": Value::Null, "max_score": Value::Null,
     });
+    if check.unreadable {
+        value["unreadable"] = true.into();
+    }
     if !check.compiler_errors.is_empty() {
         value["compiler_errors"] = check.compiler_errors.clone().into();
     }
@@ -217,7 +228,15 @@ pub fn from_json(value: &Value) -> v1::Check {
     });
     let state = if report.is_some() { CheckState::Checked } else { CheckState::Failed };
     let hidden_tests = value["hidden_tests"].as_u64().and_then(|count| u32::try_from(count).ok()).unwrap_or(0);
-    v1::Check { state: state.into(), report, hidden_tests, failure: string(&value["failure"]), ..Default::default() }
+    let unreadable = value["unreadable"] == true;
+    v1::Check {
+        state: state.into(),
+        report,
+        hidden_tests,
+        unreadable,
+        failure: string(&value["failure"]),
+        ..Default::default()
+    }
 }
 
 /// Summarises the visible tests of a report.

@@ -18,7 +18,7 @@ use crate::rules::stored_files;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Store, StoreExt, StoreResult, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// The maximum total size of a public run's files. These files don't count towards storage quotas, so they can't use up
 /// the space that a student needs for submissions.
@@ -242,7 +242,13 @@ pub(super) fn record_report(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckReques
     if run.state() != CheckState::Running {
         return Ok(run.state() == CheckState::Checked);
     }
-    public_runs::end_lease(tx, run, request.report.as_ref(), report::truncate_reason(&request.failure))?;
+
+    let failure = report::truncate_reason(&request.failure);
+    if request.unreadable && request.report.is_none() && tx.is_at_least(levels::V0_7) {
+        public_runs::end_unreadable(tx, run, failure)?;
+    } else {
+        public_runs::end_lease(tx, run, request.report.as_ref(), failure)?;
+    }
     Ok(true)
 }
 

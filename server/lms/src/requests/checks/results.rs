@@ -87,6 +87,7 @@ fn summary(
         report: is_scored.then(|| CheckReport { score, max_score, ..CheckReport::default() }),
         failure: last_try.map(|last| reason(&last.reason)).unwrap_or_default(),
         compiler_errors: compiler_errors.cloned().unwrap_or_default(),
+        unreadable: is_failed && check.tries.last().is_some_and(|last| last.unreadable),
         ..v1::Check::default()
     })
 }

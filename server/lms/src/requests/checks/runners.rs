@@ -2,7 +2,7 @@
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{
-    CheckRecord, CheckRunnerRecord, FileRecord, FileUse, RunnerPauseRecord, RunnerProcessRecord,
+    CheckRecord, CheckRunnerRecord, CheckTryRecord, FileRecord, FileUse, RunnerPauseRecord, RunnerProcessRecord,
 };
 use lectern_proto::v1::{self, CheckLease};
 
@@ -227,9 +227,15 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
     }
 
     let errors = if tx.is_at_least(levels::V0_5) { report::truncate_errors(&request.compiler_errors) } else { "" };
+    let failed = CheckTryRecord {
+        reason: report::truncate_reason(failure).into(),
+        compiler_errors: errors.into(),
+        unreadable: request.unreadable && tx.is_at_least(levels::V0_7),
+        ..CheckTryRecord::default()
+    };
     match report {
         Some(report) => outcome::finish(tx, &check, Some(&report::without_traces(report)))?,
-        None => leases::fail(tx, &check, report::truncate_reason(failure), errors)?,
+        None => leases::fail(tx, &check, failed)?,
     }
     Ok(v1::ReportCheckResponse { accepted: true })
 }

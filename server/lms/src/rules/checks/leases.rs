@@ -80,7 +80,7 @@ pub(crate) fn forget_processes(tx: &mut Tx<'_, '_>, ended: &[String]) -> StoreRe
     let is_lost = |check: &CheckRecord| check.lease.as_ref().is_some_and(|lease| ended.contains(&lease.process));
     for check_id in check_ids {
         if let Some(check) = check(&*tx.store, &check_id)?.filter(is_lost) {
-            fail(tx, &check, "", "")?;
+            fail(tx, &check, CheckTryRecord::default())?;
         }
     }
     Ok(())
@@ -139,21 +139,17 @@ pub(crate) fn expire_if_due(tx: &mut Tx<'_, '_>, entry: &ScheduledLeaseEnd) -> S
         schedule_expiry(tx, &check, &lease, next_ms);
         return Ok(());
     }
-    fail(tx, &check, "", "")
+    fail(tx, &check, CheckTryRecord::default())
 }
 
 /// Records a failed try and requeues the check for another runner. After `MAX_TRIES` tries, marks the check as failed.
-/// Work with compiler errors fails at once, because another try would end the same way.
-pub(crate) fn fail(tx: &mut Tx<'_, '_>, before: &CheckRecord, reason: &str, compiler_errors: &str) -> StoreResult<()> {
+/// Work with compiler errors or unreadable results fails at once, because another try would end the same way.
+pub(crate) fn fail(tx: &mut Tx<'_, '_>, before: &CheckRecord, failed: CheckTryRecord) -> StoreResult<()> {
     let mut check = before.clone();
     let process = before.lease.as_ref().map(|lease| lease.process.clone()).unwrap_or_default();
-    check.tries.push(CheckTryRecord {
-        process,
-        reason: reason.into(),
-        compiler_errors: compiler_errors.into(),
-        unreadable: false,
-    });
-    if check.tries.len() >= MAX_TRIES || !compiler_errors.is_empty() {
+    let is_final = failed.unreadable || !failed.compiler_errors.is_empty();
+    check.tries.push(CheckTryRecord { process, ..failed });
+    if check.tries.len() >= MAX_TRIES || is_final {
         return outcome::finish(tx, &check, None);
     }
     release(tx, before)?;

@@ -118,6 +118,12 @@ pub(crate) fn end_lease(
     }
 }
 
+/// Ends a run whose results can't be read, without another try. After its first line, `failure` may quote hidden tests.
+pub(crate) fn end_unreadable(tx: &mut Tx<'_, '_>, run: PublicRunRecord, failure: &str) -> StoreResult<()> {
+    let failure = failure.lines().next().unwrap_or_default().into();
+    set_state(tx, PublicRunRecord { failure, ..run }, CheckState::Failed)
+}
+
 /// Marks a run as failed because no runner finished it. The run no longer counts towards the quota.
 fn abandon(tx: &mut Tx<'_, '_>, run: PublicRunRecord) -> StoreResult<()> {
     let key = public_run::quota_key(&run);

@@ -294,6 +294,26 @@ fn student_sees_only_compiler_errors() {
 }
 
 #[test]
+fn unreadable_result_goes_to_staff_at_once() {
+    for (level, is_final) in [(levels::V0_7, true), (levels::V0_6, false)] {
+        let mut checked = CheckFixture::new(graded());
+        checked.class.world.set_feature_level(level);
+        checked.submit("ada", "7");
+
+        let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
+        let failed = v1::ReportCheckRequest { check_id, lease, failure: "secret".into(), ..Default::default() };
+        checked.class.send("robin", v1::ReportCheckRequest { unreadable: true, ..failed }).unwrap();
+        checked.class.advance(0);
+
+        let seen = checked.check("ada", "").unwrap();
+        assert_eq!((seen.unreadable, &*seen.failure), (is_final, ""));
+        assert_eq!(checked.is_notified("ines", NotificationKind::CheckFailed), is_final);
+        assert_eq!(checked.lease("robin", 1).is_empty(), is_final);
+        assert_eq!(checked.score(&checked.class.ada), None);
+    }
+}
+
+#[test]
 fn failed_check_notifies_instructors() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");
