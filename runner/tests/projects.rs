@@ -26,7 +26,7 @@ fn make_project() -> Fixture {
 }
 
 /// Returns true if the sandbox will find a program, or else reports a skip.
-fn has_program(name: &str) -> bool {
+pub fn has_program(name: &str) -> bool {
     let is_found =
         ["/usr/bin", "/usr/local/bin", "/usr/local/go/bin"].iter().any(|it| Path::new(it).join(name).exists());
     if !is_found {

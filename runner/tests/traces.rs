@@ -212,3 +212,17 @@ fn other_work_says_why_it_has_no_trace() {
     let fixture = Fixture::new().autograder(results).submission("a.py", "");
     assert_eq!(trace(&traced_tests(&fixture)[0]), Err(NoTrace::Script));
 }
+
+#[test]
+#[ignore = "needs bubblewrap and pytest"]
+fn own_pytest_command_gets_traces() {
+    if !crate::projects::has_program("pytest-3") {
+        return;
+    }
+    let tests = "from f import f\nclass TestF:\n    def test_a(self):\n        assert f(2) == 4\n";
+    let fixture = Fixture::new().bundle("tests/test_f.py", tests).bundle("f.py", "def f(n): pass");
+    let fixture = fixture.submission("f.py", "def f(n):\n    return n\n");
+    let run = fixture.check(&["--as-student", "--trace", "--run", "python3 -m pytest -q tests"]);
+
+    assert!(trace(&run.outcome["check"]["tests"][0]).is_ok(), "{} {}", run.last_line, run.stderr);
+}

@@ -16,7 +16,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::check::Workspace;
-use crate::contracts::{Contract, doctests};
+use crate::contracts::{Contract, doctests, project};
 use crate::safe_folder::Folder;
 use crate::{Bundle, Environment, Limits, Outcome, Runner, Status, Test, Visibility, Work};
 
@@ -45,7 +45,7 @@ pub(crate) struct Wanted {
     /// The number of earlier tests with this name.
     #[serde(skip)]
     pub namesakes: usize,
-    /// For a unit test, the tags include its file's name.
+    /// For a unit test, the tags include its file's name. For a project's test, they have its class in JUnit XML.
     tags: Vec<Value>,
 }
 
@@ -78,9 +78,13 @@ impl Runner {
 
         let wanted: Vec<Wanted> = chosen.iter().map(|at| Wanted::new(tests, *at)).collect();
         let files = python_files(work.folder, bundle);
+        let can_trace = match &bundle.contract {
+            Contract::Project(project) => project.scripts.is_pytest,
+            other => matches!(other, Contract::Pytest | Contract::Classroom(_)),
+        };
         let recorded = match &bundle.contract {
             _ if files.is_empty() => Err(NoTrace::OtherLanguage),
-            Contract::Pytest | Contract::Classroom(_) => Workspace::new(self, bundle, environment, work, limits)
+            _ if can_trace => Workspace::new(self, bundle, environment, work, limits)
                 .and_then(|workspace| record(workspace, &files, &wanted))
                 .inspect_err(|error| tracing::warn!("the failed tests could not be traced: {error}"))
                 .map_err(|_| NoTrace::NothingRecorded),
@@ -150,10 +154,11 @@ fn record(
     workspace.set_timeout(TIMEOUT);
     workspace.python_path = Some(format!("/autograder/{FOLDER}"));
     match &workspace.bundle.contract {
-        Contract::Classroom(tests) => tests.only(wanted).check(&workspace)?,
+        Contract::Classroom(tests) => drop(tests.only(wanted).check(&workspace)?),
         // The recorder leaves out the tests that aren't wanted.
-        contract => contract.check(&workspace)?,
-    };
+        Contract::Project(own) => project::run_once(&workspace, own)?,
+        contract => drop(contract.check(&workspace)?),
+    }
 
     let written = workspace.files()?;
     let names: Vec<String> = files.iter().map(|file| file.name.clone()).collect();

@@ -71,8 +71,16 @@ def wanted_tests(node: Any, is_file: bool = False) -> list[int]:
         # The runner wrote this file, and names its tests after the module and the docstrings.
         file, name = REQUEST["doctests"][file], name[len(REQUEST["doctest_prefix"]) :]
 
-    tests = enumerate(REQUEST["tests"])
-    return [at for at, test in tests if file in (test["tags"] or [file]) and (is_file or test["name"] == name)]
+    # A project's tests have the names of pytest's JUnit report.
+    module = os.path.splitext(path)[0].replace("/", ".")
+
+    def is_wanted(test: Any) -> bool:
+        if file in (test["tags"] or [file]):
+            return is_file or test["name"] == name
+        full_name = f"{test['tags'][0]}.{test['name']}"
+        return full_name.startswith(f"{module}.") and (is_file or full_name == f"{module}.{name.replace('::', '.')}")
+
+    return [at for at, test in enumerate(REQUEST["tests"]) if is_wanted(test)]
 
 
 def pytest_collectstart(collector: Any) -> None:
