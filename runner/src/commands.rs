@@ -100,18 +100,32 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
         steps[0].detail = verify::name_tests(tests);
     }
     if bundle.needs_work() && !steps[0].is_met {
-        verify::show(&steps, cli.json);
+        verify::show(&steps, &[], cli.json);
         return Ok(ExitCode::FAILURE);
     }
 
     steps.push(verify::check_agreement(&first, &check(&args.solution)?));
-    if bundle.needs_work() || bundle.holds_file_of(&args.solution) {
-        steps.push(verify::check_unsolved(runner.unsolved_problem(&bundle, &environment, &limits)?.as_deref()));
+    let must_fail = bundle.needs_work() || bundle.holds_file_of(&args.solution);
+    let tries_unsolved = must_fail || (args.starter.is_none() && bundle.has_starter_code());
+    let unsolved = tries_unsolved.then(|| runner.try_unsolved(&bundle, &environment, &limits)).transpose()?;
+    if must_fail {
+        steps.extend(unsolved.iter().map(|it| verify::check_unsolved(it.problem().as_deref())));
     }
     steps.extend(args.expect_test.iter().map(|name| verify::check_test_exists(&first, name)));
     steps.extend(bundle.visibility_patterns().map(|pattern| verify::check_test_exists(&first, pattern)));
-    steps.extend(args.starter.as_ref().map(check).transpose()?.as_ref().map(verify::check_starter));
-    if !verify::show(&steps, cli.json) {
+    let starter = args.starter.as_ref().map(check).transpose()?;
+    steps.extend(starter.as_ref().map(verify::check_starter));
+
+    let mut notes = Vec::new();
+    if let Some(unsolved) = &unsolved
+        && steps.iter().all(|step| step.is_met)
+    {
+        if starter.is_none() {
+            notes.extend(unsolved.score_note());
+        }
+        notes.extend(unsolved.warning(&bundle, starter.as_ref()));
+    }
+    if !verify::show(&steps, &notes, cli.json) {
         return Ok(ExitCode::FAILURE);
     }
 

@@ -9,23 +9,22 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_bundle::project::names::is_source;
 use lectern_session::{Error, Result};
 use lectern_text as text;
 
 use crate::compiler_errors::{build_errors, compiler_errors, lines_about};
 use crate::contracts::unit_tests::BUILD_TEST;
-use crate::tools::is_full;
 use crate::{Bundle, Environment, Limits, Origin, Outcome, Report, Runner, Status, Test, Work, truncate_middle};
 
 const NOT_RUN: &str = "This test did not run.";
+const CRASHED: &str = "This test has no result, because the program crashed";
 const NOTHING_RAN: &str = "The tests could not run with your code. Check that it compiles, and that your files and \
                            functions have the names that the task asks for.";
 const NO_TESTS: &str = "None of the expected tests ran.";
 const SOLUTION_FAILS: &str = "The tests don't run on this runner, not even with the solution.";
 const NEEDS_SOLUTION: &str = "The starter code's run doesn't list all tests, so Lectern needs your solution. Give it to \
                               `test set --solution`, or to `lectern-runner try --prepare-with`.";
-const NEEDS_NO_WORK: &str = "An empty submission gets full points. Either the tests' folder holds the solution, or the \
+pub(crate) const NEEDS_NO_WORK: &str = "An empty submission gets full points. Either the tests' folder holds the solution, or the \
                              test command passes whatever the code does. Use the starter code's folder, or another --run.";
 /// What compilers and linkers print if the runner lacks a library.
 const MISSING_LIBRARY: [&str; 3] = ["No such file", "cannot find -l", "not found"];
@@ -85,30 +84,20 @@ impl Runner {
         let empty = self.state().create_scratch()?;
         let report = match self.define_tests(bundle, environment, solution.unwrap_or(empty.path()), limits)? {
             Outcome::Checked(report) => report,
-            Outcome::Failed { reason, .. } => return Err(Error::autograder(reason)),
+            Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => {
+                return Err(Error::autograder(reason));
+            }
         };
 
         let failed = report.tests.iter().find(|test| test.status == Status::Failed);
         let quote = |test: &Test| format!("`{}`:\n{}", test.name, truncate_middle(test.output.trim(), MAX_NAMES_BYTES));
         let problem = match (solution, failed) {
             (Some(_), Some(test)) => Some(format!("The solution fails {}", quote(test))),
-            (Some(_), None) => self.unsolved_problem(bundle, environment, limits)?,
+            (Some(_), None) => self.try_unsolved(bundle, environment, limits)?.problem(),
             (None, Some(_)) => bundle.expected_tests().is_none().then(|| NEEDS_SOLUTION.into()),
             (None, None) => Some(NEEDS_NO_WORK.into()),
         };
         problem.map_or(Ok(()), |problem| Err(Error::autograder(problem)))
-    }
-
-    /// Returns the problem of tests that give an empty submission full points.
-    pub fn unsolved_problem(
-        &self,
-        bundle: &Bundle,
-        environment: &Environment,
-        limits: &Limits,
-    ) -> Result<Option<String>> {
-        let empty = self.state().create_scratch()?;
-        let outcome = self.check(bundle, environment, &Work::of(empty.path()), limits)?;
-        Ok(is_full(&outcome, 0).then(|| NEEDS_NO_WORK.into()))
     }
 
     /// Says without a solution whether a project may be why no test started. It isn't if the tests just don't compile
@@ -170,7 +159,7 @@ impl Runner {
                 return Ok(outcome);
             }
             Outcome::Checked(report) => report.limit_reached.map_or(report.log, |reached| reached.to_string()),
-            Outcome::Failed { output, .. } => output,
+            Outcome::Failed { output, .. } | Outcome::Unreadable { output, .. } => output,
         };
         // Students see the compiler's errors in an outcome's output, but these are about the solution.
         Ok(Outcome::Failed { reason: format!("{SOLUTION_FAILS}\n{log}"), output: String::new() })
@@ -250,7 +239,7 @@ fn restore_names(expected: &ExpectedTests, reported: &mut [Test]) {
 }
 
 fn without_files(name: &str) -> impl Iterator<Item = &str> {
-    name.split([' ', ':']).filter(|word| !is_source(word))
+    name.split([' ', ':']).filter(|word| !text::languages::is_code(word))
 }
 
 /// Returns the result of each expected test, if there is one, and the other results.
@@ -294,10 +283,15 @@ fn explain_missing(report: &Report, errors: &str, has_run: bool) -> String {
     }
 
     match crash(report) {
-        Some(crash) => format!("This test has no result, because the program crashed ({crash})."),
+        Some(crash) => format!("{CRASHED} ({crash})."),
         None if has_run => NOT_RUN.into(),
         None => NOTHING_RAN.into(),
     }
+}
+
+/// Returns true if a test's `output` says that the run ended without reporting it.
+pub(crate) fn lacks_result(output: &str) -> bool {
+    [NOT_RUN, CRASHED, NOTHING_RAN].iter().any(|reason| output.contains(reason))
 }
 
 fn crash(report: &Report) -> Option<&'static str> {

@@ -54,6 +54,7 @@ mod stopwatch;
 mod system;
 mod tools;
 mod trace;
+mod unsolved;
 mod usage;
 mod user_ids;
 mod visibility;
@@ -73,3 +74,4 @@ pub use results::{Origin, Outcome, Report, Status, Test, Visibility, describe_di
 pub use state::{ScratchDir, StateDir};
 pub use system::System;
 pub use tools::Findings;
+pub use unsolved::Unsolved;

@@ -70,7 +70,7 @@ impl LocalTests<'_> {
             return Err(Error::autograder(format!("{}\n{}", step.description, step.detail)));
         }
         let problem =
-            if bundle.needs_work() { self.runner.unsolved_problem(bundle, environment, limits)? } else { None };
+            if bundle.needs_work() { self.runner.try_unsolved(bundle, environment, limits)?.problem() } else { None };
         problem.map_or(Ok(()), |problem| Err(Error::autograder(problem)))
     }
 

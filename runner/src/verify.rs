@@ -39,6 +39,7 @@ pub fn has_full_score(report: &Report) -> bool {
 fn describe_outcome(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Failed { .. } => "gets no result, because the tests fail".into(),
+        Outcome::Unreadable { .. } => "gets no score, because the results can't be read".into(),
         Outcome::Checked(Report { limit_reached: Some(_), .. }) => "reaches a limit".into(),
         Outcome::Checked(_) => format!("gets {}", check::status_text(&display::to_staff(outcome))),
     }
@@ -116,18 +117,20 @@ pub fn check_unsolved(problem: Option<&str>) -> Step {
     Step { name: "unsolved", is_met: problem.is_none(), description, detail: advice.unwrap_or_default() }
 }
 
-/// Prints the steps. Returns true if all conditions are met.
-pub fn show(steps: &[Step], as_json: bool) -> bool {
+/// Prints the steps, and then the notes. Returns true if all conditions are met.
+pub fn show(steps: &[Step], notes: &[String], as_json: bool) -> bool {
     let is_ready = steps.iter().all(|step| step.is_met);
     let row =
         |step: &Step| json!({"name": step.name, "met": step.is_met, "found": step.description, "detail": step.detail});
-    output::show(as_json, json!({"ready": is_ready, "steps": steps.iter().map(row).collect::<Vec<_>>()}), || {
+    let rows: Vec<_> = steps.iter().map(row).collect();
+    output::show(as_json, json!({"ready": is_ready, "steps": rows, "notes": notes}), || {
         let mut lines = Vec::new();
         for step in steps {
             lines.push(format!("{} {}", if step.is_met { '✓' } else { '✗' }, step.description));
             lines.extend(step.detail.lines().map(|line| format!("    {line}")));
         }
         lines.push(if is_ready { "The tests are ready." } else { "The tests are not ready." }.into());
+        lines.extend_from_slice(notes);
         lines.join("\n")
     });
     is_ready

@@ -7,7 +7,7 @@ use lectern_session::Result;
 
 use super::{DOWNLOAD_FAILED, Tools, is_full, is_missing_something};
 use crate::contracts::Contract;
-use crate::{Bundle, Environment, Limits, Origin, Outcome, Report, Runner, Work, truncate_middle};
+use crate::{Bundle, Environment, Limits, Origin, Outcome, Report, Runner, Unsolved, Work, truncate_middle};
 
 /// The maximum length of the test output that is quoted in a problem's description.
 const MAX_OUTPUT_BYTES: usize = 1_000;
@@ -26,6 +26,17 @@ pub struct Findings {
 }
 
 impl Findings {
+    fn add_unsolved(&mut self, bundle: &Bundle, unsolved: &Unsolved, starter: Option<&Outcome>) {
+        if let Some(problem) = unsolved.problem() {
+            self.problems.push(problem);
+        } else if starter.is_some_and(|outcome| is_full(outcome, 0)) {
+            self.problems.push("The starter code gets full points, so the tests ask for nothing.".into());
+        } else {
+            self.notes.extend(unsolved.warning(bundle, starter));
+            self.notes.extend(unsolved.score_note());
+        }
+    }
+
     /// Reports each pattern of a rubric criterion or of `visibility.toml` that matches no test.
     fn check_patterns(&mut self, bundle: &Bundle, criteria: &[String], report: &Report, is_solution: bool) {
         let of_criteria = criteria.iter().map(|pattern| (pattern.as_str(), "its criterion gets no score"));
@@ -81,7 +92,7 @@ impl Runner {
                 findings.needs_preparation = is_preparable && (installs || reason.starts_with(DOWNLOAD_FAILED));
                 findings.problems.push(reason.clone());
             }
-            Outcome::Failed { reason, output } => {
+            Outcome::Failed { reason, output } | Outcome::Unreadable { reason, output } => {
                 let output = truncate_middle(output.trim(), MAX_OUTPUT_BYTES);
                 if sample.is_some() || bundle.contract.has_fixed_tests() {
                     findings.problems.push(format!("{reason}\n{output}"));
@@ -115,13 +126,17 @@ impl Runner {
 
         // The files beside unit tests stand in for those that a submission lacks, even if they solve the task.
         if findings.problems.is_empty() && bundle.needs_work() {
-            findings.problems.extend(self.unsolved_problem(bundle, environment, limits)?);
+            let unsolved = self.try_unsolved(bundle, environment, limits)?;
+            let starter = starter.map(|it| self.check(bundle, environment, &Work::of(it), limits)).transpose()?;
+            findings.add_unsolved(bundle, &unsolved, starter.as_ref());
         } else if findings.problems.is_empty()
             && solution.is_some_and(|it| !bundle.unit_tests.is_empty() || bundle.holds_file_of(it))
         {
-            let unsolved = self.check(bundle, environment, &Work::of(empty.path()), limits)?;
-            if is_full(&unsolved, 0) {
+            let unsolved = self.try_unsolved(bundle, environment, limits)?;
+            if unsolved.problem().is_some() {
                 findings.notes.push(ALREADY_SOLVED.into());
+            } else if bundle.has_starter_code() {
+                findings.notes.extend(unsolved.score_note());
             }
         }
 

@@ -83,10 +83,14 @@ pub(crate) fn run_once(workspace: &Workspace, project: &Project) -> Result<()> {
 fn has_started(ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> bool {
     let failed: BTreeSet<&str> =
         reading.tests.iter().filter(|it| it.status == Status::Failed).map(|it| &*it.name).collect();
-    match reading.format {
-        Format::Verdicts | Format::ExitCode => ended.limit_reached.is_none() && !shows_failed_build(&ended.output),
-        _ => expected.0.iter().any(|test| failed.contains(test.name.as_str())),
+    // A script may print its own verdict for a program that wasn't built.
+    let is_from_tool = !matches!(reading.format, Format::Verdicts | Format::ExitCode);
+    if is_from_tool && expected.0.iter().any(|test| failed.contains(test.name.as_str())) {
+        return true;
     }
+
+    let has_run = !is_from_tool || reading.tests.iter().any(|test| test.status == Status::Passed);
+    has_run && ended.limit_reached.is_none() && !shows_failed_build(&ended.output)
 }
 
 fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> Outcome {
