@@ -5,10 +5,12 @@
 mod common;
 mod contracts;
 mod doctests;
+mod evidence;
 mod expected;
 mod first_tests;
 mod frameworks;
 mod images;
+mod invariance;
 mod isolation;
 mod preparation;
 mod projects;

@@ -1,0 +1,170 @@
+//! A property of real test tools: renaming files, printing to either stream and adding a harmless argument leave a
+//! score unchanged. Set `PROPTEST_CASES` to try more than two variants for each tool.
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::{Config, TestRunner};
+
+use crate::common::Fixture;
+use crate::projects::has_program;
+
+/// A project with three tests, which expect `f(n)` to be `n` for 1, 2 and 3.
+struct Tool {
+    program: &'static str,
+    commands: &'static [&'static str],
+    extensions: &'static [&'static str],
+    /// The instructor's files. `STEM` and `EXT` stand for the name of the file that students add.
+    files: &'static [(&'static str, &'static str)],
+    /// That file. It prints `NOISE` to `STREAM`, and is wrong or crashes if `n` is `WRONG`.
+    work: &'static str,
+    streams: [&'static str; 2],
+}
+
+const C_WORK: &str = "#include <stdio.h>\nint f(int n) { fputs(\"NOISE\", STREAM); return n == WRONG ? 0 : n; }";
+const C_CHECK: &str = r#"#include <stdio.h>
+#include "STEM.EXT"
+int main(int count, char **words) {
+    int n = words[1][0] - '0';
+    printf("Testing f%d... ", n);
+    int is_right = f(n) == n;
+    puts(is_right ? "PASSED" : "FAILED");
+    return !is_right;
+}"#;
+
+fn assert_invariant(tool: &Tool) {
+    if !has_program(tool.program) {
+        return;
+    }
+    let cases = std::env::var("PROPTEST_CASES").map_or(2, |count| count.parse().unwrap());
+    let config = Config { cases, max_shrink_iters: 0, failure_persistence: None, ..Config::default() };
+    let names = (select(vec!["task", "clock", "my_work2"]), select(tool.extensions));
+    let printing = (r"((x=3|here|a < b|lookup failed)( |\\n)?){1,3}", select(tool.streams.to_vec()));
+    let variants = (names, printing, select(tool.commands), "[123]");
+
+    let result = TestRunner::new(config).run(&variants, |((stem, extension), (noise, stream), command, wrong)| {
+        let rename = |text: &str| text.replace("STEM", stem).replace("EXT", extension);
+        let work = |noise: &str, wrong: &str| {
+            tool.work.replace("NOISE", noise).replace("STREAM", stream).replace("WRONG", wrong)
+        };
+
+        let mut fixture = Fixture::new();
+        for (path, text) in tool.files {
+            fixture = fixture.bundle(&rename(path), &rename(text)).solution(&rename(path), &rename(text));
+        }
+        let path = rename("STEM.EXT");
+        let fixture = fixture.solution(&path, &work("", "9")).submission(&path, &work(&noise, &wrong));
+        let run = fixture.check_with_solution(&["--run", command]);
+
+        prop_assert!(run.score() == "2" && run.outcome["max_score"] == "3", "{}", run.last_line);
+        Ok(())
+    });
+    result.unwrap();
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn make() {
+    assert_invariant(&Tool {
+        program: "make",
+        commands: &["make test", "make -s test", "make test V=1", "make -C . test"],
+        extensions: &["c", "h", "inc"],
+        files: &[("Makefile", "test:\n\tcc main.c\n\t./a.out 1\n\t./a.out 2\n\t./a.out 3\n"), ("main.c", C_CHECK)],
+        work: C_WORK,
+        streams: ["stdout", "stderr"],
+    });
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn own_command_with_tap() {
+    const TESTS: &str =
+        r#". ./STEM.EXT; echo 1..3; for n in 1 2 3; do f $n && echo "ok $n - f$n" || echo "not ok $n - f$n"; done"#;
+    assert_invariant(&Tool {
+        program: "bash",
+        commands: &["bash all", "bash -u all"],
+        extensions: &["sh", "bash", "unheard"],
+        files: &[("all", TESTS)],
+        work: "f() { printf 'NOISE' >&STREAM; [ $1 != WRONG ]; }",
+        streams: ["1", "2"],
+    });
+}
+
+#[test]
+#[ignore = "needs bubblewrap and CMake"]
+fn ctest() {
+    const MANIFEST: &str = "cmake_minimum_required(VERSION 3.14)\nproject(hw C)\nenable_testing()\nadd_executable(t main.c)\n\
+                            foreach(n 1 2 3)\nadd_test(f${n} t ${n})\nendforeach()";
+    assert_invariant(&Tool {
+        program: "cmake",
+        commands: &["ctest", "ctest --output-on-failure -j 2", "ctest --test-dir build --stop-on-failure -R f"],
+        extensions: &["c", "inc"],
+        files: &[("CMakeLists.txt", MANIFEST), ("main.c", C_CHECK)],
+        work: C_WORK,
+        streams: ["stdout", "stderr"],
+    });
+}
+
+#[test]
+#[ignore = "needs bubblewrap and Node.js"]
+fn node() {
+    const TESTS: &str = "const test = require('node:test'), assert = require('node:assert'), f = require('./helper.EXT');\n\
+                         for (const n of [1, 2, 3]) test(`f${n}`, () => assert.equal(f(n), n));";
+    assert_invariant(&Tool {
+        program: "npm",
+        commands: &["npm test", "npm test -- f.test.js", "npm run test --silent", "node --test --test-reporter=dot"],
+        extensions: &["js", "cjs", "jsx", "es6"],
+        files: &[
+            ("package.json", r#"{"scripts": {"test": "node --test"}}"#),
+            ("f.test.js", TESTS),
+            ("helper.EXT", "module.exports = require('./STEM.EXT');"),
+        ],
+        work: "module.exports = (n) => { process.STREAM.write('NOISE'); return n == WRONG ? 0 : n; };",
+        streams: ["stdout", "stderr"],
+    });
+}
+
+#[test]
+#[ignore = "needs bubblewrap and pytest"]
+fn pytest() {
+    const TESTS: &str =
+        "import pytest\nfrom STEM import f\n@pytest.mark.parametrize('n', [1, 2, 3])\ndef test_f(n): assert f(n) == n";
+    assert_invariant(&Tool {
+        program: "pytest-3",
+        commands: &["python3 -m pytest", "python3 -m pytest -xsv", "PYTHONPATH=. pytest-3 -q test_f.py"],
+        extensions: &["py"],
+        files: &[("test_f.py", TESTS)],
+        work: "import os, sys\ndef f(n):\n    sys.STREAM.write('NOISE')\n    return os._exit(0) if n == WRONG else n",
+        streams: ["stdout", "stderr"],
+    });
+}
+
+#[test]
+#[ignore = "needs bubblewrap and Go"]
+fn go() {
+    const TESTS: &str = "package hw\nimport \"testing\"\nfunc TestA(*testing.T) { f(1) }\nfunc TestB(*testing.T) { f(2) }\n\
+                         func TestC(*testing.T) { f(3) }";
+    assert_invariant(&Tool {
+        program: "go",
+        commands: &["go test ./...", "go test -v .", "go test -failfast -run Test -json"],
+        extensions: &["go"],
+        files: &[("go.mod", "module hw\ngo 1.19"), ("f_test.go", TESTS)],
+        work: "package hw\nimport \"os\"\nfunc f(n int) { os.STREAM.WriteString(\"NOISE\"); if n == WRONG { panic(n) } }",
+        streams: ["Stdout", "Stderr"],
+    });
+}
+
+#[test]
+#[ignore = "needs bubblewrap and cargo"]
+fn cargo() {
+    assert_invariant(&Tool {
+        program: "cargo",
+        commands: &["cargo test", "cargo test -q --test f", "cargo test -- --nocapture"],
+        extensions: &["rs"],
+        files: &[
+            ("Cargo.toml", "[package]\nname = 'hw'\nversion = '0.1.0'\nedition = '2021'\n[lib]\npath = 'STEM.EXT'"),
+            ("tests/f.rs", "#[test] fn a() { hw::f(1) } #[test] fn b() { hw::f(2) } #[test] fn c() { hw::f(3) }"),
+        ],
+        work: "pub fn f(n: u8) { STREAM!(\"NOISE\"); if n == WRONG { std::process::abort() } }",
+        streams: ["print", "eprint"],
+    });
+}
