@@ -2,7 +2,7 @@
 
 use raft::eraftpb::Entry;
 
-use crate::{Greeting, Hello, NodeId, Sighting, Trust, membership::Roster};
+use crate::{Greeting, Hello, LinkReport, NodeId, Sighting, Trust, membership::Roster};
 
 /// The caller's ID for a proposal or a read. The ID must be unique while the request is pending. The replica includes
 /// the ID in its replies.
@@ -199,6 +199,16 @@ pub enum Input {
         node: NodeId,
         /// True if calls can reach the node.
         callable: bool,
+    },
+    /// The peers whose bulk connection to this node has delivered bytes within [`crate::LINK_SILENCE_MS`]. Any byte
+    /// counts, also part of a message or a keep-alive ping.
+    Receiving(Vec<NodeId>),
+    /// A peer sent its [`crate::Replica::link_report`].
+    Links {
+        /// The reporting peer.
+        peer: NodeId,
+        /// The peer's report.
+        report: LinkReport,
     },
 }
 

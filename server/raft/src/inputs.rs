@@ -33,6 +33,7 @@ impl<D: Disk> Replica<D> {
         self.hand_over_if_unfit();
         self.leave_joint_configuration();
         self.reconcile();
+        self.give_way_if_stalled();
         self.stretch_election_timeout();
         if self.must_skip_election() {
             if let Some(missing) = self.peers.unmet().first() {
@@ -56,6 +57,7 @@ impl<D: Disk> Replica<D> {
     /// Returns true if the next tick would start an election that this node must not start, because:
     ///
     /// * its clock is wrong,
+    /// * it has just stepped down because it couldn't commit,
     /// * an initial voter has not accepted it yet, or
     /// * it is the only voter, and raft-rs would make it leader before its whole log is durable.
     fn must_skip_election(&self) -> bool {
@@ -64,6 +66,7 @@ impl<D: Disk> Replica<D> {
             && raft.promotable()
             && raft.election_elapsed + 1 >= raft.randomized_election_timeout();
         due && (!self.clock_verdict().good
+            || self.stalls.delays_candidacy(self.now)
             || !self.peers.unmet().is_empty()
             || (raft.prs().is_singleton() && !self.writes.idle()))
     }

@@ -33,6 +33,7 @@
 //! | `snapshots.rs`, `compaction.rs` | log compaction, and snapshots for followers that are too far behind |
 //! | `peers.rs`, `clock.rs`, `state_hash.rs` | checking peers' identities, clocks and state hashes |
 //! | `leader_disk.rs`, `disk_space.rs` | detecting slow or nearly full disks |
+//! | `stall.rs` | stepping down when nothing can commit |
 //! | `membership/`, `recovery.rs` | membership changes, and recovery after losing a majority |
 //! | `sim/` | the simulator |
 //! | `failpoints.rs` | points at which tests can crash the simulator's or the server's driver |
@@ -136,6 +137,7 @@ mod rng;
 mod round_trips;
 pub mod sim;
 mod snapshots;
+mod stall;
 mod state_hash;
 mod status;
 mod storage;
@@ -162,6 +164,7 @@ pub use log::{
 pub use raft::eraftpb;
 pub use recovery::{Recovery, RecoveryPreview, finish_recovery, preview_recovery, recover};
 pub use replica::Replica;
+pub use stall::{LINK_SILENCE_MS, LinkReport, Stall, StallCause};
 pub use status::{PeerProgress, PeerStatus, ReplicationMode, Status, StepStatus};
 
 /// A node's ID in the cluster. IDs are never 0 and never reused.

@@ -55,6 +55,7 @@ mutations! {
     RemovedNotTold = "trap-20" "a removed node is turned away, and not told why",
     CompactionAhead = "trap-24" "the shell compacts the log before the state is synced",
     LostTailAccepted = "trap-27" "a log that lost committed entries is opened",
+    StalledLeaderStays = "stall" "a leader that can't commit keeps leading",
     ChangesTwice = "members-busy" "a change of the membership is proposed while another is in flight",
     ChangesUnsettled = "members-settled" "a leader changes the membership before it has settled",
     ChangesUnsafely = "members-safe" "a change is proposed that the healthy voters could not finish",

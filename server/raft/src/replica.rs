@@ -21,6 +21,7 @@ use crate::{
     recovery,
     rng::{mix, mix3},
     round_trips::RoundTrips,
+    stall::Stalls,
     state_hash::StateHashes,
     writes::Writes,
 };
@@ -51,6 +52,7 @@ pub struct Replica<D: Disk> {
     pub(crate) leads_with_wrong_clock: bool,
     /// Tracks whether this node's disk keeps up while it is the leader.
     pub(crate) leader_disk: LeaderDisk,
+    pub(crate) stalls: Stalls,
     /// Nodes that last reported less free disk space than their reserve.
     pub(crate) low_on_disk: BTreeSet<NodeId>,
     /// Nodes that last reported that clients can't reach them.
@@ -140,6 +142,7 @@ impl<D: Disk> Replica<D> {
             clock: Clock::new(config.max_clock_offset_ms, now),
             leads_with_wrong_clock: false,
             leader_disk: LeaderDisk::default(),
+            stalls: Stalls::default(),
             low_on_disk: BTreeSet::new(),
             unreachable_by_clients: BTreeSet::new(),
             disk_hand_overs: 0,
@@ -245,6 +248,7 @@ impl<D: Disk> Replica<D> {
             Input::SnapshotProgress { to, id } => {
                 self.raw.mut_store().snapshots.get_mut().on_progress(to, &id);
                 self.health.record_progress(to, self.now);
+                self.snapshot_advanced(to);
             }
             Input::SnapshotSent { to, id, ok } => self.snapshot_sent(to, &id, ok),
             Input::SnapshotStaged { id, from, bytes } => self.snapshot_staged(id, from, &bytes),
@@ -266,6 +270,8 @@ impl<D: Disk> Replica<D> {
             }
             Input::DiskSpace { node, enough } => self.set_disk_space(node, enough),
             Input::Callable { node, callable } => self.client_reachable(node, callable),
+            Input::Receiving(peers) => self.stalls.receives_from = peers,
+            Input::Links { peer, report } => self.stalls.record_report(peer, report, self.now),
         }
     }
 
@@ -315,6 +321,7 @@ impl<D: Disk> Replica<D> {
         self.effects.extend(unused.into_iter().map(|id| Effect::DiscardSnapshot { id }));
         self.joint_since = None;
         self.leader_disk = LeaderDisk::default();
+        self.stalls.end_wait();
         self.health.reset();
     }
 

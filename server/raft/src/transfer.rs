@@ -21,13 +21,14 @@ impl<D: Disk> Replica<D> {
     /// Picks the best successor among the responsive voters for which `fit` returns true.
     ///
     /// Prefers a voter that isn't drained or leaving. Ties are broken first by whether clients can reach the voter,
-    /// then by the longest log, then by the lowest ID.
+    /// then by whether it hasn't just given way, then by the longest log, then by the lowest ID.
     fn successor(&self, fit: impl Fn(NodeId) -> bool) -> Option<NodeId> {
         let others = self.conf_state.voters.iter().copied().filter(|voter| *voter != self.config.node);
         let candidates = others.filter(|voter| self.is_responsive(*voter) && fit(*voter));
         let reachable = |voter: NodeId| !self.unreachable_by_clients.contains(&voter);
         candidates.max_by_key(|voter| {
-            (self.is_staying(*voter), reachable(*voter), self.matched_index(*voter), Reverse(*voter))
+            let can_commit = !self.stalls.has_given_way(*voter);
+            (self.is_staying(*voter), reachable(*voter), can_commit, self.matched_index(*voter), Reverse(*voter))
         })
     }
 

@@ -79,6 +79,11 @@ impl Writes {
         self.stalled_ms < MAX_SYNC_MS
     }
 
+    /// Returns how long pending writes have waited without any of them completing.
+    pub(crate) fn stalled_ms(&self) -> u64 {
+        self.stalled_ms
+    }
+
     /// Returns true if the given write is durable.
     pub(crate) fn is_durable(&self, write: u64) -> bool {
         write <= self.durable

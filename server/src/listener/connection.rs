@@ -14,6 +14,7 @@ use tokio::sync::{OwnedSemaphorePermit, oneshot};
 use tokio::time::Sleep;
 use tonic::transport::server::Connected;
 
+use super::LastRead;
 use crate::limits::{Admitted, CallTracker, ConnectionLimit, Full, OpenCall, Slot};
 
 /// The size of the write buffer, enough for several typical HTTP/2 frames.
@@ -36,6 +37,8 @@ pub(crate) struct Origin {
     pub(crate) calls: Option<CallTracker>,
     /// Set if no slot was free when the connection was accepted.
     pub(crate) waiting: Option<Arc<Waiting>>,
+    /// When the connection last delivered bytes. Only set on the peer listener.
+    pub(crate) last_read: Option<LastRead>,
 }
 
 /// A connection that arrived while the listener was full. Each call on the connection makes a new attempt to get a slot

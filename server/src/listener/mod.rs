@@ -13,6 +13,7 @@
 
 mod connection;
 mod handshake_queue;
+mod last_read;
 mod refusal;
 
 use std::io;
@@ -33,6 +34,8 @@ use crate::tls::Tls;
 pub(crate) use connection::{Connection, Origin};
 use connection::{Lifetime, Waiting};
 use handshake_queue::HandshakeQueue;
+pub(crate) use last_read::LastRead;
+use last_read::Watched;
 pub(crate) use refusal::{Refusal, Refusals};
 
 /// How many connections may wait to be accepted. After a failover, thousands arrive at once. The kernel lowers this to
@@ -207,7 +210,8 @@ impl Acceptor {
     /// Allocates a connection slot. If none is free, keeps the connection open briefly so that the client can receive
     /// an error. Returns `None` if too many connections are already being kept open without a slot.
     fn allocate_slot(&self, from: SocketAddr) -> Option<(Lifetime, Origin)> {
-        let origin = Origin { address: Some(from), ..Origin::default() };
+        let last_read = (self.which == Listener::Peers).then(LastRead::default);
+        let origin = Origin { address: Some(from), last_read, ..Origin::default() };
         match self.limit.admit(from.ip()) {
             Ok(admitted) => {
                 if admitted.evicted_another {
@@ -234,15 +238,17 @@ impl Acceptor {
         origin: Origin,
     ) -> Result<Connection, Option<Refusal>> {
         tcp.set_nodelay(true).map_err(|_| None)?;
+        let last_read = origin.last_read.clone();
         let Some(tls) = &self.tls else {
-            return accept_plaintext(tcp).await.map(|tcp| Connection::new(tcp, origin, lifetime));
+            let socket = accept_plaintext(tcp).await?;
+            return Ok(Connection::new(Watched { socket, last_read }, origin, lifetime));
         };
         let config = tls.server_config(self.which.accepts());
-        let stream = match TlsAcceptor::from(config).accept(tcp).into_fallible().await {
+        let stream = match TlsAcceptor::from(config).accept(Watched { socket: tcp, last_read }).into_fallible().await {
             Ok(stream) => stream,
             Err((error, _)) if error.kind() == io::ErrorKind::UnexpectedEof => return Err(None),
-            Err((error, tcp)) => {
-                hang_up(tcp).await;
+            Err((error, watched)) => {
+                hang_up(watched.socket).await;
                 return Err(Problem::from_io_error(&error).map(|problem| Refusal::of(&problem)));
             }
         };

@@ -29,6 +29,9 @@ pub(super) const BULK_KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(10);
 const CLOCK_PROBE_INTERVAL: Duration = Duration::from_millis(500);
 /// Clock probes with a longer round trip are too imprecise, and are ignored.
 const MAX_PROBE_ROUND_TRIP_MS: u64 = 1_000;
+/// With each probe, a leader sends this much on the bulk stream. It fills an Ethernet packet, so a link that drops
+/// full-size packets blocks even if no large write reaches the leader.
+const PADDING_BYTES: usize = 1_500;
 const MIN_BACKOFF: Duration = Duration::from_millis(20);
 const MAX_BACKOFF: Duration = Duration::from_millis(500);
 /// The delay before retrying a rejected handshake. An operator usually has to fix the cause. A node that is waiting to
@@ -154,12 +157,13 @@ async fn run_stream(hub: &Hub, peer: NodeId, queue: &SendQueue, address: &str) -
         }
     }
     tracing::info!(peer, address, "connected to a peer");
-    queue.open(control.queues.with_bulk_stream(&bulk.as_ref().unwrap_or(&control).queues));
+    let queues = control.queues.with_bulk_stream(&bulk.as_ref().unwrap_or(&control).queues);
+    queue.open(queues.clone());
     hub.shared.board.peer_connected(peer, true);
     // The peer sends nothing on the bulk stream after the handshake.
     let bulk_ended = async { Some(bulk.as_mut()?.replies.message().await) };
     let end = tokio::select! {
-        end = run_clock_probes(hub, peer, &control.session, &mut control.replies, &control.queues) => end,
+        end = run_clock_probes(hub, peer, &control.session, &mut control.replies, &queues) => end,
         Some(ended) = bulk_ended => {
             DialError::Broken(ended.map_or_else(|status| status.message().into(), |_| "the peer closed it".into()))
         }
@@ -312,9 +316,12 @@ async fn run_clock_probes(
                     little_room: !board.stats().disk_space().is_enough(),
                     cannot_call: !board.can_reach(peer),
                     uncallable: !hub.shared.is_reachable(),
-                    links: None,
+                    links: Some(hub.link_watch.report()),
                 };
                 queues.send(peer_frame::Kind::Clock(probe), true);
+                if board.leads() {
+                    queues.send(peer_frame::Kind::Padding(vec![0; PADDING_BYTES]), false);
+                }
             }
             reply = replies.message() => match reply {
                 Ok(Some(PeerReply { kind: Some(peer_reply::Kind::Clock(answer)) })) => {

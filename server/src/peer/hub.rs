@@ -14,6 +14,7 @@ use tokio::sync::{oneshot, watch};
 use tokio::task::AbortHandle;
 
 use super::hello::LogStatus;
+use super::link_watch::LinkWatch;
 use super::peer_sessions::PeerSessions;
 use super::send_queue::SendQueue;
 use super::{dialer, hello, history, send_snapshot};
@@ -72,6 +73,7 @@ pub(crate) struct Hub {
     refused: Mutex<BTreeMap<NodeId, String>>,
     /// The number of each peer's newest inbound stream.
     inbound: Mutex<HashMap<NodeId, u64>>,
+    pub(crate) link_watch: LinkWatch,
     /// The sessions with authenticated peers.
     pub(super) peer_sessions: Arc<PeerSessions>,
     /// Held while staging a snapshot, so that only one stream stages at a time.
@@ -98,6 +100,7 @@ impl Hub {
             pending_handshakes: Mutex::default(),
             refused: Mutex::default(),
             inbound: Mutex::default(),
+            link_watch: LinkWatch::default(),
             peer_sessions: PeerSessions::new(),
             staging: tokio::sync::Mutex::default(),
             runtime,

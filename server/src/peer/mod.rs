@@ -31,6 +31,7 @@ mod handshake;
 mod hello;
 mod history;
 mod hub;
+mod link_watch;
 mod peer_sessions;
 mod receive_snapshot;
 mod send_queue;

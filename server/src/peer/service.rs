@@ -20,7 +20,7 @@ use tower::util::MapRequestLayer;
 use super::handshake::{self, Side};
 use super::peer_sessions::PeerSession;
 use super::unproven::{self, AuthFlag};
-use super::{Hub, MAX_FRAME_BYTES, dialer, history, receive_snapshot};
+use super::{Hub, MAX_FRAME_BYTES, dialer, history, link_watch, receive_snapshot};
 use crate::descriptors::PEER_CONNECTIONS;
 use crate::limits::{CallTracker, ConnectionCapacity, OpenCall};
 use crate::listener::{Listener, Origin, Refusal, Refusals, incoming};
@@ -156,6 +156,11 @@ impl InboundStream {
                 let from = hello.node_id;
                 let stream_number =
                     if hello.bulk_stream { self.hub.newest_inbound(from) } else { self.hub.new_inbound(from) };
+                if hello.bulk_stream
+                    && let Some(last_read) = self.caller.origin.last_read.clone()
+                {
+                    self.hub.link_watch.watch(from, last_read);
+                }
                 let welcome = Welcome { accepts_bulk_stream: true, ..Welcome::default() };
                 reply(&self.replies, peer_reply::Kind::Welcome(welcome));
                 self.receive_frames(&hello, stream_number, &peer_session).await;
@@ -241,7 +246,7 @@ impl InboundStream {
                     let size = bytes.len();
                     hub.shared.inbox.push_from_peer(Input::Message { from, bytes }, size).await;
                 }
-                Some(peer_frame::Kind::Clock(probe)) => {
+                Some(peer_frame::Kind::Clock(mut probe)) => {
                     peer_session.record_applied(probe.applied_index);
                     hub.shared.board.peer_applied(from, probe.applied_index);
                     hub.shared.inbox.push(Input::PeerApplied { peer: from, index: probe.applied_index });
@@ -251,6 +256,9 @@ impl InboundStream {
                     hub.shared.inbox.push(Input::DiskSpace { node: from, enough: !probe.little_room });
                     hub.shared.board.set_reachable_from(from, !probe.cannot_call);
                     hub.shared.inbox.push(Input::Callable { node: from, callable: !probe.uncallable });
+                    if let Some(report) = probe.links.take() {
+                        hub.shared.inbox.push(Input::Links { peer: from, report: link_watch::from_wire(report) });
+                    }
                     let clock = &hub.shared.clock;
                     let trust = clock.trust(clock.system_ahead_ms());
                     let (synchronised, continuous) = (trust >= Trust::Synchronised, trust == Trust::Continuous);
