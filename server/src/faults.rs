@@ -19,7 +19,7 @@ pub(crate) static CLOCK_OFFSET_MS: Fault = Fault::new("LECTERN_FAULT_CLOCK_OFFSE
 /// Overrides the kernel's report of whether the clock is synchronised. The value is `yes` or `no`.
 pub(crate) static CLOCK_SYNCHRONISED: Fault = Fault::new("LECTERN_FAULT_CLOCK_SYNCHRONISED");
 /// With the value `fail`, log syncs fail. With `N` or `N-M`, they are delayed by that many milliseconds to simulate a
-/// slow disk.
+/// slow disk. With `hang`, they wait until the value changes.
 static LOG_SYNC: Fault = Fault::new("LECTERN_FAULT_LOG_SYNC");
 /// If set to any value, the node reports a wrong state hash, as if its state had diverged.
 static STATE_HASH: Fault = Fault::new("LECTERN_FAULT_STATE_HASH");
@@ -66,6 +66,9 @@ impl Fault {
 
 /// Injects the `LOG_SYNC` fault before a log sync. Either sleeps, or returns an error that makes the sync fail.
 pub(crate) fn before_log_sync() -> Result<(), String> {
+    while LOG_SYNC.current().is_some_and(|fault| fault == "hang") {
+        std::thread::sleep(Duration::from_millis(20));
+    }
     match LOG_SYNC.current() {
         None => Ok(()),
         Some(fault) if fault == "fail" => {

@@ -100,6 +100,27 @@ fn leader_with_slow_disk_transfers_leadership() {
     class.cluster.assert_none_stopped();
 }
 
+#[test]
+#[ignore = "slow"]
+fn hung_disk_of_a_single_server_is_an_outage() {
+    let mut cluster = Cluster::bootstrap(1);
+    let fault = format!("@{}", cluster.path("sync1").display());
+    cluster.node_env.push((1, "LECTERN_FAULT_LOG_SYNC".into(), fault));
+    let class = Class::with_cluster(cluster);
+    class.assignment("hw1", &[]);
+    let outages = || class.instructor.run_line("outage list").column("outages", "began_at").len();
+    let earlier = outages();
+
+    class.file("sync1", "hang");
+    let waiting = class.instructor.start_line("course edit cs101 --title Waiting");
+    wait::until("the stall", TIMEOUT, || class.cluster.log(1).contains("this node's disk hangs").then_some(()));
+    class.file("sync1", "");
+    waiting.finish().ok();
+
+    submit(&class, "the disk is back");
+    assert!(outages() > earlier);
+}
+
 /// Submits a 1 MiB file of random data generated from `seed`.
 fn submit_file(class: &Class, seed: u32) -> RunResult {
     let essay = class.file("essay.txt", random_bytes(seed, 1));

@@ -249,7 +249,7 @@ For tests only:
                                      milliseconds
   LECTERN_FAULT_CLOCK_SYNCHRONISED   yes or no, instead of the kernel's answer
   LECTERN_FAULT_LOG_SYNC             delay syncs of the log by N or N-M
-                                     milliseconds, or `fail`
+                                     milliseconds, or `fail` or `hang`
   LECTERN_FAULT_STATE_HASH           report a wrong hash of the state
   LECTERN_FAULT_MAX_FEATURE_LEVEL    the newest feature level that this node
                                      understands

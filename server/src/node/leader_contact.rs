@@ -7,6 +7,9 @@
 //! A long gap in this process's activity is called a *sleep*: the process was stopped or its machine was suspended. The
 //! leader may have been suspended too, so after a sleep this process treats the term as closed. If this node leads
 //! afterwards, it must first reopen that term or open a newer one.
+//!
+//! A leader also closes its term while it is *stalled*: its disk hangs, or its entries reach no majority. If it still
+//! leads afterwards, the command that reopens the term records the stall as an outage.
 
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -19,7 +22,7 @@ const SLEEP_THRESHOLD_MS: i64 = 3_000;
 
 /// Records leader activity, so that this node can report the start of an outage if it becomes leader.
 pub(super) struct LeaderContact {
-    /// The newest term in which this node has applied a command. Reset to 0 after a sleep.
+    /// The newest term in which this node has applied a command. Reset to 0 after a sleep, and during a stall.
     open_term: watch::Sender<u64>,
     /// When a leader with an open term was last seen, in Unix milliseconds on the clock that stamps commands. 0 if this
     /// process hasn't seen such a leader.
@@ -33,7 +36,7 @@ struct Sleep {
     /// When this process was last active, or 0 if it hasn't been yet.
     awake_at_ms: i64,
     ended_at_ms: i64,
-    /// The term that was open when this process last slept. It counts as closed until a new command is applied.
+    /// The term that was open when this process last slept or stalled. It counts as closed until a new command is applied.
     closed_term: u64,
     /// True while the clock is unconfirmed. Commands are then stamped with the last confirmed time, so this period
     /// counts as an outage.
@@ -66,6 +69,14 @@ impl LeaderContact {
         // Cap `ended_at_ms` at the current time. Otherwise, setting the clock back would keep the term closed until the
         // clock caught up.
         sleep.ended_at_ms = sleep.ended_at_ms.min(now_ms);
+    }
+
+    /// Records that this node leads in `term`, but is stalled. Only a command that is stamped later reopens the term.
+    pub(super) fn mark_stalled(&self, term: u64, now_ms: i64) {
+        let mut sleep = self.sleep();
+        sleep.ended_at_ms = now_ms;
+        sleep.closed_term = term;
+        self.open_term.send_if_modified(|open| std::mem::take(open) > 0);
     }
 
     /// Records that a command from `term` was applied. `state_ms` is the resulting cluster time. A term is opened by
@@ -161,6 +172,23 @@ mod tests {
         contact.command_applied(4, MORNING_MS + 50);
         contact.leader_seen(4, MORNING_MS + 60);
         assert_eq!(contact.leaderless_since_ms(0), MORNING_MS + 60);
+    }
+
+    #[test]
+    fn stall_counts_as_outage() {
+        let contact = LeaderContact::new();
+        contact.command_applied(4, 900);
+        contact.leader_seen(4, 1_000);
+        contact.mark_stalled(4, 6_000);
+        contact.mark_stalled(4, 31_000);
+
+        contact.command_applied(4, 950);
+        contact.leader_seen(4, 31_020);
+        assert!(!contact.is_open(4), "a command that waited in the stall doesn't open the term");
+        assert_eq!(contact.leaderless_since_ms(950), 1_000);
+
+        contact.command_applied(4, 31_050);
+        assert!(contact.is_open(4));
     }
 
     #[test]

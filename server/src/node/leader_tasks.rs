@@ -50,6 +50,10 @@ pub(super) async fn run(node: Node, genesis: Option<Genesis>) {
         }
         node.shared.mark_awake();
         let Some(term) = node.leading_term() else { continue };
+        // The command that records a stall must be stamped after it.
+        if node.shared.board.is_stalled() {
+            continue;
+        }
         let genesis = genesis.as_ref();
         let result = if contact.is_open(term) {
             run_due_tasks(&node, genesis, &mut ticks).await

@@ -289,7 +289,7 @@ impl Node {
     }
 
     /// Waits until this node is the leader and has applied the opening command of its term. That command must come
-    /// first because it records any outage: a period without a leader, or a period in which all nodes were suspended.
+    /// first because it records any outage: a period without a working leader, or one in which all nodes were suspended.
     async fn wait_for_open_term(&self) -> Result<(), NodeError> {
         self.shared.mark_awake();
         let mut term = self.require_leader()?;

@@ -75,7 +75,7 @@ impl RaftThread {
             let is_tick_due = now >= next_tick;
             if is_tick_due {
                 next_tick = tick_after(next_tick, now, self.tick);
-                inputs.extend([self.read_clock(), Input::Tick]);
+                inputs.extend([self.read_clock(), Input::Receiving(self.hub.link_watch.receiving()), Input::Tick]);
             }
 
             // Step the replica with all inputs at once, so that they share one log write and one round of messages.
@@ -88,10 +88,11 @@ impl RaftThread {
             self.dispatch_effects(effects);
             self.publish();
 
-            // Metrics and histories needn't be as fresh as the status.
+            // Metrics, histories and link reports needn't be as fresh as the status.
             if is_tick_due {
                 self.update_metrics();
                 self.publish_histories();
+                self.hub.link_watch.set_report(self.replica.link_report());
             }
 
             // Make a change of members durable soon, and show it at once.
@@ -163,7 +164,7 @@ impl RaftThread {
     }
 
     /// Records contact with the leader. If this node becomes leader, it reports the last contact as the start of the
-    /// outage.
+    /// outage. Contact with a leader that can't commit doesn't count.
     fn note_leader_contact(&self, inputs: &[Input]) {
         self.shared.mark_awake();
         if !self.shared.is_time_confirmed() {
@@ -174,7 +175,10 @@ impl RaftThread {
         let leads = self.role.role == Role::Leader;
         let heard = |input: &Input| matches!(input, Input::Message { from, .. } if *from == leader);
         if leads || (leader != 0 && inputs.iter().any(heard)) {
-            contact.leader_seen(self.role.term, now_ms);
+            contact.leader_seen(self.role.term, now_ms.saturating_sub_unsigned(self.replica.leader_stalled_ms()));
+        }
+        if leads && self.replica.stall().is_some() {
+            contact.mark_stalled(self.role.term, now_ms);
         }
     }
 
@@ -324,6 +328,7 @@ impl RaftThread {
             configured_at: status.configured_at,
             member: status.member,
             unmet: status.unmet,
+            stall: self.replica.stall().map(node_status::stall),
         });
         self.shared.clock.mark_checked();
     }

@@ -1,4 +1,4 @@
-//! Records outages: periods when the cluster had no leader or no reliable time.
+//! Records outages: periods when the cluster could commit nothing, or had no reliable time.
 
 use lectern_proto::internal::v1::OutageRecord;
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use lectern_proto::v1::{Membership, NodeRole, OtherHistory};
+use lectern_proto::v1::{Membership, NodeRole, OtherHistory, Stall, StallCause};
 use lectern_raft::{ClockVerdict, Histories, History, NodeId, Role};
 use tokio::sync::watch;
 
@@ -50,6 +50,7 @@ pub(crate) struct ReplicaView {
     pub(crate) member: bool,
     /// The cluster's initial members that haven't accepted this node's handshake yet.
     pub(crate) unmet: Vec<NodeId>,
+    pub(crate) stall: Option<Stall>,
 }
 
 #[derive(Default)]
@@ -112,6 +113,7 @@ impl StatusBoard {
             configured_at: 0,
             member: false,
             unmet: Vec::new(),
+            stall: None,
         };
         let state = BoardState {
             replica,
@@ -207,6 +209,11 @@ impl StatusBoard {
     pub(crate) fn had_leader_within(&self, period: Duration) -> bool {
         let state = self.lock();
         state.replica.leader != 0 || state.leader_lost_at.is_some_and(|at| at.elapsed() < period)
+    }
+
+    /// Returns true if this node's disk hangs, or if it leads and its entries reach no majority.
+    pub(crate) fn is_stalled(&self) -> bool {
+        self.lock().replica.stall.is_some()
     }
 
     /// Returns the history for a handshake with `peer`.
@@ -481,6 +488,15 @@ pub(super) fn ahead_seconds(clock: ClockVerdict) -> f64 {
 #[allow(clippy::cast_precision_loss)] // Clock offsets are far below 2^52 ms.
 pub(super) fn seconds(milliseconds: i64) -> f64 {
     milliseconds as f64 / 1_000.0
+}
+
+/// Converts a stall for the status. The duration is in whole seconds, so that the status doesn't change with every tick.
+pub(super) fn stall(stall: lectern_raft::Stall) -> Stall {
+    let cause = match stall.cause {
+        lectern_raft::StallCause::Disk => StallCause::Disk,
+        lectern_raft::StallCause::Replication => StallCause::Replication,
+    };
+    Stall { cause: cause.into(), duration_ms: stall.duration_ms / 1_000 * 1_000 }
 }
 
 #[cfg(test)]

@@ -29,6 +29,7 @@ impl StatusBoard {
             role: role(state.replica.role).into(),
             commit_index: state.replica.commit,
             reachable: true,
+            stall: state.replica.stall,
             ..NodeStatus::default()
         };
         drop(state);
@@ -102,6 +103,7 @@ impl StatusBoard {
             version: self.own.version.clone(),
             uptime_seconds: self.started.elapsed().as_secs(),
             notice: notices.join("; "),
+            stall: state.replica.stall,
             ..status
         }
     }
