@@ -23,7 +23,7 @@ use std::{
 use lab::{cores, run_seed};
 use lectern_raft::{
     mutation::{Mutation, choose},
-    sim::Options,
+    sim::{GrayFailure, Options},
 };
 
 /// The number of seeds to simulate per mutation. If none of them fails, the simulator has missed the mutation.
@@ -125,7 +125,9 @@ impl MutationResult {
 fn run_mutation(mutation: Mutation, scripts: &[PathBuf], seeds: u64) -> MutationResult {
     choose(Some(mutation));
     let failed = failing_scripts(scripts);
-    let options = Options::default();
+    // Few random runs meet the fault that shows a stalled leader.
+    let gray_failure = (mutation == Mutation::StalledLeaderStays).then_some(GrayFailure::LeaderLink);
+    let options = Options { gray_failure, ..Options::default() };
     let violated = (0..seeds).find_map(|seed| Some((seed + 1, run_seed(seed, &options).err()?.message)));
     choose(None);
     MutationResult { mutation, scripts: failed, simulator: violated }

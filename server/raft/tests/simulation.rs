@@ -8,15 +8,18 @@ mod lab;
 use std::env;
 
 use lab::{FULL_COVERAGE_SEEDS, cores, run_seed, run_seeds};
-use lectern_raft::sim::Options;
+use lectern_raft::sim::{GrayFailure, Ledger, Options, run};
 
 /// The default number of simulated clusters. `scripts/test --all` simulates 500, and `--long` 5,000.
 const DEFAULT_SEEDS: u64 = 10;
 
+fn seed_count() -> u64 {
+    env::var("LECTERN_SIM_SEEDS").map_or(DEFAULT_SEEDS, |count| count.parse().expect("LECTERN_SIM_SEEDS is a number"))
+}
+
 #[test]
 fn cluster_stays_safe_and_recovers_from_faults() {
-    let count = env::var("LECTERN_SIM_SEEDS")
-        .map_or(DEFAULT_SEEDS, |count| count.parse().expect("LECTERN_SIM_SEEDS is a number"));
+    let count = seed_count();
     let mut seeds = 0..count;
     let summary = run_seeds(|| seeds.next(), cores(), &Options::default(), |_| {});
     let table = summary.table();
@@ -30,6 +33,17 @@ fn cluster_stays_safe_and_recovers_from_faults() {
     assert!(summary.too_easy.is_empty(), "fewer than 2,000 steps or 3 faults: seeds {:?}", summary.too_easy);
     if count >= FULL_COVERAGE_SEEDS {
         assert!(summary.missing().is_empty(), "no run met these: {:?}\n{table}", summary.missing());
+    }
+}
+
+/// A few random runs meet only some of the gray failures, so each is also played alone.
+#[test]
+fn writes_resume_and_elections_stay_bounded_in_gray_failures() {
+    for failure in GrayFailure::ALL {
+        let options = Options { gray_failure: Some(*failure), ..Options::default() };
+        for seed in 0..(seed_count() / 10).max(2) {
+            assert_eq!(run::<Ledger>(seed, &options).err(), None);
+        }
     }
 }
 

@@ -226,5 +226,6 @@ impl<M: Machine> World<M> {
     /// Marks the start of the healed phase. Only writes proposed from now on count as progress.
     pub(crate) fn expect_progress(&mut self) {
         self.clients.first_id_after_healing = Some(self.clients.last_id + 1);
+        self.clients.write_after_healing = None;
     }
 }

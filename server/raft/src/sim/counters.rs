@@ -95,6 +95,7 @@ counters! {
     pauses = "pauses",
     long_pauses = "long pauses",
     slow_disks = "slow disks",
+    gray_failures = "gray failures",
     little_room = "disks with little room",
     disk_hand_overs = "hand-overs by leaders with such disks",
     full_disks = "full disks",

@@ -159,7 +159,7 @@ impl<M: Machine> World<M> {
         } else {
             self.plan.disk_ms
         };
-        let delay = 1 + self.rng.below(max_delay_ms);
+        let delay = self.nodes[&id].min_write_ms + 1 + self.rng.below(max_delay_ms);
         self.schedule(delay, Event::Written { node: id, generation, number, sync });
         Ok(())
     }
@@ -280,7 +280,8 @@ impl<M: Machine> World<M> {
             self.count_election_message(&bytes);
         }
         let counters = &mut self.checks.counters;
-        if !self.connections.contains(&(from, to)) {
+        if !self.connections.contains(&(from, to)) || (!urgent && self.network.blocks(from, to, bytes.len(), self.now))
+        {
             counters.dropped += 1;
             return;
         }

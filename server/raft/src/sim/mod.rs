@@ -32,6 +32,9 @@
 //! acknowledged writes and one new write, and the membership must stabilize. The members' states are then compared with
 //! the responses that clients received.
 //!
+//! Some runs then meet a fault that heartbeats don't reveal, such as a hung disk. Writes must resume while it lasts
+//! (`gray_failures.rs`).
+//!
 //! Some runs end by restoring older copies of disks. Exactly the restored nodes must stop (`older_disks.rs`).
 //!
 //! ```
@@ -48,6 +51,7 @@ mod counters;
 mod disk;
 mod driver;
 mod faults;
+mod gray_failures;
 mod healing;
 mod lost_majority;
 mod machine;
@@ -64,6 +68,7 @@ pub use crate::rng::Rng;
 pub use checks::Violation;
 pub use counters::Counters;
 pub use disk::SimDisk;
+pub use gray_failures::GrayFailure;
 pub use machine::{ApplyResult, Ledger, LoggedCommand, Machine};
 pub use roster_ops::roster_op_kinds;
 
@@ -76,11 +81,13 @@ pub struct Options {
     pub heal_ticks: u64,
     /// If true, the report includes a human-readable event log.
     pub record_events: bool,
+    /// If set, the run has only this fault. An even seed gives three voters, and an odd seed five.
+    pub gray_failure: Option<GrayFailure>,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { ticks: 2_000, heal_ticks: 1_000, record_events: false }
+        Self { ticks: 2_000, heal_ticks: 1_000, record_events: false, gray_failure: None }
     }
 }
 

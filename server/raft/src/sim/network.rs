@@ -5,7 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{NodeId, rng::Rng};
+use crate::{LINK_SILENCE_MS, NodeId, rng::Rng};
+
+/// The largest message that crosses a link which drops large ones. Simulated commands are far smaller than real ones.
+const MAX_SMALL_BYTES: usize = 128;
+/// The transport replaces a connection that has been blocked for this long.
+const KEEP_ALIVE_TIMEOUT_MS: u64 = 10_000;
 
 /// The network's message loss, duplication and maximum delay.
 #[derive(Clone, Copy, Debug, Default)]
@@ -21,6 +26,12 @@ pub(crate) struct Network {
     pub(crate) quality: NetworkQuality,
     /// The blocked links, as (from, to) pairs.
     cut: BTreeSet<(NodeId, NodeId)>,
+    /// The links that drop large messages, as (from, to) pairs.
+    black_holes: BTreeSet<(NodeId, NodeId)>,
+    /// When each bulk stream lost a large message. As in TCP, nothing that follows it arrives.
+    blocked_since: BTreeMap<(NodeId, NodeId), u64>,
+    /// The extra time that messages on bulk streams take.
+    pub(crate) bulk_delay_ms: u64,
     /// The arrival time of the last message in each stream, keyed by (from, to, urgent).
     arrivals: BTreeMap<(NodeId, NodeId, bool), u64>,
     /// The arrival time of the last message sent over earlier, broken connections.
@@ -34,10 +45,11 @@ impl Network {
         if self.is_cut(from, to) || rng.chance(self.quality.drop_permille) {
             return Vec::new();
         }
+        let earliest = now + 1 + if urgent { 0 } else { self.bulk_delay_ms };
         let last = self.arrivals.entry((from, to, urgent)).or_default();
         let mut arrivals = Vec::with_capacity(1);
         for _ in 0..=u64::from(rng.chance(self.quality.duplicate_permille)) {
-            *last = (*last).max(now + 1 + rng.below(self.quality.delay_ms));
+            *last = (*last).max(earliest + rng.below(self.quality.delay_ms));
             arrivals.push(*last);
         }
         arrivals
@@ -52,6 +64,7 @@ impl Network {
     /// Records a broken connection. Its in-flight messages still arrive, possibly after messages sent over the next
     /// connection.
     pub(crate) fn reset_connection(&mut self, from: NodeId, to: NodeId) {
+        self.blocked_since.remove(&(from, to));
         for urgent in [false, true] {
             let last = self.arrivals.remove(&(from, to, urgent)).unwrap_or_default();
             let earlier = self.old_arrivals.entry((from, to)).or_default();
@@ -79,6 +92,46 @@ impl Network {
                 }
             }
         }
+    }
+
+    /// Drops the large messages that the `faulty` nodes send. If `both_ways` is true, also drops those sent to them.
+    pub(crate) fn drop_large(&mut self, faulty: &[NodeId], all: &[NodeId], both_ways: bool) {
+        for &node in faulty {
+            for &peer in all {
+                self.black_holes.insert((node, peer));
+                if both_ways {
+                    self.black_holes.insert((peer, node));
+                }
+            }
+        }
+    }
+
+    pub(crate) fn drops_large(&self, from: NodeId, to: NodeId) -> bool {
+        self.black_holes.contains(&(from, to))
+    }
+
+    /// Offers a message to a bulk stream. Returns true if this message or an earlier one blocks the stream.
+    pub(crate) fn blocks(&mut self, from: NodeId, to: NodeId, bytes: usize, now: u64) -> bool {
+        if bytes > MAX_SMALL_BYTES && self.drops_large(from, to) {
+            self.blocked_since.entry((from, to)).or_insert(now);
+        }
+        self.blocked_since.contains_key(&(from, to))
+    }
+
+    /// Returns true if the receiver of a bulk stream has noticed that it is blocked.
+    pub(crate) fn is_silent(&self, from: NodeId, to: NodeId, now: u64) -> bool {
+        self.blocked_since.get(&(from, to)).is_some_and(|since| now - since >= LINK_SILENCE_MS)
+    }
+
+    /// Returns true if the sender of a blocked bulk stream gives up on the connection.
+    pub(crate) fn has_timed_out(&self, from: NodeId, to: NodeId, now: u64) -> bool {
+        self.blocked_since.get(&(from, to)).is_some_and(|since| now - since >= KEEP_ALIVE_TIMEOUT_MS)
+    }
+
+    pub(crate) fn repair_bulk_streams(&mut self) {
+        self.black_holes.clear();
+        self.blocked_since.clear();
+        self.bulk_delay_ms = 0;
     }
 
     pub(crate) fn heal(&mut self) {

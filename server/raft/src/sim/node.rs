@@ -59,6 +59,10 @@ pub(crate) struct Node<M> {
     pub(crate) generation: u64,
     pub(crate) paused_until: u64,
     pub(crate) slow_until: u64,
+    /// Every write to the log takes at least this long.
+    pub(crate) min_write_ms: u64,
+    /// True if the node neither sends nor understands link reports.
+    pub(crate) is_old_release: bool,
     /// The current error of the system clock, in milliseconds.
     pub(crate) system_clock: i64,
     /// The error of the system clock when no fault is injected, in milliseconds.
@@ -128,6 +132,8 @@ impl<M: Machine> Node<M> {
             generation: 0,
             paused_until: 0,
             slow_until: 0,
+            min_write_ms: 0,
+            is_old_release: false,
             system_clock: 0,
             skew: 0,
             stamping_clock: 0,

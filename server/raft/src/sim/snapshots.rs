@@ -38,7 +38,8 @@ impl<M: Machine> World<M> {
     pub(crate) fn stream_snapshot(&mut self, from: NodeId, to: NodeId, snapshot: &str, bytes: Vec<u8>) {
         let generation = self.nodes[&from].generation;
         let silently_lost = self.healed && std::mem::take(&mut self.drop_next_snapshot);
-        let lost = silently_lost || self.network.is_cut(from, to) || (!self.healed && self.rng.chance(200));
+        let is_blocked = self.network.is_cut(from, to) || self.network.drops_large(from, to);
+        let lost = silently_lost || is_blocked || (!self.healed && self.rng.chance(200));
         // Occasionally simulate a large snapshot, which takes longer than the timeout for a single stage.
         let delay = if self.rng.chance(100) { 2_000 + self.rng.below(1_500) } else { 10 + self.rng.below(200) };
         let id = snapshot.to_owned();

@@ -24,7 +24,7 @@ use crate::{
 
 /// The interval at which a node dials peers that it isn't connected to.
 const DIAL_INTERVAL_MS: u64 = 100;
-/// The interval at which nodes compare their clocks.
+/// The interval at which nodes compare their clocks and report their links.
 const COMPARE_CLOCKS_MS: u64 = 500;
 /// The interval at which a leader checks whether to advance cluster time.
 const ADVANCE_TIME_MS: u64 = 100;
@@ -145,7 +145,11 @@ pub(crate) struct World<M> {
 impl<M: Machine> World<M> {
     pub(crate) fn new(seed: u64, options: Options) -> Self {
         let mut rng = Rng::new(seed);
-        let plan = Plan::draw(&mut rng);
+        let mut plan = Plan::draw(&mut rng);
+        if options.gray_failure.is_some() {
+            plan.nodes = if seed.is_multiple_of(2) { 3 } else { 5 };
+            plan.churn = None;
+        }
         let ids: Vec<NodeId> = (1..=plan.nodes).collect();
         let mut checks = Checks::new(&ids);
         let mut nodes = BTreeMap::new();
@@ -223,6 +227,10 @@ impl<M: Machine> World<M> {
             self.schedule(self.nodes[&id].config.tick_ms, Event::Tick(id));
         }
         self.schedule(300, Event::Client);
+        if let Some(failure) = self.options.gray_failure {
+            self.healed = true;
+            return self.play_gray_failure(failure);
+        }
         self.schedule(500, Event::Fault(Fault::Next));
         self.schedule(700, Event::Operator);
         let tick = self.nodes[&1].config.tick_ms;
@@ -250,6 +258,7 @@ impl<M: Machine> World<M> {
         }
         ensure(self.has_recovered(), || self.why_no_progress())?;
         self.audit()?;
+        self.maybe_play_gray_failure()?;
         self.restore_older_disks()
     }
 
@@ -396,6 +405,7 @@ impl<M: Machine> World<M> {
         }
         if self.now.is_multiple_of(COMPARE_CLOCKS_MS) {
             self.compare_clocks(id)?;
+            self.report_links(id);
         }
         if self.now.is_multiple_of(ADVANCE_TIME_MS) {
             self.advance_cluster_time(id)?;
