@@ -255,6 +255,7 @@ impl Cluster {
             .env("LECTERN_FAULT_CLOCK_OFFSET_MS", format!("@{}", self.clock_path(slot).display()))
             .env("LECTERN_TRUST_CLOCK", "1")
             .env("LECTERN_FAULT_DIE_AT", format!("@{}", self.failpoint_path(slot).display()))
+            .env("LECTERN_FAULT_LOG_SYNC", format!("@{}", self.log_sync_path(slot).display()))
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .stderr(log)
@@ -409,6 +410,15 @@ impl Cluster {
     /// Restores the normal size of a node's disk. The node doesn't have to be running.
     pub fn free_disk(&mut self, node: u32) -> Result<(), String> {
         if self.isolated { self.mount(self.addresses.slot(node), DISK_BYTES, true) } else { Ok(()) }
+    }
+
+    /// Makes the syncs of a node's log hang if `hang` is true, and lets them finish otherwise.
+    pub fn hang_disk(&self, node: u32, hang: bool) -> Result<(), String> {
+        write_atomically(&self.log_sync_path(self.addresses.slot(node)), if hang { "hang" } else { "" })
+    }
+
+    fn log_sync_path(&self, slot: u32) -> PathBuf {
+        self.home(slot).join("log-sync")
     }
 
     /// Treats any further exit of the node as unexpected.

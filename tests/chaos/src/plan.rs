@@ -36,6 +36,10 @@ pub enum Kind {
     Loss,
     /// Delays the messages between nodes.
     Delay,
+    /// Drops only the large packets on the leader's link, as a wrong MTU does.
+    LargePackets,
+    /// Makes the syncs of the leader's log hang.
+    DiskHang,
     /// Fills a node's disk.
     DiskFull,
     /// Shifts the clock of one node or all nodes, and later resets it.
@@ -50,7 +54,7 @@ pub enum Kind {
 
 impl Kind {
     /// Every kind of fault.
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 19] = [
         Self::KillLeader,
         Self::KillOne,
         Self::KillMajority,
@@ -63,6 +67,8 @@ impl Kind {
         Self::OneWay,
         Self::Loss,
         Self::Delay,
+        Self::LargePackets,
+        Self::DiskHang,
         Self::DiskFull,
         Self::ClockJump,
         Self::RollingRestart,
@@ -85,6 +91,8 @@ impl Kind {
             Self::OneWay => "partition_one_way",
             Self::Loss => "packet_loss",
             Self::Delay => "delay",
+            Self::LargePackets => "large_packets",
+            Self::DiskHang => "disk_hang",
             Self::DiskFull => "disk_full",
             Self::ClockJump => "clock_jump",
             Self::RollingRestart => "rolling_restart",
@@ -108,14 +116,15 @@ impl Kind {
             Self::Loss => 3,
             Self::Delay => 4,
             Self::ClockJump => 5,
-            Self::RollingReplacement | Self::OlderDisks => 6,
+            Self::RollingReplacement | Self::OlderDisks | Self::LargePackets | Self::DiskHang => 6,
         }
     }
 
     /// Returns true if this fault must not overlap with any other. Replacement renumbers the nodes, so an overlapping
-    /// fault would be healed on the wrong node. Older disks are only noticed while another node can be reached.
+    /// fault would be healed on the wrong node. Older disks are only noticed while another node can be reached. The
+    /// faults that check progress need the other nodes to be healthy.
     fn is_exclusive(self) -> bool {
-        matches!(self, Self::RollingReplacement | Self::OlderDisks)
+        matches!(self, Self::RollingReplacement | Self::OlderDisks | Self::LargePackets | Self::DiskHang)
     }
 
     fn can_overlap(self, other: Self) -> bool {

@@ -3,6 +3,7 @@
 //! To add a fault, add a variant to [`Kind`] and a match arm to `inject`. If the fault needs a new way of healing, also
 //! add a variant to `Undo`. Node replacement is in the `replacement` module.
 
+mod gray_failures;
 mod older_disks;
 mod promise;
 mod replacement;
@@ -54,6 +55,8 @@ enum Undo {
     HealPartition,
     ClearLoss,
     ClearDelay,
+    PassLarge,
+    ResumeDisk(u32),
     FreeDisk(u32),
     ResetClocks(Vec<u32>),
     Nothing,
@@ -190,6 +193,8 @@ impl<S: Service> Nemesis<S> {
                 let node = if dice.chance(50) { self.leader().await? } else { self.random_node(&mut dice)? };
                 self.fill_disk(node).await
             }
+            Kind::LargePackets => self.drop_large_packets(dice.chance(50)).await,
+            Kind::DiskHang => self.hang_disk().await,
             Kind::ClockJump => self.jump_clock(&mut dice).await,
             Kind::RollingRestart => self.restart_all(&mut dice).await,
             Kind::RollingReplacement => self.replace_all().await,
@@ -395,6 +400,11 @@ impl<S: Service> Nemesis<S> {
                 self.network.clear_delay();
                 Ok(())
             }
+            Undo::PassLarge => {
+                self.network.pass_large();
+                Ok(())
+            }
+            Undo::ResumeDisk(node) => lock(&self.cluster).hang_disk(node, false),
             Undo::FreeDisk(node) => self.free_disk(node).await,
             Undo::ResetClocks(nodes) => nodes.into_iter().try_for_each(|node| lock(&self.cluster).set_clock(node, 0)),
             Undo::Nothing => Ok(()),
@@ -425,11 +435,13 @@ impl<S: Service> Nemesis<S> {
     /// injected.
     pub fn heal(&mut self) -> Result<(), String> {
         self.network.clear_delay();
+        self.network.pass_large();
         self.network.set_loss(Vec::new())?;
         self.network.cut(Cuts::new())?;
         for node in 1..=self.nodes.count() {
             let mut cluster = lock(&self.cluster);
             cluster.set_clock(node, 0)?;
+            cluster.hang_disk(node, false)?;
             cluster.undo_roll_back(node)?;
             cluster.pause(node, false)?;
             cluster.free_disk(node)?;

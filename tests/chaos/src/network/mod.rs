@@ -163,6 +163,17 @@ impl Network {
         });
     }
 
+    /// Drops the large packets that `node` sends to its peers. If `both_ways` is true, also drops those sent to it.
+    pub fn drop_large(&self, node: u32, both_ways: bool) {
+        let slot = self.addresses.slot(node);
+        self.proxies.drop_large(|from, to| from == slot || (both_ways && to == slot));
+    }
+
+    /// Lets packets of all sizes through.
+    pub fn pass_large(&self) {
+        self.proxies.drop_large(|_, _| false);
+    }
+
     /// Removes all delays.
     pub fn clear_delay(&self) {
         self.proxies.set_delays(|_, _| DelayRange::default());

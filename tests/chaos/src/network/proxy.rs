@@ -1,5 +1,5 @@
-//! TCP proxies between the nodes, one for each ordered pair of nodes. The proxies add delays, and also implement
-//! partitions if namespaces are unavailable.
+//! TCP proxies between the nodes, one for each ordered pair of nodes. The proxies add delays and hold back large
+//! packets. They also implement partitions if namespaces are unavailable.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -20,6 +20,9 @@ const CHUNK_BYTES: usize = 64 * 1024;
 /// The maximum number of chunks queued in one direction. Further data waits in the sender's buffers.
 const MAX_QUEUED_CHUNKS: usize = 64;
 
+/// The most bytes that fit into one packet on a link that drops large ones.
+const MAX_SMALL_BYTES: usize = 1_400;
+
 /// The range from which each chunk's delay is drawn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DelayRange {
@@ -33,6 +36,7 @@ pub struct DelayRange {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct LinkState {
     blocked: bool,
+    drops_large: bool,
     delay: DelayRange,
 }
 
@@ -65,6 +69,14 @@ impl Proxies {
         for (pair, link) in &self.links {
             let blocked = cuts.contains(pair);
             link.send_if_modified(|link| std::mem::replace(&mut link.blocked, blocked) != blocked);
+        }
+    }
+
+    /// Selects the directions that drop large packets. TCP repeats such a packet until the link is repaired, and delivers
+    /// nothing that follows it on the same connection.
+    pub fn drop_large(&self, is_faulty: impl Fn(u32, u32) -> bool) {
+        for ((from, to), link) in &self.links {
+            link.send_modify(|link| link.drops_large = is_faulty(*from, *to));
         }
     }
 
@@ -167,7 +179,9 @@ async fn deliver(
 ) {
     while let Some((due, chunk)) = chunks.recv().await {
         tokio::time::sleep_until(due).await;
-        if await_unblocked(&mut link).await.is_none() || to.write_all(&chunk).await.is_err() {
+        let is_small = chunk.len() <= MAX_SMALL_BYTES;
+        let is_over = link.wait_for(|link| !link.blocked && (is_small || !link.drops_large)).await.is_err();
+        if is_over || to.write_all(&chunk).await.is_err() {
             break;
         }
     }
