@@ -153,7 +153,11 @@ fn add_id(term: &Term, body: &mut Body) -> Option<()> {
         }
         Body::ExtendForOutage(it) => {
             let outages = term.read(INSTRUCTOR, lectern_lms::handlers::list_outages, |_| {})?.outages;
-            it.extension.as_mut()?.started_at_ms = outages.first()?.started_at_ms;
+            let v1::Outage { started_at_ms, ended_at_ms } = *outages.first()?;
+            let extension = it.extension.as_mut()?;
+            extension.started_at_ms = started_at_ms;
+            // Every second outage is stated as a period instead.
+            extension.ended_at_ms = outages.len().is_multiple_of(2).then_some(ended_at_ms);
         }
         Body::PutChunk(it) => it.upload_id = upload_id()?,
         Body::CreateMaterial(it) => it.upload_id = upload_id()?,

@@ -37,6 +37,7 @@ const BLANK_FORMS: &[&str] = &[
     "enter x",
     "enter M",
     "enter o a",
+    "enter O a",
     "enter b a",
     "enter b i",
     "enter b m z",

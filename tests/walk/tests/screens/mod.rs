@@ -7,6 +7,7 @@ mod groups;
 mod join_codes;
 mod late_rules;
 mod materials;
+mod outages;
 mod policy;
 mod previews;
 mod proctoring;

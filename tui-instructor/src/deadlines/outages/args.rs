@@ -10,9 +10,16 @@ use crate::app::cli::ReasonArg;
 /// Selects an outage, the dates to move, and how far to move them.
 #[derive(Args, Clone, Debug, Default)]
 pub struct TimeArgs {
-    /// When the outage began, as `outage list` shows it; by default the latest outage.
+    /// When the outage began, as `outage list` shows it; by default the latest outage. A brief restart or election is
+    /// skipped if it was within --reach of an outage in which one of the course's dates fell.
     #[arg(long, value_name = "TIME")]
     pub began: Option<String>,
+    /// The start of an outage that the servers couldn't see, such as a failure of the campus network.
+    #[arg(long, value_name = "TIME", requires = "until", conflicts_with = "began")]
+    pub from: Option<String>,
+    /// The end of the outage that began at --from, such as "yesterday 23:30".
+    #[arg(long, value_name = "TIME", requires = "from", conflicts_with = "began")]
+    pub until: Option<String>,
     /// How much more time to give, such as 2h; by default the outage's length in whole hours. A date that fell during
     /// the outage moves to the outage's end plus this time.
     #[arg(long, value_parser = duration)]

@@ -1,5 +1,7 @@
 //! The `outage` subcommands, which list server outages and extend the affected dates.
 
+use std::time::Duration;
+
 use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
@@ -10,8 +12,11 @@ use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
 use super::args::{OutageCommand, TimeArgs};
-use super::{NOTHING_MOVES, Outages, Plan, default_extension_seconds, length_seconds, whose};
+use super::{NOTHING_MOVES, Outages, Plan, default_extension_seconds, default_outage, length_seconds, whose};
 use crate::rule_change;
+use crate::ui::dates;
+
+const STATE_A_PERIOD: &str = "To state a period yourself, use --from and --until";
 
 pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
     match command {
@@ -41,12 +46,12 @@ async fn extend(
     reason: String,
     session: &Session,
 ) -> Result<()> {
-    let outage = find_outage(time.began.as_deref(), session).await?;
-    let seconds = |time: std::time::Duration| u32::try_from(time.as_secs()).unwrap_or(u32::MAX);
+    let choice = choose(course, time, session).await?;
+    let outage = choice.outage;
     let extension = v1::OutageExtension {
         course: course.to_string(),
         started_at_ms: outage.started_at_ms,
-        ended_at_ms: None,
+        ended_at_ms: choice.is_stated.then_some(outage.ended_at_ms),
         reach_seconds: seconds(time.reach),
         extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
     };
@@ -56,9 +61,10 @@ async fn extend(
         rule_change::command::show_impact(&request, session).await?;
     }
     if dry_run || plan.moved.is_empty() {
-        return show(&outage, &plan.moved, false, session);
+        return show(&choice, &plan.moved, false, session);
     }
     if !yes {
+        output::note(&choice.describe());
         output::note(&table(&plan.moved));
         let extra_time = text::span(extension.extra_seconds.into());
         if !input::confirm(&format!("Extend these dates of {course} by {extra_time} for everyone?"))? {
@@ -66,31 +72,71 @@ async fn extend(
         }
     }
     let moved = rule_change::send_as_is(request, session).await?.moved;
-    show(&outage, &moved, true, session)
+    show(&choice, &moved, true, session)
 }
 
-/// Returns the outage that started at `began` (an RFC 3339 time), or the latest outage if `began` is `None`.
-async fn find_outage(began: Option<&str>, session: &Session) -> Result<v1::Outage> {
-    let Some(began) = began else {
-        let latest = session.call(v1::ListOutagesRequest { page_size: 1, ..Default::default() }).await?.outages.pop();
-        return latest.ok_or_else(|| Error::usage("there was no outage, so there are no dates to extend"));
-    };
-    let outages = Outages.run(session).await?;
-    outages.into_iter().find(|outage| rfc3339(outage.started_at_ms) == began).ok_or_else(|| {
-        Error::usage(format!(
-            "no outage began at `{began}`; `outage list` shows when each began, such as 2026-10-01T12:00:00Z"
-        ))
-    })
+/// The outage to extend for.
+struct Choice {
+    outage: v1::Outage,
+    is_stated: bool,
+    /// True if later, brief outages were skipped.
+    skips_later: bool,
 }
 
-fn show(outage: &v1::Outage, moved: &[v1::MovedDates], applied: bool, session: &Session) -> Result<()> {
+impl Choice {
+    fn describe(&self) -> String {
+        let kind = if self.is_stated { "Stated outage" } else { "Outage" };
+        let from = text::time(self.outage.started_at_ms);
+        let until = text::time(self.outage.ended_at_ms);
+        let length = text::span(length_seconds(&self.outage));
+        let note = if self.skips_later {
+            "\nLater restarts and elections were skipped. To choose one, use --began."
+        } else {
+            ""
+        };
+        format!("{kind}: {from} to {until} ({length}){note}")
+    }
+}
+
+/// Returns the stated period, the outage that began at `--began`, or else the course's default outage.
+async fn choose(course: &CourseArg, time: &TimeArgs, session: &Session) -> Result<Choice> {
+    if let (Some(from), Some(until)) = (&time.from, &time.until) {
+        let started_at_ms = dates::parse_past(from, true)?;
+        let ended_at_ms = dates::parse_past(until, false)?;
+        return Ok(Choice { outage: v1::Outage { started_at_ms, ended_at_ms }, is_stated: true, skips_later: false });
+    }
+
+    if let Some(began) = &time.began {
+        let outages = Outages.run(session).await?;
+        let outage = outages.into_iter().find(|outage| rfc3339(outage.started_at_ms) == *began).ok_or_else(|| {
+            Error::usage(format!(
+                "no outage began at `{began}`; `outage list` shows when each began, such as 2026-10-01T12:00:00Z. {STATE_A_PERIOD}"
+            ))
+        })?;
+        return Ok(Choice { outage, is_stated: false, skips_later: false });
+    }
+
+    let latest = session.call(v1::ListOutagesRequest { page_size: 1, ..Default::default() }).await?.outages.pop();
+    let latest = latest.ok_or_else(|| Error::usage(format!("the servers recorded no outage. {STATE_A_PERIOD}")))?;
+    let course = course.to_string();
+    let outage = default_outage(&course, latest, seconds(time.reach), session).await?;
+    Ok(Choice { outage, is_stated: false, skips_later: outage != latest })
+}
+
+fn seconds(duration: Duration) -> u32 {
+    u32::try_from(duration.as_secs()).unwrap_or(u32::MAX)
+}
+
+fn show(choice: &Choice, moved: &[v1::MovedDates], applied: bool, session: &Session) -> Result<()> {
     let value = json!({
-        "outage": outage_json(outage), "changed": applied, "moved": moved.iter().map(moved_json).collect::<Vec<_>>(),
+        "outage": outage_json(&choice.outage), "stated": choice.is_stated, "skipped_later": choice.skips_later,
+        "changed": applied, "moved": moved.iter().map(moved_json).collect::<Vec<_>>(),
     });
+    let heading = choice.describe();
     session.show(value, || match (moved.is_empty(), applied) {
-        (true, _) => NOTHING_MOVES.into(),
-        (false, true) => format!("{}\nThese dates were moved.", table(moved)),
-        (false, false) => format!("{}\nThese dates would move; nothing was changed.", table(moved)),
+        (true, _) => format!("{heading}\n{NOTHING_MOVES}"),
+        (false, true) => format!("{heading}\n{}\nThese dates were moved.", table(moved)),
+        (false, false) => format!("{heading}\n{}\nThese dates would move; nothing was changed.", table(moved)),
     })
 }
 

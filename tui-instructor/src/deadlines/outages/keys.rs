@@ -2,8 +2,13 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 
+/// Opens the form for an outage that the servers didn't record.
+pub const ADD_PERIOD: Action =
+    Action::new("add", &["a"], "add a period", "Add a period that the servers missed, such as a network failure.")
+        .in_bar();
+const OUTAGES_GROUP: Group = Group { name: "outages", title: "Outages", actions: &[ADD_PERIOD] };
 /// Key bindings for the list of outages.
-pub const OUTAGES_SCOPE: Scope = Scope { name: "outages", title: "Outages", groups: &[&LIST] };
+pub const OUTAGES_SCOPE: Scope = Scope { name: "outages", title: "Outages", groups: &[&OUTAGES_GROUP, &LIST] };
 
 /// Lengthens the extension for an outage by one hour.
 pub const MORE_TIME: Action = Action::new("more", &["+", "l", "right"], "more time", "Give an hour more.").in_bar();

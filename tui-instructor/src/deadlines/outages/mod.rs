@@ -7,13 +7,20 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_proto::v1;
+use lectern_client::Reason;
+use lectern_course_folder::settings::Requirement;
 use lectern_proto::v1::EventKind;
+use lectern_proto::{Release, v1};
 use lectern_session::{Query, Result, Session};
+
+use crate::rule_change;
 
 const HOUR: u32 = 3_600;
 /// The longest extension that can be given, in seconds.
 const MAX_EXTRA_SECONDS: u32 = 28 * 24 * HOUR;
+
+/// By default, dates up to this many seconds after an outage move too.
+const DEFAULT_REACH_SECONDS: u32 = 24 * HOUR;
 
 /// Says that a plan moves nothing.
 const NOTHING_MOVES: &str = "No date is affected, or all students already have this much time.";
@@ -31,6 +38,52 @@ impl Query for Outages {
     }
 }
 
+/// The cluster's outages, with the one that a course's instructor most likely means.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CourseOutages(pub String);
+
+/// The result of [`CourseOutages`].
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct OutageList {
+    outages: Vec<v1::Outage>,
+    suggested: Option<v1::Outage>,
+}
+
+impl Query for CourseOutages {
+    type Output = OutageList;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let outages = Outages.run(session).await?;
+        let Some(latest) = outages.first() else { return Ok(OutageList::default()) };
+        let suggested = match default_outage(&self.0, *latest, DEFAULT_REACH_SECONDS, session).await {
+            // The preview reports this, and lets the user include fewer dates.
+            Err(error) if error.is_refused_for(Reason::TooMany) => None,
+            chosen => Some(chosen?),
+        };
+        Ok(OutageList { outages, suggested })
+    }
+}
+
+/// Returns `latest`, unless it was a brief restart or election soon after an outage in which one of the course's dates
+/// fell. A server before release 0.7 always answers with `latest`.
+async fn default_outage(course: &str, latest: v1::Outage, reach_seconds: u32, session: &Session) -> Result<v1::Outage> {
+    let extension = v1::OutageExtension { reach_seconds, ..default_extension(course, &latest) };
+    let plan = session.call(v1::PlanOutageExtensionRequest { extension: Some(extension), skip_brief: true }).await?;
+    Ok(plan.outage.unwrap_or(latest))
+}
+
+/// Returns the default extension for a recorded outage.
+fn default_extension(course: &str, outage: &v1::Outage) -> v1::OutageExtension {
+    v1::OutageExtension {
+        course: course.to_owned(),
+        started_at_ms: outage.started_at_ms,
+        ended_at_ms: None,
+        reach_seconds: DEFAULT_REACH_SECONDS,
+        extra_seconds: default_extension_seconds(outage),
+    }
+}
+
 /// The dates that an extension for an outage would move.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plan(pub v1::OutageExtension);
@@ -44,6 +97,9 @@ impl Query for Plan {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
+        if self.0.ended_at_ms.is_some() {
+            rule_change::require(&Requirement::new(Release::V0_7, "stating an outage's period"), session).await?;
+        }
         session.call(v1::PlanOutageExtensionRequest { extension: Some(self.0.clone()), skip_brief: false }).await
     }
 }

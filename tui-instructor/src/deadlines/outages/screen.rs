@@ -3,23 +3,26 @@
 
 use lectern_client::Reason;
 use lectern_proto::v1;
+use lectern_text::zone;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{Confirm, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::keys::{EXTEND, EXTENDING_SCOPE, FEWER_DATES, LESS_TIME, MORE_DATES, MORE_TIME, OUTAGES_SCOPE};
+use super::keys::{ADD_PERIOD, EXTEND, EXTENDING_SCOPE, FEWER_DATES, LESS_TIME, MORE_DATES, MORE_TIME, OUTAGES_SCOPE};
 use super::{
-    HOUR, MAX_EXTRA_SECONDS, NOTHING_MOVES, Outages, Plan, default_extension_seconds, extend, length_seconds, whose,
+    CourseOutages, HOUR, MAX_EXTRA_SECONDS, NOTHING_MOVES, Plan, default_extension, extend, length_seconds, whose,
 };
 use crate::app::{Cx, Instructor, Job, Model, Rows};
+use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
 
 /// The extension also covers dates that fall shortly after the outage. Each key press lengthens or shortens that period
@@ -28,16 +31,17 @@ const HALF_DAY: u32 = 12 * HOUR;
 
 /// Returns the screen that lists the cluster's outages. Opening one lets the user extend the course's dates.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
-    ListScreen::new(List { course: course.to_owned() })
+    ListScreen::new(List { course: course.to_owned(), has_loaded: false })
 }
 
 struct List {
     course: String,
+    has_loaded: bool,
 }
 
 impl Listing<Instructor> for List {
     type Row = v1::Outage;
-    type Query = Outages;
+    type Query = CourseOutages;
 
     const NO_SELECTION_MESSAGE: &str = "No outage is selected.";
 
@@ -47,8 +51,19 @@ impl Listing<Instructor> for List {
 
     fn list(&self) -> Rows<Self> {
         let key = |outage: &v1::Outage| outage.started_at_ms.to_string();
-        let empty = "No outages. No student lost any time.";
-        LiveTable::new(Outages, Table::new(columns(), key, empty), "the outages")
+        let empty = "The servers recorded no outages. Press a to add a period.";
+        let table = Table::new(columns(), key, empty);
+        LiveTable::with_rows(CourseOutages(self.course.clone()), table, "the outages", |list| list.outages.clone())
+    }
+
+    /// Starts on the outage that `outage extend` would choose.
+    fn answered(&mut self, rows: &mut Rows<Self>, _cx: &mut Cx<'_>) {
+        let Some(list) = rows.value() else { return };
+        if !std::mem::replace(&mut self.has_loaded, true)
+            && let Some(outage) = list.suggested
+        {
+            rows.table_mut().select_key(&outage.started_at_ms.to_string());
+        }
     }
 
     fn title(&self) -> String {
@@ -61,7 +76,8 @@ impl Listing<Instructor> for List {
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
-            (OPEN, Some(outage)) => cx.push(ExtendScreen::new(&self.course, *outage)),
+            (OPEN, Some(outage)) => cx.push(ExtendScreen::new(default_extension(&self.course, outage), *outage)),
+            (ADD_PERIOD, _) => cx.push(period_form(&self.course)),
             _ => return false,
         }
         true
@@ -73,6 +89,32 @@ impl Listing<Instructor> for List {
         let below = canvas.header(area, text::wrapped(&hint, area.width, canvas.ctx.theme.dim));
         rows.view(below, canvas);
     }
+}
+
+/// Returns the form for an outage that the servers didn't record. It leads to the preview.
+fn period_form(course: &str) -> FormScreen {
+    let form = Form::new([
+        Field::past_date("from", "From").required(),
+        Field::past_date("until", "Until").required(),
+        Field::text("reason", "Reason").hint("for the audit log, such as: campus network failed"),
+    ]);
+    let note = format!("This affects only {course}. You see the dates before they move.");
+    let course = course.to_owned();
+    FormScreen::new("Period of the outage", "the period", form, move |form| {
+        let date = |field| form.date(field).ok_or_else(|| FieldError { field, message: "Write a date.".into() });
+        let outage = v1::Outage { started_at_ms: date("from")?, ended_at_ms: date("until")? };
+
+        let extension =
+            v1::OutageExtension { ended_at_ms: Some(outage.ended_at_ms), ..default_extension(&course, &outage) };
+        let reason = form.text("reason");
+        // Planning first keeps the form open if the server refuses the period.
+        Ok(Job::query(Plan(extension.clone()), move |_, cx| {
+            cx.push(ExtendScreen { reason, ..ExtendScreen::new(extension, outage) });
+        }))
+    })
+    .verb("preview")
+    .zone(zone::current())
+    .note(note)
 }
 
 fn columns() -> Vec<Column<v1::Outage>> {
@@ -89,27 +131,19 @@ fn columns() -> Vec<Column<v1::Outage>> {
 struct ExtendScreen {
     extension: v1::OutageExtension,
     outage: v1::Outage,
+    reason: String,
     list: LiveTable<Plan, v1::MovedDates>,
     change: Ticket<()>,
 }
 
 impl ExtendScreen {
-    /// Creates the screen. By default, the extension covers dates up to a day after the outage, and moves these dates
-    /// by the outage's length, rounded up to whole hours.
-    fn new(course: &str, outage: v1::Outage) -> Self {
+    fn new(extension: v1::OutageExtension, outage: v1::Outage) -> Self {
         let key = |row: &v1::MovedDates| format!("{} {} {}", row.assignment_id, target_label(row), row.section);
-        let extension = v1::OutageExtension {
-            course: course.to_owned(),
-            started_at_ms: outage.started_at_ms,
-            ended_at_ms: None,
-            reach_seconds: 2 * HALF_DAY,
-            extra_seconds: default_extension_seconds(&outage),
-        };
         let table = Table::new(moved_columns(), key, NOTHING_MOVES);
         let list = LiveTable::with_rows(Plan(extension.clone()), table, "the dates that would move", |plan| {
             plan.moved.clone()
         });
-        Self { extension, outage, list, change: Ticket::default() }
+        Self { extension, outage, reason: String::new(), list, change: Ticket::default() }
     }
 
     fn confirm_extension(&mut self, cx: &mut Cx<'_>) {
@@ -123,7 +157,7 @@ impl ExtendScreen {
             consequence: format!("{} as shown. Students see it immediately.", describe_moved(plan.moved.len())),
             yes: "extend".into(),
         };
-        let job = Job::change(extend(&self.extension, plan, String::new()), |done, cx| {
+        let job = Job::change(extend(&self.extension, plan, self.reason.clone()), |done, cx| {
             cx.toast(Tone::Good, format!("{}; the audit log says which.", describe_moved(done.moved.len())));
         });
         self.change = cx.start(job.confirm(question).closing());
@@ -158,6 +192,10 @@ impl Screen<Instructor> for ExtendScreen {
             FEWER_DATES if self.extension.reach_seconds == 0 => Some("Only dates in the outage are left.".into()),
             _ => None,
         }
+    }
+
+    fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
+        self.extension.ended_at_ms.map(|_| self.change.unsaved("the period"))
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
@@ -207,7 +245,11 @@ impl Screen<Instructor> for ExtendScreen {
             0 => "dates in it".to_owned(),
             seconds => format!("dates up to {} after it", span(seconds)),
         };
-        let times = format!("Outage: {} to {}", ctx.time(self.outage.started_at_ms), ctx.time(self.outage.ended_at_ms));
+        let mut times =
+            format!("Outage: {} to {}", ctx.time(self.outage.started_at_ms), ctx.time(self.outage.ended_at_ms));
+        if !self.reason.is_empty() {
+            times = format!("{times} ({})", self.reason);
+        }
         let more = format!("{} more for {reach}", span(self.extension.extra_seconds));
         let more = text::wrapped(&more, inner.width, theme.title);
         let below = canvas.header(inner, more.chain(text::wrapped(&times, inner.width, theme.dim)));

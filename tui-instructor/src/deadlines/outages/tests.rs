@@ -3,12 +3,12 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
 use super::keys::{EXTEND, MORE_TIME};
-use super::{HOUR, Outages, Plan, default_extension_seconds};
+use super::{CourseOutages, HOUR, OutageList, Plan, default_extension_seconds};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, dates};
 use crate::tests::{keys, signed_in};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
-    call.query(|_: &Outages| fake.if_busy(dates::outages));
+    call.query(|_: &CourseOutages| OutageList { outages: fake.if_busy(dates::outages), suggested: None });
     call.query(|_: &Plan| fake.if_busy(dates::outage_plan));
 }
 
@@ -36,4 +36,15 @@ fn extends_by_the_shown_plan_and_plans_again_after_a_conflict() {
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("changed") };
     program.answer_change::<v1::ExtendForOutageRequest>(Err(stale));
     assert_eq!(program.sent::<Plan>().len(), plans + 1);
+}
+
+#[test]
+fn list_starts_on_the_suggested_outage() {
+    let outages = dates::outages();
+    let earlier = outages[1];
+    let mut program = Harness::new(signed_in(), super::screen::list("cs101"), NOW);
+    program.answer_query::<CourseOutages>(Ok(OutageList { outages, suggested: Some(earlier) }));
+
+    program.keys("enter");
+    assert_eq!(program.last::<Plan>().0.started_at_ms, earlier.started_at_ms);
 }

@@ -71,6 +71,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("ImportTeamsRequest.lower", "an option of the action"),
     ("ImportTeamsRequest.partial", "an option of the action"),
     ("ImportUsersRequest.partial", "an option of the action"),
+    ("OutageExtension.ended_at_ms", "an option of the action"),
     ("PutChunkRequest.more", "only adds chunks"),
     ("RegradeItemRequest.lower", "an option of the action"),
     ("RegradeItemRequest.topic", "names the questions"),

@@ -43,6 +43,7 @@ phrases! {
     names_hidden(): "names are hidden until grades are posted";
     names_shown(): "names are shown";
     outage(from, to): "outage from {from} to {to}";
+    stated_outage(from, to): "stated outage from {from} to {to}";
     dates_moved(count): "{count assignment or extension} moved";
     version(number): "version {number}";
     drafted_by_a_model(): "drafted by a model";

@@ -1,6 +1,6 @@
 //! Lists cluster outages, and extends the deadlines that an outage affected.
 //!
-//! The cluster records the periods when it had no leader (`rules/outage.rs`). A deadline within such a period
+//! The cluster records the periods when it could commit nothing (`rules/outage.rs`). A deadline within such a period
 //! automatically moves to the end of the period (`records/dates.rs`). An instructor can grant more time with an outage
 //! extension. The extension moves the dates that fell during the outage or soon after the outage. It moves such dates
 //! in assignments and in their overrides.
@@ -8,16 +8,19 @@
 //! The old and new value of each moved date are stored. As a result, repeating an extension changes nothing, a longer
 //! extension counts from the original date, and a date that was edited in the meantime is left alone.
 
+mod choice;
+mod period;
+
 use std::ops::RangeInclusive;
 
-use lectern_proto::internal::v1::{AssignmentRecord, OutageExtensionRecord, OutageRecord, OverrideRecord, Words};
+use lectern_proto::internal::v1::{AssignmentRecord, OutageExtensionRecord, OutageRecord, OverrideRecord};
 use lectern_proto::v1::{self, MovedDates, OutageExtension, OverriddenDate};
 use prost::Message as _;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
-use crate::records::{assignment, dates};
+use crate::records::assignment;
 use crate::requests::coursework::assignments;
 use crate::requests::deadlines::extensions;
 use crate::rules::audit;
@@ -29,6 +32,7 @@ use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables;
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
+use period::Period;
 
 /// The maximum extra time for one outage (four weeks).
 const MAX_EXTRA_SECONDS: u32 = 28 * 24 * 60 * 60;
@@ -37,6 +41,8 @@ const MAX_EXTRA_SECONDS: u32 = 28 * 24 * 60 * 60;
 const MAX_MOVED: usize = 1_000;
 /// The maximum number of overrides to scan for one extension.
 const MAX_OVERRIDES: usize = 20_000;
+/// The maximum number of a course's earlier moves to scan.
+const MAX_HISTORY: usize = 20_000;
 
 /// Returns the outages of the cluster, latest first.
 pub fn list_outages(view: &View<'_>, request: &v1::ListOutagesRequest) -> Result<v1::ListOutagesResponse> {
@@ -53,10 +59,17 @@ pub fn plan_outage_extension(
     view: &View<'_>,
     request: &v1::PlanOutageExtensionRequest,
 ) -> Result<v1::PlanOutageExtensionResponse> {
-    let plan =
-        Plan::build(view.store, &open_as_instructor(view, request.extension.as_ref())?, request.extension.as_ref())?;
+    let mut extension = request.extension.clone().unwrap_or_default();
+    let access = open_as_instructor(view, &extension.course)?;
+    if request.skip_brief && extension.ended_at_ms.is_none() {
+        let reach_ms = i64::from(extension.reach_seconds) * 1000;
+        extension.started_at_ms =
+            choice::skip_brief(view.store, access.course.id(), extension.started_at_ms, reach_ms)?;
+    }
+
+    let plan = Plan::build(view, &access, &extension)?;
     Ok(v1::PlanOutageExtensionResponse {
-        outage: Some(to_proto(&plan.outage)),
+        outage: Some(to_proto(&plan.period.outage)),
         digest: plan.digest(),
         moved: plan.moves.into_iter().map(|it| it.summary).collect(),
     })
@@ -67,17 +80,18 @@ pub(crate) fn extend_for_outage(
     tx: &mut Tx<'_, '_>,
     request: &v1::ExtendForOutageRequest,
 ) -> Result<v1::ExtendForOutageResponse> {
-    let access = open_as_instructor(&tx.view(), request.extension.as_ref())?;
+    let extension = request.extension.clone().unwrap_or_default();
+    let access = open_as_instructor(&tx.view(), &extension.course)?;
     access.require_open()?;
     let reason = validate::optional_line("reason", &request.reason)?;
-    let plan = Plan::build(&*tx.store, &access, request.extension.as_ref())?;
+    let plan = Plan::build(&tx.view(), &access, &extension)?;
     if !request.digest.is_empty() && request.digest != plan.digest() {
         return refuse(because::dates_changed());
     }
-    let (course_id, outage) = (access.course.id(), plan.outage);
+    let course_id = access.course.id();
     for moved in &plan.moves {
         moved.apply(tx, course_id, &reason)?;
-        let key = (course_id, outage.started_at_ms, moved.summary.assignment_id(), moved.target_id());
+        let key = (course_id, plan.history_key, moved.summary.assignment_id(), moved.target_id());
         tx.put(tables::OutageExtensions, key, &moved.history);
     }
     if !plan.moves.is_empty() {
@@ -85,7 +99,7 @@ pub(crate) fn extend_for_outage(
             course_id,
             action: "outage.extend",
             subject: &access.course.slug,
-            before: &audit_text(&outage),
+            before: &plan.period.audit_text(),
             after: &audit_messages::dates_moved(&plan.moves.len()),
             reason: &reason,
         };
@@ -94,8 +108,7 @@ pub(crate) fn extend_for_outage(
     Ok(v1::ExtendForOutageResponse { moved: plan.moves.into_iter().map(|it| it.summary).collect() })
 }
 
-fn open_as_instructor(view: &View<'_>, extension: Option<&OutageExtension>) -> Result<CourseAccess> {
-    let course = extension.map_or("", |extension| &extension.course);
+fn open_as_instructor(view: &View<'_>, course: &str) -> Result<CourseAccess> {
     let access = CourseAccess::open(view.store, view.actor, course)?;
     access.require_instructor()?;
     Ok(access)
@@ -103,7 +116,9 @@ fn open_as_instructor(view: &View<'_>, extension: Option<&OutageExtension>) -> R
 
 /// The date changes that one outage extension makes.
 struct Plan {
-    outage: OutageRecord,
+    period: Period,
+    /// See [`Period::history_key`].
+    history_key: i64,
     moves: Vec<DateChange>,
 }
 
@@ -136,25 +151,28 @@ impl Dates {
 
 /// Selects the dates that an extension affects, and says how far they move.
 struct Window {
+    period: Period,
     /// The range of affected dates, in Unix milliseconds.
     affected_range: RangeInclusive<i64>,
     extra_ms: i64,
 }
 
 impl Plan {
-    fn build(store: &dyn Store, access: &CourseAccess, extension: Option<&OutageExtension>) -> Result<Self> {
-        let extension = extension.cloned().unwrap_or_default();
+    fn build(view: &View<'_>, access: &CourseAccess, extension: &OutageExtension) -> Result<Self> {
+        let store = view.store;
         if extension.extra_seconds == 0 || extension.extra_seconds > MAX_EXTRA_SECONDS {
             return refuse(because::bad_outage_time());
         }
-        let outage = store.get(tables::Outages, extension.started_at_ms)?;
-        let outage = outage.ok_or_else(because::no_outage)?;
+        let period = Period::of(view, extension)?;
+        let outage = period.outage;
         let window = Window {
+            period,
             affected_range: outage.started_at_ms
                 ..=outage.ended_at_ms.saturating_add(i64::from(extension.reach_seconds) * 1000),
             extra_ms: i64::from(extension.extra_seconds) * 1000,
         };
-        let mut plan = Self { outage, moves: Vec::new() };
+        let history_key = period.history_key(store, access.course.id())?;
+        let mut plan = Self { period, history_key, moves: Vec::new() };
         let mut override_budget = MAX_OVERRIDES;
         paging::each(store, tables::Assignments, access.course.id(), assignment::MAX_ASSIGNMENTS, |it| {
             if it.deleted {
@@ -230,7 +248,7 @@ impl Plan {
         assignment: &AssignmentRecord,
         target_id: &str,
     ) -> StoreResult<OutageExtensionRecord> {
-        let key = (assignment.course_id(), self.outage.started_at_ms, assignment.id(), target_id);
+        let key = (assignment.course_id(), self.history_key, assignment.id(), target_id);
         Ok(store.get(tables::OutageExtensions, key)?.unwrap_or_default())
     }
 
@@ -269,6 +287,9 @@ impl Window {
             return Ok(None);
         }
         let mut history = before;
+        if self.period.is_stated {
+            history.stated_period = Some(self.period.outage);
+        }
         if due.is_some() {
             (history.due_from_ms, history.due_to_ms) =
                 (original_date(own.due, before.due_from_ms, before.due_to_ms), due);
@@ -301,7 +322,7 @@ impl Window {
         if changed_since || !self.affected_range.contains(&origin) {
             return Ok(None);
         }
-        let extended = dates::after_outages(store, origin)?.saturating_add(self.extra_ms);
+        let extended = self.period.effective_date(store, origin)?.saturating_add(self.extra_ms);
         Ok(Some(extended).filter(|extended| *extended > current))
     }
 }
@@ -386,10 +407,6 @@ fn with_target(store: &dyn Store, summary: MovedDates, it: &OverrideRecord) -> S
 
 fn to_proto(outage: &OutageRecord) -> v1::Outage {
     v1::Outage { started_at_ms: outage.started_at_ms, ended_at_ms: outage.ended_at_ms }
-}
-
-fn audit_text(outage: &OutageRecord) -> Words {
-    audit_messages::outage(&dates::rfc3339(outage.started_at_ms), &dates::rfc3339(outage.ended_at_ms))
 }
 
 #[cfg(test)]

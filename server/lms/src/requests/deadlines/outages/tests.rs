@@ -151,3 +151,103 @@ fn rejects_invalid_outage_extensions() {
     class.set_course_state(v1::CourseState::Completed);
     assert_eq!(extend(&mut class, "ines", asked, "").unwrap_err(), "WRONG_STATE");
 }
+
+/// Records an outage that begins at `start_ms`, and returns that time.
+fn fail(class: &mut Class, start_ms: i64, seconds: i64) -> i64 {
+    class.world.now_ms = start_ms + seconds * 1000;
+    class.end_outage(seconds * 1000);
+    start_ms
+}
+
+/// Returns the start of the default outage.
+fn chosen(class: &Class, reach_hours: u32) -> i64 {
+    let latest = class.ask("ines", &v1::ListOutagesRequest::default()).unwrap().outages[0].started_at_ms;
+    let request = PlanOutageExtensionRequest { extension: extension(latest, reach_hours, 1), skip_brief: true };
+    class.ask("ines", &request).unwrap().outage.unwrap().started_at_ms
+}
+
+#[test]
+fn restarts_after_a_missed_date_are_skipped() {
+    let (mut class, noon) = class();
+    fail(&mut class, noon + 3 * HOUR_MS, 1);
+    let restart = fail(&mut class, noon + 5 * HOUR_MS, 70);
+    assert_eq!(chosen(&class, 24), noon);
+    assert_eq!(chosen(&class, 1), restart, "the restart is out of reach");
+
+    extend(&mut class, "ines", extension(noon, 24, 4), "").unwrap();
+    assert_eq!(chosen(&class, 24), noon, "the original dates still count");
+}
+
+#[test]
+fn long_outage_is_never_skipped() {
+    let (mut class, noon) = class();
+    let second = fail(&mut class, noon + 5 * HOUR_MS, 600);
+    assert_eq!(chosen(&class, 24), second);
+
+    fail(&mut class, noon + 6 * HOUR_MS, 1);
+    assert_eq!(chosen(&class, 24), second);
+}
+
+#[test]
+fn restart_is_skipped_only_for_an_outage_with_a_date() {
+    let (mut class, noon) = class();
+    let outage = fail(&mut class, noon + 60 * HOUR_MS, 600);
+    let restart = fail(&mut class, noon + 61 * HOUR_MS, 1);
+    assert_eq!(chosen(&class, 24), restart);
+
+    let due = Some(OverriddenDate { at_ms: Some(outage + 1_000) });
+    class.set_override("hw3", "ada", OverrideSettings { due, ..OverrideSettings::default() });
+    assert_eq!(chosen(&class, 24), outage);
+}
+
+#[test]
+fn restart_over_an_extended_date_is_skipped() {
+    let (mut class, noon) = class();
+    let outage = fail(&mut class, noon + 48 * HOUR_MS, 30);
+    let done = extend(&mut class, "ines", extension(outage, 24, 1), "").unwrap();
+
+    fail(&mut class, done[0].new_due_at_ms.unwrap(), 5);
+    assert_eq!(chosen(&class, 24), outage);
+}
+
+/// Gives two more hours for a period, whose times are in hours after noon.
+fn stated(noon: i64, from: i64, until: i64) -> Option<OutageExtension> {
+    let ended_at_ms = Some(noon + until * HOUR_MS);
+    Some(OutageExtension { ended_at_ms, ..extension(noon + from * HOUR_MS, 24, 2)? })
+}
+
+#[test]
+fn stated_period_moves_dates_once() {
+    let (mut class, noon) = class();
+    class.world.now_ms = noon + 50 * HOUR_MS;
+    let outages = class.ask("ines", &v1::ListOutagesRequest::default()).unwrap();
+
+    let done = extend(&mut class, "ines", stated(noon, 47, 49), "").unwrap();
+    assert_eq!(moved(&done, noon), [("hw3".into(), String::new(), Some(51 * 60 + 1), None)]);
+    assert_eq!(extend(&mut class, "ines", stated(noon, 47, 49), "").unwrap(), []);
+    assert_eq!(extend(&mut class, "ines", stated(noon, 46, 49), "").unwrap(), [], "only its start was corrected");
+
+    let audit = class.ask("ines", &v1::ListAuditRequest { ..cs101() }).unwrap();
+    assert!(audit.entries[0].before.starts_with("stated outage from"), "{audit:?}");
+    assert_eq!(class.ask("ines", &v1::ListOutagesRequest::default()).unwrap(), outages, "other courses see nothing");
+}
+
+#[test]
+fn stated_and_recorded_outage_do_not_add_up() {
+    for is_stated_first in [false, true] {
+        let (mut class, noon) = class();
+        let mut both = [extension(noon, 24, 2), stated(noon, -1, 2)];
+        both.rotate_left(usize::from(is_stated_first));
+
+        assert_eq!(both.map(|asked| extend(&mut class, "ines", asked, "").unwrap().len()), [2, 0]);
+    }
+}
+
+#[test]
+fn rejects_invalid_periods() {
+    let (mut class, noon) = class();
+    for (from, until) in [(1, 1), (2, 1), (1, 3), (-700, 1)] {
+        assert_eq!(extend(&mut class, "ines", stated(noon, from, until), "").unwrap_err(), "INVALID_ARGUMENT");
+    }
+    assert_eq!(extend(&mut class, "tom", stated(noon, 0, 1), "").unwrap_err(), "WRONG_ROLE");
+}

@@ -66,6 +66,8 @@ refusals! {
     no_file(file_id) NotFound: "there is no file `{file_id}` that you can read";
     dates_changed() StaleRevision: "dates of the course have changed since you looked", "look at the plan again";
     bad_outage_time() InvalidArgument: "the extra time must be between one second and four weeks";
+    bad_outage_period() InvalidArgument: "the period must end after it begins, and last at most four weeks";
+    outage_not_over() InvalidArgument: "the period ends in the future", "extend the dates when the outage is over";
     no_outage() NotFound: "no outage began then", "list the outages for their times";
     too_many_dates_to_move(most) TooMany: "this would move more than {most} dates at once",
         "choose a shorter time after the outage, and change the rest by hand";
