@@ -49,25 +49,24 @@ pub(crate) fn scaled(grade: &GradeRecord, former: i64, possible: i64) -> Option<
     Some(CurvedRecord { out_of, ..curved })
 }
 
-/// Returns the grade's curves with one more. Its `change_id` is filled in when the grade is written.
-pub(crate) fn with_curve(grade: &GradeRecord, curve: FixedCurve, is_for_class: bool) -> CurvedRecord {
+/// Returns `record` with the effect and the cap of `curve`.
+pub(crate) fn with_effect(record: CurveRecord, curve: FixedCurve) -> CurveRecord {
     let how = match curve.effect {
         Effect::Add(points) => How::Add(points),
         Effect::AtLeast(min_score) => How::AtLeast(min_score),
         Effect::Factor { numerator, denominator, step } => How::Factor(FactorRecord { numerator, denominator, step }),
     };
+    CurveRecord { how: Some(how), max_score: curve.max_score, ..record }
+}
 
-    let uncurved = CurvedRecord { out_of: grade.points_possible(), ..CurvedRecord::default() };
-    let mut curved = grade.curved.clone().unwrap_or(uncurved);
-    curved.curves.push(CurveRecord {
-        change_id: String::new(),
-        how: Some(how),
-        max_score: curve.max_score,
-        out_of: curved.out_of,
-        is_for_class,
-        ..CurveRecord::default()
-    });
-    curved
+/// Returns the grade's curves, or an empty list to add the first one to.
+pub(crate) fn of_grade(grade: &GradeRecord) -> CurvedRecord {
+    grade.curved.clone().unwrap_or(CurvedRecord { out_of: grade.points_possible(), ..CurvedRecord::default() })
+}
+
+/// Returns the curves that a typed score has replaced.
+pub(crate) fn dropped(grade: &GradeRecord) -> Option<&CurvedRecord> {
+    grade.replaced.as_ref()?.curved.as_ref()
 }
 
 /// Returns the curves for which `keep` holds, or `None` if there are none.

@@ -10,7 +10,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::{anonymous, curves, grade, team};
 use crate::rules::settle::Cause;
-use crate::rules::typed_score::TypedScore;
+use crate::rules::typed_score::{self, TypedScore};
 use crate::rules::{feedback, grading, settle};
 use crate::store::levels;
 use crate::store::prelude::*;
@@ -74,6 +74,13 @@ impl TeamGrade<'_> {
         let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
         let record = grading::set_one_grade(tx, access, assignment, student, request, reason, replaces_curves)?;
         let mut saved = SavedGrades { student: record, teammates: Vec::new() };
+
+        let is_reentered = before.as_ref().is_some_and(|before| {
+            TypedScore::of(request).reenters_raw_score(before) && request.waive_late == before.late_waived
+        });
+        if is_reentered {
+            typed_score::mark_curves_replaceable(tx, assignment, student.user_id())?;
+        }
         if request.only_this_student {
             return Ok(saved);
         }
@@ -85,6 +92,10 @@ impl TeamGrade<'_> {
         };
 
         for user_id in team::graded_with(&*tx.store, access, assignment, student.user_id(), saved.student.attempt)? {
+            if is_reentered {
+                typed_score::mark_curves_replaceable(tx, assignment, &user_id)?;
+            }
+
             let Some(request) = self.request_for(tx, &user_id, shared.as_ref())? else { continue };
             let teammate = teammate(&tx.view(), assignment, &user_id)?;
             let theirs = grading::set_one_grade(tx, access, assignment, &teammate, &request, reason, replaces_curves)?;

@@ -2,12 +2,18 @@
 //!
 //! Say that a raw 70 with a curve of +8 shows 78. Entering 70 again is no new score, so the grade stays 78. Entering 73
 //! replaces the curve too, and gives 73. With `keep_curve`, it gives 81.
+//!
+//! A script that enters the raw scores and then curves them must be safe to run again. So once 70 was entered again,
+//! another curve of +8 replaces the first one.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CurvedRecord, GradeRecord, ReplacedRecord};
 use lectern_proto::v1;
 
+use crate::access::context::Tx;
 use crate::records::assignment::points_possible;
-use crate::records::curves;
+use crate::records::{curves, grade};
+use crate::rules::settle::{self, Cause};
+use crate::store::prelude::*;
 use crate::store::{Store, StoreResult, levels};
 
 /// A score that a person gives, before any late penalty.
@@ -34,7 +40,7 @@ impl TypedScore {
     /// Returns true if this is the score that `stored` already has, with or without its curves.
     pub(crate) fn repeats(self, store: &dyn Store, stored: &GradeRecord) -> StoreResult<bool> {
         if self.keep_curve {
-            let restores_curves = stored.curved.is_none() && dropped_curves(stored).is_some();
+            let restores_curves = stored.curved.is_none() && curves::dropped(stored).is_some();
             return Ok(self.is_raw_score_of(stored) && !restores_curves);
         }
 
@@ -57,7 +63,7 @@ impl TypedScore {
             return Ok(None);
         }
 
-        let mut kept = match (stored.curved.clone(), dropped_curves(stored)) {
+        let mut kept = match (stored.curved.clone(), curves::dropped(stored).cloned()) {
             (Some(curved), dropped) => KeptCurves { curved, dropped },
             (None, Some(dropped)) if self.keep_curve => KeptCurves { curved: dropped, dropped: None },
             (None, _) => return Ok(None),
@@ -68,6 +74,11 @@ impl TypedScore {
             kept.curved.out_of = points_possible(assignment);
         }
         Ok(Some(kept))
+    }
+
+    /// Returns true if this enters the raw score of a curved grade again, without asking to keep the curves.
+    pub(crate) fn reenters_raw_score(self, stored: &GradeRecord) -> bool {
+        !self.keep_curve && self.is_raw_score_of(stored) && curves::added_points(stored) != 0
     }
 
     fn is_raw_score_of(self, stored: &GradeRecord) -> bool {
@@ -83,6 +94,24 @@ impl KeptCurves {
     }
 }
 
-fn dropped_curves(grade: &GradeRecord) -> Option<CurvedRecord> {
-    grade.replaced.as_ref()?.curved.clone()
+/// Notes that a student's raw score was entered again, so that the same curves replace those that it kept.
+pub(crate) fn mark_curves_replaceable(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &UserId,
+) -> StoreResult<()> {
+    if tx.is_below(levels::V0_7) {
+        return Ok(());
+    }
+    let Some(before) = grade::grade(&*tx.store, assignment.id(), user_id)? else { return Ok(()) };
+
+    let mut after = before.clone();
+    for curve in after.curved.iter_mut().flat_map(|curved| &mut curved.curves) {
+        curve.is_replaceable = true;
+    }
+
+    if after != before {
+        settle::put_grade(tx, assignment, Some(&before), &after, Cause::Details)?;
+    }
+    Ok(())
 }

@@ -103,6 +103,7 @@ async fn change_grades(
         })).collect::<Vec<_>>(),
         "notes": notes_to_json(notes), "missing_work": response.missing_work,
         "already_curved": response.already_curved, "curves_removed": response.curves_removed,
+        "curves_replaced": response.curves_replaced,
     });
     session.show(value, || {
         let rows = response.changes.iter().map(|row| {
@@ -148,6 +149,10 @@ fn curve_notes(response: &v1::ChangeGradesResponse, is_preview: bool) -> Vec<Str
     if response.already_curved > 0 {
         let scores = text::count(response.already_curved, "score was", "scores were");
         notes.push(format!("{scores} already curved. This curve applies on top."));
+    }
+    if response.curves_replaced > 0 {
+        let scores = text::count(response.curves_replaced, "score was", "scores were");
+        notes.push(format!("{scores} entered again after the same curve. This curve replaces that one."));
     }
     if response.curves_removed > 0 {
         let scores = text::count(response.curves_removed, "score", "scores");

@@ -70,6 +70,7 @@ fn counts(response: &v1::ChangeGradesResponse) -> Counts {
     let about_curves = [
         (response.missing_work, "with missing work"),
         (response.already_curved, "already curved"),
+        (response.curves_replaced, "with the same curve replaced"),
         (response.curves_removed, "no longer curved"),
     ];
 

@@ -49,7 +49,10 @@ impl GradingSession {
         }
         // Feedback that replaces a queued save must not lose that save's answer.
         let keeps_queued_curve = input.score.is_none() && self.pending_grade(work_ref).is_some_and(|it| it.keep_curve);
-        let keep_curve = input.keep_curve.unwrap_or(keeps_queued_curve);
+        // Without the option, the server would take feedback for a raw score that was entered again.
+        let repeats_curved_score = self.pending_grade(work_ref).is_none()
+            && self.grades.get(work_ref).is_some_and(|it| it.curve_points != 0 && it.raw_score == Some(score));
+        let keep_curve = input.keep_curve.unwrap_or(keeps_queued_curve || repeats_curved_score);
 
         let base_revision = input.seen.unwrap_or_else(|| self.revision(work_ref));
         let (individual, waived) = (self.is_individual(work_ref), self.is_waived(work_ref));

@@ -53,7 +53,7 @@ fn feedback_repeats_a_score_that_keeps_the_curve() {
     for (raw_score, sent) in [(Some(6 * POINT), 6), (None, 8)] {
         let (mut program, mut fake) = open_curved(raw_score);
         keys(&mut program, &mut fake, "f O K ctrl-s");
-        assert_eq!(saved(&fake), [(sent, false)]);
+        assert_eq!(saved(&fake), [(sent, raw_score.is_some())]);
     }
 }
 

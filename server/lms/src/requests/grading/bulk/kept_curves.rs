@@ -3,7 +3,6 @@
 //! A grade keeps a list of its curves, each with the id of the bulk change that added it. For example, a raw 70 with a
 //! curve of +5 shows 75. If the raw score is corrected to 72, it shows 77, and undoing the curve then leaves 72.
 
-use lectern_grading::curve::{Effect, FixedCurve};
 use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CurvedRecord, GradeRecord};
 
 use crate::access::context::{Tx, View};
@@ -14,7 +13,7 @@ use crate::rules::saved_grades;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, tables};
+use crate::store::{StoreExt, levels, tables};
 
 /// A grade that gains or loses a curve without effect on today's score, for example because it is at the cap. It counts
 /// as unchanged, and keeps its revision.
@@ -43,23 +42,16 @@ pub(super) fn can_keep(grade: &GradeRecord) -> bool {
     Origin::of(grade) != Origin::Missing && grade.points_possible.is_some() && grade.quiz_curve.is_none()
 }
 
-/// Plans to add `curve` after the grade's other curves. `is_for_class` is false if the rule names its students.
+/// Plans to give a grade the curves of `after`. If its score stays, it counts as changed only with `is_listed`.
 pub(super) fn plan_adding(
     view: &View<'_>,
     plan: &mut Plan,
     before: GradeRecord,
-    curve: FixedCurve,
-    is_for_class: bool,
+    after: GradeRecord,
+    is_listed: bool,
 ) -> Result<()> {
-    let assignment = curved_assignment(plan);
-    let curve = FixedCurve { max_score: curve.max_score.min(grade::max_score(assignment)), ..curve };
-    let curved = Some(curves::with_curve(&before, curve, is_for_class));
-    let after = settle::apply_curves(view, &plan.access.course, assignment, GradeRecord { curved, ..before.clone() })?;
-
-    // Added points count as a change even while a late rule hides them.
-    let adds_points =
-        matches!(curve.effect, Effect::Add(_)) && curve.apply(before.entered_score) != before.entered_score;
-    if !adds_points && grade::score(&after) == grade::score(&before) {
+    let after = settle::apply_curves(view, &plan.access.course, curved_assignment(plan), after)?;
+    if !is_listed && grade::score(&after) == grade::score(&before) {
         plan.unchanged += 1;
         plan.quiet_changes.push(QuietChange { before, after });
         return Ok(());
@@ -75,7 +67,7 @@ pub(super) fn plan_removing(
     saved: &BulkGradeRecord,
     before: GradeRecord,
 ) -> Result<Removal> {
-    let remaining = curves::only(before.curved.as_ref(), |curve| curve.change_id != change_id);
+    let remaining = without_change(view, &before, change_id, saved)?;
     if remaining == before.curved {
         // Clearing the typed score that dropped the curve must not bring it back.
         let mut after = before.clone();
@@ -103,9 +95,48 @@ pub(super) fn plan_removing(
         after.restored_revision = uncurved.restored_revision.or(uncurved.given_revision).or(Some(uncurved.revision));
         after.own = uncurved.own;
         after.from_file = uncurved.from_file;
+        if view.store.is_at_least(levels::V0_7)? {
+            restore_dropped(view, &mut after, &uncurved)?;
+        }
     }
     add_change(view, plan, before, after)?;
     Ok(Removal::Planned)
+}
+
+/// Returns the grade's curves without those of `change_id`. A curve that it replaced returns, unless that was undone.
+fn without_change(
+    view: &View<'_>,
+    grade: &GradeRecord,
+    change_id: &str,
+    saved: &BulkGradeRecord,
+) -> Result<Option<CurvedRecord>> {
+    let mut curved = curves::of_grade(grade);
+    if let Some(replaced) = &saved.replaced_curve
+        && !is_undone(view, grade, &replaced.change_id)?
+        && let Some(curve) = curved.curves.iter_mut().find(|curve| curve.change_id == change_id)
+    {
+        curve.clone_from(replaced);
+    }
+    Ok(curves::only(Some(&curved), |curve| curve.change_id != change_id))
+}
+
+/// Lets `grade` remember the curves that `saved` had dropped, apart from those that were undone since.
+fn restore_dropped(view: &View<'_>, grade: &mut GradeRecord, saved: &GradeRecord) -> Result<()> {
+    let Some(dropped) = curves::dropped(saved) else { return Ok(()) };
+    let mut remaining = Vec::new();
+    for curve in &dropped.curves {
+        if !is_undone(view, grade, &curve.change_id)? {
+            remaining.push(curve);
+        }
+    }
+
+    grade.replaced.get_or_insert_default().curved = curves::only(Some(dropped), |curve| remaining.contains(&curve));
+    Ok(())
+}
+
+fn is_undone(view: &View<'_>, grade: &GradeRecord, change_id: &str) -> Result<bool> {
+    let record = view.store.get(tables::BulkChanges, (grade.course_id(), change_id))?;
+    Ok(record.is_some_and(|record| record.undone_at_ms.is_some()))
 }
 
 /// Gives a grade that was saved by `change` the curves that were added since, and removes those that were undone since.
@@ -139,6 +170,12 @@ pub(super) fn catch_up(
     {
         let earlier = curved.get_or_insert(CurvedRecord { out_of: later.out_of, ..CurvedRecord::default() });
         earlier.curves.retain(|curve| !later.curves.contains(curve));
+        for curve in &later.curves {
+            let key = (&*curve.change_id, saved.assignment_id(), saved.user_id());
+            if let Some(replaced) = view.store.get(tables::BulkGrades, key)?.and_then(|row| row.replaced_curve) {
+                earlier.curves.retain(|curve| curve.change_id != replaced.change_id);
+            }
+        }
         earlier.curves.extend(later.curves);
     }
 
@@ -177,7 +214,7 @@ pub(super) fn write(
         ..planned.clone()
     };
 
-    let added_curve = name_new_curve(&mut after, change_id);
+    let added_curve = name_new_curves(&mut after, change_id);
     if added_curve {
         let posts = grade::posts_manual_grades(&*tx.store, assignment)?;
         (after.posted, after.posted_at_ms) = grade::posting_state(posts, Some(before), tx.now_ms());
@@ -192,22 +229,35 @@ pub(super) fn write_quiet_changes(tx: &mut Tx<'_, '_>, plan: &Plan, change_id: &
     for QuietChange { before, after } in &plan.quiet_changes {
         let assignment = curved_assignment(plan);
         let mut after = after.clone();
-        let added_curve = name_new_curve(&mut after, change_id);
+        let added_curve = name_new_curves(&mut after, change_id);
         settle::put_grade(tx, assignment, Some(before), &after, Cause::Details)?;
 
-        let saved = BulkGradeRecord { revision: after.revision, added_curve, ..saved_grades::save(tx, Some(before))? };
+        let replaced_curve = plan.replaced_curves.get(before.user_id()).cloned();
+        let saved = BulkGradeRecord { revision: after.revision, added_curve, replaced_curve, ..saved_grades::save(tx, Some(before))? };
         tx.put(tables::BulkGrades, (change_id, assignment.id(), after.user_id()), &saved);
     }
     Ok(())
 }
 
-/// Gives a planned curve the id of its bulk change. Returns false if the grade has no new curve.
-fn name_new_curve(grade: &mut GradeRecord, change_id: &str) -> bool {
-    match grade.curved.as_mut().and_then(|curved| curved.curves.last_mut()) {
-        Some(curve) if curve.change_id.is_empty() => {
-            curve.change_id = change_id.into();
-            true
-        }
-        _ => false,
+/// Stores a repeated curve that changes no score. That is no bulk change, so the curve keeps the id of the first one.
+pub(super) fn renew(tx: &mut Tx<'_, '_>, plan: &Plan) -> Result<()> {
+    for QuietChange { before, after } in &plan.quiet_changes {
+        let Some(replaced) = plan.replaced_curves.get(before.user_id()) else { continue };
+        let mut after = after.clone();
+        name_new_curves(&mut after, &replaced.change_id);
+        settle::put_grade(tx, curved_assignment(plan), Some(before), &after, Cause::Details)?;
     }
+    Ok(())
+}
+
+/// Gives the planned curves the id of their bulk change. Returns false if the grade has no new curve.
+fn name_new_curves(grade: &mut GradeRecord, change_id: &str) -> bool {
+    let mut has_new = false;
+    for curve in grade.curved.iter_mut().flat_map(|curved| &mut curved.curves) {
+        if curve.change_id.is_empty() {
+            curve.change_id = change_id.into();
+            has_new = true;
+        }
+    }
+    has_new
 }

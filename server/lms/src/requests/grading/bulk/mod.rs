@@ -14,6 +14,7 @@ mod excuses;
 mod history;
 pub(crate) mod import;
 mod kept_curves;
+mod new_curve;
 mod notes;
 mod plan;
 mod preview;
@@ -29,6 +30,7 @@ use lectern_proto::v1::change_grades_request::What;
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::{grade, late_terms};
+use crate::rules::typed_score;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -54,7 +56,7 @@ pub(crate) fn change_grades(
         return preview::preview_plan(&tx.view(), request, phrases::render_legacy);
     }
 
-    let plan = build_plan(&tx.view(), request)?;
+    let mut plan = build_plan(&tx.view(), request)?;
     if request.preview {
         return Ok(preview::to_response(&plan, &*tx.store, phrases::render_legacy)?);
     }
@@ -67,7 +69,18 @@ pub(crate) fn change_grades(
     let removes_curves = plan.undoes.is_some() && !plan.quiet_changes.is_empty();
     let is_empty = changed == 0 && plan.excuses.is_empty() && !removes_curves;
 
-    let change_id = if is_empty { String::new() } else { apply_plan(tx, plan, &reason)? };
+    let reentered = std::mem::take(&mut plan.reentered);
+    let assignments = plan.assignments.clone();
+    let change_id = if is_empty {
+        kept_curves::renew(tx, &plan)?;
+        String::new()
+    } else {
+        apply_plan(tx, plan, &reason)?
+    };
+
+    for (index, user_id) in reentered {
+        typed_score::mark_curves_replaceable(tx, &assignments[index], &user_id)?;
+    }
     Ok(v1::ChangeGradesResponse {
         changed: count(changed),
         unchanged: count(unchanged),

@@ -1,6 +1,8 @@
 //! The plan of a bulk grade change: what happens to each grade, before anything is written.
 
-use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, GradeRecord, Words};
+use std::collections::BTreeMap;
+
+use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, CurveRecord, GradeRecord, Words};
 use lectern_proto::v1::PersonRef;
 
 use super::{excuses, kept_curves};
@@ -69,6 +71,10 @@ pub(crate) struct Plan {
     pub(super) missing_work: usize,
     /// For a curve, how many of its scores already have a curve.
     pub(super) already_curved: usize,
+    /// For a curve, the curve that it replaces on each student's grade.
+    pub(super) replaced_curves: BTreeMap<UserIdBuf, CurveRecord>,
+    /// For an import, the curved grades whose raw scores it repeats. Each has an index into `assignments`.
+    pub(super) reentered: Vec<(usize, UserIdBuf)>,
     /// The action name for the audit trail, such as `grade.import`.
     pub(crate) action: &'static str,
     /// The description shown in the history of bulk changes.
@@ -96,6 +102,8 @@ impl Plan {
             unchanged: 0,
             missing_work: 0,
             already_curved: 0,
+replaced_curves: BTreeMap::new(),
+reentered: Vec::new(),
             action,
             description,
             undoes: None,

@@ -36,6 +36,7 @@ pub(super) fn preview_plan(
     if view.store.is_at_least(levels::V0_6)? {
         response.missing_work = count(plan.missing_work);
         response.already_curved = count(plan.already_curved);
+        response.curves_replaced = count(plan.replaced_curves.len());
         response.curves_removed = count(plan.changes.iter().filter(|change| change.removes_curves()).count());
     }
 

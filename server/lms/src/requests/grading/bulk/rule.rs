@@ -9,11 +9,12 @@ use lectern_proto::v1::{GradeRule, grade_rule::How};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::access::enrollment;
+use crate::access::{enrollment, sections};
 use crate::records::assignment::points_possible;
 use crate::records::audience;
 use crate::records::origin::Origin;
 use crate::records::{absence, anonymous, curves, grade, missed_work, submission};
+use crate::requests::grading::bulk::new_curve::NewCurve;
 use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment, kept_curves};
 use crate::rules::quizzes;
 use crate::rules::settle;
@@ -137,8 +138,14 @@ fn is_left_out(view: &View<'_>, assignment: &AssignmentRecord, student: &Enrollm
 /// Applies a curve to the existing scores. Students without a grade are skipped.
 fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, rule: &GradeRule) -> Result<()> {
     let assignment = plan.assignments[0].clone();
-    let class = students.iter().filter(|student| !student.has_left);
-    let class: Vec<i64> = class.filter_map(|student| student.grade.as_ref().map(grade::score)).collect();
+    let enrolled = students.iter().filter(|student| !student.has_left);
+    let measured: Vec<&GradeRecord> = enrolled.filter_map(|student| student.grade.as_ref()).collect();
+
+    let section_id = sections::resolve_optional(view.store, &plan.access.course, &rule.section)?.unwrap_or_default();
+    let is_for_class = rule.users.is_empty() && section_id.is_empty();
+    let new_curve = NewCurve { rule: how, is_for_class, section_id: &section_id, class_size: measured.len() };
+    let is_repeat = measured.iter().any(|grade| new_curve.replaces(grade).is_some());
+    let class: Vec<i64> = measured.iter().map(|grade| new_curve.base_score(view, plan, grade)).collect::<Result<_>>()?;
 
     let curve = Curve {
         rule: how,
@@ -168,11 +175,11 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         if is_for_missing_work(view, plan, &before)? {
             plan.missing_work += 1;
         }
-        if before.curved.is_some() || before.quiz_curve.is_some() {
+        if (before.curved.is_some() || before.quiz_curve.is_some()) && new_curve.replaces(&before).is_none() {
             plan.already_curved += 1;
         }
 
-        let mut score = fixed.apply(grade::score(&before));
+        let mut score = fixed.apply(new_curve.base_score(view, plan, &before)?);
         if has_left {
             score = score.min(grade::max_score(&assignment).max(grade::score(&before)));
         }
@@ -183,7 +190,7 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         }
 
         if view.store.is_at_least(levels::V0_5)? && kept_curves::can_keep(&before) {
-            kept_curves::plan_adding(view, plan, before, fixed, rule.users.is_empty())?;
+            new_curve.plan(view, plan, before, fixed, is_repeat)?;
             continue;
         }
 

@@ -16,7 +16,7 @@ use crate::records::{anonymous, grade};
 use crate::requests::grading::grades;
 use crate::rules::feedback::Feedback;
 use crate::rules::settle::Cause;
-use crate::rules::typed_score::TypedScore;
+use crate::rules::typed_score::{self, TypedScore};
 use crate::rules::{preview, settle, team_files};
 use crate::store::phrases::because;
 use crate::store::prelude::*;
@@ -126,6 +126,8 @@ impl Batch<'_> {
             return refuse(because::named_twice());
         }
 
+        self.mark_if_reentered(tx, row, student.user_id())?;
+
         let shown = anonymous::person(&tx.view(), assignment, student.user_id())?;
         let stored = grade::grade(tx.store, assignment.id(), student.user_id())?;
         let stored = stored.as_ref();
@@ -180,6 +182,18 @@ impl Batch<'_> {
             };
         }
         Ok(v1::FeedbackChange { student: Some(shown), before, after, changed: true })
+    }
+
+    /// Makes the grade's curves replaceable if `row` repeats its raw score.
+    fn mark_if_reentered(&self, tx: &mut Tx<'_, '_>, row: &v1::StudentFeedback, user_id: &UserId) -> Result<()> {
+        let Some(score) = row.score else { return Ok(()) };
+        let typed = TypedScore { score, attempt: row.attempt, keep_curve: self.keep_curve };
+
+        let stored = grade::grade(tx.store, self.assignment.id(), user_id)?;
+        if stored.is_some_and(|stored| typed.reenters_raw_score(&stored)) {
+            typed_score::mark_curves_replaceable(tx, self.assignment, user_id)?;
+        }
+        Ok(())
     }
 
     /// Saves the feedback without the score, so that a score from a rubric, a quiz or tests doesn't become a typed one.

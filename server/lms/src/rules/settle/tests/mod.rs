@@ -6,6 +6,7 @@ mod curves;
 mod lateness;
 mod order;
 mod origin;
+mod repeated_curves;
 mod team;
 mod term;
 mod totals;

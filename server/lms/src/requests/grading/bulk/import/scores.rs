@@ -73,6 +73,9 @@ impl Reader<'_> {
             }
 
             let before = grade::grade(self.view.store, assignment.id(), user_id)?;
+            if before.as_ref().is_some_and(|stored| self.reenters_raw_score(stored, score)) {
+                plan.reentered.push((column.assignment, user_id.to_owned()));
+            }
             if let Some(stored) = &before
                 && (is_current || self.is_unchanged(stored, score)?)
             {
@@ -121,6 +124,12 @@ impl Reader<'_> {
             ScoreKind::Raw if is_waived_by_import(stored) => false,
             ScoreKind::Raw => score == curves::raw_score(stored) || score == stored.entered_score,
         })
+    }
+
+    /// Returns true if the file has a curved grade's score from before the curves, and doesn't ask to keep them.
+    fn reenters_raw_score(&self, stored: &GradeRecord, score: i64) -> bool {
+        let is_raw = |score| TypedScore { score, attempt: stored.attempt, keep_curve: self.keep_curve }.reenters_raw_score(stored);
+        is_raw(score) || (self.score_kind == ScoreKind::Final && is_raw(score.saturating_add(stored.points_deducted)))
     }
 
     /// Returns true if an unchanged cell has the curved score. It may be an unedited export, or a new raw score.

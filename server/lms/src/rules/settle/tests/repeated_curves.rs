@@ -1,0 +1,97 @@
+//! A script that imports raw scores and curves them is safe to run again.
+
+use lectern_proto::POINT;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
+
+use super::clearing::points;
+use super::{both, late_class, rule};
+use crate::fixture::Class;
+use crate::records::grade;
+use crate::rules::settle::fixture::{send, set_grade, stored};
+use crate::store::levels;
+
+const CURVES: [How; 5] =
+    [How::Add(5 * POINT), How::Add(-3 * POINT), How::Highest(95 * POINT), How::Mean(80 * POINT), How::AtLeast(72 * POINT)];
+
+pub(super) fn exam(level: u32) -> Class {
+    let mut class = Class::new();
+    class.world.set_feature_level(level);
+    class.assignment("hw1", 100, |settings| settings.post_manually = false);
+    class
+}
+
+/// Imports a raw 70 for Ada and `bob` for Bob, and applies the curves. Returns their exact scores.
+pub(super) fn run_script(class: &mut Class, bob: i64, curves: &[How]) -> [i64; 2] {
+    class.change_grades("hw1", What::Csv(format!("student,score\nada,70\nbob,{bob}\n").into()));
+    for how in curves {
+        send(class, rule(*how));
+    }
+    ["ada", "bob"].map(|user| grade::score(&stored(class, "hw1", user).unwrap()))
+}
+
+#[test]
+fn scripts_give_the_results_of_release_0_5() {
+    let pairs = CURVES.into_iter().flat_map(|first| CURVES.map(|second| vec![first, second]));
+    for curves in CURVES.map(|how| vec![how]).into_iter().chain(pairs) {
+        let mut old = exam(levels::V0_5);
+        let mut new = exam(levels::V0_7);
+        for bob in [60, 60, 70, 88] {
+            assert_eq!(run_script(&mut new, bob, &curves), run_script(&mut old, bob, &curves), "{curves:?} {bob}");
+        }
+    }
+}
+
+#[test]
+fn curve_of_release_0_6_is_replaced_too() {
+    for how in CURVES {
+        let mut class = exam(levels::V0_6);
+        run_script(&mut class, 60, &[how]);
+        class.world.set_feature_level(levels::V0_7);
+
+        let [ada, bob] = run_script(&mut class, 70, &[how]);
+        assert_eq!(ada, bob, "{how:?}");
+    }
+}
+
+#[test]
+fn different_curves_add_up() {
+    let mut class = exam(levels::V0_7);
+    run_script(&mut class, 60, &[How::Add(5 * POINT)]);
+    assert_eq!(run_script(&mut class, 70, &[How::Add(2 * POINT)]), [77 * POINT, 72 * POINT]);
+}
+
+#[test]
+fn undo_brings_the_replaced_curve_back() {
+    let mut class = exam(levels::V0_7);
+    run_script(&mut class, 60, &[]);
+    let first = class.curve("hw1", 5);
+    run_script(&mut class, 70, &[]);
+    let second = class.curve("hw1", 5);
+
+    class.change_grades("hw1", What::Undo(second));
+    assert_eq!(both(&class), [(75, false), (70, false)]);
+    class.change_grades("hw1", What::Undo(first));
+    assert_eq!(both(&class), [(70, false); 2]);
+}
+
+#[test]
+fn waiver_makes_no_curve_replaceable() {
+    let mut class = late_class(levels::V0_7);
+    class.curve("hw1", 2);
+    set_grade(&mut class, "hw1", "ada", 1, 90, true);
+    class.curve("hw1", 2);
+    assert_eq!(points(&class, "ada"), Some(94));
+}
+
+#[test]
+fn teammate_is_curved_once_too() {
+    let mut class = Class::new();
+    class.team_up();
+    class.submit_as_team("hw1");
+    for _ in 0..2 {
+        set_grade(&mut class, "hw1", "ada", 1, 6, false);
+        class.curve("hw1", 3);
+    }
+    assert_eq!(both(&class), [(9, false); 2]);
+}
