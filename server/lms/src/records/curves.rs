@@ -44,9 +44,19 @@ pub(crate) fn with_score(grade: GradeRecord, score: &Score) -> GradeRecord {
 
 /// Returns the grade's curves for a raw score that is scaled from `former` points to `possible`.
 pub(crate) fn scaled(grade: &GradeRecord, former: i64, possible: i64) -> Option<CurvedRecord> {
-    let curved = grade.curved.clone()?;
+    Some(scale(grade.curved.clone()?, former, possible))
+}
+
+/// Scales the curves that a typed score has replaced, so that they match the class's if they return.
+pub(crate) fn scale_dropped(grade: &mut GradeRecord, former: i64, possible: i64) {
+    if let Some(replaced) = &mut grade.replaced {
+        replaced.curved = replaced.curved.take().map(|curved| scale(curved, former, possible));
+    }
+}
+
+fn scale(curved: CurvedRecord, former: i64, possible: i64) -> CurvedRecord {
     let out_of = points::share(curved.out_of, former, possible).unwrap_or(curved.out_of);
-    Some(CurvedRecord { out_of, ..curved })
+    CurvedRecord { out_of, ..curved }
 }
 
 /// Returns `record` with the effect and the cap of `curve`.

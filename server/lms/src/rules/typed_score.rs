@@ -69,8 +69,8 @@ impl TypedScore {
             (None, _) => return Ok(None),
         };
 
-        // A new score is out of today's points, even if the old one was never scaled to them.
-        if !is_repeated {
+        // Release 0.6 scaled the curves to today's points, even if the classmates' scores and curves were never scaled.
+        if store.is_below(levels::V0_7)? && !is_repeated {
             kept.curved.out_of = points_possible(assignment);
         }
         Ok(Some(kept))

@@ -141,16 +141,6 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     if judge.except(orders.into_iter().any(spares), "raising a member's score lowers no teammate's posted score") {
         return None;
     }
-    let scales_curve = one.differences(&other).iter().any(|change| {
-        let Some((old, new)) = change.old.zip(change.new) else { return false };
-        let has_new_points = start.grade(change.cell).is_some_and(|it| it.possible != new.possible);
-        has_new_points && old.raw() == new.raw() && old.curved != new.curved
-    });
-    let keeps_curve = [first, second].iter().any(|step| step.fields["keep_curve"] == true);
-    if judge.except(keeps_curve && scales_curve, "a curve that a new score keeps is scaled to the points of that time")
-    {
-        return None;
-    }
     let submits = names.iter().any(|it| it.starts_with("submit"));
     for step in [first, second] {
         if let Some((assignment, user)) = step.assignment().zip(step.students().pop()) {

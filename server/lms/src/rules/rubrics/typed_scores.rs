@@ -14,7 +14,7 @@ use crate::rules::rubrics::{rescoring, score};
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, limits, lookup, paging, tables};
+use crate::store::{Store, levels, limits, lookup, paging, tables};
 
 /// A typed grade, and its score out of the new points.
 pub(crate) struct Scaled {
@@ -79,7 +79,7 @@ pub(crate) fn save(
             settle::put_grade(tx, assignment, Some(before), &dated, Cause::Details)?;
         }
 
-        let scaled = GradeRecord {
+        let mut scaled = GradeRecord {
             revision: before.revision + 1,
             given_revision: None,
             restored_revision: None,
@@ -89,6 +89,11 @@ pub(crate) fn save(
             unscaled: None,
             ..curves::with_raw_score(before.clone(), *score, curved.clone())
         };
+        if tx.is_at_least(levels::V0_7)
+            && let Some(former) = job.former_points
+        {
+            curves::scale_dropped(&mut scaled, former, points_possible(assignment));
+        }
 
         let after = settle::enter(tx, course, assignment, scaled, Cause::of_rules(job.lower))?;
         let student = lookup::person(&*tx.store, before.user_id())?;

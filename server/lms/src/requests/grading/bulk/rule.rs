@@ -312,6 +312,9 @@ fn scale(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, former: i64) 
         let curved = curves::scaled(&before, former, points_possible(&assignment));
         let unpriced = GradeRecord { points_deducted: 0, quiz_curve: None, ..before.clone() };
         let mut after = curves::with_raw_score(unpriced, entered_score, curved);
+        if view.store.is_at_least(levels::V0_7)? {
+            curves::scale_dropped(&mut after, former, points_possible(&assignment));
+        }
         if is_late(view, &before)? {
             let priced = settle::derived(view, &plan.access.course, &assignment, after.clone(), Cause::Grader)?;
             after.frozen = priced.as_ref().map_or(before.frozen, |priced| priced.frozen);

@@ -11,7 +11,7 @@ use crate::fixture::{Class, HOUR_MS, on};
 use crate::records::origin::Origin;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::bulk::preview_grades;
-use crate::rules::settle::fixture::{send, set_grade, stored};
+use crate::rules::settle::fixture::{send, set_grade, stored, update};
 use crate::store::levels;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -121,6 +121,20 @@ fn unedited_export_is_not_curved_twice() {
 
         assert_eq!(points(&class, "ada"), Some(if route == Route::Set { 86 } else { 78 }), "{route:?}");
     }
+}
+
+#[test]
+fn only_scaling_the_scores_scales_a_curve() {
+    let mut class = curved_class(levels::V0_7);
+    let halve = update(&class, "hw1", true, |settings| settings.points_possible = 50 * POINT);
+    send(&mut class, halve);
+    give(&mut class, Route::Set, 71, true);
+    assert_eq!(points(&class, "ada"), Some(79));
+
+    give(&mut class, Route::Set, 72, false);
+    send(&mut class, rule(How::ScaleFrom(100 * POINT)));
+    give(&mut class, Route::Set, 36, true);
+    assert_eq!(points(&class, "ada"), Some(40), "the dropped curve was scaled too");
 }
 
 #[test]
