@@ -32,7 +32,7 @@ pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Sessio
     }
 }
 
-/// Names the typed scores, which a regrade or a rerun leaves alone.
+/// Names the typed scores and adjustments, which a regrade or a rerun leaves alone.
 pub async fn left_alone(hw: &AssignmentRef, session: &Session) -> Option<String> {
     match read(hw, "", session).await {
         Ok(notes) => describe_typed(&notes),
@@ -105,18 +105,26 @@ fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {
 }
 
 fn describe_typed(notes: &[v1::ScoreNote]) -> Option<String> {
-    let typed = notes.iter().filter(|note| note.kind() == ScoreNoteKind::Typed);
-    let mut names: Vec<String> =
-        typed.map(|note| format!("{} ({})", username(note), text::points(note.score))).collect();
-    if names.is_empty() {
-        return None;
+    let mut sentences = Vec::new();
+    if let Some(names) = list(notes, ScoreNoteKind::Typed, |note| note.score) {
+        sentences.push(format!("Typed or imported scores stay: {names}. `grade clear` removes them."));
     }
+    // A granted regrade may have given the credit that a corrected key now gives again.
+    if let Some(names) = list(notes, ScoreNoteKind::Adjusted, |note| note.calculated) {
+        sentences.push(format!("Adjustments stay on top: {names}. `grade mark --adjustment 0` removes them."));
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
 
+/// Names the students with notes of one kind, each with a number of points.
+fn list(notes: &[v1::ScoreNote], kind: ScoreNoteKind, points: fn(&v1::ScoreNote) -> i64) -> Option<String> {
+    let notes = notes.iter().filter(|note| note.kind() == kind);
+    let mut names: Vec<String> = notes.map(|note| format!("{} ({})", username(note), text::points(points(note)))).collect();
     if names.len() > MAX_NAMED {
         let more = names.split_off(MAX_NAMED).len();
         names.push(format!("and {more} more"));
     }
-    Some(format!("Typed or imported scores stay: {}. `grade clear` removes them.", names.join(", ")))
+    (!names.is_empty()).then(|| names.join(", "))
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! The lifecycle of quiz attempts: how they end, how they are scored, and how they affect mastery.
 
+pub(crate) mod adjustment;
 pub(crate) mod attempt_record;
 pub(crate) mod closing;
 pub(crate) mod completion;

@@ -8,7 +8,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
-use crate::records::{anonymous, curves, former_students, grade, team};
+use crate::records::{anonymous, curves, former_students, grade, marking, team};
 use crate::requests::grading::bulk::{Plan, find_assignment};
 use crate::rules::calculated_score;
 use crate::store::phrases::{self, rows};
@@ -61,6 +61,14 @@ impl NoteList<'_> {
             && (!calculated.automatic || quiz::is_quiz(assignment))
         {
             self.add(grade, ScoreNoteKind::Typed, grade::score(&calculated))?;
+        }
+
+        if origin == Origin::Attempt
+            && quiz::is_quiz(assignment)
+            && let Some(marking) = marking::read(self.view.store, assignment, grade.user_id(), grade.attempt)?
+            && marking.adjustment != 0
+        {
+            self.add(grade, ScoreNoteKind::Adjusted, marking.adjustment)?;
         }
 
         if grade.curved.is_some() || origin == Origin::Missing {

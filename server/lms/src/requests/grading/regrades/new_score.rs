@@ -7,6 +7,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
 use crate::records::{anonymous, assignment, curves, grade};
 use crate::requests::grading::grades;
+use crate::rules::quizzes::adjustment;
 use crate::rules::settle::{self, Cause};
 use crate::rules::team_grades::{self, TeamGrade};
 use crate::store::levels;
@@ -95,6 +96,10 @@ pub(super) fn set(
         team_grade.set(tx, &student)?;
     } else {
         grades::set_grade_with_reason(tx, &request, Some(&reason), replaces_curves)?;
+    }
+
+    if tx.is_at_least(levels::V0_7) {
+        adjustment::absorb_typed_total(tx, assignment, thread.author_user_id())?;
     }
     Ok(())
 }

@@ -176,3 +176,27 @@ fn curve_stays_when_essay_is_scored_again() {
     let cleared = mark(&mut exam, 1, &[MarkChange { clear: true, points: None, ..essay(0, 3) }]).unwrap();
     assert_eq!((cleared.grade.unwrap().score, needs_grading(&exam)), (7 * POINT, true));
 }
+
+#[test]
+fn granted_regrade_survives_a_later_essay_score() {
+    for (keep, expected) in [(KeepScore::Highest, 2), (KeepScore::Latest, 2), (KeepScore::Average, 1)] {
+        let mut exam = exam(keep);
+        exam.take("ada", &[chosen(&[1]), typed("Because.")]);
+        let grade_revision = mark(&mut exam, 1, &[essay(2, 0)]).unwrap().grade.unwrap().revision;
+
+        exam.class.send("ada", v1::RequestRegradeRequest { body: "Nearly right.".into(), ..on("q1") }).unwrap();
+        let grant = v1::DecideRegradeRequest {
+            course: "cs101".into(),
+            number: 1,
+            grant: true,
+            body: "Half credit.".into(),
+            entered_score: Some(3 * POINT),
+            grade_revision,
+            ..Default::default()
+        };
+        exam.class.send("ines", grant).unwrap();
+
+        let grade = mark(&mut exam, 1, &[essay(1, 1)]).unwrap().grade.unwrap();
+        assert_eq!(grade.score, expected * POINT, "{keep:?}");
+    }
+}
