@@ -9,6 +9,7 @@ use crate::records::checks::{checker, share};
 use crate::records::origin::Origin;
 use crate::records::{curves, effective_attempt, grade, marking, rubric};
 use crate::rules::checks::scores;
+use crate::rules::class_curves;
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
@@ -57,7 +58,7 @@ fn curves_beneath(grade: &GradeRecord) -> Option<CurvedRecord> {
     };
 
     // A later curve for this student alone makes up for the dropped ones.
-    if let Some(later) = curves::only(grade.curved.as_ref(), |curve| curve.is_for_class) {
+    if let Some(later) = curves::only(grade.curved.as_ref(), class_curves::is_shared) {
         dropped.curves.extend(later.curves);
     }
     Some(dropped)

@@ -30,6 +30,7 @@ pub(crate) mod recorded_texts;
 pub(crate) mod retention;
 pub(crate) mod reused_files;
 pub(crate) mod rubrics;
+pub(crate) mod class_curves;
 pub(crate) mod saved_grades;
 pub(crate) mod schedule;
 pub(crate) mod settle;

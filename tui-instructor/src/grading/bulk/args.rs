@@ -114,6 +114,9 @@ pub struct RuleArgs {
     /// Only this student; may be given several times.
     #[arg(long = "student")]
     pub students: Vec<String>,
+    /// Only the students of this section, for example after a harder sitting.
+    #[arg(long, conflicts_with = "students", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub section: Option<String>,
     /// Cap scores at the assignment's points.
     #[arg(long)]
     pub within_possible: bool,
@@ -144,4 +147,7 @@ pub struct RuleKind {
     /// Scale the typed scores from this many points to the assignment's points.
     #[arg(long, value_name = "POINTS", value_parser = format::parse_points)]
     pub scale_from: Option<i64>,
+    /// Copy the class's curves to the scores that lack them, such as that of a make-up exam.
+    #[arg(long, conflicts_with_all = ["within_possible", "round_to"])]
+    pub like_class: bool,
 }

@@ -67,13 +67,14 @@ fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
         kind.at_least.map(How::AtLeast),
         kind.missing.map(How::Missing),
         kind.scale_from.map(How::ScaleFrom),
+kind.like_class.then_some(How::LikeClass(true)),
     ];
     v1::GradeRule {
         how: how.into_iter().flatten().next(),
         users: args.students.clone(),
         within_possible: args.within_possible,
         round_to: args.round_to.unwrap_or(0),
-        section: String::new(),
+        section: args.section.clone().unwrap_or_default(),
     }
 }
 

@@ -10,12 +10,15 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
+use lectern_course_folder::settings::Requirement;
 use lectern_proto::Release;
+use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Error, Query, Result, Session};
 
 use crate::grading::keep_curve;
+use crate::rule_change;
 use grade_file::GradeImport;
 pub use preview::PreviewChange;
 
@@ -73,6 +76,12 @@ impl BulkChange {
         }
 
         keep_curve::check_server(request.keep_curve, session).await?;
+        // An older server would ignore the section, and curve the whole class.
+        if let Some(What::Rule(rule)) = &request.what
+            && (!rule.section.is_empty() || matches!(rule.how, Some(How::LikeClass(_))))
+        {
+            rule_change::require(&Requirement::new(Release::V0_7, "curving by section or like the class"), session).await?;
+        }
 
         grade_file::add_excuses(&mut request, &self.import.excuses, session).await?;
         Ok(request)

@@ -74,6 +74,8 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
     };
     let mut fields: Vec<Field> = RULES.iter().map(rule).collect();
     fields.extend([
+        Field::toggle("like", "Like the class").hint("copies its curves to the scores that lack them"),
+        Field::picker("section", "Section", Kind::Sections.of(&hw.course)).hint("empty: everybody"),
         Field::toggle("within", format!("At most {}", points(points_possible))).value("true").suggested(),
         Field::text("round", "Round to").value("0.01").suggested().check(|typed| parse_points(typed).map(drop)),
         reason().required(),
@@ -82,13 +84,17 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
     FormScreen::new(format!("Curve the scores of {}", hw.assignment), "this", Form::new(fields), move |form| {
         let refusal = |field, why: &str| FieldError { field, message: why.into() };
         let mut filled = RULES.iter().filter(|(name, ..)| !form.text(name).is_empty());
-        let (Some((name, _, _, make_rule)), None) = (filled.next(), filled.next()) else {
-            return Err(refusal("add", "Fill in only one of the first five."));
+        let how = match (filled.next(), filled.next(), form.toggle("like")) {
+            (Some((name, _, _, make_rule)), None, false) => {
+                make_rule(parse_signed_points(&form.text(name)).map_err(|why| refusal(name, &why))?)
+            }
+            (None, _, true) => How::LikeClass(true),
+            _ => return Err(refusal("add", "Fill in only one of the first five, or choose Like the class.")),
         };
-        let amount = parse_signed_points(&form.text(name)).map_err(|why| refusal(name, &why))?;
         let step = form.text("round");
         let rule = v1::GradeRule {
-            how: Some(make_rule(amount)),
+            how: Some(how),
+section: form.text("section"),
             within_possible: form.toggle("within"),
             round_to: if step.is_empty() { 0 } else { parse_points(&step).map_err(|why| refusal("round", &why))? },
             ..Default::default()

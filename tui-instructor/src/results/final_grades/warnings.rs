@@ -59,6 +59,7 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
             "No work, although a teammate has submitted",
             latecomers::find(sources.team_work).iter().map(Latecomer::label).collect(),
         ),
+        ("curved_differently", "Curved differently from the class", notes(sources, curved_differently)),
         ("unequal_teams", "Teammates have different raw scores", teams::unequal(sources.team_work)),
         ("not_scaled", "More than twice the assignment's points", not_scaled(sources.book)),
         (
@@ -123,7 +124,15 @@ fn notes(sources: &Sources<'_>, detail: fn(&str, &v1::ScoreNote) -> Option<Strin
 
 fn below_calculated(slug: &str, note: &v1::ScoreNote) -> Option<String> {
     let is_below = note.kind() == v1::ScoreNoteKind::Typed && note.score < note.calculated;
-    is_below.then(|| format!("{slug}, {} instead of {}", text::points(note.score), text::points(note.calculated)))
+    is_below.then(|| both_scores(slug, note))
+}
+
+fn curved_differently(slug: &str, note: &v1::ScoreNote) -> Option<String> {
+    (note.kind() == v1::ScoreNoteKind::CurvedDifferently).then(|| both_scores(slug, note))
+}
+
+fn both_scores(slug: &str, note: &v1::ScoreNote) -> String {
+    format!("{slug}, {} instead of {}", text::points(note.score), text::points(note.calculated))
 }
 
 fn not_curved(slug: &str, note: &v1::ScoreNote) -> Option<String> {

@@ -175,5 +175,7 @@ phrases! {
     scaled_to_mean(points): "scaled, the mean is {points}";
     at_least(points): "at least {points}";
     points_for_missing_work(points): "{points} for missing work";
+    curved_like_class(): "curved like the class";
+    for_one_section(name): "for section {name}";
     for_students(count): "for {count student}";
 }

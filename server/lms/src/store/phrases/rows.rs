@@ -80,6 +80,7 @@ phrases! {
     curve_removed(): "curve removed";
     curve_kept(points): "raw score {points}, curve kept";
     already_with_curve(): "same as the curved score; if it is a raw score, use `grade set --keep-curve`";
+    has_other_curve(): "has a curve that the class doesn't have";
     not_curved(): "not curved, unlike the class";
     individual_score(): "individual score";
     changed_alone(who): "handed in with {who}, who is changed alone";

@@ -3,7 +3,7 @@
 //! A grade keeps a list of its curves, each with the id of the bulk change that added it. For example, a raw 70 with a
 //! curve of +5 shows 75. If the raw score is corrected to 72, it shows 77, and undoing the curve then leaves 72.
 
-use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CurvedRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CurveRecord, CurvedRecord, GradeRecord};
 
 use crate::access::context::{Tx, View};
 use crate::records::origin::Origin;
@@ -13,7 +13,7 @@ use crate::rules::saved_grades;
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, levels, tables};
+use crate::store::{StoreExt, levels, limits, paging, tables};
 
 /// A grade that gains or loses a curve without effect on today's score, for example because it is at the cap. It counts
 /// as unchanged, and keeps its revision.
@@ -72,7 +72,7 @@ pub(super) fn plan_removing(
         // Clearing the typed score that dropped the curve must not bring it back.
         let mut after = before.clone();
         if let Some(replaced) = &mut after.replaced {
-            replaced.curved = curves::only(replaced.curved.as_ref(), |curve| curve.change_id != change_id);
+            replaced.curved = curves::only(replaced.curved.as_ref(), |curve| !comes_from(curve, change_id));
             plan.quiet_changes.push(QuietChange { before, after });
         }
         return Ok(Removal::NotOnScore);
@@ -103,6 +103,28 @@ pub(super) fn plan_removing(
     Ok(Removal::Planned)
 }
 
+/// Plans to remove the copies of a curve from the grades that got their scores after it.
+pub(super) fn plan_removing_copies(view: &View<'_>, plan: &mut Plan, change_id: &str) -> Result<()> {
+    let assignment_id = curved_assignment(plan).id().to_owned();
+    paging::each(view.store, tables::Grades, &*assignment_id, limits::STUDENTS_COUNTED, |grade| {
+        if has_copy(&grade, change_id) && !view.store.contains(tables::BulkGrades, (change_id, &*assignment_id, grade.user_id()))? {
+            plan_removing(view, plan, change_id, &BulkGradeRecord::default(), grade)?;
+        }
+        Ok(())
+    })
+}
+
+/// Returns true if the grade has, or has dropped, a copy of the curve that `change_id` added.
+pub(super) fn has_copy(grade: &GradeRecord, change_id: &str) -> bool {
+    let mut all = grade.curved.iter().chain(curves::dropped(grade)).flat_map(|curved| &curved.curves);
+    all.any(|curve| curve.original_change_id == change_id)
+}
+
+/// Returns true if the bulk change added this curve, or the one that it is a copy of.
+fn comes_from(curve: &CurveRecord, change_id: &str) -> bool {
+    curve.change_id == change_id || curve.original_change_id == change_id
+}
+
 /// Returns the grade's curves without those of `change_id`. A curve that it replaced returns, unless that was undone.
 fn without_change(
     view: &View<'_>,
@@ -117,7 +139,7 @@ fn without_change(
     {
         curve.clone_from(replaced);
     }
-    Ok(curves::only(Some(&curved), |curve| curve.change_id != change_id))
+    Ok(curves::only(Some(&curved), |curve| !comes_from(curve, change_id)))
 }
 
 /// Lets `grade` remember the curves that `saved` had dropped, apart from those that were undone since.

@@ -11,10 +11,11 @@ use crate::records::quizzes::quiz;
 use crate::records::{anonymous, curves, former_students, grade, marking, team};
 use crate::requests::grading::bulk::{Plan, find_assignment};
 use crate::rules::calculated_score;
+use crate::rules::class_curves::ClassCurves;
 use crate::store::phrases::{self, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, limits, paging, tables};
+use crate::store::{limits, paging, tables};
 
 /// Lists the notes on an assignment's scores, or on one student's. Requires staff.
 pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) -> Result<v1::ListScoreNotesResponse> {
@@ -22,8 +23,8 @@ pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) ->
     access.require_staff()?;
     let assignment = find_assignment(view.store, &access, &request.assignment)?;
 
-    let is_curved = is_curved(view, &access, &assignment)?;
-    let mut list = NoteList { view, access: &access, assignment: &assignment, is_curved, notes: Vec::new() };
+    let class = ClassCurves::read(view, &access, &assignment)?;
+    let mut list = NoteList { view, access: &access, assignment: &assignment, class, notes: Vec::new() };
     if request.user.is_empty() {
         paging::each(view.store, tables::Grades, assignment.id(), limits::STUDENTS_COUNTED, |grade| {
             list.check(&grade)
@@ -45,7 +46,7 @@ struct NoteList<'a> {
     view: &'a View<'a>,
     access: &'a CourseAccess,
     assignment: &'a AssignmentRecord,
-    is_curved: bool,
+    class: ClassCurves<'a>,
     notes: Vec<v1::ScoreNote>,
 }
 
@@ -71,12 +72,15 @@ impl NoteList<'_> {
             self.add(grade, ScoreNoteKind::Adjusted, marking.adjustment)?;
         }
 
+        if let Some(score) = self.class.other_score(grade)? {
+            self.add(grade, ScoreNoteKind::CurvedDifferently, score)?;
+        }
         if grade.curved.is_some() || origin == Origin::Missing {
             return Ok(());
         }
         if grade.replaced.as_ref().is_some_and(|replaced| replaced.curved.is_some()) {
             self.add(grade, ScoreNoteKind::CurveRemoved, 0)?;
-        } else if self.is_curved {
+        } else if self.class.covers(grade.user_id())? {
             self.add(grade, ScoreNoteKind::NotCurved, 0)?;
         }
         Ok(())
@@ -115,31 +119,11 @@ impl NoteList<'_> {
     }
 }
 
-/// Returns true if a grade that the caller can see has a curve that was meant for the whole class.
-fn is_curved(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<bool> {
-    // Every curve is a bulk change, so many courses need no scan.
-    if view.store.prefix(tables::BulkChanges, access.course.id(), None, Order::Ascending, 1)?.is_empty() {
-        return Ok(false);
-    }
-
-    let mut is_curved = false;
-    paging::each(view.store, tables::Grades, assignment.id(), limits::STUDENTS_COUNTED, |grade| {
-        if !is_curved
-            && let Some(curved) = &grade.curved
-            && curved.curves.iter().any(|curve| curve.is_for_class)
-        {
-            is_curved = access.sees_user(view.store, grade.user_id())?;
-        }
-        Ok(())
-    })?;
-    Ok(is_curved)
-}
-
 /// Adds notes to the preview of an import, which starts with one row for each of the plan's changes.
 pub(super) fn annotate_import(view: &View<'_>, plan: &Plan, preview: &mut [v1::GradeChange]) -> Result<()> {
     let mut curved = Vec::new();
     for assignment in &plan.assignments {
-        curved.push(is_curved(view, &plan.access, assignment)?);
+        curved.push(ClassCurves::read(view, &plan.access, assignment)?);
     }
 
     for (change, row) in plan.changes.iter().zip(preview) {
@@ -157,7 +141,7 @@ pub(super) fn annotate_import(view: &View<'_>, plan: &Plan, preview: &mut [v1::G
             notes.push(rows::curve_kept(&points::format(curves::raw_score(after))));
         } else if change.removes_curves() {
             notes.push(rows::curve_removed());
-        } else if curved[change.assignment] {
+        } else if curved[change.assignment].covers(&change.user_id)? {
             notes.push(rows::not_curved());
         }
 

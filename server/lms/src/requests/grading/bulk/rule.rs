@@ -15,7 +15,7 @@ use crate::records::audience;
 use crate::records::origin::Origin;
 use crate::records::{absence, anonymous, curves, grade, missed_work, submission};
 use crate::requests::grading::bulk::new_curve::NewCurve;
-use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment, kept_curves};
+use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment, kept_curves, like_class};
 use crate::rules::quizzes;
 use crate::rules::settle;
 use crate::rules::settle::Cause;
@@ -44,11 +44,14 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, rule
     };
     check(&assignment, how, rule)?;
 
-    let students = students(view, &access, &assignment, &rule.users, matches!(how, How::ScaleFrom(_)))?;
+    let students = students(view, &access, &assignment, rule, matches!(how, How::ScaleFrom(_)))?;
     let description = phrases::joined(": ", vec![assignment.slug.to_words(), describe_rule(how, rule)]);
     let mut plan = Plan::new(access, vec![assignment], ACTION, description);
     match how {
-        How::LikeClass(_) => return refuse(because::no_rule()),
+        How::LikeClass(_) => {
+            let grades = students.into_iter().filter_map(|student| student.grade).collect();
+            like_class::plan(view, &mut plan, grades, !rule.users.is_empty())?;
+        }
         How::Missing(score) => score_missing_work(view, &mut plan, students, score)?,
         How::ScaleFrom(former) => scale(view, &mut plan, students, former)?,
         How::Add(by) => curve(view, &mut plan, students, Rule::Add(by), rule)?,
@@ -65,7 +68,8 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, rule
 fn check(assignment: &AssignmentRecord, how: How, rule: &GradeRule) -> Result<()> {
     match how {
         How::Add(by) => validate::points(&names::added_points(), by.saturating_abs())?,
-        How::LikeClass(_) => {}
+        How::LikeClass(true) => {}
+How::LikeClass(false) => return refuse(because::no_rule()),
         How::ScaleFrom(former) => validate::points("scale_from", former)?,
         How::Highest(score) | How::Mean(score) | How::AtLeast(score) | How::Missing(score) => {
             grade::check_score(assignment, score)?;
@@ -78,22 +82,34 @@ fn check(assignment: &AssignmentRecord, how: How, rule: &GradeRule) -> Result<()
     if how == How::ScaleFrom(0) {
         return refuse(because::scaled_from_nothing());
     }
+    if !rule.section.is_empty() {
+        if !rule.users.is_empty() {
+            return refuse(because::section_and_students());
+        }
+        if anonymous::is_active(assignment) {
+            return refuse(because::section_of_anonymous_work(&assignment.slug));
+        }
+    }
     validate::points("round_to", rule.round_to)
 }
 
-/// Returns the named students, or all students in the course if `named` is empty.
+/// Returns the named students, or else all students in the rule's section or in the course.
 fn students(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    named: &[String],
+    rule: &GradeRule,
     with_excused: bool,
 ) -> Result<Vec<Student>> {
+    let named = &rule.users;
+    let section_id = sections::resolve_optional(view.store, &access.course, &rule.section)?;
+
     let mut user_ids: Vec<String> = Vec::new();
     if named.is_empty() {
         paging::each(view.store, tables::Enrollments, access.course.id(), limits::STUDENTS_COUNTED, |it| {
             if absence::follows_class(view.store, &it)?
                 && access.sees(&it)
+&& section_id.as_ref().is_none_or(|id| sections::contains(&it, id))
                 && (with_excused || !is_left_out(view, assignment, &it)?)
             {
                 user_ids.push(it.user_id);
@@ -386,12 +402,13 @@ fn describe_rule(how: How, rule: &GradeRule) -> Words {
         How::Highest(target) => audit_messages::scaled_to_highest(&points(target)),
         How::Mean(target) => audit_messages::scaled_to_mean(&points(target)),
         How::ScaleFrom(former) => audit_messages::scaled_from(&points(former)),
-        How::LikeClass(_) => Words::default(),
+        How::LikeClass(_) => audit_messages::curved_like_class(),
         How::AtLeast(least) => audit_messages::at_least(&points(least)),
         How::Missing(score) => audit_messages::points_for_missing_work(&points(score)),
     };
     match rule.users.len() {
-        0 => description,
+        0 if rule.section.is_empty() => description,
+        0 => phrases::joined(", ", vec![description, audit_messages::for_one_section(&rule.section)]),
         count => phrases::joined(", ", vec![description, audit_messages::for_students(&count)]),
     }
 }

@@ -37,12 +37,14 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Re
 
     let description = audit_messages::undone(&record.what_words.clone().unwrap_or_else(|| record.what.to_words()));
     let mut plan = Plan::new(access, Vec::new(), "grade.undo", description);
+    let mut is_curve = false;
     for (key, bytes) in view.store.prefix(tables::BulkGrades, change_id, None, Order::Ascending, MAX_CHANGES)? {
         let (_, assignment_id, user_id) = tables::BulkGrades.parts(&key);
 
         // The assignment should always exist, since assignments with grades can't be deleted.
         let Some(assignment) = lookup::assignment(view.store, &course_id, assignment_id)? else { continue };
         let saved: BulkGradeRecord = decode(Table::BulkGrades, &bytes)?;
+        is_curve |= saved.added_curve;
         if let Some(was_excused) = saved.was_excused {
             excuses::plan_one(view, &mut plan, &assignment, user_id, was_excused)?;
         }
@@ -50,6 +52,10 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Re
         if !saved.only_excuse {
             plan_restore(view, &mut plan, &record, assignment, user_id, saved)?;
         }
+    }
+
+    if is_curve && view.store.is_at_least(levels::V0_7)? {
+        kept_curves::plan_removing_copies(view, &mut plan, change_id)?;
     }
 
     plan.changes.sort_by(|a, b| (a.assignment, &a.student.username).cmp(&(b.assignment, &b.student.username)));
@@ -84,7 +90,9 @@ fn plan_restore(
     // A curve can end a freeze, by lifting what the rules give. Only the saved grade brings that freeze back.
     let was_frozen = saved.before.as_ref().is_some_and(|before| before.frozen.is_some());
     let has_thawed = was_frozen && current.as_ref().is_some_and(|now| now.frozen.is_none());
-    let removes_curve = saved.added_curve && !(is_untouched && has_thawed);
+    // Missing work keeps no curve, but the score for its make-up may have got a copy.
+    let has_copy = current.as_ref().is_some_and(|now| kept_curves::has_copy(now, &undone.change_id));
+    let removes_curve = (saved.added_curve || has_copy) && !(is_untouched && has_thawed);
     if removes_curve && let Some(current) = &current {
         let removal = kept_curves::plan_removing(view, plan, &undone.change_id, &saved, current.clone())?;
         if removal == kept_curves::Removal::Planned {

@@ -1,5 +1,6 @@
 mod absence;
 mod bulk;
+mod class_curves;
 mod clearing;
 mod consent;
 mod curves;

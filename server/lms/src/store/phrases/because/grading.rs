@@ -89,6 +89,11 @@ refusals! {
         "remove the files first";
     no_assignment_named() InvalidArgument: "the assignment is missing", "name the assignment whose grades change";
     no_rule() InvalidArgument: "the kind of curve is missing", "choose to add, scale, lift or fill in";
+    no_curve_to_copy(slug) WrongState: "no score of {slug} has a curve for the class or a section",
+        "curve the class first";
+    section_and_students() InvalidArgument: "a curve is either for a section or for named students";
+    section_of_anonymous_work(slug) WrongState: "{slug} is graded anonymously, so it can't be curved by section",
+        "post its grades first";
     scaled_to_nothing() InvalidArgument: "scores can't be scaled to 0 points";
     too_many_named_for_rule(most) TooMany: "at most {most} students can be named at once",
         "leave out the names to include everyone";
