@@ -66,7 +66,7 @@ pub(super) async fn finish(writes: &[Request], plan: &Plan, session: &Session) -
     if let Some(scaling) = plan.scaling.clone() {
         send_as_is(scaling, session).await.map_err(|error| advise_on_scaling(error, plan))?;
     }
-    if !session.is_json() {
+    if !session.is_json() || plan.impact.as_ref().is_some_and(Impact::needs_warning) {
         for note in notes(writes, plan) {
             session.note(&note);
         }
@@ -135,8 +135,8 @@ pub(super) async fn confirm(
     session: &Session,
 ) -> Result<Option<Plan>> {
     if session.is_json() && !args.dry_run && !scale {
-        // Skip the preview, since JSON output wouldn't show it.
-        return Ok(Some(Plan { lower: args.lower, ..Plan::default() }));
+        let impact = preview_for_warning(writes, args.lower, session).await?.filter(Impact::needs_warning);
+        return Ok(Some(Plan { lower: args.lower, impact, ..Plan::default() }));
     }
     let consent = Consent { lower: args.lower, scale };
     let user = user(args, session);
@@ -179,6 +179,30 @@ pub(super) async fn confirm(
     }
 }
 
+/// Previews writes that are sent without a question.
+pub(super) async fn preview_for_warning(writes: &[Request], lower: bool, session: &Session) -> Result<Option<Impact>> {
+    match rule_change::preview(writes, lower, session).await {
+        Ok(impact) => Ok(impact),
+        Err(error @ Error::Unreachable { .. }) => Err(error),
+        // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
+        Err(_) => Ok(None),
+    }
+}
+
+/// Says how to bring back the scores that a change of rules has lowered or hidden.
+fn undo_advice(write: &Request) -> String {
+    match write {
+        Request::RerunChecks(it) if it.action() == v1::RerunAction::Apply => {
+            format!("To undo this: test rerun {}/{} --undo", it.course, it.assignment)
+        }
+        Request::SetOverride(it) if !it.user.is_empty() && it.settings.is_some_and(|settings| settings.excused) => {
+            format!("To undo this: extend set {}/{} --student {} --excused false", it.course, it.assignment, it.user)
+        }
+        Request::RerunChecks(_) | Request::RecalculateGrades(_) => "To give a score back, use `grade set`.".into(),
+        _ => format!("To undo this, restore the earlier setting. `audit list {}` lists the changes.", rule_change::course(write)),
+    }
+}
+
 /// Returns the notes to print after a rule change: its effect on grades, and any follow-up commands.
 fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
     let (Some(impact), Some(first)) = (&plan.impact, writes.first()) else { return Vec::new() };
@@ -186,6 +210,9 @@ fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
     let mut notes = Vec::new();
     if !impact.is_empty() && !plan.is_confirmed {
         notes.push(impact.report());
+    }
+    if impact.down > 0 || !impact.warnings.is_empty() {
+        notes.push(undo_advice(first));
     }
     if impact.frozen > 0 {
         let frozen = text::count(impact.frozen, "grade is", "grades are");
@@ -230,6 +257,9 @@ pub async fn recalculate(
     request.lower = plan.lower;
     send_as_is(request, session).await?;
     records::wait_for_recalculation(&lectern_session::args::CourseArg::new(&course), session).await?;
+    if impact.down > 0 && !plan.is_confirmed {
+        session.note(&format!("{}\n{}", impact.report(), undo_advice(&writes[0])));
+    }
     session.show(json!({ "impact": impact.to_json() }), || match impact.frozen {
         0 => format!("Recalculated: {}.", impact.summary()),
         _ => format!("Recalculated: {}. To lower the frozen grades, add --lower.", impact.summary()),

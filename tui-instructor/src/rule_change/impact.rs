@@ -11,6 +11,7 @@ use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
 use super::review::{self, LetterKind};
+use super::scores::wording;
 use super::writes;
 use crate::ui::records;
 
@@ -26,6 +27,7 @@ pub struct Impact {
     pub scores: Vec<v1::ScoreChange>,
     pub letter_changes: Vec<v1::LetterChange>,
     pub total_changes: Vec<v1::TotalChange>,
+    pub warnings: Vec<v1::ScoreWarning>,
     /// The course grades before the change, by username. They are loaded only if a letter changes.
     pub totals_before: BTreeMap<String, v1::CourseTotal>,
 }
@@ -41,6 +43,12 @@ impl Impact {
         self.scores.append(&mut page.scores);
         self.letter_changes.append(&mut page.letter_changes);
         self.total_changes.append(&mut page.total_changes);
+        self.warnings.append(&mut page.warnings);
+    }
+
+    /// Returns true if a score falls, is frozen or stops counting. A subcommand says so even with `--json`.
+    pub fn needs_warning(&self) -> bool {
+        self.down > 0 || self.frozen > 0 || !self.warnings.is_empty()
     }
 
     /// Returns true if any assignment score changes.
@@ -73,11 +81,15 @@ impl Impact {
 
     /// Returns true if no grade changes, and none is frozen (kept at its old score instead of being lowered).
     pub fn is_empty(&self) -> bool {
-        !self.changes_grades() && self.frozen == 0
+        !self.changes_grades() && !self.needs_warning()
     }
 
     /// Returns the counts, such as `12 up, 3 down, 2 letters change`.
     pub fn summary(&self) -> String {
+        if !self.changes_grades() && self.frozen == 0 && !self.warnings.is_empty() {
+            return text::count(self.warnings.len(), "score is affected", "scores are affected");
+        }
+
         let letters = text::count(self.letters, "letter changes", "letters change");
         let frozen = if self.frozen > 0 { format!(", {} frozen", self.frozen) } else { String::new() };
         if self.changes_scores() || !self.changes_grades() {
@@ -124,7 +136,8 @@ impl Impact {
         let scores = self.scores.iter().map(|it| [name(it.student.as_ref()), it.assignment_slug.clone(), describe(it)]);
         let totals =
             self.current_changes().map(|it| [name(it.student.as_ref()), "current grade".into(), describe_total(it)]);
-        letters.chain(scores).chain(totals).collect()
+        let hidden = self.warnings.iter().map(|it| [wording::username(it), it.assignment_slug.clone(), wording::describe_change(it)]);
+        letters.chain(scores).chain(hidden).chain(totals).collect()
     }
 
     /// Converts the impact to JSON.

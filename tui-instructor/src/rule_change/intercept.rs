@@ -5,14 +5,26 @@ use std::any::Any;
 use lectern_client::AnyResponse;
 use lectern_features::coursework::assignment;
 use lectern_proto::v1::rule_change::Request;
+use lectern_proto::v1::{self, RerunAction};
 use lectern_session::{Error, Result, Review, Session};
 
-use super::command::{advise_on_scaling, cancelled, confirm, finish};
-use super::{ConsentArgs, Plan, check_server, preview, writes};
+use super::command::{advise_on_scaling, cancelled, confirm, finish, preview_for_warning};
+use super::{ConsentArgs, Plan, check_server, scores, writes};
 
 /// Takes over the call if `request` can change grades. This is the [reviewer](lectern_session::Reviewer) of all the
 /// program's sessions.
 pub fn intercept<'a>(request: &dyn Any, session: &'a Session) -> Option<Review<'a>> {
+    if let Some(write) = scores::recognize(request) {
+        return Some(Box::pin(scores::review_and_send(write, session)));
+    }
+    // The screen of a rerun lists its effects itself.
+    if let Some(rerun) = request.downcast_ref::<v1::RerunChecksRequest>()
+        && matches!(rerun.action(), RerunAction::Apply | RerunAction::Undo)
+        && session.screen().is_none()
+    {
+        return Some(Box::pin(review_and_send(Request::RerunChecks(rerun.clone()), session)));
+    }
+
     let write = writes::recognize(request)?;
     Some(Box::pin(review_and_send(write, session)))
 }
@@ -43,17 +55,13 @@ async fn ask(write: &Request, session: &Session) -> Result<Plan> {
 /// Finds the effect that a subcommand warns about. It doesn't ask, because it has no `--yes` for scripts.
 async fn warning(write: &Request, session: &Session) -> Result<Plan> {
     let plan = Plan { lower: writes::may_lower(write), ..Plan::default() };
-    if session.is_json() || is_for_draft(write, session).await? {
+    if is_for_draft(write, session).await? {
         return Ok(plan);
     }
 
     let writes = std::slice::from_ref(write);
-    match preview(writes, plan.lower, session).await {
-        Ok(impact) => Ok(Plan { impact: impact.filter(|it| it.frozen > 0 || it.is_caused_by(writes)), ..plan }),
-        Err(error @ Error::Unreachable { .. }) => Err(error),
-        // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
-        Err(_) => Ok(plan),
-    }
+    let impact = preview_for_warning(writes, plan.lower, session).await?;
+    Ok(Plan { impact: impact.filter(|it| it.needs_warning() || it.is_caused_by(writes)), ..plan })
 }
 
 /// Returns true if the write concerns only an unpublished assignment. Copying assignments takes many such writes, and

@@ -4,6 +4,7 @@
 //! The session passes every request to [`intercept`], which reviews the kinds that `writes.rs` lists. A subcommand with
 //! options such as `--lower` calls [`apply`] instead. Both use [`review`], where subcommands and screens differ only in
 //! how they prompt the user (see [`User`]).
+//! Writes that give scores take the same way, and `scores/` reviews them.
 
 pub mod args;
 pub mod command;
@@ -13,6 +14,7 @@ pub mod keys;
 mod old_servers;
 mod question;
 mod review;
+mod scores;
 pub mod screen;
 mod writes;
 
@@ -31,6 +33,7 @@ pub use impact::{Impact, preview};
 pub use intercept::intercept;
 pub use old_servers::{check_server, old_server, require, require_new_server};
 pub use question::{Answer, Prompt, Question, User};
+pub use scores::ScoreReview;
 pub use writes::{RuleWrite, course};
 
 /// The effects on grades that the user approved in advance, through command-line options.
@@ -105,7 +108,8 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
 fn needs_confirmation(impact: &Impact, writes: &[Request], user: &User<'_>) -> bool {
     // Scripts of earlier releases run at terminals too, and a change of percentages alone didn't stop them.
     let counts_percentages = matches!(user, User::Screen(_));
-    impact.is_caused_by(writes) && (counts_percentages || impact.changes_scores() || impact.letters > 0)
+    let hides_scores = counts_percentages && !impact.warnings.is_empty();
+    hides_scores ||     impact.is_caused_by(writes) && (counts_percentages || impact.changes_scores() || impact.letters > 0)
 }
 
 /// If `writes` is a single update that changes an assignment's maximum points, and the assignment has manually entered

@@ -1,6 +1,7 @@
 //! The confirmation prompts for a change to the grading rules, both on the command line and in the full-screen
 //! interface.
 
+use lectern_proto::v1;
 use lectern_session::{Result, input};
 use lectern_text as text;
 use lectern_text::table::{cut, keep};
@@ -9,6 +10,7 @@ use lectern_tui_kit::remote::RequestId;
 use tokio::sync::mpsc;
 
 use super::Impact;
+use super::scores::wording;
 use crate::app::effects::Message;
 use crate::app::program::Instructor;
 
@@ -46,6 +48,14 @@ impl Question {
     /// Asks whether to save a change. Used if the user has no separate decision to make about lowering posted grades.
     pub fn save(impact: Impact) -> Self {
         Self { text: "Save this change?".into(), yes: "save", no: None, impact: Some(impact) }
+    }
+
+    /// Asks whether to save a write that replaces, hides or lowers scores. Several warnings get a table.
+    pub fn scores(warnings: &[v1::ScoreWarning]) -> Self {
+        if let [warning] = warnings {
+            return Self { text: wording::describe(warning), yes: "save", no: None, impact: None };
+        }
+        Self::save(Impact { warnings: warnings.to_vec(), ..Impact::default() })
     }
 
     /// Asks whether to lower `count` grades that students can already see, or to keep them at their current scores.

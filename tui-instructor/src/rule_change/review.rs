@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use lectern_proto::v1;
 
 use super::impact::{Impact, describe, letter_text, total_text, username};
+use super::scores::wording;
 
 /// The course grade that a changed letter belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -119,6 +120,12 @@ pub fn rows(impact: &Impact) -> Vec<Row> {
             ..Row::default()
         }));
     }
+
+    rows.extend(impact.warnings.iter().map(|warning| Row {
+        username: wording::username(warning),
+        detail: format!("{}: {}", warning.assignment_slug, wording::describe_change(warning)),
+        ..Row::default()
+    }));
     rows
 }
 

@@ -14,6 +14,7 @@ use crate::records::assignment::points_possible;
 use crate::records::{curves, grade};
 use crate::rules::settle::{self, Cause};
 use crate::store::prelude::*;
+use crate::store::refusal::Result;
 use crate::store::{Store, StoreResult, levels};
 
 /// A score that a person gives, before any late penalty.
@@ -99,7 +100,7 @@ pub(crate) fn mark_curves_replaceable(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &UserId,
-) -> StoreResult<()> {
+) -> Result<()> {
     if tx.is_below(levels::V0_7) {
         return Ok(());
     }

@@ -94,6 +94,12 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         return session.show(value, || "Nothing was changed.".into());
     }
 
+    if session.is_json()
+        && let Some(impact) = review.impact.as_ref().filter(|impact| impact.needs_warning())
+    {
+        session.note(&format!("{}\nTo undo this, apply the folder's earlier version.", impact.report()));
+    }
+
     let is_new = review.is_new;
     if is_new {
         session.call(create::request(&review.wanted.course, "")).await?;

@@ -13,12 +13,13 @@ pub mod tests;
 use lectern_course_folder::settings::Requirement;
 use lectern_proto::Release;
 use lectern_proto::v1::grade_rule::How;
+use lectern_proto::v1::score_write::Request;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Error, Query, Result, Session};
 
 use crate::grading::keep_curve;
-use crate::rule_change;
+use crate::rule_change::{self, ScoreReview};
 use grade_file::GradeImport;
 pub use preview::PreviewChange;
 
@@ -99,13 +100,21 @@ impl BulkChange {
         let mut response = v1::ChangeGradesResponse::default();
         if request.what.is_some() {
             let mut previewed = None;
+            let mut review = None;
             let prepare = async || {
                 let (planned, preview) = plan_request(request.clone(), session).await?;
                 previewed = Some(preview);
+                // A subcommand's `call_once` goes past the session's reviewer.
+                if session.screen().is_none() {
+                    review = Some(ScoreReview::of(Request::ChangeGrades(planned.clone()), session).await?);
+                }
                 Ok(planned)
             };
             let done = session.call_once(&request, prepare).await?;
             let change_id = done.change_id.clone();
+            if let Some(review) = review {
+                review.warn(&change_id, session);
+            }
             // If an earlier try already made the change, no preview was fetched, so use the final response.
             response = v1::ChangeGradesResponse { change_id, ..previewed.unwrap_or(done) };
         }

@@ -6,6 +6,7 @@
 use lectern_client::{Call, Reason};
 use lectern_features::coursework::local_drafts;
 use lectern_proto::v1;
+use lectern_proto::v1::score_write::Request;
 use lectern_session::Session;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
@@ -19,6 +20,7 @@ use crate::app::effects::{self, Effect};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::{Cx, Instructor};
 use crate::grading::score_notes;
+use crate::rule_change::ScoreReview;
 
 /// The outcome of an effect.
 #[derive(Clone, Debug, PartialEq)]
@@ -83,7 +85,7 @@ pub async fn save_grade(
     session: &Session,
     reply: &Reply<Instructor>,
 ) -> effects::Message {
-    let result = save(&key, &work_ref, request, session, reply).await;
+    let result = save(&key, &work_ref, request, Request::SetGrade, session, reply).await;
     let result = result.map(|response| response.grade.unwrap_or_default());
     let is_graded = result.is_ok();
 
@@ -99,7 +101,7 @@ pub async fn save_marks(
     session: &Session,
     reply: &Reply<Instructor>,
 ) -> effects::Message {
-    let result = save(&key, &work_ref, request, session, reply).await.map(Box::new);
+    let result = save(&key, &work_ref, request, Request::SetMarks, session, reply).await.map(Box::new);
     let is_graded = result.as_ref().is_ok_and(|response| response.grade.is_some());
 
     let saved = Message::MarksSaved { work_ref: work_ref.clone(), key, result };
@@ -117,17 +119,25 @@ async fn follow_with_note(
     Message::ScoreNote(score_notes::after_grading(&work_ref.hw, &work_ref.user, session).await).into()
 }
 
-/// Sends a request until the cluster accepts or refuses it, and reports each retry.
+/// Asks the grader if a request replaces, hides or lowers a score.
+///
+/// Then sends it until the cluster accepts or refuses it, and reports each retry.
 async fn save<R: Call>(
     key: &str,
     work_ref: &WorkRef,
     request: R,
+    to_write: fn(R) -> Request,
     session: &Session,
     reply: &Reply<Instructor>,
 ) -> Result<R::Response, Failure> {
     let attempt = || call_with_key(session, key, request.clone(), reply);
     let on_retry =
         |failure| reply.send(Message::Retrying { work_ref: work_ref.clone(), key: key.into(), failure }.into());
+
+    let write = to_write(request.clone());
+    let review = || async { ScoreReview::of(write.clone(), session).await.map_err(Failure::from) };
+    retry::until_decided(review, on_retry, tokio::time::sleep).await?.confirm(reply).await?;
+
     retry::until_decided(attempt, on_retry, tokio::time::sleep).await
 }
 

@@ -1,7 +1,6 @@
 //! The `regrade` subcommands, which list, decide and reassign students' regrade requests.
 
 use lectern_features::grading::regrade;
-use lectern_features::grading::score_parts::ScoreParts;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, NumberedArg};
 use lectern_session::{Change as _, Result, Session};
@@ -38,14 +37,8 @@ async fn decide(request: &NumberedArg, decision: Decision, session: &Session) ->
     let get = v1::GetThreadRequest { course: course.clone(), number, ..Default::default() };
     let current = session.call(get).await?.thread.and_then(|thread| thread.regrade).unwrap_or_default();
     let grant = decision.grant;
-    let before = ScoreParts::of_regrade(&current).unwrap_or_default();
     let thread = Decide { course, number, current, decision }.apply(session).await?;
     regrade::show(&thread, regrade::INSTRUCTORS, session)?;
-
-    let after = thread.regrade.as_ref().and_then(ScoreParts::of_regrade).unwrap_or_default();
-    if before.curve != 0 && after.curve == 0 && !session.is_json() {
-        session.note(&format!("The new score replaces {}.", before.with_score()));
-    }
 
     if grant && let Some(student) = &thread.author {
         let hw = AssignmentRef::new(&request.course, &thread.assignment_slug);

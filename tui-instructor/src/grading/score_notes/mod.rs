@@ -25,8 +25,7 @@ pub async fn after_grading(hw: &AssignmentRef, user: &str, session: &Session) ->
 
 /// Prints the result of [`after_grading`].
 pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Session) {
-    if !session.is_json()
-        && let Some(warning) = after_grading(hw, user, session).await
+    if let Some(warning) = after_grading(hw, user, session).await
     {
         session.note(&warning);
     }
@@ -42,8 +41,7 @@ pub async fn left_alone(hw: &AssignmentRef, session: &Session) -> Option<String>
 
 /// Prints the result of [`left_alone`].
 pub async fn warn_about_typed(hw: &AssignmentRef, session: &Session) {
-    if !session.is_json()
-        && let Some(warning) = left_alone(hw, session).await
+    if let Some(warning) = left_alone(hw, session).await
     {
         session.note(&warning);
     }

@@ -52,5 +52,5 @@ fn adjust(
     rubrics::score::put(tx, stored.as_ref(), &marking)?;
 
     completion::rescore_attempt(tx, assignment, attempt, Cause::Grader)?;
-    Ok(grade::grade(&*tx.store, assignment.id(), user_id)?)
+    grade::grade(&*tx.store, assignment.id(), user_id)
 }

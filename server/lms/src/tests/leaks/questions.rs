@@ -182,6 +182,10 @@ impl Scene {
             let students = vec![v1::StudentFeedback { user: "bob".into(), ..Default::default() }];
             let given =
                 v1::GiveFeedbackRequest { course: course(), assignment: named(), students, ..Default::default() };
+            let what = Some(v1::change_grades_request::What::Csv(b"student,score\nbob,0\n".to_vec()));
+            let import = v1::ChangeGradesRequest { course: course(), assignment: named(), what, ..Default::default() };
+            let write = Some(v1::ScoreWrite { request: Some(v1::score_write::Request::ChangeGrades(import)) });
+            ask!(recalculation::preview_score_write, PreviewScoreWriteRequest { course: course(), write: write });
             ask!(feedback::preview_feedback, PreviewFeedbackRequest { feedback: Some(given) });
         }
         for id in &self.file_ids {

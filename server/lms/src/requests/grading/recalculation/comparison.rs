@@ -93,6 +93,16 @@ impl<'a> Comparison<'a> {
             response.posted_down += u32::from(direction.is_lt() && old.posted);
             response.frozen += u32::from(is_frozen);
 
+            if new.excused && !old.excused && old.score > Some(0) && !anonymous::is_active(&column.assignment) {
+                response.warnings.push(v1::ScoreWarning {
+                    kind: v1::ScoreWarningKind::Excused.into(),
+                    student: Some(lookup::person(store, user_id)?),
+                    assignment_slug: column.assignment.slug.clone(),
+                    unused_score: old.score,
+                    ..v1::ScoreWarning::default()
+                });
+            }
+
             // Anonymous work is counted, but never listed.
             if (direction.is_ne() || is_frozen) && !anonymous::is_active(&column.assignment) {
                 response.scores.push(v1::ScoreChange {

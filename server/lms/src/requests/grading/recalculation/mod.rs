@@ -1,9 +1,11 @@
-//! Recalculates grades on request. The submodules preview changes of rules, and explain how scores came about.
+//! Recalculates grades on request. The submodules preview changes of rules and scores, and explain how scores came about.
 
 pub(crate) mod catch_up;
 mod comparison;
 mod explanation;
 mod preview;
+mod score_warnings;
+mod score_write;
 
 use std::collections::BTreeSet;
 
@@ -11,7 +13,7 @@ use lectern_proto::internal::v1::ScheduledRecalculation;
 use lectern_proto::v1;
 
 use crate::access::actor::Role;
-use crate::access::context::{Tx, View};
+use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::grade;
 use crate::rules::audit;
@@ -23,6 +25,7 @@ use crate::store::{limits, validate};
 
 pub use explanation::explain_scores;
 pub use preview::preview_rule_changes;
+pub use score_write::preview_score_write;
 
 /// Recalculates grades from the current grading rules. This includes frozen grades, which kept their score when a rule
 /// change would have lowered it. Instructors only.
@@ -63,9 +66,4 @@ pub(crate) fn recalculate_grades(
     };
     audit::write(tx, entry);
     Ok(v1::RecalculateGradesResponse {})
-}
-
-/// Lists the scores that a write would replace, hide or lower. No write has a preview yet.
-pub fn preview_score_write(_: &View<'_>, _: &v1::PreviewScoreWriteRequest) -> Result<v1::PreviewScoreWriteResponse> {
-    refuse(because::no_preview_yet())
 }

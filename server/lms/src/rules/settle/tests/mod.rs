@@ -12,6 +12,7 @@ mod team;
 mod term;
 mod totals;
 mod typed_curves;
+mod warnings;
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::{ScheduleRecord, ScheduledRecheck, schedule_record};

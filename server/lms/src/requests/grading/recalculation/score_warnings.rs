@@ -1,0 +1,186 @@
+//! Compares one student's grade before and after a write, and says what the write replaces, hides or lowers.
+
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
+use lectern_proto::v1::{self, ScoreWarningKind as Kind};
+
+use crate::access::context::View;
+use crate::records::origin::Origin;
+use crate::records::quizzes::{quiz, written};
+use crate::records::{curves, effective_attempt, grade, marking, rubric};
+use crate::rules::class_curves::ClassCurves;
+use crate::rules::rubrics::score;
+use crate::rules::settle;
+use crate::store::Store;
+use crate::store::prelude::*;
+use crate::store::refusal::Result;
+
+/// What a write is meant to do.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// It gives or clears whole scores, or changes which work counts.
+    #[default]
+    Score,
+    /// It scores the criteria or written answers of this attempt.
+    Mark(u32),
+    /// It curves or scales scores, or undoes a bulk change. That replaces nobody's judgement.
+    Adjust,
+}
+
+/// A kind of warning, with the score that doesn't count.
+type Finding = (Kind, Option<i64>);
+
+/// One assignment before and after a write.
+pub(super) struct Inspector<'a> {
+    pub(super) before: &'a View<'a>,
+    pub(super) after: &'a View<'a>,
+    pub(super) course: &'a CourseRecord,
+    pub(super) assignment: &'a AssignmentRecord,
+    pub(super) purpose: Purpose,
+    /// The class's curves after the write, if it is a curve.
+    pub(super) class: Option<ClassCurves<'a>>,
+}
+
+impl Inspector<'_> {
+    /// Returns the most specific warning about a student's score. The caller adds the student.
+    pub(super) fn inspect(&self, user_id: &UserId) -> Result<Option<v1::ScoreWarning>> {
+        let assignment_id = self.assignment.id();
+        let Some(old) = grade::grade(self.before.store, assignment_id, user_id)? else { return Ok(None) };
+        let new = grade::grade(self.after.store, assignment_id, user_id)?;
+
+        let finding = match &new {
+            Some(new) => self.find(&old, new)?,
+            // The score for missing work is meant to end when the work arrives.
+            None if Origin::of(&old) == Origin::Missing => None,
+            None => Some((Kind::Lowered, None)),
+        };
+        let Some((kind, unused_score)) = finding else { return Ok(None) };
+
+        let mut warning = v1::ScoreWarning {
+            kind: kind.into(),
+            assignment_slug: self.assignment.slug.clone(),
+            before: Some(self.to_proto(self.before.store, &old)?),
+            after: new.as_ref().map(|new| self.to_proto(self.after.store, new)).transpose()?,
+            unused_score,
+            was_typed: Origin::of(&old) == Origin::Typed,
+            ..v1::ScoreWarning::default()
+        };
+
+        let counted = effective_attempt::attempt(self.before.store, assignment_id, user_id)?;
+        // Nobody can choose the attempt of a quiz.
+        if !quiz::is_quiz(self.assignment) && counted != effective_attempt::attempt(self.after.store, assignment_id, user_id)? {
+            warning.former_attempt = counted;
+        }
+
+        let was_total = (old.by_rubric || old.automatic) && old.frozen.is_none();
+        if was_total && new.is_none_or(|new| Origin::of(&new) != Origin::Typed) {
+            self.add_former_marks(&mut warning, &old)?;
+        }
+        Ok(Some(warning))
+    }
+
+    fn find(&self, old: &GradeRecord, new: &GradeRecord) -> Result<Option<Finding>> {
+        let is_excused = |view: &View<'_>| grade::is_excused(view.store, self.assignment, old.user_id());
+        if grade::score(old) > 0 && is_excused(self.after)? && !is_excused(self.before)? {
+            return Ok(Some((Kind::Excused, Some(grade::score(new)))));
+        }
+        if let Some(class) = &self.class
+            && let Some(score) = class.other_score(new)?
+        {
+            return Ok(Some((Kind::CurvedDifferently, Some(score))));
+        }
+
+        if self.purpose != Purpose::Adjust {
+            if let Some(score) = self.score_with_lost_curves(old, new)? {
+                return Ok(Some((Kind::CurveRemoved, Some(score))));
+            }
+            if let Some(kind) = self.replacement(old, new) {
+                return Ok(Some((kind, None)));
+            }
+        }
+
+        if grade::score(new) < grade::score(old) {
+            return Ok(Some((Kind::Lowered, None)));
+        }
+        Ok(self.unused_total(old, new)?.map(|total| (Kind::MarksUnused, Some(total))))
+    }
+
+    /// If the grade loses its curves, returns the score that they would have given.
+    fn score_with_lost_curves(&self, old: &GradeRecord, new: &GradeRecord) -> Result<Option<i64>> {
+        if old.curved.is_none() || new.curved.is_some() || Origin::of(new) == Origin::Missing {
+            return Ok(None);
+        }
+
+        let kept = curves::with_raw_score(new.clone(), new.entered_score, old.curved.clone());
+        let score = grade::score(&settle::apply_curves(self.after, self.course, self.assignment, kept)?);
+        Ok((score != grade::score(new)).then_some(score))
+    }
+
+    /// Says whether a new raw score takes the place of one from another source.
+    fn replacement(&self, old: &GradeRecord, new: &GradeRecord) -> Option<Kind> {
+        if curves::raw_score(old) == curves::raw_score(new) {
+            return None;
+        }
+
+        let is_marking = matches!(self.purpose, Purpose::Mark(_));
+        // A total that was typed over a complete rubric lives on as its adjustment.
+        let keeps_adjustment = is_marking && old.by_rubric && new.by_rubric && old.attempt == new.attempt;
+
+        match (Origin::of(old), Origin::of(new)) {
+            (Origin::Missing, _) => None,
+            _ if is_marking && old.frozen.is_some() => Some(Kind::ReplacesTyped),
+            (Origin::Typed, _) if !keeps_adjustment => Some(Kind::ReplacesTyped),
+            (_, Origin::Typed) if !is_marking => Some(Kind::HidesCalculated),
+            _ => None,
+        }
+    }
+
+    /// Returns the new total of the marks, if the raw score doesn't follow it.
+    fn unused_total(&self, old: &GradeRecord, new: &GradeRecord) -> Result<Option<i64>> {
+        let Purpose::Mark(attempt) = self.purpose else { return Ok(None) };
+        let raw_score = curves::raw_score(new);
+        if raw_score != curves::raw_score(old) {
+            return Ok(None);
+        }
+
+        let former = self.total(self.before.store, old.user_id(), attempt)?;
+        let total = self.total(self.after.store, old.user_id(), attempt)?;
+        Ok(total.filter(|total| Some(*total) != former && *total != raw_score))
+    }
+
+    /// Returns the raw score that an attempt's marks give, or `None` while some are missing.
+    fn total(&self, store: &dyn Store, user_id: &UserId, attempt: u32) -> Result<Option<i64>> {
+        if let Some(answers) = written::attempt(store, self.assignment, user_id, attempt)? {
+            return Ok((written::unmarked_count(&answers) == 0).then_some(answers.score));
+        }
+
+        let Some(marking) = marking::read(store, self.assignment, user_id, attempt)? else { return Ok(None) };
+        let (sum, is_complete) = score::total(&rubric::record(store, self.assignment)?, &marking);
+        Ok(is_complete.then_some(sum + marking.adjustment))
+    }
+
+    fn add_former_marks(&self, warning: &mut v1::ScoreWarning, old: &GradeRecord) -> Result<()> {
+        let read = |view: &View<'_>| marking::read(view.store, self.assignment, old.user_id(), old.attempt);
+        let Some(former) = read(self.before)? else { return Ok(()) };
+        let current = read(self.after)?.unwrap_or_default();
+
+        for mark in former.marks.iter().filter(|mark| !mark.cleared) {
+            if score::mark_of(&current, &mark.criterion).is_none_or(|now| now.points != mark.points) {
+                warning.former_marks.push(v1::MarkChange {
+                    criterion: mark.criterion.clone(),
+                    levels: mark.levels.clone(),
+                    points: (mark.by_hand || mark.levels.is_empty()).then_some(mark.points),
+                    ..v1::MarkChange::default()
+                });
+            }
+        }
+
+        warning.former_adjustment = (former.adjustment != current.adjustment).then_some(former.adjustment);
+        Ok(())
+    }
+
+    /// Converts a grade without its texts, because one response may list a whole class.
+    fn to_proto(&self, store: &dyn Store, grade: &GradeRecord) -> Result<v1::Grade> {
+        let grade = grade::to_proto(store, self.assignment, grade)?;
+        Ok(v1::Grade { feedback: String::new(), feedback_files: Vec::new(), marks: Vec::new(), grader: None, ..grade })
+    }
+}

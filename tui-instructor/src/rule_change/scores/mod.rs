@@ -1,0 +1,144 @@
+//! Reviews the writes that give scores. The server says which scores a write would replace, hide or lower.
+//!
+//! A screen asks before it sends such a write. A subcommand sends it, and then warns on standard error.
+
+pub(super) mod wording;
+
+use std::any::Any;
+
+use lectern_client::{AnyResponse, EncodedCall};
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::score_write::Request;
+use lectern_proto::v1::{self, ScoreWarningKind as Kind};
+use lectern_session::{Result, Session};
+use lectern_tui_kit::program::Reply;
+
+use super::{Answer, Question, User, cancelled};
+use crate::app::program::Instructor;
+
+/// Generates the functions that treat all score writes alike. A variant that isn't listed doesn't compile.
+macro_rules! score_writes {
+    ($($name:ident, $request:ident;)*) => {
+        fn downcast(request: &dyn Any) -> Option<Request> {
+            None$(.or_else(|| request.downcast_ref::<v1::$request>().cloned().map(Request::$name)))*
+        }
+
+        fn encode(write: &Request) -> EncodedCall {
+            match write {
+                $(Request::$name(request) => EncodedCall::new(request),)*
+            }
+        }
+
+        fn course(write: &Request) -> &str {
+            match write {
+                $(Request::$name(request) => &request.course,)*
+            }
+        }
+    };
+}
+
+score_writes! {
+    ChangeGrades, ChangeGradesRequest;
+    ChooseAttempt, ChooseAttemptRequest;
+    CloseRoomCode, CloseRoomCodeRequest;
+    DecideExtensionRequest, DecideExtensionRequestRequest;
+    DecideRegrade, DecideRegradeRequest;
+    EndQuizAttempts, EndQuizAttemptsRequest;
+    GiveFeedback, GiveFeedbackRequest;
+    MarkAttendance, MarkAttendanceRequest;
+    ReopenQuizAttempts, ReopenQuizAttemptsRequest;
+    SetGrade, SetGradeRequest;
+    SetMarks, SetMarksRequest;
+    SubmitForStudent, SubmitForStudentRequest;
+}
+
+/// Returns `request` as a write to review, or `None` if it gives no scores.
+pub(super) fn recognize(request: &dyn Any) -> Option<Request> {
+    match downcast(request)? {
+        Request::ChangeGrades(change) if change.preview => None,
+        write => Some(write),
+    }
+}
+
+pub(super) async fn review_and_send(write: Request, session: &Session) -> Result<AnyResponse> {
+    let call = encode(&write);
+    if let Some(reply) = Reply::of(session) {
+        let review = async { ScoreReview::of(write, session).await?.confirm(reply).await };
+        session.once([b"score review", &call.request[..]].concat(), review).await?;
+        return session.call_unreviewed(&call).await;
+    }
+
+    let review = ScoreReview::of(write, session).await?;
+    let response = session.call_unreviewed(&call).await?;
+    review.warn("", session);
+    Ok(response)
+}
+
+/// A write, and the scores that it would replace, hide or lower.
+pub struct ScoreReview {
+    write: Request,
+    warnings: Vec<v1::ScoreWarning>,
+}
+
+impl ScoreReview {
+    /// Asks the server about a write that hasn't been sent. Servers before version 0.7 have no warnings.
+    pub async fn of(write: Request, session: &Session) -> Result<Self> {
+        let request = v1::PreviewScoreWriteRequest {
+            course: course(&write).into(),
+            write: Some(v1::ScoreWrite { request: Some(write.clone()) }),
+        };
+        let warnings = match session.call(request).await {
+            Ok(response) => response.warnings,
+            Err(error) if error.is_transient() && !error.is_unknown_call() => return Err(error),
+            // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
+            Err(_) => Vec::new(),
+        };
+        Ok(Self { write, warnings })
+    }
+
+    /// Asks the user of a screen, if there is something to warn about. Fails if they cancel.
+    pub async fn confirm(&self, reply: &Reply<Instructor>) -> Result<()> {
+        if !self.warnings.iter().any(|warning| self.needs_consent(warning)) {
+            return Ok(());
+        }
+
+        match User::Screen(reply).ask(Question::scores(&self.warnings)).await? {
+            Answer::Yes => Ok(()),
+            Answer::No | Answer::Cancel => Err(cancelled()),
+        }
+    }
+
+    /// Prints the warnings once the write has succeeded. `change_id` is that of a bulk change, or empty.
+    pub fn warn(&self, change_id: &str, session: &Session) {
+        if !self.warnings.is_empty() {
+            session.note(&wording::report(course(&self.write), &self.warnings, change_id));
+        }
+    }
+
+    /// Returns false for what the user has just seen or said, such as a correction of a score that isn't posted.
+    fn needs_consent(&self, warning: &v1::ScoreWarning) -> bool {
+        let kind = warning.kind();
+        let is_intended = match &self.write {
+            Request::ChangeGrades(change) if matches!(change.what, Some(What::Clear(_))) => kind != Kind::CurveRemoved,
+            // Other bulk changes have a preview of their own, which lists each score.
+            Request::ChangeGrades(_) => return kind == Kind::CurvedDifferently,
+            // These screens have asked whether to keep the curve.
+            Request::SetGrade(_) | Request::DecideRegrade(_) if kind == Kind::CurveRemoved => return !self.is_on_screen(warning),
+            Request::DecideRegrade(_) => true,
+            Request::SetGrade(_) | Request::MarkAttendance(_) => kind != Kind::HidesCalculated,
+            Request::SetMarks(_) => kind == Kind::Lowered,
+            _ => false,
+        };
+
+        let after = warning.after.as_ref().map(|grade| grade.score);
+        let lowers_posted = warning.before.as_ref().is_some_and(|before| before.posted && after < Some(before.score));
+        lowers_posted || !is_intended || !self.is_on_screen(warning)
+    }
+
+    /// Returns true if the warning is about the score that the user is editing, or about a teammate's equal one.
+    fn is_on_screen(&self, warning: &v1::ScoreWarning) -> bool {
+        let raw_score = |warning: &v1::ScoreWarning| warning.before.as_ref().map(wording::raw_score);
+        let mut named = self.warnings.iter().filter(|it| it.is_named);
+        named.any(|it| it.assignment_slug == warning.assignment_slug && raw_score(it) == raw_score(warning))
+    }
+}

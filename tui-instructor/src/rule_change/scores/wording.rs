@@ -1,0 +1,140 @@
+//! Says what happens to a score, and which command brings it back.
+
+use lectern_proto::v1::{self, ScoreWarningKind as Kind};
+use lectern_text as text;
+
+/// The most warnings that a bulk change prints. Its table lists every score, and one command undoes them all.
+const MAX_LISTED: usize = 10;
+
+/// Returns a subcommand's warnings. `change_id` is that of a bulk change, or empty.
+pub fn report(course: &str, warnings: &[v1::ScoreWarning], change_id: &str) -> String {
+    let is_bulk = !change_id.is_empty();
+    let mut listed: Vec<_> = warnings.iter().collect();
+    if is_bulk {
+        listed.sort_by_key(|warning| warning.unused_score.is_none());
+        listed.truncate(MAX_LISTED);
+    }
+
+    let mut lines = Vec::new();
+    for warning in &listed {
+        lines.push(format!("warning: {}", describe(warning)));
+        lines.extend(remedy(course, warning).map(|remedy| format!("  {remedy}")));
+        if !is_bulk {
+            lines.extend(undo(course, warning).map(|command| format!("  To undo this: {command}")));
+        }
+    }
+
+    if warnings.len() > listed.len() {
+        lines.push(format!("warning: and {} more.", warnings.len() - listed.len()));
+    }
+    if is_bulk {
+        lines.push(format!("  To undo this: grade undo {course} {change_id}"));
+    }
+    lines.join("\n")
+}
+
+/// Returns a sentence such as `ada, hw1: the posted 37 falls to 32.5.`
+pub fn describe(warning: &v1::ScoreWarning) -> String {
+    format!("{}, {}: {}.", username(warning), warning.assignment_slug, describe_change(warning))
+}
+
+/// Says what happens to the score, without naming the student or the assignment.
+pub fn describe_change(warning: &v1::ScoreWarning) -> String {
+    let before = warning.before.clone().unwrap_or_default();
+    let old = text::points(before.score);
+    let new = text::points(warning.after.as_ref().map_or(0, |grade| grade.score));
+    let unused = text::points(warning.unused_score());
+    let state = if before.posted { "posted" } else { "unposted" };
+
+    match warning.kind() {
+        Kind::Excused => format!("the score of {unused} no longer counts"),
+        _ if warning.after.is_none() => format!("the {state} {old} is removed"),
+        Kind::ReplacesTyped if warning.was_typed => format!("{new} replaces the typed {old}"),
+        Kind::ReplacesTyped => format!("{new} replaces the frozen {old}"),
+        Kind::HidesCalculated => format!("the typed {new} overrides the calculated {old}"),
+        Kind::MarksUnused if warning.was_typed => format!("the typed {new} stays, although these scores give {unused}"),
+        Kind::MarksUnused => format!("the grade stays {new}, although these scores give {unused}"),
+        Kind::CurveRemoved => format!("{new} replaces {old} and its curve, which would give {unused}"),
+        Kind::CurvedDifferently => format!("{old} becomes {new}, but the class's curves give equal work {unused}"),
+        Kind::Lowered => format!("the {state} {old} falls to {new}"),
+        Kind::Unspecified => format!("{old} becomes {new}"),
+    }
+}
+
+/// Returns the name that a subcommand takes for the student.
+pub fn username(warning: &v1::ScoreWarning) -> String {
+    warning.student.as_ref().map(|student| text::clean(&student.username)).unwrap_or_default()
+}
+
+pub(super) fn raw_score(grade: &v1::Grade) -> i64 {
+    grade.entered_score - grade.curve_points
+}
+
+/// Says how to get the score that doesn't count.
+fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
+    let assignment = format!("{course}/{}", warning.assignment_slug);
+    let user = username(warning);
+    let after = warning.after.as_ref()?;
+
+    match warning.kind() {
+        Kind::CurveRemoved if is_by_person(after) => Some(format!(
+            "To keep the curve: grade set {assignment} {user} {}{} --keep-curve",
+            text::points(raw_score(after)),
+            attempt_option(after)
+        )),
+        Kind::CurveRemoved | Kind::CurvedDifferently => Some(format!("To add missing curves: grade curve {assignment} --like-class")),
+        Kind::MarksUnused if warning.was_typed => Some(format!("To use them: grade clear {assignment} {user}")),
+        Kind::MarksUnused => Some(format!("To see why: grade explain {assignment} {user}")),
+        _ => None,
+    }
+}
+
+/// Returns the command that brings the earlier score back, or `None` if the score stays.
+fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
+    let assignment = format!("{course}/{}", warning.assignment_slug);
+    let user = username(warning);
+    let work = format!("{assignment} {user}");
+    match warning.kind() {
+        Kind::Excused | Kind::MarksUnused => return None,
+        Kind::HidesCalculated | Kind::CurveRemoved if warning.after.as_ref().is_some_and(is_by_person) && !warning.was_typed => return Some(format!("grade clear {work}")),
+        _ => {}
+    }
+
+    let before = warning.before.as_ref()?;
+    let attempt = attempt_option(before);
+    let marks = former_marks(warning);
+    if !marks.is_empty() {
+        return Some(format!("grade mark {work} {}{attempt}", marks.join(" ")));
+    }
+    if warning.former_attempt > 0 {
+        return Some(format!("submission choose {work} {}", warning.former_attempt));
+    }
+
+    let after = warning.after.clone().unwrap_or_default();
+    let mut words = vec![format!("grade set {work} {}{attempt}", text::points(raw_score(before)))];
+    if before.curve_points != 0 {
+        words.push("--keep-curve".into());
+    }
+    if before.late_waived != after.late_waived {
+        words.push(format!("--waive-late {}", before.late_waived));
+    }
+    if before.own != after.own {
+        words.push(format!("--only {}", before.own));
+    }
+    Some(words.join(" "))
+}
+
+/// Returns the arguments of `grade mark` that bring the earlier total back.
+fn former_marks(warning: &v1::ScoreWarning) -> Vec<String> {
+    let mark = |mark: &v1::MarkChange| format!("{}={}", mark.criterion, mark.points.map_or_else(|| mark.levels.join(","), text::points));
+    let adjustment = warning.former_adjustment.map(|points| format!("--adjustment {}", text::points(points)));
+    warning.former_marks.iter().map(mark).chain(adjustment).collect()
+}
+
+fn is_by_person(grade: &v1::Grade) -> bool {
+    !grade.automatic && !grade.by_checker
+}
+
+fn attempt_option(grade: &v1::Grade) -> String {
+    if grade.attempt == 0 { String::new() } else { format!(" --attempt {}", grade.attempt) }
+}
