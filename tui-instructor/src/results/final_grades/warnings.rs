@@ -72,6 +72,7 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         ("not_due", "Not due yet, and counted as 0", not_due(sources)),
         ("not_counted", "Not counted in the grade", not_counted(sources)),
         ("frozen", "Frozen above what the rules give", frozen(sources.book)),
+        ("outdated", "Not what the late rules give now", notes(sources, outdated)),
         ("undecided", "Not decided yet", undecided(sources)),
         (
             "differs",
@@ -129,6 +130,10 @@ fn below_calculated(slug: &str, note: &v1::ScoreNote) -> Option<String> {
 
 fn curved_differently(slug: &str, note: &v1::ScoreNote) -> Option<String> {
     (note.kind() == v1::ScoreNoteKind::CurvedDifferently).then(|| both_scores(slug, note))
+}
+
+fn outdated(slug: &str, note: &v1::ScoreNote) -> Option<String> {
+    (note.kind() == v1::ScoreNoteKind::Outdated).then(|| both_scores(slug, note))
 }
 
 fn both_scores(slug: &str, note: &v1::ScoreNote) -> String {

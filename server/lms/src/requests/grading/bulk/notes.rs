@@ -6,11 +6,12 @@ use lectern_proto::v1::{self, ScoreNoteKind};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
+use crate::records::gradebook_rows::Row;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, curves, former_students, grade, marking, team};
 use crate::requests::grading::bulk::{Plan, find_assignment};
-use crate::rules::calculated_score;
+use crate::rules::{calculated_score, settle};
 use crate::rules::class_curves::ClassCurves;
 use crate::store::phrases::{self, rows};
 use crate::store::prelude::*;
@@ -27,7 +28,8 @@ pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) ->
     let mut list = NoteList { view, access: &access, assignment: &assignment, class, notes: Vec::new() };
     if request.user.is_empty() {
         paging::each(view.store, tables::Grades, assignment.id(), limits::STUDENTS_COUNTED, |grade| {
-            list.check(&grade)
+            list.check(&grade)?;
+            list.check_late_days(&grade)
         })?;
     } else {
         let student = anonymous::student_by_name(view, &access, &assignment, &request.user)?;
@@ -84,6 +86,23 @@ impl NoteList<'_> {
             self.add(grade, ScoreNoteKind::NotCurved, 0)?;
         }
         Ok(())
+    }
+
+    /// Notes a posted score that keeps late days which other work has taken since, without being marked as frozen.
+    fn check_late_days(&mut self, grade: &GradeRecord) -> Result<()> {
+        if !grade.posted || grade.attempt == 0 || !grade::follows_rules(grade) {
+            return Ok(());
+        }
+        let course = &self.access.course;
+        if Row::read(self.view.store, course.id(), grade.user_id())?.cell(self.assignment.number).late_days == 0 {
+            return Ok(());
+        }
+
+        let steps = settle::explain(self.view, course, &[self.assignment], grade.user_id())?.concat();
+        match steps.iter().find(|step| step.kind() == v1::ScoreStepKind::Frozen) {
+            Some(step) if step.points != grade::score(grade) => self.add(grade, ScoreNoteKind::Outdated, step.points),
+            _ => Ok(()),
+        }
     }
 
     fn check_teammates(&mut self, shared: &GradeRecord) -> Result<()> {
