@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use lectern_grading::curve::CENT;
 use lectern_grading::points;
 use lectern_lms::Table;
 use lectern_proto::internal::v1::{
@@ -131,7 +132,13 @@ impl Grade {
 }
 
 impl Difference {
+    /// Returns true if the scores differ. Scaling rounds curves and missing work, so those are compared to 0.01.
     pub fn changes_score(&self) -> bool {
+        if let Some((old, new)) = self.old.zip(self.new)
+            && (old.origin == Origin::Missing || old.curved != 0)
+        {
+            return (old.score - new.score).abs() >= CENT;
+        }
         self.old.map(|it| it.score) != self.new.map(|it| it.score)
     }
 

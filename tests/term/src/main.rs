@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use std::time::{Instant, SystemTime};
 
 use clap::Parser;
-use lectern_term::{Law, Options, Report, play, replay, shrink, trace};
+use lectern_term::{Harm, Law, Options, Report, play, replay, shrink, trace};
 
 /// With fewer terms, a rare command or check may be missing by chance.
 const TERMS_FOR_COVERAGE: u64 = 200;
@@ -28,6 +28,9 @@ struct Arguments {
     /// Check only this law
     #[arg(long)]
     law: Option<Law>,
+    /// Check only the laws about scores, and fail only if a score changes without a warning
+    #[arg(long)]
+    scores: bool,
     /// Switch on the known mistake for this law
     #[arg(long, value_name = "LAW")]
     mistake: Option<Law>,
@@ -46,7 +49,7 @@ struct Arguments {
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    let options = Options { only: arguments.law, mistake: arguments.mistake };
+    let options = Options { only: arguments.law, only_scores: arguments.scores, mistake: arguments.mistake };
     let mut holds = !arguments.stories.is_empty() || explore(&arguments, options);
     for path in &arguments.stories {
         let read = || -> Result<_, Box<dyn Error>> { Ok(std::fs::read_to_string(path)?.parse()?) };
@@ -57,7 +60,7 @@ fn main() -> ExitCode {
                 }
                 for violation in replay(&story, options) {
                     println!("{}: {}\n  {}", path.display(), violation.title, violation.detail);
-                    holds = false;
+                    holds &= arguments.scores && violation.harm != Harm::Silent;
                 }
             }
             Err(error) => {
@@ -94,18 +97,22 @@ fn explore(arguments: &Arguments, options: Options) -> bool {
             println!("# seed {}: {title}\n#   {}", finding.seed, finding.violation.detail);
         }
     }
-    let needs_coverage = terms >= TERMS_FOR_COVERAGE && options.only.is_none();
+    let needs_coverage = terms >= TERMS_FOR_COVERAGE && options.only.is_none() && !options.only_scores;
     let gaps = report.gaps();
     if needs_coverage || arguments.counts {
         for gap in &gaps {
             println!("{gap}");
         }
     }
+    let silent = report.findings.values().filter(|it| it.violation.harm == Harm::Silent).count();
     println!(
-        "{terms} terms from seed {first}: {} commands, {} comparisons, {} violations",
+        "{terms} terms from seed {first}: {} commands, {} comparisons, {} violations, {silent} silent",
         report.commands(),
         report.comparisons(),
         report.findings.len()
     );
+    if options.only_scores {
+        return silent == 0;
+    }
     report.findings.is_empty() && (gaps.is_empty() || !needs_coverage)
 }

@@ -11,6 +11,7 @@ use crate::draw::{self, Author, Choice};
 use crate::laws::{self, Event, Given, Law, Violation};
 use crate::story::{Step, Story};
 use crate::term::Term;
+use crate::warnings::Harm;
 use crate::{client, json};
 
 /// The number of steps in a term, after the course is set up.
@@ -23,6 +24,8 @@ pub(crate) const SMALL_BATCH: usize = 2;
 pub struct Options {
     /// Checks only this law.
     pub only: Option<Law>,
+    /// Leaves out the laws that only compare what people read.
+    pub only_scores: bool,
     /// Switches on the known mistake for this law.
     pub mistake: Option<Law>,
 }
@@ -118,7 +121,7 @@ impl Run {
     }
 
     /// Plays one step and checks the laws. A panic, which would stop every node, is reported as a violation.
-    pub fn check(&mut self, step: &Step, only: Option<Law>, is_thorough: bool, report: &mut Report) -> Vec<Violation> {
+    pub fn check(&mut self, step: &Step, options: Options, is_thorough: bool, report: &mut Report) -> Vec<Violation> {
         let checked = catch_unwind(AssertUnwindSafe(|| {
             let event = self.step(step);
             let tally = report.commands.entry(step.name()).or_default();
@@ -127,14 +130,19 @@ impl Run {
                 Ok(_) => tally.succeeded += 1,
                 Err(refused) => tally.last_refusal.clone_from(&refused.0),
             }
-            laws::check(&event, only, is_thorough, report)
+            laws::check(&event, options, is_thorough, report)
         }));
         checked.unwrap_or_else(|panic| {
             let detail = panic
                 .downcast_ref::<String>()
                 .cloned()
                 .or_else(|| panic.downcast_ref::<&str>().map(ToString::to_string));
-            vec![Violation { law: None, title: format!("panic: {}", step.name()), detail: detail.unwrap_or_default() }]
+            vec![Violation {
+                law: None,
+                title: format!("panic: {}", step.name()),
+                detail: detail.unwrap_or_default(),
+                harm: Harm::Silent,
+            }]
         })
     }
 }
@@ -147,7 +155,7 @@ pub fn play(seed: u64, options: Options, report: &mut Report) -> BTreeSet<String
     let mut story = Story::default();
     for _ in 0..author.planned() + STEPS {
         let step = author.next(&run.term);
-        let violations = run.check(&step, options.only, false, report);
+        let violations = run.check(&step, options, false, report);
         story.0.push(step);
         for violation in violations {
             titles.insert(violation.title.clone());
@@ -163,9 +171,7 @@ pub fn play(seed: u64, options: Options, report: &mut Report) -> BTreeSet<String
 pub fn replay(story: &Story, options: Options) -> Vec<Violation> {
     let mut run = Run::new(options);
     let steps = story.0.iter().zip(1..);
-    steps
-        .flat_map(|(step, number)| run.check(step, options.only, number == story.0.len(), &mut Report::default()))
-        .collect()
+    steps.flat_map(|(step, number)| run.check(step, options, number == story.0.len(), &mut Report::default())).collect()
 }
 
 /// Plays a written story. Returns a line for each step, followed by its refusal or the grades that it changed.

@@ -15,7 +15,7 @@ pub fn shrink(finding: &Finding, options: Options) -> Finding {
         if catch_unwind(AssertUnwindSafe(|| advance(&mut run, rest))).is_err() {
             return false;
         }
-        let found = run.check(&last, finding.violation.law, false, &mut Report::default());
+        let found = run.check(&last, Options { only: finding.violation.law, ..options }, false, &mut Report::default());
         found.into_iter().find(|it| it.title == finding.violation.title).map(|it| best.violation = it).is_some()
     };
     for size in [32, 8, 2, 1, 1] {

@@ -1,6 +1,8 @@
 //! Plays the fixed seeds, the written stories and the known mistakes.
 
-use lectern_term::{Law, Options, Report, play, replay, shrink};
+use std::path::{Path, PathBuf};
+
+use lectern_term::{Harm, Law, Options, Report, Violation, play, replay, shrink};
 
 /// This many terms use every command.
 const SEEDS: u64 = 40;
@@ -37,18 +39,31 @@ fn play_without_violation(seeds: u64) -> Report {
 #[test]
 #[ignore = "slow"]
 fn written_stories_break_no_law() {
+    let broken = replay_all("stories", Options::default());
+    assert!(broken.is_empty(), "{broken:#?}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn unresolved_stories_change_no_score_silently() {
+    let mut broken = replay_all("unresolved", Options { only_scores: true, ..Options::default() });
+    broken.retain(|(_, violation)| violation.harm == Harm::Silent);
+    assert!(broken.is_empty(), "{broken:#?}");
+}
+
+fn replay_all(folder: &str, options: Options) -> Vec<(PathBuf, Violation)> {
     let mut broken = Vec::new();
-    for entry in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/stories")).unwrap() {
+    for entry in std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap() {
         let path = entry.unwrap().path();
         let story = std::fs::read_to_string(&path).unwrap().parse().unwrap();
-        broken.extend(replay(&story, Options::default()).into_iter().map(|violation| (path.clone(), violation)));
+        broken.extend(replay(&story, options).into_iter().map(|violation| (path.clone(), violation)));
     }
-    assert!(broken.is_empty(), "{broken:#?}");
+    broken
 }
 
 /// Returns a violation that occurs with the law's mistake, and not without it.
 fn find_mistake(law: Law) -> lectern_term::Finding {
-    let options = Options { only: Some(law), mistake: Some(law) };
+    let options = Options { only: Some(law), mistake: Some(law), only_scores: false };
     let found = (0..SEEDS).find_map(|seed| {
         let mut report = Report::default();
         play(seed, options, &mut report);
@@ -69,7 +84,7 @@ fn each_law_finds_its_known_mistake() {
 #[test]
 #[ignore = "slow"]
 fn shrunk_story_fails_when_read_back() {
-    let options = Options { only: Some(Law::Reach), mistake: Some(Law::Reach) };
+    let options = Options { only: Some(Law::Reach), mistake: Some(Law::Reach), only_scores: false };
     let finding = shrink(&find_mistake(Law::Reach), options);
     assert!(finding.story.to_string().lines().count() <= 8, "{finding}");
     let violations = replay(&finding.to_string().parse().unwrap(), options);

@@ -143,7 +143,13 @@ impl Author {
             _ => How::Add(self.dice.pick(&[5, 5, 2, -3]) * POINT),
         };
         let users = Vec::from_iter(self.dice.chance(25).then(|| user.to_owned()));
-        let what = What::Rule(message!(GradeRule { how, users, within_possible: self.dice.chance(40) }));
+        let mut dice = self.dice.split("audience");
+        let is_curved =
+            term.book().grades.iter().any(|(cell, grade)| cell.assignment == assignment && grade.curved != 0);
+        let how = if is_curved && dice.chance(30) { How::LikeClass(true) } else { how };
+        let section = if users.is_empty() && dice.chance(15) { dice.pick(&SECTIONS) } else { "" };
+
+        let what = What::Rule(message!(GradeRule { how, users, section, within_possible: self.dice.chance(40) }));
         self.send(INSTRUCTOR, command!(ChangeGrades { assignment, what }))
     }
 

@@ -30,9 +30,14 @@ fn compare(judge: &mut Judge<'_>, kind: &str, user: Name, left_ms: i64, stayed: 
                 .map(|it| (it.score.filter(|_| !it.excused), it.excused));
             let grades = [stayed, other].map(|term| term.grade(cell));
             let origin = grades[0].or(grades[1]).map(|it| it.origin);
-            judge.equal(&format!("{kind}, {origin:?}"), (cell, grades), &ours, &theirs);
+            judge.about(cell, [stayed, other]).equal(&format!("{kind}, {origin:?}"), (cell, grades), &ours, &theirs);
         } else if stayed.grade(cell).is_none() {
-            judge.equal(&format!("{kind}, due while away"), cell, &None, &other.grade(cell));
+            judge.about(cell, [stayed, other]).equal(
+                &format!("{kind}, due while away"),
+                cell,
+                &None,
+                &other.grade(cell),
+            );
         }
     }
     Some(())

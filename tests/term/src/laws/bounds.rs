@@ -1,6 +1,7 @@
 //! A bonus adds at most its weight. An excuse keeps full marks full, or is reported. The best letter passes. Raising a
 //! score never lowers a weighted grade.
 
+use lectern_grading::curve::CENT;
 use lectern_proto::POINT;
 use lectern_proto::v1::{change_grades_request::What, grade_rule::How};
 
@@ -78,7 +79,8 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let mut settings =
             client::extension(&term, assignment, user, "").and_then(|it| it.settings).unwrap_or_default();
         settings.excused = true;
-        let total = term.with(command!(SetOverride { assignment, user, settings, reason: "ill" }))?.row(user)?.total?;
+        let after = term.with(command!(SetOverride { assignment, user, settings, reason: "ill" }))?;
+        let total = after.row(user)?.total?;
         let excused = Total::of(Some(&total));
         let is_reported = excused.has_problem || total.unmet_excuses.iter().any(|it| it == assignment);
         let keeps_percent = full.last < Some(10_000) || excused.last.is_none_or(|it| it >= 10_000);
@@ -87,7 +89,7 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let holds = is_reported
             || (keeps_percent && keeps_letter)
             || judge.except(is_made_up, "work that is made up in another section is replaced instead of credited");
-        judge.expect(holds, &kind, (assignment, user, &full, &excused));
+        judge.about_total(user, [&term, &after]).expect(holds, &kind, (assignment, user, &full, &excused));
     }
     Some(())
 }
@@ -145,6 +147,11 @@ fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             dropped(&event.after) != dropped(&raised),
             "a group drops what is best for its own percentage, even in a course without weights",
         );
+    if raised.grade(cell)?.score < grade.score {
+        judge.about(cell, [&event.after, &raised]);
+    } else {
+        judge.about_total(user, [&event.after, &raised]);
+    }
     judge.expect(holds, kind, (cell, grade, score, old, new));
     Some(())
 }
@@ -185,9 +192,11 @@ fn doubled_rubric(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             level.points *= 2;
         }
     }
-    let new = term.with(command!(SetRubric { assignment, criteria, lower: true }))?.grade(cell)?;
-    // Each criterion is rounded.
-    let is_doubled = (new.entered - 2 * old.entered).abs() <= 5 || old.entered > 2 * old.possible;
+    let doubled = term.with(command!(SetRubric { assignment, criteria, lower: true }))?;
+    let new = doubled.grade(cell)?;
+    // Each criterion is rounded, and so is a curve.
+    let is_doubled = (new.entered - 2 * old.entered).abs() < CENT || old.entered > 2 * old.possible;
+    judge.about(cell, [term, &doubled]);
     judge.expect(is_doubled || new.origin == Origin::Typed, &format!("{:?}", old.origin), (cell, old, new));
     Some(())
 }

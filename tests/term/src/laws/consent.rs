@@ -64,6 +64,7 @@ fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 keeps_points,
                 "a score keeps its points when the assignment's points change, until it is scaled",
             );
+        judge.about(change.cell, [&event.before, &event.after]);
         judge.expect(is_allowed, &format!("{}, {}", event.step.name(), change.kind()), change);
     }
     Some(())
@@ -130,7 +131,7 @@ fn is_meant(event: &Event<'_>, change: Difference) -> Option<bool> {
                     change.new?.compare_share(Grade { possible, ..old }).is_ge()
                         || change.new?.entered - change.new?.score <= old.entered - old.score
                 }
-                How::Add(..0) | How::Highest(_) | How::Mean(_) => is_named || rule.users.is_empty(),
+                How::Add(..0) | How::Highest(_) | How::Mean(_) | How::LikeClass(_) => is_named || rule.users.is_empty(),
                 _ => false,
             },
             What::Clear(scores) => {
@@ -214,7 +215,7 @@ fn raising_lowers_nobody(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()>
     };
     for change in term.differences(&raised) {
         let whose = if change.cell == cell { "own" } else { "other" };
-        judge.expect(
+        judge.about(change.cell, [term, &raised]).expect(
             !falls(change.old, change.new),
             &format!("{route}, {whose} {}", change.kind()),
             (cell, grade, change),

@@ -57,6 +57,10 @@ fn recalculating(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         .differences(&fresh)
         .into_iter()
         .find(|it| it.old.zip(it.new).is_some_and(|(old, new)| new.frozen && !old.frozen));
+    if let Some(change) = unmarked {
+        // Only the term that nobody has recalculated matters.
+        judge.about(change.cell, [&event.after, &event.after]);
+    }
     judge.expect(unmarked.is_none(), &format!("{kind}, not marked as frozen"), unmarked);
     Some(())
 }
@@ -244,12 +248,10 @@ fn typed_zero(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     } else {
         command!(MarkAttendance { assignment, users: [user.to_owned()], presence: Presence::Absent })
     };
-    judge.equal(
-        crate::json::name(&body),
-        (assignment, user),
-        &term.row(user)?.calculated,
-        &term.with(body)?.row(user)?.calculated,
-    );
+    let kind = crate::json::name(&body);
+    let typed = term.with(body)?;
+    let [old, new] = [term.row(user)?.calculated, typed.row(user)?.calculated];
+    judge.expect_of([term, &typed], old == new, kind, (assignment, user, &old, &new));
     Some(())
 }
 
@@ -271,7 +273,9 @@ fn averaged_quiz(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         .after(user, command!(StartQuizAttempt { assignment }))?
         .after(user, command!(FinishQuizAttempt { assignment }))?;
     let mean = late.grade(cell).filter(|_| term.settings(assignment).is_some_and(|it| !it.points_for_submitting))?;
-    judge.expect(2 * mean.score + 1 >= first.score, "average", (cell, first, mean));
+    // A curve applies to the mean, not to each attempt.
+    let uncurved = |grade: Grade| grade.score - grade.curved;
+    judge.about(cell, [&term, &late]).expect(2 * uncurved(mean) + 1 >= uncurved(first), "average", (cell, first, mean));
     Some(())
 }
 

@@ -6,6 +6,7 @@ mod absence;
 mod agreement;
 mod bounds;
 mod consent;
+mod corrections;
 mod detours;
 mod equal_routes;
 mod forecast;
@@ -33,9 +34,10 @@ use crate::book::Cell;
 use crate::class::Name;
 use crate::client;
 use crate::dice::Dice;
-use crate::run::Report;
+use crate::run::{Options, Report};
 use crate::story::Step;
 use crate::term::{Answer, Term};
+use crate::warnings::Harm;
 
 pub(crate) use origin::Given;
 
@@ -79,6 +81,8 @@ pub struct Violation {
     pub title: String,
     /// The values that break the law.
     pub detail: String,
+    /// What it does to scores.
+    pub harm: Harm,
 }
 
 /// One step, and the term around it.
@@ -124,9 +128,32 @@ pub(crate) struct Judge<'a> {
     claim: &'static str,
     report: &'a mut Report,
     violations: &'a mut Vec<Violation>,
+    /// What the next comparison is about. Without it, a violation counts as a silent change of a score.
+    subject: Option<Subject>,
+}
+
+/// What a comparison is about, with the terms that it compares.
+enum Subject {
+    Scores(Vec<Cell>, [Term; 2]),
+    Totals(Vec<String>, [Term; 2]),
+}
+
+impl Subject {
+    fn harm(&self) -> Harm {
+        let worst = match self {
+            Self::Scores(cells, terms) => cells.iter().map(|cell| Harm::of_score(*cell, terms.each_ref())).max(),
+            Self::Totals(users, terms) => users.iter().map(|user| Harm::of_total(user, terms.each_ref())).max(),
+        };
+        worst.unwrap_or(Harm::NoScore)
+    }
 }
 
 impl Law {
+    /// Returns false for the laws that only compare what people read.
+    fn is_about_scores(self) -> bool {
+        !matches!(self, Self::Secrecy | Self::Forecast | Self::Agreement)
+    }
+
     fn checks(self) -> &'static [Check] {
         match self {
             Self::Consent => consent::CHECKS,
@@ -170,33 +197,76 @@ pub(crate) fn checks() -> impl Iterator<Item = (Law, &'static Check)> {
         .flat_map(|&law| law.checks().iter().map(move |check| (law, check)))
         .chain(timed::CHECKS.iter().map(|(law, check)| (*law, check)))
         .chain(teams::CHECKS.iter().map(|(law, check)| (*law, check)))
+        .chain(corrections::CHECKS.iter().map(|(law, check)| (*law, check)))
         .chain(detours::CHECKS.iter().map(|(law, check)| (*law, check)))
         .chain(quiz_detours::CHECKS.iter().chain(score_detours::CHECKS).map(|(law, check)| (*law, check)))
 }
 
-pub(crate) fn check(event: &Event<'_>, only: Option<Law>, is_thorough: bool, report: &mut Report) -> Vec<Violation> {
+pub(crate) fn check(event: &Event<'_>, options: Options, is_thorough: bool, report: &mut Report) -> Vec<Violation> {
     let mut violations = Vec::new();
     let has_effect = event.answer.is_ok() && !event.was_busy;
     // A command that is rolled back may have signed out the people whom the other laws ask.
     let is_kept = crate::draw::choice(&event.step.body) != crate::draw::Choice::Tried;
-    let applies = |law| only.is_none_or(|only| only == law) && (is_kept || matches!(law, Law::Consent | Law::Reach));
+    let is_wanted =
+        |law: Law| options.only.is_none_or(|only| only == law) && (!options.only_scores || law.is_about_scores());
+    let applies = |law| is_wanted(law) && (is_kept || matches!(law, Law::Consent | Law::Reach));
     for (law, check) in checks().filter(|(law, check)| applies(*law) && (has_effect || !check.needs_effect)) {
         let mut dice = Dice(event.step.seed.into()).split(check.claim);
         if dice.chance(check.percent) || is_thorough {
-            (check.compare)(event, &mut Judge { dice, law, claim: check.claim, report, violations: &mut violations });
+            (check.compare)(
+                event,
+                &mut Judge { dice, law, claim: check.claim, report, violations: &mut violations, subject: None },
+            );
         }
     }
     violations
 }
 
 impl Judge<'_> {
+    /// Says that the next comparison is about one score in two terms.
+    pub fn about(&mut self, cell: Cell, terms: [&Term; 2]) -> &mut Self {
+        self.subject = Some(Subject::Scores(vec![cell], terms.map(Term::clone)));
+        self
+    }
+
+    /// Says that the next comparison is about a student's course grade in two terms.
+    pub fn about_total(&mut self, user: Name, terms: [&Term; 2]) -> &mut Self {
+        self.subject = Some(Subject::Totals(vec![user.into()], terms.map(Term::clone)));
+        self
+    }
+
+    /// Says that the next comparison is about whatever differs between two terms: scores, or else course grades.
+    fn about_differences(&mut self, [left, right]: [&Term; 2]) {
+        let terms = [left.clone(), right.clone()];
+        let cells: Vec<Cell> =
+            left.differences(right).iter().filter(|it| it.changes_score()).map(|it| it.cell).collect();
+        if !cells.is_empty() {
+            self.subject = Some(Subject::Scores(cells, terms));
+            return;
+        }
+
+        let users = left.students().into_iter().filter(|user| left.total(user) != right.total(user));
+        self.subject = Some(Subject::Totals(users.map(String::from).collect(), terms));
+    }
+
+    /// Like [`Self::expect`], about the differences between two terms. It looks for them only after a violation.
+    pub fn expect_of(&mut self, terms: [&Term; 2], holds: bool, kind: &str, detail: impl Debug) {
+        if !holds {
+            self.about_differences(terms);
+        }
+        self.expect(holds, kind, detail);
+    }
+
     /// Reports a violation unless `holds` is true. `kind` tells different faults apart.
     pub fn expect(&mut self, holds: bool, kind: &str, detail: impl Debug) {
         *self.report.comparisons.entry((self.law, self.claim)).or_default() += 1;
+        let subject = self.subject.take();
         if !holds {
-            let title = format!("{}: {} ({kind})", self.law, self.claim);
+            let unknown = if self.law.is_about_scores() { Harm::Silent } else { Harm::NoScore };
+            let harm = subject.map_or(unknown, |subject| subject.harm());
+            let title = format!("{}: {} ({kind}) [{harm}]", self.law, self.claim);
             let detail = format!("{detail:?}").replace(['"', '\\'], "").chars().take(600).collect();
-            self.violations.push(Violation { law: Some(self.law), title, detail });
+            self.violations.push(Violation { law: Some(self.law), title, detail, harm });
         }
     }
 
@@ -215,7 +285,7 @@ impl Judge<'_> {
     /// Requires equal grades, including their origin and flags.
     pub fn same_grades(&mut self, kind: &str, left: &Term, right: &Term) {
         match left.differences(right).first() {
-            Some(first) => self.expect(false, &format!("{kind}, {}", first.kind()), first),
+            Some(first) => self.expect_of([left, right], false, &format!("{kind}, {}", first.kind()), first),
             None => self.same_scores(kind, left, right),
         }
     }
@@ -223,11 +293,12 @@ impl Judge<'_> {
     /// Requires equal scores, course grades and balances.
     pub fn same_scores(&mut self, kind: &str, left: &Term, right: &Term) {
         if let Some(first) = left.differences(right).iter().find(|it| it.changes_score()) {
-            return self.expect(false, &format!("{kind}, {}", first.kind()), first);
+            return self.expect_of([left, right], false, &format!("{kind}, {}", first.kind()), first);
         }
-        let [left, right] = [left, right].map(moves::standings);
+        let terms = [left, right];
+        let [left, right] = terms.map(moves::standings);
         let differing = left.iter().zip(&right).find(|(left, right)| left != right);
-        self.expect(differing.is_none(), &format!("{kind}, totals"), differing);
+        self.expect_of(terms, differing.is_none(), &format!("{kind}, totals"), differing);
     }
 }
 

@@ -141,7 +141,7 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
             cause == "check_in" && old.origin == Origin::Attendance && old.score == 0,
             "a student who was marked absent can attend a later meeting",
         );
-    judge.expect(holds, &format!("{route} {:?}, then {cause}", old.origin), (cell, old, new));
+    judge.about(cell, terms).expect(holds, &format!("{route} {:?}, then {cause}", old.origin), (cell, old, new));
     Some(())
 }
 

@@ -102,7 +102,7 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 is_imported && new == (old.0, old.1, old.2, new.3),
                 "after an undo, an imported score is the team's if the members' scores are equal",
             );
-        judge.expect(holds, &format!("{}, facts", event.step.name()), change);
+        judge.expect_of([&event.before, &restored], holds, &format!("{}, facts", event.step.name()), change);
     }
     Some(())
 }
@@ -170,7 +170,7 @@ fn undo_under_new_rule(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     for (&cell, old) in event.before.book().grades.iter().filter(|(cell, _)| cell.assignment == assignment) {
         if old.origin == Origin::Tests && !old.frozen && event.before.attempts(cell).len() == 1 {
             let [one, other] = [&first, &last].map(|term| term.grade(cell).map(|it| it.score));
-            judge.equal("score", cell, &one, &other);
+            judge.about(cell, [&first, &last]).equal("score", cell, &one, &other);
         }
     }
     Some(())
@@ -289,6 +289,6 @@ fn points_and_back(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let back = smaller.with(client::edit(term, cell.assignment, false, |_| {})?)?;
     // With fewer points, the late rule may need other late days, and work that gained them keeps them.
     term.differences(&smaller).iter().all(|it| it.cell.assignment == cell.assignment).then_some(())?;
-    judge.equal("score", (cell, old), &old.score, &back.grade(cell)?.score);
+    judge.about(cell, [term, &back]).equal("score", (cell, old), &old.score, &back.grade(cell)?.score);
     Some(())
 }

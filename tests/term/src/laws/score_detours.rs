@@ -53,8 +53,13 @@ fn curve_and_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let extended = term.with(extension.clone())?;
     // An extension can make another attempt count.
     extended.grade(cell).filter(|it| (it.attempt, it.raw()) == (old.attempt, old.raw()))?;
-    let [first, last] = [term.with(curve.clone())?.with(extension)?, extended.with(curve)?].map(|it| it.grade(cell));
-    judge.equal("entered", (cell, old), &first?.entered, &last?.entered);
+    let [first, last] = [term.with(curve.clone())?.with(extension)?, extended.with(curve)?];
+    judge.about(cell, [&first, &last]).equal(
+        "entered",
+        (cell, old),
+        &first.grade(cell)?.entered,
+        &last.grade(cell)?.entered,
+    );
     Some(())
 }
 
@@ -70,6 +75,7 @@ fn curve_and_correction(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> 
         let Some((old, new)) = change.old.zip(change.new) else { continue };
         if old.origin != Origin::Missing && old.possible == new.possible {
             let score = |term: &Term| term.grade(change.cell).map(|it| it.score);
+            judge.about(change.cell, [&curved_first, &curved_last]);
             judge.equal(event.step.name(), change, &score(&curved_first), &score(&curved_last));
         }
     }
@@ -93,7 +99,7 @@ fn newly_curved(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<(Cell, Grade
 }
 
 /// Gives one student a raw score for the graded attempt, by the route with that number.
-fn give_raw_score(term: &Term, route: u32, cell: Cell, score: i64, keep_curve: bool) -> Option<Grade> {
+fn give_raw_score(term: &Term, route: u32, cell: Cell, score: i64, keep_curve: bool) -> Option<Term> {
     let Cell { assignment, user } = cell;
     let Grade { attempt, waived, own, .. } = term.grade(cell)?;
     let body = match route {
@@ -116,14 +122,15 @@ fn give_raw_score(term: &Term, route: u32, cell: Cell, score: i64, keep_curve: b
             command!(ChangeGrades { assignment, what, keep_curve })
         }
     };
-    term.with(body)?.grade(cell)
+    term.with(body)
 }
 
 fn repeated_raw_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (cell, curved) = newly_curved(event, judge)?;
     let route = judge.dice.below(3);
     let repeated = give_raw_score(&event.after, route, cell, curved.raw(), false)?;
-    judge.equal(&format!("route {route}"), (cell, curved), &curved.score, &repeated.score);
+    judge.about(cell, [&event.after, &repeated]);
+    judge.equal(&format!("route {route}"), (cell, curved), &curved.score, &repeated.grade(cell)?.score);
     Some(())
 }
 
@@ -140,11 +147,17 @@ fn curve_and_new_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let keep_curve = event.before.records_of::<GradeRecord>(Table::Grades, cell).pop()?.curved.is_some();
     let typed =
         command!(SetGrade { assignment, user, attempt, score, waive_late: waived, only_this_student: own, keep_curve });
-    let typed_first = event.before.with(typed)?.after_step(event.step)?.grade(cell)?;
+    let typed_first = event.before.with(typed)?.after_step(event.step)?;
 
     let route = judge.dice.below(3);
     let curved_first = give_raw_score(&event.after, route, cell, score, true)?;
-    judge.equal(&format!("route {route}"), (cell, curved), &typed_first.score, &curved_first.score);
+    judge.about(cell, [&typed_first, &curved_first]);
+    judge.equal(
+        &format!("route {route}"),
+        (cell, curved),
+        &typed_first.grade(cell)?.score,
+        &curved_first.grade(cell)?.score,
+    );
     Some(())
 }
 
@@ -180,7 +193,7 @@ fn typed_share(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                     event.before.was_typed_for(change.cell, new.possible) && old.entered == new.entered,
                     "a score that was never scaled keeps its points when the points that it was typed for return",
                 );
-            judge.expect(holds, &change.kind(), change);
+            judge.about(change.cell, [&event.before, &event.after]).expect(holds, &change.kind(), change);
         }
     }
     Some(())
@@ -202,7 +215,7 @@ fn equal_attempt(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let new = tested.grade(cell).filter(|it| it.score <= old.score)?;
     let [before, after] = [units_left(&term, user)?, units_left(&tested, user)?];
     let keeps_units = before.iter().zip(&after).all(|(before, after)| after >= before);
-    judge.expect(keeps_units, "balance", (cell, old, new, &before, &after));
+    judge.expect_of([&term, &tested], keeps_units, "balance", (cell, old, new, &before, &after));
     Some(())
 }
 

@@ -223,6 +223,7 @@ fn marking(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         if shared(before, user) == shared(before, cell.user)
             && let Some(theirs) = shared(after, user)
         {
+            judge.about(Cell { user, ..cell }, [before, after]);
             judge.equal("entered", (cell, user), &new, &theirs);
         }
     }
@@ -255,6 +256,7 @@ fn rejoining(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let back = apart
         .with(command!(SetGrade { assignment, user, score: entered(&apart, cell.user)? }))?
         .with(marks(term, cell, 1, 100)?)?;
+    judge.about(Cell { assignment, user }, [&back, &back]);
     judge.equal("entered", (cell, user), &entered(&back, cell.user), &entered(&back, user));
     Some(())
 }
@@ -271,7 +273,7 @@ fn half_marked(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let later = term.with(complete)?.with(regroup)?;
     for cell in STUDENTS.map(|user| Cell { user, ..cell }) {
         let [one, other] = [&earlier, &later].map(|term| term.grade(cell).map(|it| it.entered));
-        judge.equal("entered", cell, &one, &other);
+        judge.about(cell, [&earlier, &later]).equal("entered", cell, &one, &other);
     }
     Some(())
 }
