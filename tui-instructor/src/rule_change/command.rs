@@ -199,7 +199,10 @@ fn undo_advice(write: &Request) -> String {
             format!("To undo this: extend set {}/{} --student {} --excused false", it.course, it.assignment, it.user)
         }
         Request::RerunChecks(_) | Request::RecalculateGrades(_) => "To give a score back, use `grade set`.".into(),
-        _ => format!("To undo this, restore the earlier setting. `audit list {}` lists the changes.", rule_change::course(write)),
+        _ => format!(
+            "To undo this, restore the earlier setting. `audit list {}` lists the changes.",
+            rule_change::course(write)
+        ),
     }
 }
 

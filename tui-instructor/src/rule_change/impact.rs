@@ -136,7 +136,10 @@ impl Impact {
         let scores = self.scores.iter().map(|it| [name(it.student.as_ref()), it.assignment_slug.clone(), describe(it)]);
         let totals =
             self.current_changes().map(|it| [name(it.student.as_ref()), "current grade".into(), describe_total(it)]);
-        let hidden = self.warnings.iter().map(|it| [wording::username(it), it.assignment_slug.clone(), wording::describe_change(it)]);
+        let hidden = self
+            .warnings
+            .iter()
+            .map(|it| [wording::username(it), it.assignment_slug.clone(), wording::describe_change(it)]);
         letters.chain(scores).chain(hidden).chain(totals).collect()
     }
 

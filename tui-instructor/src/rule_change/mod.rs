@@ -109,7 +109,7 @@ fn needs_confirmation(impact: &Impact, writes: &[Request], user: &User<'_>) -> b
     // Scripts of earlier releases run at terminals too, and a change of percentages alone didn't stop them.
     let counts_percentages = matches!(user, User::Screen(_));
     let hides_scores = counts_percentages && !impact.warnings.is_empty();
-    hides_scores ||     impact.is_caused_by(writes) && (counts_percentages || impact.changes_scores() || impact.letters > 0)
+    hides_scores || impact.is_caused_by(writes) && (counts_percentages || impact.changes_scores() || impact.letters > 0)
 }
 
 /// If `writes` is a single update that changes an assignment's maximum points, and the assignment has manually entered

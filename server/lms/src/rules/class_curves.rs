@@ -135,7 +135,8 @@ impl<'a> ClassCurves<'a> {
             member = enrollment::find(self.view.store, self.access.course.id(), user_id)?;
         }
         let applies = |curve: &&SharedCurve| {
-            curve.record.is_for_class || member.as_ref().is_some_and(|it| sections::contains(it, &curve.record.section_id))
+            curve.record.is_for_class
+                || member.as_ref().is_some_and(|it| sections::contains(it, &curve.record.section_id))
         };
 
         let mut candidates = Tally::default();

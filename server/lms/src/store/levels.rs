@@ -170,7 +170,10 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::EndQuizAttempts(request) if request.no_more_attempts => V0_7,
         Body::ExtendForOutage(request) if request.extension.as_ref().is_some_and(|it| it.ended_at_ms.is_some()) => V0_7,
         Body::ChangeGrades(v1::ChangeGradesRequest { what: Some(What::Rule(rule)), .. })
-            if !rule.section.is_empty() || matches!(rule.how, Some(How::LikeClass(_))) => V0_7,
+            if !rule.section.is_empty() || matches!(rule.how, Some(How::LikeClass(_))) =>
+        {
+            V0_7
+        }
         _ if keeps_curve(body) => V0_6,
         Body::ReportCheck(request) if request.report.iter().flat_map(|it| &it.tests).any(|it| !it.trace.is_empty()) => {
             V0_6

@@ -67,7 +67,7 @@ fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
         kind.at_least.map(How::AtLeast),
         kind.missing.map(How::Missing),
         kind.scale_from.map(How::ScaleFrom),
-kind.like_class.then_some(How::LikeClass(true)),
+        kind.like_class.then_some(How::LikeClass(true)),
     ];
     v1::GradeRule {
         how: how.into_iter().flatten().next(),

@@ -231,7 +231,11 @@ pub async fn apply(import: &CriteriaImport, reason: &str, session: &Session) -> 
     for request in &import.requests {
         let write = v1::SetMarksRequest { reason: reason.into(), ..request.clone() };
         // A screen has shown all rows in its preview, so it doesn't ask about each.
-        let sent = if session.screen().is_some() { crate::rule_change::send_as_is(write, session).await } else { session.call(write).await };
+        let sent = if session.screen().is_some() {
+            crate::rule_change::send_as_is(write, session).await
+        } else {
+            session.call(write).await
+        };
         let error = match sent {
             Ok(_) => continue,
             Err(error) if error.is_permanent_refusal() => error,

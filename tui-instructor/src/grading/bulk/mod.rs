@@ -12,9 +12,9 @@ pub mod tests;
 
 use lectern_course_folder::settings::Requirement;
 use lectern_proto::Release;
+use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::score_write::Request;
-use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Error, Query, Result, Session};
 
@@ -81,7 +81,8 @@ impl BulkChange {
         if let Some(What::Rule(rule)) = &request.what
             && (!rule.section.is_empty() || matches!(rule.how, Some(How::LikeClass(_))))
         {
-            rule_change::require(&Requirement::new(Release::V0_7, "curving by section or like the class"), session).await?;
+            rule_change::require(&Requirement::new(Release::V0_7, "curving by section or like the class"), session)
+                .await?;
         }
 
         grade_file::add_excuses(&mut request, &self.import.excuses, session).await?;

@@ -94,7 +94,7 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
         let step = form.text("round");
         let rule = v1::GradeRule {
             how: Some(how),
-section: form.text("section"),
+            section: form.text("section"),
             within_possible: form.toggle("within"),
             round_to: if step.is_empty() { 0 } else { parse_points(&step).map_err(|why| refusal("round", &why))? },
             ..Default::default()

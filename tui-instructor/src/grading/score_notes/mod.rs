@@ -25,8 +25,7 @@ pub async fn after_grading(hw: &AssignmentRef, user: &str, session: &Session) ->
 
 /// Prints the result of [`after_grading`].
 pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Session) {
-    if let Some(warning) = after_grading(hw, user, session).await
-    {
+    if let Some(warning) = after_grading(hw, user, session).await {
         session.note(&warning);
     }
 }
@@ -41,8 +40,7 @@ pub async fn left_alone(hw: &AssignmentRef, session: &Session) -> Option<String>
 
 /// Prints the result of [`left_alone`].
 pub async fn warn_about_typed(hw: &AssignmentRef, session: &Session) {
-    if let Some(warning) = left_alone(hw, session).await
-    {
+    if let Some(warning) = left_alone(hw, session).await {
         session.note(&warning);
     }
 }
@@ -88,7 +86,9 @@ fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {
     let describe = |note: &v1::ScoreNote| {
         let name = username(note);
         match note.kind() {
-            ScoreNoteKind::NotCurved => Some(format!("The class was curved earlier. {name}'s score is not curved. `grade curve --like-class` curves it.")),
+            ScoreNoteKind::NotCurved => Some(format!(
+                "The class was curved earlier. {name}'s score is not curved. `grade curve --like-class` curves it."
+            )),
             ScoreNoteKind::CurveRemoved => {
                 Some(format!("{name}'s score is no longer curved. `grade set --keep-curve` brings the curve back."))
             }
@@ -117,7 +117,8 @@ fn describe_typed(notes: &[v1::ScoreNote]) -> Option<String> {
 /// Names the students with notes of one kind, each with a number of points.
 fn list(notes: &[v1::ScoreNote], kind: ScoreNoteKind, points: fn(&v1::ScoreNote) -> i64) -> Option<String> {
     let notes = notes.iter().filter(|note| note.kind() == kind);
-    let mut names: Vec<String> = notes.map(|note| format!("{} ({})", username(note), text::points(points(note)))).collect();
+    let mut names: Vec<String> =
+        notes.map(|note| format!("{} ({})", username(note), text::points(points(note)))).collect();
     if names.len() > MAX_NAMED {
         let more = names.split_off(MAX_NAMED).len();
         names.push(format!("and {more} more"));

@@ -123,7 +123,9 @@ impl ScoreReview {
             // Other bulk changes have a preview of their own, which lists each score.
             Request::ChangeGrades(_) => return kind == Kind::CurvedDifferently,
             // These screens have asked whether to keep the curve.
-            Request::SetGrade(_) | Request::DecideRegrade(_) if kind == Kind::CurveRemoved => return !self.is_on_screen(warning),
+            Request::SetGrade(_) | Request::DecideRegrade(_) if kind == Kind::CurveRemoved => {
+                return !self.is_on_screen(warning);
+            }
             Request::DecideRegrade(_) => true,
             Request::SetGrade(_) | Request::MarkAttendance(_) => kind != Kind::HidesCalculated,
             Request::SetMarks(_) => kind == Kind::Lowered,

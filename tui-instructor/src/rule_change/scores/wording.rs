@@ -82,7 +82,9 @@ fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
             text::points(raw_score(after)),
             attempt_option(after)
         )),
-        Kind::CurveRemoved | Kind::CurvedDifferently => Some(format!("To add missing curves: grade curve {assignment} --like-class")),
+        Kind::CurveRemoved | Kind::CurvedDifferently => {
+            Some(format!("To add missing curves: grade curve {assignment} --like-class"))
+        }
         Kind::MarksUnused if warning.was_typed => Some(format!("To use them: grade clear {assignment} {user}")),
         Kind::MarksUnused => Some(format!("To see why: grade explain {assignment} {user}")),
         _ => None,
@@ -96,7 +98,11 @@ fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
     let work = format!("{assignment} {user}");
     match warning.kind() {
         Kind::Excused | Kind::MarksUnused => return None,
-        Kind::HidesCalculated | Kind::CurveRemoved if warning.after.as_ref().is_some_and(is_by_person) && !warning.was_typed => return Some(format!("grade clear {work}")),
+        Kind::HidesCalculated | Kind::CurveRemoved
+            if warning.after.as_ref().is_some_and(is_by_person) && !warning.was_typed =>
+        {
+            return Some(format!("grade clear {work}"));
+        }
         _ => {}
     }
 
@@ -126,7 +132,9 @@ fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
 
 /// Returns the arguments of `grade mark` that bring the earlier total back.
 fn former_marks(warning: &v1::ScoreWarning) -> Vec<String> {
-    let mark = |mark: &v1::MarkChange| format!("{}={}", mark.criterion, mark.points.map_or_else(|| mark.levels.join(","), text::points));
+    let mark = |mark: &v1::MarkChange| {
+        format!("{}={}", mark.criterion, mark.points.map_or_else(|| mark.levels.join(","), text::points))
+    };
     let adjustment = warning.former_adjustment.map(|points| format!("--adjustment {}", text::points(points)));
     warning.former_marks.iter().map(mark).chain(adjustment).collect()
 }

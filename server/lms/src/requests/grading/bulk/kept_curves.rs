@@ -3,7 +3,9 @@
 //! A grade keeps a list of its curves, each with the id of the bulk change that added it. For example, a raw 70 with a
 //! curve of +5 shows 75. If the raw score is corrected to 72, it shows 77, and undoing the curve then leaves 72.
 
-use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CurveRecord, CurvedRecord, GradeRecord};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CurveRecord, CurvedRecord, GradeRecord,
+};
 
 use crate::access::context::{Tx, View};
 use crate::records::origin::Origin;
@@ -107,7 +109,9 @@ pub(super) fn plan_removing(
 pub(super) fn plan_removing_copies(view: &View<'_>, plan: &mut Plan, change_id: &str) -> Result<()> {
     let assignment_id = curved_assignment(plan).id().to_owned();
     paging::each(view.store, tables::Grades, &*assignment_id, limits::STUDENTS_COUNTED, |grade| {
-        if has_copy(&grade, change_id) && !view.store.contains(tables::BulkGrades, (change_id, &*assignment_id, grade.user_id()))? {
+        if has_copy(&grade, change_id)
+            && !view.store.contains(tables::BulkGrades, (change_id, &*assignment_id, grade.user_id()))?
+        {
             plan_removing(view, plan, change_id, &BulkGradeRecord::default(), grade)?;
         }
         Ok(())
@@ -255,7 +259,12 @@ pub(super) fn write_quiet_changes(tx: &mut Tx<'_, '_>, plan: &Plan, change_id: &
         settle::put_grade(tx, assignment, Some(before), &after, Cause::Details)?;
 
         let replaced_curve = plan.replaced_curves.get(before.user_id()).cloned();
-        let saved = BulkGradeRecord { revision: after.revision, added_curve, replaced_curve, ..saved_grades::save(tx, Some(before))? };
+        let saved = BulkGradeRecord {
+            revision: after.revision,
+            added_curve,
+            replaced_curve,
+            ..saved_grades::save(tx, Some(before))?
+        };
         tx.put(tables::BulkGrades, (change_id, assignment.id(), after.user_id()), &saved);
     }
     Ok(())

@@ -63,7 +63,8 @@ impl NewCurve<'_> {
         } else {
             curved.curves.push(record);
             // Added points count as a change even while a late rule hides them.
-            adds_points = matches!(self.rule, Rule::Add(_)) && fixed.apply(before.entered_score) != before.entered_score;
+            adds_points =
+                matches!(self.rule, Rule::Add(_)) && fixed.apply(before.entered_score) != before.entered_score;
             if is_repeat {
                 self.forget_dropped(&mut after);
             }
@@ -102,7 +103,9 @@ impl NewCurve<'_> {
         }
 
         match (self.rule, curve.how) {
-            (Rule::Add(ours), Some(How::Add(theirs))) | (Rule::AtLeast(ours), Some(How::AtLeast(theirs))) => ours == theirs,
+            (Rule::Add(ours), Some(How::Add(theirs))) | (Rule::AtLeast(ours), Some(How::AtLeast(theirs))) => {
+                ours == theirs
+            }
             (Rule::Highest(target), Some(How::Factor(factor))) => curve.target_mean == 0 && factor.numerator == target,
             // Up to release 0.6, only the factor was stored. Its numerator is the sum of the scores that was aimed at.
             (Rule::Mean(target), Some(How::Factor(factor))) if curve.target_mean == 0 => {

@@ -69,7 +69,7 @@ fn check(assignment: &AssignmentRecord, how: How, rule: &GradeRule) -> Result<()
     match how {
         How::Add(by) => validate::points(&names::added_points(), by.saturating_abs())?,
         How::LikeClass(true) => {}
-How::LikeClass(false) => return refuse(because::no_rule()),
+        How::LikeClass(false) => return refuse(because::no_rule()),
         How::ScaleFrom(former) => validate::points("scale_from", former)?,
         How::Highest(score) | How::Mean(score) | How::AtLeast(score) | How::Missing(score) => {
             grade::check_score(assignment, score)?;
@@ -109,7 +109,7 @@ fn students(
         paging::each(view.store, tables::Enrollments, access.course.id(), limits::STUDENTS_COUNTED, |it| {
             if absence::follows_class(view.store, &it)?
                 && access.sees(&it)
-&& section_id.as_ref().is_none_or(|id| sections::contains(&it, id))
+                && section_id.as_ref().is_none_or(|id| sections::contains(&it, id))
                 && (with_excused || !is_left_out(view, assignment, &it)?)
             {
                 user_ids.push(it.user_id);
@@ -161,7 +161,8 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
     let is_for_class = rule.users.is_empty() && section_id.is_empty();
     let new_curve = NewCurve { rule: how, is_for_class, section_id: &section_id, class_size: measured.len() };
     let is_repeat = measured.iter().any(|grade| new_curve.replaces(grade).is_some());
-    let class: Vec<i64> = measured.iter().map(|grade| new_curve.base_score(view, plan, grade)).collect::<Result<_>>()?;
+    let class: Vec<i64> =
+        measured.iter().map(|grade| new_curve.base_score(view, plan, grade)).collect::<Result<_>>()?;
 
     let curve = Curve {
         rule: how,

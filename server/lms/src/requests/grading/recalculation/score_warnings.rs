@@ -67,7 +67,9 @@ impl Inspector<'_> {
 
         let counted = effective_attempt::attempt(self.before.store, assignment_id, user_id)?;
         // Nobody can choose the attempt of a quiz.
-        if !quiz::is_quiz(self.assignment) && counted != effective_attempt::attempt(self.after.store, assignment_id, user_id)? {
+        if !quiz::is_quiz(self.assignment)
+            && counted != effective_attempt::attempt(self.after.store, assignment_id, user_id)?
+        {
             warning.former_attempt = counted;
         }
 

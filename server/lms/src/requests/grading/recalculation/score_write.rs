@@ -31,7 +31,10 @@ use crate::store::tables::{self, Table};
 use crate::store::{Order, lookup};
 
 /// Lists the scores that a write would replace, hide or lower. Staff only.
-pub fn preview_score_write(view: &View<'_>, request: &v1::PreviewScoreWriteRequest) -> Result<v1::PreviewScoreWriteResponse> {
+pub fn preview_score_write(
+    view: &View<'_>,
+    request: &v1::PreviewScoreWriteRequest,
+) -> Result<v1::PreviewScoreWriteResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let Some(write) = request.write.as_ref().and_then(|write| write.request.as_ref()) else {
@@ -98,11 +101,17 @@ impl Subject {
 
         Ok(match write {
             Request::SetGrade(it) => by_number(&it.assignment, vec![it.user.clone()]),
-            Request::SetMarks(it) => Self { purpose: Purpose::Mark(it.attempt), ..by_number(&it.assignment, vec![it.user.clone()]) },
+            Request::SetMarks(it) => {
+                Self { purpose: Purpose::Mark(it.attempt), ..by_number(&it.assignment, vec![it.user.clone()]) }
+            }
             Request::ChooseAttempt(it) => by_number(&it.assignment, vec![it.user.clone()]),
-            Request::GiveFeedback(it) => by_number(&it.assignment, it.students.iter().map(|row| row.user.clone()).collect()),
+            Request::GiveFeedback(it) => {
+                by_number(&it.assignment, it.students.iter().map(|row| row.user.clone()).collect())
+            }
             Request::ChangeGrades(it) => match &it.what {
-                Some(What::Rule(rule)) => Self { purpose: Purpose::Adjust, ..by_number(&it.assignment, rule.users.clone()) },
+                Some(What::Rule(rule)) => {
+                    Self { purpose: Purpose::Adjust, ..by_number(&it.assignment, rule.users.clone()) }
+                }
                 Some(What::Undo(_)) => Self { purpose: Purpose::Adjust, ..by_number("", Vec::new()) },
                 Some(What::Clear(scores)) => by_number(&it.assignment, scores.users.clone()),
                 Some(What::Csv(_)) | None => by_number(&it.assignment, Vec::new()),
@@ -114,7 +123,9 @@ impl Subject {
             Request::MarkAttendance(it) => by_name(&it.assignment, it.users.clone()),
             Request::SubmitForStudent(it) => by_name(&it.assignment, vec![it.user.clone()]),
             Request::EndQuizAttempts(it) => by_name(&it.assignment, it.users.clone()),
-            Request::ReopenQuizAttempts(_) | Request::CloseRoomCode(_) | Request::DecideExtensionRequest(_) => Self::default(),
+            Request::ReopenQuizAttempts(_) | Request::CloseRoomCode(_) | Request::DecideExtensionRequest(_) => {
+                Self::default()
+            }
         })
     }
 
@@ -123,7 +134,12 @@ impl Subject {
     }
 }
 
-fn compare(before: &View<'_>, tx: &Tx<'_, '_>, access: &CourseAccess, subject: &Subject) -> Result<Vec<v1::ScoreWarning>> {
+fn compare(
+    before: &View<'_>,
+    tx: &Tx<'_, '_>,
+    access: &CourseAccess,
+    subject: &Subject,
+) -> Result<Vec<v1::ScoreWarning>> {
     let after = View { store: &*tx.store, ..*before };
     let mut changed = Vec::new();
     for (assignment_id, user_ids) in changed_work(tx) {
@@ -134,14 +150,17 @@ fn compare(before: &View<'_>, tx: &Tx<'_, '_>, access: &CourseAccess, subject: &
 
     // Late days link a student's assignments, so a name beside a number would tell whose anonymous work it is.
     let is_about_anonymous = subject.uses_numbers
-        && changed.iter().any(|(it, _)| anonymous::is_active(it) && (subject.assignment.is_empty() || subject.names(it)));
+        && changed
+            .iter()
+            .any(|(it, _)| anonymous::is_active(it) && (subject.assignment.is_empty() || subject.names(it)));
     changed.retain(|(it, _)| if is_about_anonymous { subject.names(it) } else { !anonymous::is_active(it) });
 
     let mut warnings = Vec::new();
     for (assignment, user_ids) in &changed {
         let is_curve = subject.purpose == Purpose::Adjust && subject.names(assignment);
         let class = if is_curve { Some(ClassCurves::read(&after, access, assignment)?) } else { None };
-        let inspector = Inspector { before, after: &after, course: &access.course, assignment, purpose: subject.purpose, class };
+        let inspector =
+            Inspector { before, after: &after, course: &access.course, assignment, purpose: subject.purpose, class };
 
         for &user_id in user_ids {
             if access.sees_user(before.store, user_id)?
@@ -162,7 +181,8 @@ fn changed_work<'a>(tx: &'a Tx<'_, '_>) -> BTreeMap<&'a AssignmentId, BTreeSet<&
     let keys = |table| tx.store.changes(table, &[], None, Order::Ascending).map(|(key, _)| key);
     let grades = keys(Table::Grades).map(|key| tables::Grades.parts(key));
     let markings = keys(Table::Markings).map(|key| tables::Markings.parts(key)).map(|(id, user_id, _)| (id, user_id));
-    let excuses = keys(Table::Overrides).map(|key| tables::Overrides.parts(key)).map(|(id, whose)| (id, UserId::new(whose)));
+    let excuses =
+        keys(Table::Overrides).map(|key| tables::Overrides.parts(key)).map(|(id, whose)| (id, UserId::new(whose)));
 
     let mut work: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for (assignment_id, user_id) in grades.chain(markings).chain(excuses) {

@@ -11,8 +11,13 @@ use crate::records::grade;
 use crate::rules::settle::fixture::{send, set_grade, stored};
 use crate::store::levels;
 
-const CURVES: [How; 5] =
-    [How::Add(5 * POINT), How::Add(-3 * POINT), How::Highest(95 * POINT), How::Mean(80 * POINT), How::AtLeast(72 * POINT)];
+const CURVES: [How; 5] = [
+    How::Add(5 * POINT),
+    How::Add(-3 * POINT),
+    How::Highest(95 * POINT),
+    How::Mean(80 * POINT),
+    How::AtLeast(72 * POINT),
+];
 
 pub(super) fn exam(level: u32) -> Class {
     let mut class = Class::new();

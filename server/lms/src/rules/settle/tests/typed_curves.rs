@@ -91,7 +91,9 @@ fn all_routes_agree() {
 #[test]
 fn same_curve_replaces_one_that_survived_its_raw_score() {
     for route in ROUTES {
-        for (level, keep_curve, expected) in [(levels::V0_7, false, 78), (levels::V0_7, true, 86), (levels::V0_6, false, 86)] {
+        for (level, keep_curve, expected) in
+            [(levels::V0_7, false, 78), (levels::V0_7, true, 86), (levels::V0_6, false, 86)]
+        {
             let mut class = curved_class(level);
             give(&mut class, route, 70, keep_curve);
             class.curve("hw1", 8);

@@ -10,7 +10,8 @@ use crate::rules::settle::fixture::set_grade;
 
 /// Previews a 4 for Ada. Returns each warning's kind, and whether it is about her.
 fn preview(class: &Class, who: &str) -> RunResult<Vec<(Kind, bool)>> {
-    let request = v1::SetGradeRequest { user: "ada".into(), score: 4 * POINT, attempt: 1, base_revision: 1, ..on("hw1") };
+    let request =
+        v1::SetGradeRequest { user: "ada".into(), score: 4 * POINT, attempt: 1, base_revision: 1, ..on("hw1") };
     let write = Some(v1::ScoreWrite { request: Some(Request::SetGrade(request)) });
 
     let warnings = class.ask(who, &v1::PreviewScoreWriteRequest { course: "cs101".into(), write })?.warnings;

@@ -128,7 +128,9 @@ impl Reader<'_> {
 
     /// Returns true if the file has a curved grade's score from before the curves, and doesn't ask to keep them.
     fn reenters_raw_score(&self, stored: &GradeRecord, score: i64) -> bool {
-        let is_raw = |score| TypedScore { score, attempt: stored.attempt, keep_curve: self.keep_curve }.reenters_raw_score(stored);
+        let is_raw = |score| {
+            TypedScore { score, attempt: stored.attempt, keep_curve: self.keep_curve }.reenters_raw_score(stored)
+        };
         is_raw(score) || (self.score_kind == ScoreKind::Final && is_raw(score.saturating_add(stored.points_deducted)))
     }
 
