@@ -39,17 +39,11 @@ fn higher_raw_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     }
 
     let Grade { attempt, waived, own, .. } = grade;
-    let give = |score: i64| match regrade {
-        Some(number) => command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score, keep_curve }),
-        None => command!(SetGrade {
-            assignment,
-            user,
-            attempt,
-            score,
-            waive_late: waived,
-            only_this_student: own,
-            keep_curve
-        }),
+    let give = |score: i64| {
+        if let Some(number) = regrade {
+            return command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score, keep_curve });
+        }
+        command!(SetGrade { assignment, user, attempt, score, waive_late: waived, only_this_student: own, keep_curve })
     };
 
     // The rules for curves change at the raw score and at the curved one.
