@@ -199,3 +199,36 @@ fn assigned_grader_is_notified() {
     let first = &notifications["notifications"][0];
     assert_eq!((text(first, "kind"), text(first, "assignment"), &first["count"]), ("grading", "hw1", &1.into()));
 }
+
+/// Each command that a warning names is run as printed.
+#[test]
+#[ignore = "slow"]
+fn score_warning_names_a_working_undo() {
+    let class = Class::with_nodes(1);
+    class.assignment("hw1", &["--points", "100"]);
+    let rubric = class.file("rubric.toml", "[[criterion]]\nkey = \"works\"\ntitle = \"Works\"\npoints = \"100\"\n");
+    class.instructor.run(&["rubric", "set", HW, &rubric]).ok();
+    let run = |line: &str| class.instructor.run_line(line).ok().stderr;
+
+    let assert_undone = |line: &str, warning: &str| {
+        let before = score(&class);
+        let stderr = run(&format!("--json {line}"));
+        assert!(stderr.contains(warning), "{line}: {stderr}");
+
+        let undo = stderr.lines().find_map(|line| line.trim().strip_prefix("To undo this: ")).expect(&stderr);
+        run(undo);
+        assert_eq!(score(&class), before, "{undo}");
+    };
+
+    assert_eq!(run("--json grade set cs101/hw1 ada 0"), "");
+    assert_undone("grade mark cs101/hw1 ada works=70", "70 replaces the typed 0");
+
+    run("grade clear cs101/hw1 ada");
+    assert_undone("grade mark cs101/hw1 ada works=60 --adjustment -1", "70 falls to 59");
+    assert_undone("grade set cs101/hw1 ada 75", "the typed 75 overrides the calculated 70");
+    assert_undone("grade curve cs101/hw1 --add -2", "70 falls to 68");
+
+    run("grade curve cs101/hw1 --add 8");
+    assert_undone("grade set cs101/hw1 ada 79", "which would give 87");
+    assert_undone("extend set cs101/hw1 --student ada --excused true --reason ill", "78 no longer counts");
+}

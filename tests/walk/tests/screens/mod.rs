@@ -12,6 +12,7 @@ mod policy;
 mod previews;
 mod proctoring;
 mod roles;
+mod scores;
 mod stored;
 mod teams;
 mod terms;

@@ -1,0 +1,31 @@
+//! The app asks before it lowers a posted score.
+
+use lectern_proto::{POINT, v1};
+use lectern_walk::{Server, class};
+
+use super::{Staff, select};
+
+fn essay_score(server: &Server) -> i64 {
+    let request =
+        v1::GetMarkingRequest { course: "cs1".into(), assignment: "essay".into(), user: "cleo".into(), attempt: 0 };
+    server.call("ines", &request).unwrap().grade.unwrap().score / POINT
+}
+
+#[test]
+fn grading_screen_asks_before_lowering() {
+    let server = class();
+    let mut ines = Staff::open(&server, "ines");
+    ines.choose("cs1/essay");
+    select(&mut ines, "cleo");
+    ines.press("enter 4 ctrl-s");
+    ines.assert_shows("cleo, essay: 4 replaces the typed 6.");
+
+    ines.press("esc");
+    assert_eq!(essay_score(&server), 6);
+
+    ines.press("ctrl-s y");
+    assert_eq!(essay_score(&server), 4);
+
+    ines.press("9 ctrl-s");
+    assert_eq!(essay_score(&server), 9, "a higher score needs no question");
+}
