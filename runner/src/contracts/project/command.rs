@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::time::SystemTime;
 
+use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use lectern_bundle::project::Project;
 use lectern_session::{Error, Result};
@@ -10,7 +11,7 @@ use ulid::Ulid;
 
 use crate::check::{Step, Workspace, describe_failure};
 use crate::contracts::formats::without_escapes;
-use crate::contracts::reports::{Damage, Format, Reading, Run};
+use crate::contracts::reports::{Damage, Format, Reading, Run, prove};
 use crate::contracts::unit_tests::DIRECTORY;
 use crate::safe_folder::Folder;
 use crate::{LimitReached, Limits};
@@ -64,7 +65,10 @@ impl Commands<'_> {
     ) -> Result<(Ended, Reading)> {
         let reports = Ulid::generate().to_string();
         let began = SystemTime::now();
-        let ended = self.start(&format!("{LINE_BUFFERING}\n{script}"), &reports, only, limits)?;
+        let mut ended = self.start(&format!("{LINE_BUFFERING}\n{script}"), &reports, only, limits)?;
+        if self.project.edition >= Edition::V0_7 {
+            ended.output = prove::without_file_verdicts(&ended.output);
+        }
 
         let files = self.reports(&reports, began)?;
         let command = self.project.short_command();

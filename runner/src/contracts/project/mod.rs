@@ -14,7 +14,7 @@ use lectern_grading::points::POINT;
 use lectern_session::Result;
 
 use super::classroom::shares;
-use super::reports::{Damage, Format, Reading, explanations};
+use super::reports::{Damage, Format, Reading, explanations, prove};
 use super::size::check_tests;
 use super::unit_tests::{BUILD_TEST, Case};
 use crate::check::Workspace;
@@ -193,7 +193,8 @@ fn score(workspace: &Workspace, ended: &Ended, mut reading: Reading, expected: &
     }
 
     let has_all = reading.tests.len() >= expected.0.len();
-    if ended.failure.is_some() && has_all && reading.tests.iter().all(|test| test.status == Status::Passed) {
+    let has_failed = ended.failure.is_some() && !prove::has_only_parse_errors(&ended.output);
+    if has_failed && has_all && reading.tests.iter().all(|test| test.status == Status::Passed) {
         reading.fail_last(&if shows_log { describe(ended) } else { ended.failure.clone().unwrap_or_default() });
     }
     let others = other_failures(&reading.tests, expected);
