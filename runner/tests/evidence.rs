@@ -76,3 +76,12 @@ fn explanation_is_shown_unless_tests_are_hidden() {
     let run = fixture.bundle("visibility.toml", "n3 = 'hidden'").check_with_solution(&["--as-student"]);
     assert!(run.code == 0 && !run.last_line.contains("wanted 3"), "{}", run.last_line);
 }
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn tests_in_the_students_file_get_a_warning() {
+    let code = |got: u8| format!("test_a() {{ [ {got} = 1 ]; }}\ntest_a && echo PASS: test_a");
+    let shown = verify(&shell_project("sh work.sh").bundle("work.sh", &code(0)).solution("work.sh", &code(1)));
+
+    assert!(shown.contains("by editing the tests in work.sh"), "{shown}");
+}

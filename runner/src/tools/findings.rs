@@ -32,7 +32,7 @@ impl Findings {
         } else if starter.is_some_and(|outcome| is_full(outcome, 0)) {
             self.problems.push("The starter code gets full points, so the tests ask for nothing.".into());
         } else {
-            self.notes.extend(unsolved.warning(bundle, starter));
+            self.notes.extend(unsolved.warnings(bundle, starter));
             self.notes.extend(unsolved.score_note());
         }
     }
