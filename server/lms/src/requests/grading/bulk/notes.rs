@@ -1,7 +1,7 @@
 //! Points out scores that may surprise a grader, because a correction, a curve or the late penalty doesn't reach them.
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, GradeRecord};
 use lectern_proto::v1::{self, ScoreNoteKind};
 
 use crate::access::actor::CourseAccess;
@@ -10,13 +10,13 @@ use crate::records::gradebook_rows::Row;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, curves, former_students, grade, marking, team};
-use crate::requests::grading::bulk::{Plan, find_assignment};
+use crate::requests::grading::bulk::{Plan, UNDO_HISTORY_LEN, find_assignment};
 use crate::rules::class_curves::ClassCurves;
 use crate::rules::{calculated_score, settle};
 use crate::store::phrases::{self, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{limits, paging, tables};
+use crate::store::{StoreExt, limits, paging, tables};
 
 /// Lists the notes on an assignment's scores, or on one student's. Requires staff.
 pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) -> Result<v1::ListScoreNotesResponse> {
@@ -25,7 +25,8 @@ pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) ->
     let assignment = find_assignment(view.store, &access, &request.assignment)?;
 
     let class = ClassCurves::read(view, &access, &assignment)?;
-    let mut list = NoteList { view, access: &access, assignment: &assignment, class, notes: Vec::new() };
+    let change_ids = changes_in_effect(view, &assignment)?;
+    let mut list = NoteList { view, access: &access, assignment: &assignment, class, change_ids, notes: Vec::new() };
     if request.user.is_empty() {
         paging::each(view.store, tables::Grades, assignment.id(), limits::STUDENTS_COUNTED, |grade| {
             list.check(&grade)?;
@@ -49,6 +50,8 @@ struct NoteList<'a> {
     access: &'a CourseAccess,
     assignment: &'a AssignmentRecord,
     class: ClassCurves<'a>,
+    /// The recent bulk changes of this assignment that are still in effect.
+    change_ids: Vec<String>,
     notes: Vec<v1::ScoreNote>,
 }
 
@@ -82,10 +85,26 @@ impl NoteList<'_> {
         }
         if grade.replaced.as_ref().is_some_and(|replaced| replaced.curved.is_some()) {
             self.add(grade, ScoreNoteKind::CurveRemoved, 0)?;
-        } else if self.class.covers(grade.user_id())? {
+        } else if self.class.covers(grade.user_id())? || self.has_lost_curve(grade)? {
             self.add(grade, ScoreNoteKind::NotCurved, 0)?;
         }
         Ok(())
+    }
+
+    /// Returns true if a recent curve reached this work, although its calculated score has none. A curve ends if the
+    /// score is removed for a while, which can happen to the whole class at once.
+    fn has_lost_curve(&self, grade: &GradeRecord) -> Result<bool> {
+        if Origin::of(grade) == Origin::Typed {
+            return Ok(false);
+        }
+
+        for change_id in &self.change_ids {
+            let key = (change_id.as_str(), self.assignment.id(), grade.user_id());
+            if self.view.store.get(tables::BulkGrades, key)?.is_some_and(|saved| saved.added_curve) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Notes a posted score that keeps late days which other work has taken since, without being marked as frozen.
@@ -136,6 +155,27 @@ impl NoteList<'_> {
         self.notes.push(v1::ScoreNote { student, kind: kind.into(), score: grade::score(grade), calculated });
         Ok(())
     }
+}
+
+/// Returns the ids of an assignment's recent bulk changes that no undo has reached. Undoing a curve also removes its
+/// copies, so the changes between a change and its undo are left out too.
+fn changes_in_effect(view: &View<'_>, assignment: &AssignmentRecord) -> Result<Vec<String>> {
+    let changes: Vec<BulkChangeRecord> =
+        view.store.scan(tables::BulkChanges, assignment.course_id(), UNDO_HISTORY_LEN)?;
+
+    let mut change_ids = Vec::new();
+    let mut last_undo_ms: Option<i64> = None;
+    for change in changes {
+        if view.store.keys(tables::BulkGrades, (change.change_id.as_str(), assignment.id()), 1)?.is_empty() {
+            continue;
+        }
+
+        last_undo_ms = last_undo_ms.max(change.undone_at_ms);
+        if last_undo_ms < Some(change.at_ms) {
+            change_ids.push(change.change_id);
+        }
+    }
+    Ok(change_ids)
 }
 
 /// Adds notes to the preview of an import, which starts with one row for each of the plan's changes.
