@@ -110,7 +110,12 @@ impl<P: Simulated> Walk<'_, P> {
                 return self.look().map(|()| true);
             }
 
-            self.press(if self.focus() == Focus::Text { "esc" } else { key })?;
+            let is_typing = self.focus() == Focus::Text;
+            self.press(if is_typing { "esc" } else { key })?;
+            // The other keys would select another row, and so replace the preview that was behind the prompt.
+            if is_typing && self.screen_id() == screen && self.repeat_until_end("shift-down", cut) {
+                return self.look().map(|()| true);
+            }
         }
         Ok(false)
     }
