@@ -13,11 +13,12 @@ use lectern_features::grading::rubric;
 use lectern_features::quizzes::quiz;
 use lectern_files::scratch::Scratch;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Error, Query as _, Result, Session};
 use lectern_text as text;
 
 use super::{Assignments, course_zone, create_with_settings};
+use crate::courses::course::is_only_assistant;
 
 /// The maximum number of copies: one for each week of a year.
 const MAX_COPIES: u32 = 52;
@@ -279,13 +280,7 @@ impl Template {
             (None, Some(_)) => "sections' dates",
             (None, None) => return Ok(()),
         };
-        let details = lectern_features::courses::course::get(&CourseArg::new(course), session).await?;
-        if details.my_type() != v1::EnrollmentType::Ta {
-            return Ok(());
-        }
-
-        let user = session.call(v1::WhoAmIRequest {}).await?.user.unwrap_or_default();
-        if user.rights.is_some_and(|rights| rights.admin) {
+        if !is_only_assistant(course, session).await? {
             return Ok(());
         }
 

@@ -20,6 +20,7 @@ use lectern_questions::kind_name;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Change, Query, Result, Session};
 
+use crate::courses::course::is_only_assistant;
 use crate::grading::score_notes;
 use crate::rule_change;
 use crate::rule_change::{Answer, ConsentArgs, Question};
@@ -157,6 +158,12 @@ impl Update {
     /// Returns true if the quizzes were regraded.
     async fn offer_regrade(&self, response: &v1::UpdateItemResponse, session: &Session) -> Result<bool> {
         let quizzes = &response.old_key_quizzes;
+        if !self.regrade && Box::pin(is_only_assistant(&self.request.course, session)).await? {
+            let names = quizzes.join(", ");
+            session.note(&format!("Attempts in {names} keep the old answer key. Ask an instructor to regrade them."));
+            return Ok(false);
+        }
+
         let consent = ConsentArgs { lower: self.lower, ..ConsentArgs::default() };
         if self.regrade || rule_change::user(consent, session).ask(Question::regrade(quizzes)).await? == Answer::Yes {
             return match rule_change::apply_all(regrades(&self.request, response), consent, false, session).await {
