@@ -36,6 +36,11 @@ pub trait Import: Change + Send {
         "import"
     }
 
+    /// Returns the title of the preview's pane.
+    fn heading(&self) -> String {
+        "Preview".into()
+    }
+
     /// Tells the user the result. The preview has closed.
     fn finished(output: Self::Output, cx: &mut Cx<'_>);
 
@@ -161,7 +166,7 @@ impl<C: Import> Screen<Instructor> for PreviewScreen<C> {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, "Preview", true);
+        let inner = canvas.pane(area, &text::clean(&self.preview.change.heading()), true);
         let theme = canvas.ctx.theme;
         let line = if self.importing.is_running() {
             Line::styled("Saving", theme.info)

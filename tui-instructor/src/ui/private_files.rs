@@ -35,6 +35,10 @@ impl Change for SaveFile {
 }
 
 impl Import for SaveFile {
+    fn heading(&self) -> String {
+        format!("Preview of {}", self.path.display())
+    }
+
     fn title(&self) -> &'static str {
         "export"
     }
