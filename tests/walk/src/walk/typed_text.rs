@@ -156,8 +156,11 @@ impl<P: Simulated> Walk<'_, P> {
         !self.is_open(typed.screen) && accepted.any(has_word)
     }
 
+    /// Tries redo first, because the key may have chosen undo in the menu.
     fn undo_restores(&mut self, word: &str) -> bool {
-        self.user.press("f2");
-        self.user.screen().contains(word)
+        ["alt-r", "f2"].into_iter().any(|key| {
+            self.user.press(key);
+            self.user.screen().contains(word)
+        })
     }
 }
