@@ -67,6 +67,11 @@ impl<P: Simulated> Walk<'_, P> {
             if self.has_left(origin) {
                 self.press("esc")?;
             }
+            // A screen that loads only after an outage may replace itself, as an assignment does with its quiz.
+            let is_replaced = !self.is_open(start) && self.user.app().open_screens().len() == origin.screens.len();
+            if origin.is_outdated && is_replaced {
+                return Ok(());
+            }
         }
         if self.is_covered() {
             return Ok(());
