@@ -10,10 +10,23 @@ use std::thread;
 pub struct Proxy {
     dropping_requests: Arc<AtomicBool>,
     dropping_replies: Arc<AtomicBool>,
-    /// Once a client sends these bytes, the proxy starts dropping replies.
-    trigger: Arc<Mutex<Option<Vec<u8>>>>,
+    trigger: Arc<Mutex<Option<Trigger>>>,
     connections: Arc<Mutex<Vec<TcpStream>>>,
     recorded: Arc<Mutex<Vec<u8>>>,
+}
+
+/// Once clients have sent `text` more than `spared` times, the proxy starts dropping replies.
+struct Trigger {
+    text: Vec<u8>,
+    spared: u32,
+    seen: u32,
+}
+
+impl Trigger {
+    fn fires_on(&mut self, data: &[u8]) -> bool {
+        self.seen += u32::from(data.windows(self.text.len()).any(|part| part == self.text));
+        self.seen > self.spared
+    }
 }
 
 impl Proxy {
@@ -23,7 +36,7 @@ impl Proxy {
             TcpListener::bind(listen).unwrap_or_else(|error| panic!("the proxy cannot listen on {listen}: {error}"));
         let dropping_requests = Arc::new(AtomicBool::new(false));
         let dropping_replies = Arc::new(AtomicBool::new(false));
-        let trigger = Arc::new(Mutex::new(None));
+        let trigger = Arc::new(Mutex::new(None::<Trigger>));
         let connections = Arc::new(Mutex::new(Vec::new()));
         let recorded = Arc::new(Mutex::new(Vec::new()));
         let proxy = Self {
@@ -48,9 +61,8 @@ impl Proxy {
                 let dropping_requests = Arc::clone(&dropping_requests);
                 thread::spawn(move || {
                     pump(to_server.0, to_server.1, &dropping_requests, &traffic, |data| {
-                        let trigger = trigger.lock().expect("the lock is not poisoned");
-                        let is_in_data = |pattern: &Vec<u8>| data.windows(pattern.len()).any(|part| part == pattern);
-                        if trigger.as_ref().is_some_and(is_in_data) {
+                        let mut trigger = trigger.lock().expect("the lock is not poisoned");
+                        if trigger.as_mut().is_some_and(|trigger| trigger.fires_on(data)) {
                             drop_flag.store(true, Ordering::SeqCst);
                         }
                     });
@@ -73,9 +85,9 @@ impl Proxy {
         self.drop_replies();
     }
 
-    /// Starts dropping replies on all connections as soon as a client sends `text`.
-    pub fn drop_replies_after(&self, text: &str) {
-        *self.trigger.lock().expect("the lock is not poisoned") = Some(text.into());
+    /// Starts dropping replies on all connections as soon as clients have sent `text` more than `spared` times.
+    pub fn drop_replies_after(&self, text: &str, spared: u32) {
+        *self.trigger.lock().expect("the lock is not poisoned") = Some(Trigger { text: text.into(), spared, seen: 0 });
     }
 
     /// Returns all bytes that the proxy has received so far, on all connections and in both directions.

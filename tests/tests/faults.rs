@@ -212,13 +212,19 @@ fn class_behind_proxy() -> (Class, Proxy) {
     (class, Proxy::start(&proxy_address, &direct))
 }
 
-/// Runs a command twice, and returns the second run's output. In the first run, the reply to the request that contains
+/// Runs a command twice, and returns the second run's output. In the first run, the reply to the write that contains
 /// `trigger` is lost.
 fn repeat_after_lost_reply(proxy: &Proxy, person: &Person, trigger: &str, args: &[&str]) -> serde_json::Value {
-    proxy.drop_replies_after(trigger);
-    let lost = person.start(&[args, &["--timeout", "3s"]].concat()).finish();
+    let mut runs = (0..3).map(|spared| {
+        proxy.drop_replies_after(trigger, spared);
+        let run = person.start(&[args, &["--timeout", "3s"]].concat()).finish();
+        proxy.reset();
+        run
+    });
+
+    // A preview contains the write. If its reply is lost, the server counts as unreachable, and nothing has changed.
+    let lost = runs.find(|run| run.code != 4).expect("a run gets past the previews");
     assert_eq!(lost.code, 6, "{}: {}", lost.command, lost.stderr);
-    proxy.reset();
     person.run(args).json()
 }
 
