@@ -136,7 +136,7 @@ impl Uplink {
         }
     }
 
-    /// Waits until the node has stopped answering pings.
+    /// Waits until the node has stopped answering pings. The silence before a ping counts towards its timeout.
     pub(crate) async fn fallen_silent(&self) {
         let mut heard = self.meter.heard.subscribe();
         loop {
@@ -145,7 +145,7 @@ impl Uplink {
             }
 
             self.meter.ping_wanted.notify_one();
-            if timeout(self.patience(), heard.changed()).await.is_err() {
+            if timeout(self.patience().saturating_sub(self.ping_times.silence), heard.changed()).await.is_err() {
                 return;
             }
         }
