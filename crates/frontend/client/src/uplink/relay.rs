@@ -7,7 +7,7 @@ use std::io;
 
 use tokio::io::{AsyncBufReadExt as _, AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, BufReader};
 
-use super::Meter;
+use super::{BUFFER_BYTES, Meter};
 
 /// The length of the greeting before a client's first frame.
 const PREFACE_BYTES: usize = 24;
@@ -32,7 +32,7 @@ pub(super) async fn run(
 }
 
 async fn send(caller: impl AsyncRead + Unpin, mut node: impl AsyncWrite + Unpin, meter: &Meter) -> io::Result<()> {
-    let mut caller = BufReader::new(caller);
+    let mut caller = BufReader::with_capacity(BUFFER_BYTES, caller);
     let mut preface = [0; PREFACE_BYTES];
     caller.read_exact(&mut preface).await?;
 
@@ -50,10 +50,15 @@ async fn send(caller: impl AsyncRead + Unpin, mut node: impl AsyncWrite + Unpin,
                 continue;
             }
         }
-        bytes = read_frame(&mut caller).await?;
-        if bytes[3] == DATA {
-            let sent = meter.record_sent(bytes.len() - HEADER_BYTES);
-            bytes.extend(ping(sent));
+
+        // Frames that are ready share a write, so that a ping costs no packet of its own.
+        bytes.clear();
+        while bytes.is_empty() || (bytes.len() < BUFFER_BYTES && !caller.buffer().is_empty()) {
+            let frame = read_frame(&mut caller).await?;
+            bytes.extend_from_slice(&frame);
+            if frame[3] == DATA {
+                bytes.extend(ping(meter.record_sent(frame.len() - HEADER_BYTES)));
+            }
         }
     }
 }
