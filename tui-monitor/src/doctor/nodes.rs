@@ -50,6 +50,7 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
             continue;
         }
         replication(facts, &health, &node.status, report);
+        lost_packets(facts, *number, report);
         forwarding(facts, &node.status, report);
         if !notice.is_empty() && notice != damage {
             let remedy = format!("`journalctl -u lectern` on node {number} has the details.");
@@ -109,6 +110,17 @@ fn replication(facts: &Facts, health: &Health, node: &NodeStatus, report: &mut R
     };
     let sentences: Vec<String> = std::iter::once(format!("Node {node_id} {state}.")).chain(link).collect();
     report.add(level, sentences.join(" "), remedy);
+}
+
+/// Reports the peers that a node's full-size packets don't reach.
+fn lost_packets(facts: &Facts, node: u64, report: &mut Report) {
+    let Some(view) = facts.cluster.views.get(&node) else { return };
+    let peers = view.nodes.iter().filter(|peer| peer.large_packets_lost);
+    let peers: Vec<String> = peers.map(|peer| format!("node {}", peer.node_id)).collect();
+    if !peers.is_empty() {
+        let message = format!("Full-size packets from node {node} don't reach {}.", peers.join(" or "));
+        report.add(Level::Problem, message, "Check the MTU of the interfaces, switches and tunnels between them.");
+    }
 }
 
 /// Reports the peers whose client port a node can't reach.

@@ -121,7 +121,7 @@ fn partition_is_neither_a_crash_nor_an_election() {
     for (size, plain, links) in [
         ((80, 21), false, "Links  1─×─2  2─×─3  1───3"),
         ((120, 37), false, "Links  1─×─2  2─×─3  1───3"),
-        ((120, 21), true, "No link between 1 and 2, or 2 and 3."),
+        ((120, 21), true, "No working link between 1 and 2, or 2 and 3."),
     ] {
         let panel = drawn(&history, size, plain);
         assert!(panel.contains(links) && !panel.contains("10.0.0.9"), "{panel}");
