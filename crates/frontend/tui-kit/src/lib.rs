@@ -32,6 +32,7 @@ pub mod code;
 mod console_keys;
 pub mod contrast;
 pub mod demo;
+mod editor;
 mod escape_sequences;
 pub mod external_programs;
 pub mod files;

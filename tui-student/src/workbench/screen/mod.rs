@@ -613,7 +613,7 @@ impl Screen<Student> for Workbench {
     }
 
     fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        if let KitAnswer::Edited(Err(failure)) = answer {
+        if let KitAnswer::Edited(Err(failure)) | KitAnswer::Opened(Err(failure)) = answer {
             cx.toast(Tone::Bad, failure.sentence());
         }
     }
