@@ -131,7 +131,7 @@ impl Screen<Student> for DiagnosisScreen {
             if diagnosis.cause == Cause::Unknown && diagnosis.explanation.is_empty() {
                 diagnosis.evidence = output.lines().filter(|line| !line.trim().is_empty()).map(Into::into).collect();
             }
-            self.diagnosis = text::clean_body(&diagnosis.to_string());
+            self.diagnosis = text::clean_body(&lectern_diagnosis::with_local_paths(&diagnosis.to_string()));
         }
     }
 

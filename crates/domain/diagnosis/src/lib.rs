@@ -27,7 +27,7 @@ use std::fmt;
 
 pub use comparison::Comparison;
 pub use errors::{ErrorHelp, Location, explain_error};
-pub use missing_file::{is_archive, missing_file};
+pub use missing_file::{is_archive, missing_file, with_local_paths};
 pub use question::TestQuestion;
 
 use crate::program::Program;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_diagnosis::{HINT_PREFIX, split_hint};
+use lectern_diagnosis::{HINT_PREFIX, split_hint, with_local_paths};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CheckState, TestVisibility};
 use lectern_session::args::AssignmentRef;
@@ -108,14 +108,14 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     let shared = outputs().map(|(_, output)| output).filter(|output| output_counts.get(output) > Some(&1));
     for output in std::iter::once(report.output.trim()).chain(shared) {
         if !output.is_empty() && !shown.contains(&output) {
-            parts.push(Part::Output(output.to_owned()));
+            parts.push(Part::Output(with_local_paths(output)));
             shown.push(output);
         }
     }
     for (test, output) in outputs() {
         parts.push(Part::Test(title(test, is_staff), test.passed));
         if !output.is_empty() && !shown.contains(&output) {
-            parts.push(Part::Output(output.to_owned()));
+            parts.push(Part::Output(with_local_paths(output)));
         }
         parts.extend(split_hint(&test.output).0.map(|hint| Part::Output(format!("{HINT_PREFIX}{hint}"))));
     }
@@ -125,7 +125,7 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     }
     if !report.log.trim().is_empty() {
         parts.push(Part::Remark("The tests printed:".into()));
-        parts.push(Part::Output(report.log.trim().to_owned()));
+        parts.push(Part::Output(with_local_paths(report.log.trim())));
     }
     parts
 }
@@ -391,5 +391,15 @@ mod tests {
             ("✓ edge  1 of 1  (hidden)".into(), "✓ edge  1 of 1".into())
         );
         assert_eq!(to_json(&check)["tests"][0]["visibility"], "hidden");
+    }
+
+    #[test]
+    fn traceback_names_the_students_file() {
+        let output = "File \"/autograder/submission/src/a.py\", line 3".to_owned();
+        let report =
+            v1::CheckReport { tests: vec![v1::TestResult { output, ..Default::default() }], ..Default::default() };
+
+        let shown = describe(&v1::Check { report: Some(report), ..Default::default() }, false);
+        assert!(shown.contains("File \"src/a.py\", line 3"), "{shown}");
     }
 }
