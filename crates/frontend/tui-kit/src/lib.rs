@@ -62,6 +62,7 @@ pub mod selection;
 pub mod settings;
 pub mod shared;
 pub mod signpost;
+mod stale_replies;
 pub mod subject;
 mod tasks;
 pub mod terminal;

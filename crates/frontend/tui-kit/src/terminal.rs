@@ -15,6 +15,7 @@ use lectern_platform::System;
 
 use crate::host::Host;
 use crate::painter::Painter;
+use crate::stale_replies::ATTRIBUTES_QUERY;
 use crate::terminal_input::COLOUR_QUERY;
 
 /// True while the terminal is in full-screen mode. The panic hook uses this to decide whether to restore the terminal.
@@ -68,6 +69,9 @@ impl Terminal {
         }
         if self.mouse {
             execute!(io::stdout(), EnableMouseCapture)?;
+        }
+        if Host::current() == Host::Browser && System::CURRENT.is_unix() {
+            execute!(io::stdout(), Print(ATTRIBUTES_QUERY))?;
         }
         self.painter.invalidate();
         Ok(())
