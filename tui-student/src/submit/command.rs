@@ -8,7 +8,7 @@ use lectern_client::outbox::is_cluster_unavailable;
 use lectern_client::receipt::SignedReceipt;
 use lectern_client::{Code, Destination, LocalFile, NewSubmission, Reason, SubmitOutcome, declare, submit_work_once};
 use lectern_features::coursework::starter::WorkFolder;
-use lectern_features::coursework::{folder, receipt, starter, submission, transfer};
+use lectern_features::coursework::{folder, offline, receipt, starter, submission, transfer};
 use lectern_features::deadlines::{late_rule, lateness};
 use lectern_features::json;
 use lectern_files::scratch::Scratch;
@@ -38,7 +38,7 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     session.require_token()?;
     let piped = if is_piped(&args) { Some(Piped::read("submit", &assignment)?) } else { None };
     let may_prompt = !args.yes && input::is_interactive(session);
-    let needs_settings = may_prompt || single_archive(&args).is_some() || piped.is_some();
+    let needs_settings = may_prompt || args.folder.skip_junk || single_archive(&args).is_some() || piped.is_some();
     let details = if needs_settings { Some(fetch_assignment(&assignment, session).await) } else { None };
     let (details, connect_error) = match details {
         // Piped work can't be queued, because the assignment's settings are needed to tell whether the input is text, a
@@ -49,10 +49,15 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         Some(Err(error)) if is_cluster_unavailable(&error) => (None, Some(error)),
         details => (details.transpose()?, None),
     };
-    let CollectedFiles { files, directory, unpacked: _unpacked } = match &piped {
+    let is_working_folder = started.is_some();
+    let CollectedFiles { mut files, directory, unpacked: _unpacked } = match &piped {
         Some(piped) => collect_piped(piped, &args, details.as_ref(), &mut submission_text, session)?,
         None => collect(&args, started, details.as_ref(), session)?,
     };
+    let is_folder = directory || is_working_folder;
+    if is_folder && let Some(settings) = known_settings(&assignment, details.as_ref(), session).await {
+        folder::leave_out_unaccepted(&mut files, &settings, &args.folder, may_prompt)?;
+    }
     let details = details.filter(|_| may_prompt);
     if let Some(question) = details.as_ref().and_then(|details| cost_warning(&assignment, details))
         && !input::confirm(&question)?
@@ -82,6 +87,13 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
             {
                 output::note(&hint);
             }
+            if is_folder
+                && !session.is_json()
+                && error.is_refused_for(Reason::WrongType)
+                && has_mixed_types(&work.files, &assignment, session).await
+            {
+                output::note("To submit only the files that the assignment accepts, add --skip-junk.");
+            }
             return Err(error);
         }
         Ok(response) => response,
@@ -96,6 +108,27 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         output::note(&format!("Attempt {attempt} counts."));
     }
     Ok(())
+}
+
+/// Returns the assignment's settings from the server's answer, or else from this machine's copy.
+async fn known_settings(
+    assignment: &AssignmentRef,
+    details: Option<&v1::GetAssignmentResponse>,
+    session: &Session,
+) -> Option<v1::AssignmentSettings> {
+    match details {
+        Some(details) => details.assignment.as_ref()?.settings.clone(),
+        None => offline::assignment(session, assignment).await?.settings,
+    }
+}
+
+/// Returns true if the assignment accepts some of the files, but not all.
+async fn has_mixed_types(files: &[LocalFile], assignment: &AssignmentRef, session: &Session) -> bool {
+    let details = fetch_assignment(assignment, session).await.or_warn("the accepted file types");
+    let settings = details.and_then(|details| details.assignment?.settings).unwrap_or_default();
+
+    let accepted = files.iter().filter(|file| labels::accepts_file(&file.name, &settings)).count();
+    (1..files.len()).contains(&accepted)
 }
 
 /// Returns a warning if submitting now has a cost, because the attempt is a retake or is late.
