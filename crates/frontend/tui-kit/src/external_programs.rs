@@ -178,14 +178,9 @@ async fn open_with(opener: &Opener, path: &Path) -> Result<(), Failure> {
         let file = path.to_owned();
         let prepared = tokio::task::spawn_blocking(move || viewer::prepare(&file)).await;
         let prepared = prepared.unwrap_or_else(|error| Err(error.into())).map_err(|error| io_failure(path, &error))?;
-        prepared.ok_or_else(|| {
-            Failure::local(format!("your desktop might run it instead of showing it; the file is {}", path.display()))
-        })?
+        prepared.ok_or_else(|| Failure::local("your desktop might run it instead of showing it"))?
     };
-    let failure = || Failure {
-        advice: format!("set LECTERN_OPENER to your viewer; the file is {}", path.display()),
-        ..Failure::local(format!("`{}` could not open it", opener.name()))
-    };
+    let failure = || Failure::local(format!("`{}` could not open it", opener.name()));
     let running = opener.start(target.as_os_str()).map_err(|_| failure())?;
     match tokio::time::timeout(VIEWER_TIMEOUT, running).await {
         // A timeout counts as success, because many viewers keep running until the user closes them.
