@@ -55,7 +55,10 @@ impl<'a> Repository<'a> {
             ran.code,
             ran.stderr
         );
-        assert!(ran.stderr.contains("NOT submitted."), "{}", ran.stderr);
+
+        // VS Code shows the first line, unless git has advice of its own.
+        assert!(ran.stderr.starts_with("NOT submitted. Reason: "), "{}", ran.stderr);
+        assert!(!ran.stderr.contains("failed to push some refs"), "{}", ran.stderr);
     }
 
     fn attempts(&self) -> usize {
