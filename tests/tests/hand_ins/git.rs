@@ -66,7 +66,7 @@ impl<'a> Repository<'a> {
     }
 }
 
-/// Also checks that a clone contains the starter files, and that a push saves a receipt.
+/// Also checks that a clone contains the starter files and ignores an editor's, and that a push saves a receipt.
 #[test]
 #[ignore = "slow"]
 fn pushing_a_commit_twice_submits_it_once() {
@@ -80,6 +80,8 @@ fn pushing_a_commit_twice_submits_it_once() {
     assert_eq!(fs::read_to_string(clone.folder.join("starter.py")).unwrap(), "def days(minutes): ...\n");
     clone.git(&["pull", "--quiet"]).ok();
 
+    fs::create_dir(clone.folder.join(".vscode")).unwrap();
+    fs::write(clone.folder.join(".vscode/settings.json"), "{}").unwrap();
     clone.commit("src/days.py", "print(1)\n");
     let output = clone.push(&[]);
     assert!(output.contains("remote: ✓ submitted, on time (") && output.contains("kept by the server"), "{output}");

@@ -142,6 +142,9 @@ async fn serve_fetch(
     if let Some(advice) = advice_for_lost_files(repository, starter, tip, caller) {
         output::note(&advice);
     }
+    if let Some(Err(error)) = caller.local.as_ref().map(Local::exclude_editor_files) {
+        output::note(&format!("warning: this clone won't ignore your editor's files: {error}"));
+    }
     ready();
     repository.serve("upload-pack")
 }

@@ -82,6 +82,12 @@ pub fn is_junk(junk: &[Junk], name: &str) -> bool {
     folders.chain([name]).any(|path| junk.binary_search_by(|junk| junk.name.as_str().cmp(path)).is_ok())
 }
 
+/// Returns gitignore patterns for the files that editors and other tools leave in a folder.
+pub fn ignore_patterns() -> Vec<String> {
+    let folders = GENERATED_DIRS.into_iter().chain([SETTINGS_DIR]).map(|folder| format!("{folder}/"));
+    folders.chain([".DS_Store", ".*.sw[pox]", "*~", "~$*", ".#*", "\\#*#"].map(str::to_owned)).collect()
+}
+
 /// Formats junk entries as a list, such as `node_modules/ (2 files), .env (may hold passwords)`.
 pub fn describe_junk(junk: &[Junk]) -> String {
     join_names(junk.iter().map(Junk::describe))
