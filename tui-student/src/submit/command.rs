@@ -341,9 +341,7 @@ fn resolve_assignment(args: &SubmitArgs) -> Result<(AssignmentRef, Option<WorkFo
     }
     if let Some(assignment) = &args.assignment {
         if args.paths.is_empty() && !has_text && !is_piped(args) {
-            return Err(Error::usage(
-                "name the files or the directory to submit, or give a text with --text FILE or --draft",
-            ));
+            return Ok((assignment.clone(), Some(nearby_folder(assignment)?)));
         }
         let started = if let [path] = &*args.paths { starter::at(path, assignment)? } else { None };
         return Ok((assignment.clone(), started));
@@ -355,6 +353,18 @@ fn resolve_assignment(args: &SubmitArgs) -> Result<(AssignmentRef, Option<WorkFo
         )
     })?;
     Ok((started.assignment.clone(), Some(started).filter(|_| !has_text)))
+}
+
+/// Returns the assignment's working folder, if the current directory is in it or directly above it.
+fn nearby_folder(assignment: &AssignmentRef) -> Result<WorkFolder> {
+    let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
+    let below = here.join(transfer::local_name(&assignment.assignment));
+    for path in here.ancestors().chain([below.as_path()]) {
+        if let Some(folder) = starter::at(path, assignment)? {
+            return Ok(folder);
+        }
+    }
+    Err(Error::usage("name the files or the directory to submit, or give a text with --text FILE or --draft"))
 }
 
 /// Fetches the receipt and saves it in the default location, and also in `destination` if given.
