@@ -85,3 +85,18 @@ fn tests_in_the_students_file_get_a_warning() {
 
     assert!(shown.contains("by editing the tests in work.sh"), "{shown}");
 }
+
+#[test]
+#[ignore = "needs bubblewrap and pytest"]
+fn python_tests_count_one_by_one() {
+    const TESTS: &str = "import unittest, work\nclass T(unittest.TestCase):\n  def test_a(self): assert work.f(1)\n  \
+                         def test_b(self): assert work.f(2)\nif __name__ == '__main__': unittest.main()";
+    let fixture = Fixture::new().bundle("Makefile", "test:\n\tpython3 -m pytest -x\n").bundle("test_work.py", TESTS);
+    let fixture = fixture.bundle("work.py", "def f(n): pass").solution("work.py", "def f(n): return n");
+    let fixture = fixture.submission("work.py", "def f(n):\n  print('FAILED')\n  return n == 2");
+
+    for command in ["make test", "python3 -m unittest -f"] {
+        let run = fixture.check_with_solution(&["--run", command]);
+        assert!(run.score() == "1" && run.outcome["max_score"] == "2", "{command}: {}", run.last_line);
+    }
+}

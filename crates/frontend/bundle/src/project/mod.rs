@@ -2,6 +2,7 @@
 
 mod command_line;
 pub mod inline_tests;
+mod make_rule;
 pub mod names;
 mod recipes;
 mod scripts;
@@ -94,8 +95,10 @@ impl Project {
         };
         project.restored = project.choose_restored(files, plan);
 
-        let package = manifests.get(&format!("{}package.json", project.folder));
-        *project.scripts = Scripts::of(&project, package.map_or("", String::as_str));
+        let text_of = |name: &str| manifests.get(&format!("{}{name}", project.folder)).map(String::as_str);
+        let package = text_of("package.json").unwrap_or_default();
+        let makefile = names::MAKEFILES.into_iter().find_map(text_of).unwrap_or_default();
+        *project.scripts = Scripts::of(&project, package, makefile);
         Ok(Some(project))
     }
 

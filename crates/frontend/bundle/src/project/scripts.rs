@@ -5,9 +5,9 @@
 
 use serde_json::Value;
 
-use super::Project;
 use super::command_line::{CommandLine, quote, split};
 use super::recipes::parse_package;
+use super::{Project, make_rule};
 use crate::edition::Edition;
 use crate::test_files::file_name;
 
@@ -32,9 +32,10 @@ pub struct Scripts {
 }
 
 impl Scripts {
-    /// Returns a project's scripts. `package` is the text of its `package.json`, or empty.
-    pub(super) fn of(project: &Project, package: &str) -> Self {
-        let adapted = if project.edition >= Edition::V0_7 { adapt(project, &parse_package(package)) } else { None };
+    /// Returns a project's scripts. It takes the texts of its `package.json` and its makefile, which may be empty.
+    pub(super) fn of(project: &Project, package: &str, makefile: &str) -> Self {
+        let adapted =
+            if project.edition >= Edition::V0_7 { adapt(project, &parse_package(package), makefile) } else { None };
         let mut scripts = adapted.unwrap_or_else(|| match (&project.run, project.recipe) {
             (None, Some(recipe)) => Self::new(&recipe.test, &recipe.single),
             _ => Self::new(&project.short_command(), &""),
@@ -54,8 +55,13 @@ impl Scripts {
 }
 
 /// Returns `None` unless the command starts exactly one known tool.
-fn adapt(project: &Project, package: &Value) -> Option<Scripts> {
-    let mut words = split(project.short_command())?;
+fn adapt(project: &Project, package: &Value, makefile: &str) -> Option<Scripts> {
+    let words = split(project.short_command())?;
+    let behind_make = make_rule::only_command(&words, makefile).and_then(|inner| adapt_words(inner, project, package));
+    behind_make.or_else(|| adapt_words(words, project, package))
+}
+
+fn adapt_words(mut words: Vec<String>, project: &Project, package: &Value) -> Option<Scripts> {
     let mut needs_npm = false;
     for _ in 0..MAX_NESTED_SCRIPTS {
         let Some(expanded) = expand_npm_script(&words, package) else { break };
