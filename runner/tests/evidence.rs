@@ -95,7 +95,7 @@ fn python_tests_count_one_by_one() {
     let fixture = fixture.bundle("work.py", "def f(n): pass").solution("work.py", "def f(n): return n");
     let fixture = fixture.submission("work.py", "def f(n):\n  print('FAILED')\n  return n == 2");
 
-    for command in ["make test", "python3 -m unittest -f"] {
+    for command in ["make test", "python3 -m unittest -f", "python3 test_work.py"] {
         let run = fixture.check_with_solution(&["--run", command]);
         assert!(run.score() == "1" && run.outcome["max_score"] == "2", "{command}: {}", run.last_line);
     }

@@ -73,7 +73,7 @@ fn adapt_words(mut words: Vec<String>, project: &Project, package: &Value) -> Op
     }
 
     let mut found = (0..words.len()).filter_map(|index| for_tool(&CommandLine::at(&words, index), project));
-    let mut scripts = found.next()?;
+    let mut scripts = found.next().or_else(|| python_script(&words))?;
     if found.next().is_some() {
         return None;
     }
@@ -140,6 +140,19 @@ fn for_tool(line: &CommandLine, project: &Project) -> Option<Scripts> {
         }
         _ => return None,
     })
+}
+
+/// Has a Python script name its tests if it leaves its arguments to unittest. Any other script runs unchanged.
+fn python_script(words: &[String]) -> Option<Scripts> {
+    let mut starts = (0..words.len()).filter(|index| matches!(file_name(&words[*index]), "python" | "python3"));
+    let line = CommandLine::at(words, starts.next()?);
+    let file = line.arguments.iter().find(|word| !word.starts_with('-'))?;
+    if starts.next().is_some() || !matches!(file.rsplit_once('.'), Some((_, "py"))) {
+        return None;
+    }
+
+    let options = format!(r"$(! grep -qsE 'unittest\.main\((verbosity *= *.)?\)' {file} || echo --verbose --buffer)");
+    Some(Scripts::new(&line.with(&options), &""))
 }
 
 fn cargo(line: &CommandLine) -> Scripts {
