@@ -100,3 +100,19 @@ fn python_tests_count_one_by_one() {
         assert!(run.score() == "1" && run.outcome["max_score"] == "2", "{command}: {}", run.last_line);
     }
 }
+
+/// Without a solution to compare with, only the output tells wrong work from a runner that lacks something.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn failure_before_the_first_name_is_a_result() {
+    let plan = r#"{"rules": "0.7", "tests": [{"name": "sum"}]}"#;
+    let printing = |line: &str| {
+        let fixture = shell_project(&format!("echo '{line}'; false")).bundle("lectern-tests.json", plan);
+        fixture.submission("work.sh", "got=2").check(&[])
+    };
+
+    let wrong = printing("FAILED: 2 is too small");
+    assert!(wrong.score() == "0" && wrong.feedback().contains("stopped at a failure"), "{}", wrong.last_line);
+    let broken = printing("FAILED: libm.so: No such file");
+    assert!(broken.last_line.contains("None of the expected tests ran"), "{}", broken.last_line);
+}
