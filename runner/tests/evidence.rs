@@ -1,6 +1,6 @@
 //! Tests that a project's score rests on results that were seen.
 
-use std::process::Command;
+use std::process::{Command, Output};
 
 use crate::common::Fixture;
 
@@ -12,10 +12,14 @@ fn shell_project(rule: &str) -> Fixture {
     fixture.bundle("test_n.sh", TEST).bundle("work.sh", "got=1").solution("work.sh", "got=$n")
 }
 
-fn verify(fixture: &Fixture) -> String {
+fn run_verify(fixture: &Fixture) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
     command.args(["--state", "state", "verify", "bundle", "solution"]).current_dir(fixture.path(""));
-    let output = command.output().unwrap();
+    command.output().unwrap()
+}
+
+fn verify(fixture: &Fixture) -> String {
+    let output = run_verify(fixture);
     assert!(output.status.success(), "{output:?}");
     String::from_utf8(output.stdout).unwrap()
 }
@@ -115,4 +119,16 @@ fn failure_before_the_first_name_is_a_result() {
     assert!(wrong.score() == "0" && wrong.feedback().contains("stopped at a failure"), "{}", wrong.last_line);
     let broken = printing("FAILED: libm.so: No such file");
     assert!(broken.last_line.contains("None of the expected tests ran"), "{}", broken.last_line);
+}
+
+#[test]
+#[ignore = "needs bubblewrap and CMake"]
+fn outdated_tool_is_named() {
+    if !crate::projects::has_program("cmake") {
+        return;
+    }
+    let fixture = Fixture::new().bundle("CMakeLists.txt", "cmake_minimum_required(VERSION 99.0)").bundle("f.c", "");
+    let output = run_verify(&fixture.solution("f.c", "int f;"));
+
+    assert!(String::from_utf8_lossy(&output.stdout).contains("needs a newer tool"), "{output:?}");
 }

@@ -31,6 +31,19 @@ const BUILD_MEMORY: u64 = 2 << 30;
 /// The number of failures outside the expected tests that a student sees.
 const MAX_OTHER_FAILURES: usize = 3;
 const MAX_LOG_BYTES: usize = 4_000;
+/// What build tools print if a manifest asks for a later version of them.
+const OLD_TOOL_SIGNS: [&str; 8] = [
+    "invalid go version",
+    "requires go >=",
+    "module requires Go",
+    "requires rustc",
+    "version of Cargo",
+    "lock file version",
+    "or higher is required",
+    "invalid target release",
+];
+const OLD_TOOL: &str = "The project needs a newer tool than this machine has. Name an --image that has it, or lower the \
+                        version in the project's manifest.";
 
 /// Returns the shell commands that name the programs which the project needs.
 pub(crate) fn commands(project: &Project) -> Vec<String> {
@@ -141,6 +154,11 @@ fn record(project: &Project, ended: &Ended, mut reading: Reading) -> Outcome {
     if ended.is_cut && !matches!(reading.format, Format::Report | Format::ExitCode) {
         let reason = "The tests print more than 1 MiB, so some results are lost. Print less, or write JUnit XML.";
         return Outcome::Failed { reason: reason.into(), output: String::new() };
+    }
+
+    let is_any_passed = reading.tests.iter().any(|test| test.status == Status::Passed);
+    if ended.failure.is_some() && !is_any_passed && OLD_TOOL_SIGNS.iter().any(|sign| ended.output.contains(sign)) {
+        return Outcome::Failed { reason: format!("{OLD_TOOL}\n{}", describe(ended)), output: String::new() };
     }
 
     // make and a shell's `&&` stop at the first program that fails.
