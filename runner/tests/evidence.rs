@@ -84,10 +84,16 @@ fn explanation_is_shown_unless_tests_are_hidden() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn tests_in_the_students_file_get_a_warning() {
-    let code = |got: u8| format!("test_a() {{ [ {got} = 1 ]; }}\ntest_a && echo PASS: test_a");
-    let shown = verify(&shell_project("sh work.sh").bundle("work.sh", &code(0)).solution("work.sh", &code(1)));
+    for (rule, code) in [
+        ("sh work.sh", "testOne() { [ GOT = 1 ]; }\ntestOne && echo PASS: testOne"),
+        ("sh work.sh", "[ GOT = 1 ] && echo PASS: 'is one'"),
+        ("python3 -m doctest work.sh", ">>> GOT\n1"),
+    ] {
+        let fixture = shell_project(rule).bundle("work.sh", &code.replace("GOT", "0"));
+        let shown = verify(&fixture.solution("work.sh", &code.replace("GOT", "1")));
 
-    assert!(shown.contains("by editing the tests in work.sh"), "{shown}");
+        assert!(shown.contains("by editing the tests in work.sh"), "{shown}");
+    }
 }
 
 #[test]
