@@ -20,6 +20,9 @@ use crate::app::{Cx, Instructor, Job, Model};
 use crate::grading::rubrics::Rubric;
 use crate::ui::keys::{DELETE, EDIT};
 
+/// The width of the label that starts each line of the summary.
+const LABEL_WIDTH: usize = 9;
+
 /// Shows an assignment's automatic tests, and lets the instructor edit, stop or remove them.
 pub struct CheckerScreen {
     hw: AssignmentRef,
@@ -134,11 +137,21 @@ impl Screen<Instructor> for CheckerScreen {
                           repository, or tests for Gradescope or GitHub Classroom.";
             return canvas.lines(content_area, text::wrapped(notice, content_area.width, theme.dim));
         };
-        let described = summary::describe(current, response);
-        let lines: Vec<Line<'static>> = described
-            .iter()
-            .flat_map(|line| text::wrapped(&text::clean(line), content_area.width, theme.text))
-            .collect();
+
+        let mut lines: Vec<Line<'static>> = Vec::new();
+        for line in summary::describe(current, response) {
+            let line = text::clean(&line);
+            let (mut label, value) = line.split_at(line.floor_char_boundary(LABEL_WIDTH));
+            let style = match label.trim_end() {
+                "PROBLEM" => theme.bad,
+                "WARNING" | "STOPPED" | "PAUSED" => theme.warn,
+                _ => theme.text,
+            };
+            for row in text::wrap(value, usize::from(content_area.width).saturating_sub(LABEL_WIDTH).max(1)) {
+                lines.push(Line::styled(format!("{label:LABEL_WIDTH$}{row}"), style));
+                label = "";
+            }
+        }
         self.scroll.view(lines.len(), |at| lines[at].clone(), content_area, canvas);
     }
 }

@@ -137,3 +137,15 @@ fn only_a_failed_trial_names_the_tests_as_wrong() {
     assert_eq!(not_verified(Some(2)).to_string(), "the tests were not tried or set. The message above says why");
     assert!(not_verified(Some(1)).to_string().contains("Correct them"));
 }
+
+#[test]
+fn trial_with_a_warning_is_no_success() {
+    let notes = vec!["A note.".into(), "Warning: no test was seen to fail.".into()];
+    let trial = v1::Trial { state: v1::CheckState::Checked.into(), notes, ..Default::default() };
+    let (mut program, _) = start_and_press("enter enter");
+    program.keys("T");
+    program.answer_query::<Checker>(Ok(v1::GetCheckerResponse { trial: Some(trial), ..rubrics::checker() }));
+
+    program.assert_shows("WARNING  no test was seen to fail.");
+    program.assert_hides("found no problem");
+}
