@@ -11,7 +11,8 @@ use crate::tools::is_full;
 use crate::{Bundle, Environment, Limits, Outcome, Report, Runner, Work, editable_tests};
 
 const NO_FAILURE_SEEN: &str = "Warning: no test was seen to fail, because the unsolved code doesn't build or finish. \
-                               Wrong work may get full points. To check, give --starter a folder with wrong code that builds.";
+                               Wrong work may get full points. To check, set the tests again with starter code \
+                               (--starter) that builds, but is wrong.";
 const STOPS_EARLY: &str = "Warning: some tests had no result with the starter code. If the command stops at a failure, \
                            students lose the points of all tests after it.";
 

@@ -175,7 +175,8 @@ impl Change for SetTests {
             let graded = stored.iter().find(|file| file.name != PUBLIC_TESTS);
             let choices = Box::pin(bundles::with_earlier_plan(choices, graded, session)).await?;
             let open = tokio::task::spawn_blocking(move || {
-                let samples = Samples::pack(choices.solution.as_deref(), None)?.filter(|_| found.has_trials);
+                let samples = Samples::pack(choices.solution.as_deref(), choices.starter.as_deref())?
+                    .filter(|_| found.has_trials);
                 Ok::<_, Error>((bundles::open(&tests, &choices)?, samples))
             });
             let (mut bundle, samples) = open.await.map_err(|error| Error::internal(error.to_string()))??;
