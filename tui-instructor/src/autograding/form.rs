@@ -9,6 +9,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::{Checker, SetTests, request};
 use crate::app::model::AssignmentRef;
 use crate::app::{Job, Model};
+use crate::ui::detail::DetailScreen;
 use crate::ui::fields::{reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
@@ -69,7 +70,10 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
         };
         Ok(Job::change(SetTests { request, tests, choices }, |warnings, cx| match &warnings[..] {
             [] => cx.toast(Tone::Good, "The tests are set."),
-            _ => cx.toast(Tone::Plain, warnings.join(" ")),
+            _ => {
+                let facts = vec![("Tests", "are set. Go back to see what a runner's trial finds.".to_owned())];
+                cx.push(DetailScreen::new("Notes on the tests", facts, warnings.join("\n\n")));
+            }
         }))
     })
     .file_fields(&["tests", "solution", "starter"])

@@ -187,7 +187,10 @@ impl Change for SetTests {
         };
 
         let (request, about_total, bundle) = session.once("upload", Box::pin(prepare)).await?;
+        let target = AssignmentRef::new(&request.course, &request.assignment).to_string();
         let saved = session.call(request).await?.checker.and_then(|it| it.settings).unwrap_or_default();
-        Ok(about_total.into_iter().chain(bundle.iter().flat_map(|bundle| bundle.warnings(&saved))).collect())
+
+        let warnings = about_total.into_iter().chain(bundle.iter().flat_map(|bundle| bundle.warnings(&saved)));
+        Ok(warnings.map(|warning| warning.replace("COURSE/ASSIGNMENT", &target)).collect())
     }
 }

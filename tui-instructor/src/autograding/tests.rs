@@ -149,3 +149,15 @@ fn trial_with_a_warning_is_no_success() {
     program.assert_shows("WARNING  no test was seen to fail.");
     program.assert_hides("found no problem");
 }
+
+/// A toast would show three lines of them, for a few seconds.
+#[test]
+fn notes_on_new_tests_stay_on_the_screen() {
+    let (mut program, _) = start_and_press("enter enter T e");
+    program.keys("t ctrl-s");
+    program.answer_change::<SetTests>(Ok(vec!["A long note. ".repeat(40), "Decorators have no effect.".into()]));
+    program.assert_shows("Decorators have no effect.");
+
+    program.keys("esc");
+    program.assert_shows("Tests of hw");
+}
