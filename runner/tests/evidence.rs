@@ -43,7 +43,7 @@ fn failing_program_costs_only_its_tests() {
     assert_eq!(fixture.check_with_solution(&[]).score(), "1");
 
     let shown = verify(&shell_project("sh test_n.sh 2 && sh test_n.sh 1"));
-    assert!(shown.contains("stops at a failure"), "{shown}");
+    assert!(shown.contains("stops at a failure") && !shown.contains("are ready"), "{shown}");
 }
 
 /// With `make -i`, the second line would pass any work.
