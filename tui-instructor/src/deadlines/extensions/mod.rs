@@ -143,12 +143,12 @@ fn join_dates(mut settings: v1::OverrideSettings, before: &v1::OverrideSettings)
     settings
 }
 
-/// Makes another sitting of a quiz due when it closes, if the due date would otherwise lie outside that sitting.
+/// Makes another sitting of a quiz due when it closes, if the server would otherwise refuse the order of its dates.
 fn fit_sitting(mut settings: v1::OverrideSettings, quiz: &v1::AssignmentSettings) -> v1::OverrideSettings {
     if let Some(opens_ms) = settings.unlock.and_then(|date| date.at_ms)
         && let Some(closes_ms) = settings.lock.and_then(|date| date.at_ms)
         && let Some(due_ms) = settings.due.map_or(quiz.due_at_ms, |date| date.at_ms)
-        && (due_ms <= opens_ms || due_ms > closes_ms)
+        && (due_ms < opens_ms || due_ms > closes_ms)
     {
         settings.due = settings.lock;
     }
