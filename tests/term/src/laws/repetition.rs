@@ -61,9 +61,9 @@ fn overtaking(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_score = matches!(step.body, Body::SetGrade(_) | Body::SetMarks(_));
     let cell = event.cell().filter(|_| is_score && event.was_busy && event.answer.is_ok())?;
     (client::counted(&event.unsettled, cell) == client::counted(&event.before, cell)).then_some(())?;
-    let [waited, hurried] =
-        [&event.before.after_step(step)?, &event.after].map(|it| it.grade(cell).map(|it| it.entered));
-    judge.equal(step.name(), cell, &waited, &hurried);
+    let terms = [&event.before.after_step(step)?, &event.after];
+    let [waited, hurried] = terms.map(|it| it.grade(cell).map(|it| it.entered));
+    judge.about(cell, terms).equal(step.name(), cell, &waited, &hurried);
     Some(())
 }
 
