@@ -61,13 +61,15 @@ pub(super) async fn read(teams: &Teams, session: &Session) -> Result<Vec<Latecom
     let mut found = Vec::new();
     for assignment in assignment::all(course, session).await? {
         let set_id = assignment.settings.as_ref().map_or("", |settings| &settings.team_set);
-        let is_partly_submitted =
-            assignment.counts.is_some_and(|counts| (1..counts.students).contains(&counts.submitted));
-        if is_partly_submitted && (assignment.team_set == *team_set || set_id == team_set) {
+        if is_partly_submitted(&assignment) && (assignment.team_set == *team_set || set_id == team_set) {
             found.extend(find(&summaries(&AssignmentRef::new(course, &assignment.slug), false, session).await?));
         }
     }
     Ok(found)
+}
+
+fn is_partly_submitted(assignment: &v1::Assignment) -> bool {
+    assignment.counts.is_some_and(|counts| (1..counts.students).contains(&counts.submitted))
 }
 
 /// Warns about the latecomers of the team that has changed, or else of all teams in the set.
@@ -81,11 +83,6 @@ pub(super) async fn warn_after_team_change(teams: &Teams, team: Option<&v1::Team
 
 /// Warns about the latecomers in the user's team. Call this after grading the user's work.
 pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Session) {
-    // A script that grades the whole class would read the whole class's work for each student.
-    if session.is_json() {
-        return;
-    }
-
     let is_user = |it: &v1::PersonRef| it.user_id == user || it.username.eq_ignore_ascii_case(user);
     for latecomer in of_assignment(hw, session).await.or_warn("the student's team").unwrap_or_default() {
         if latecomer.team.members.iter().any(is_user) {
@@ -95,7 +92,8 @@ pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Sessio
 }
 
 async fn of_assignment(hw: &AssignmentRef, session: &Session) -> Result<Vec<Latecomer>> {
-    if assignment::get(hw, session).await?.team_set.is_empty() {
+    let assignment = assignment::get(hw, session).await?;
+    if assignment.team_set.is_empty() || !is_partly_submitted(&assignment) {
         return Ok(Vec::new());
     }
     Ok(find(&summaries(hw, false, session).await?))
