@@ -87,17 +87,30 @@ fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
         }
         Kind::MarksUnused if warning.was_typed => Some(format!("To use them: grade clear {assignment} {user}")),
         Kind::MarksUnused => Some(format!("To see why: grade explain {assignment} {user}")),
+        Kind::Lowered if only_loses_late_days(warning) => {
+            Some(format!("Its late penalty has grown. To see why: grade explain {assignment} {user}"))
+        }
         _ => None,
     }
 }
 
-/// Returns the command that brings the earlier score back, or `None` if the score stays.
+/// Returns true if the score falls although neither the work nor its raw score or waiver changes.
+fn only_loses_late_days(warning: &v1::ScoreWarning) -> bool {
+    let (Some(before), Some(after)) = (&warning.before, &warning.after) else { return false };
+    let facts = |grade: &v1::Grade| (grade.entered_score, grade.attempt, grade.late_waived);
+    warning.former_attempt == 0 && facts(before) == facts(after)
+}
+
+/// Returns the command that brings the earlier score back, if there is one.
 fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
     let assignment = format!("{course}/{}", warning.assignment_slug);
     let user = username(warning);
     let work = format!("{assignment} {user}");
     match warning.kind() {
-        Kind::Excused | Kind::MarksUnused => return None,
+        Kind::Excused => return Some(format!("extend set {assignment} --student {user} --excused false")),
+        Kind::MarksUnused => return None,
+        // Typing the same raw score again would not bring the late days back.
+        Kind::Lowered if only_loses_late_days(warning) => return None,
         Kind::HidesCalculated | Kind::CurveRemoved
             if warning.after.as_ref().is_some_and(is_by_person) && !warning.was_typed =>
         {
