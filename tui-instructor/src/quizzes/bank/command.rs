@@ -192,11 +192,12 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: bool, lower: boo
         return session.show(json!({ "version": before.version }), || format!("{item} is unchanged."));
     }
     let update = Update { regrade, lower, ..Update::new(&item.course, &before, content) };
-    let Updated { version, old_key_quizzes, is_regraded } = update.apply(session).await?;
+    let Updated { version, old_key_quizzes, is_regraded, assistant_note } = update.apply(session).await?;
     let value = json!({ "version": version, "old_key_quizzes": old_key_quizzes, "regraded": is_regraded });
     session.show(value, || {
         let regraded = if is_regraded { format!(" Regraded {}.", old_key_quizzes.join(", ")) } else { String::new() };
-        format!("Saved {item} as version {version}.{regraded}")
+        let note = assistant_note.map(|note| format!(" {note}.")).unwrap_or_default();
+        format!("Saved {item} as version {version}.{regraded}{note}")
     })
 }
 

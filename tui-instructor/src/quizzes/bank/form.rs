@@ -77,7 +77,7 @@ pub(super) fn update_job(course: &str, item: &v1::Item, content: ItemContent) ->
         let attempts = match saved.old_key_quizzes.join(", ") {
             quizzes if quizzes.is_empty() => "Earlier attempts keep their version".into(),
             quizzes if saved.is_regraded => format!("Regraded {quizzes}"),
-            quizzes => format!("Not regraded: {quizzes}"),
+            quizzes => saved.assistant_note.unwrap_or_else(|| format!("Not regraded: {quizzes}")),
         };
         cx.toast(Tone::Good, format!("Saved as version {}. {attempts}.", saved.version));
     })

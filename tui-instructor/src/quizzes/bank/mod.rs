@@ -141,6 +141,8 @@ pub struct Updated {
     /// The quizzes with attempts that were scored by the old answer key.
     old_key_quizzes: Vec<String>,
     is_regraded: bool,
+    /// What to tell a TA, who may correct an answer key but not regrade.
+    assistant_note: Option<String>,
 }
 
 impl Update {
@@ -158,12 +160,6 @@ impl Update {
     /// Returns true if the quizzes were regraded.
     async fn offer_regrade(&self, response: &v1::UpdateItemResponse, session: &Session) -> Result<bool> {
         let quizzes = &response.old_key_quizzes;
-        if !self.regrade && Box::pin(is_only_assistant(&self.request.course, session)).await? {
-            let names = quizzes.join(", ");
-            session.note(&format!("Attempts in {names} keep the old answer key. Ask an instructor to regrade them."));
-            return Ok(false);
-        }
-
         let consent = ConsentArgs { lower: self.lower, ..ConsentArgs::default() };
         if self.regrade || rule_change::user(consent, session).ask(Question::regrade(quizzes)).await? == Answer::Yes {
             return match rule_change::apply_all(regrades(&self.request, response), consent, false, session).await {
@@ -191,13 +187,26 @@ impl Change for Update {
     async fn apply(self, session: &Session) -> Result<Updated> {
         check_server(self.request.content.as_slice(), session).await?;
         let response = session.call(self.request.clone()).await?;
-        let is_regraded = !response.old_key_quizzes.is_empty() && self.offer_regrade(&response, session).await?;
+        let has_old_key = !response.old_key_quizzes.is_empty();
+
+        let mut assistant_note = None;
+        if has_old_key && !self.regrade && Box::pin(is_only_assistant(&self.request.course, session)).await? {
+            let names = response.old_key_quizzes.join(", ");
+            assistant_note = Some(format!("Ask an instructor to regrade {names} by the new answer key"));
+        }
+
+        let is_regraded = has_old_key && assistant_note.is_none() && self.offer_regrade(&response, session).await?;
         if is_regraded {
             for quiz in &response.old_key_quizzes {
                 score_notes::warn_about_typed(&AssignmentRef::new(&self.request.course, quiz), session).await;
             }
         }
-        Ok(Updated { version: response.version, old_key_quizzes: response.old_key_quizzes, is_regraded })
+        Ok(Updated {
+            version: response.version,
+            old_key_quizzes: response.old_key_quizzes,
+            is_regraded,
+            assistant_note,
+        })
     }
 }
 

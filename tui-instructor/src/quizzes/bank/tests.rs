@@ -50,7 +50,12 @@ fn corrected_answer_key_says_whether_quizzes_were_regraded() {
     for (is_regraded, message) in [(true, "version 2. Regraded quiz1."), (false, "version 2. Not regraded: quiz1.")] {
         let (mut program, _) = start_and_press("enter b e");
         program.keys("! ctrl-s");
-        program.answer_change::<Update>(Ok(Updated { version: 2, old_key_quizzes: vec!["quiz1".into()], is_regraded }));
+        program.answer_change::<Update>(Ok(Updated {
+            version: 2,
+            old_key_quizzes: vec!["quiz1".into()],
+            is_regraded,
+            assistant_note: None,
+        }));
         program.assert_shows(message);
     }
 }
