@@ -40,12 +40,12 @@ impl Given {
             if event.before.grade(change.cell) == change.new {
                 continue;
             }
-            // Scoring a quiz's essay hands the grade back to the quiz. An undo may restore an automatic score, and so may
-            // removing a mark of attendance or the last score of a rubric.
+            // An essay's score or a granted regrade hands the grade back to the quiz. An undo may restore an automatic
+            // score, and so may removing a mark of attendance or the last score of a rubric.
             let is_automatic = matches!(route, "undo" | "clear")
                 || (route == "attendance" && event.step.fields["presence"].is_null())
                 || (route == "rubric" && event.after.takes(change.cell.assignment, SubmissionType::Quiz))
-                || (route == "rubric"
+                || (matches!(route, "rubric" | "regrade")
                     && change.new.is_some_and(|it| matches!(it.origin, Origin::Automatic | Origin::Missing)));
             if change.new.is_none() || is_automatic {
                 self.0.remove(&change.cell);
