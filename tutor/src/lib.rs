@@ -37,6 +37,7 @@ pub mod facts;
 pub mod fences;
 #[cfg(test)]
 mod fixture;
+pub mod form;
 pub mod host;
 pub mod instructions;
 pub mod leaks;
@@ -55,3 +56,4 @@ pub mod service;
 pub mod stream;
 pub mod task;
 mod translation;
+mod trial;

@@ -10,6 +10,7 @@ use serde::Deserialize;
 
 use crate::choice::{Choice, DEFAULT_MODEL};
 use crate::client::{Api, Client as Ollama, ClientError as OllamaError, Limits, Server};
+use crate::form::Form;
 use crate::host;
 use crate::policy::Level;
 use crate::quota::{Quota, Quotas};
@@ -134,7 +135,16 @@ impl OllamaConfig {
     pub fn settings(&self) -> Model {
         let OllamaConfig { model, context, answer, temperature, threads, cloud, .. } = self.clone();
         let threads = Some(threads).filter(|threads| *threads > 0);
-        Model { name: model, context, answer, temperature, threads, cloud, thinking: Thinking::Unable }
+        Model {
+            name: model,
+            context,
+            answer,
+            temperature,
+            threads,
+            cloud,
+            thinking: Thinking::Unable,
+            form: Form::USUAL,
+        }
     }
 }
 
