@@ -95,6 +95,12 @@ fn non_chat_response(path: &str, request: &Value, shared: &Shared) -> Option<Val
             lock(&shared.embedded).extend(texts.iter().map(|text| (*text).to_owned()));
             json!({"embeddings": texts.into_iter().map(embed).collect::<Option<Vec<_>>>()?})
         }
+        ("/v1/embeddings", Some(embed)) => {
+            // The API promises indices, but no order.
+            let texts = request["input"].as_array()?.iter().enumerate().rev();
+            let items = texts.map(|(index, text)| json!({"index": index, "embedding": text.as_str().and_then(embed)}));
+            json!({"data": items.collect::<Vec<_>>()})
+        }
         _ => json!({"done": true}),
     })
 }

@@ -95,6 +95,8 @@ pub struct OllamaConfig {
     pub require_test: Option<bool>,
     /// The name of the embedding model. The model is used only if it is installed. An empty name disables embeddings.
     pub embedding: String,
+    /// The URL of the OpenAI-compatible server with the embedding model, if that is not `url`.
+    pub embedding_url: Option<String>,
     /// The language model's context length, in tokens.
     pub context: usize,
     /// The maximum answer length, in tokens.
@@ -122,12 +124,27 @@ impl OllamaConfig {
 
     /// Creates a client for the server.
     pub fn client(&self) -> Result<Ollama, ConfigError> {
+        self.client_at(&self.url)
+    }
+
+    /// Creates a client for the embedding model's server. Returns `None` if embeddings are off or not allowed there.
+    ///
+    /// That server reads every passage and question. A gateway on loopback can forward to a cloud, so `cloud` rules
+    /// out every OpenAI-compatible server.
+    pub fn embedding_client(&self) -> Result<Option<Ollama>, ConfigError> {
+        let client = self.client_at(self.embedding_url.as_ref().unwrap_or(&self.url))?;
+        let is_own = !self.cloud && (self.own_server || host::is_loopback(client.url()));
+        let is_allowed = self.api == Api::Ollama || is_own;
+        Ok((is_allowed && !self.embedding.is_empty()).then_some(client))
+    }
+
+    fn client_at(&self, address: &str) -> Result<Ollama, ConfigError> {
         let read = |path: &PathBuf| {
             std::fs::read_to_string(path).map_err(|source| ConfigError::Unreadable { path: path.clone(), source })
         };
         let token = self.token_file.as_ref().map(read).transpose()?;
         let token = token.as_deref().map(str::trim);
-        let server = Server { address: &self.url, api: self.api, token, ca: self.ca.as_deref() };
+        let server = Server { address, api: self.api, token, ca: self.ca.as_deref() };
         Ok(Ollama::for_server(server, Limits::COLD.connect)?)
     }
 
@@ -162,6 +179,7 @@ impl Default for OllamaConfig {
             model_is_named: false,
             require_test: None,
             embedding: "all-minilm".into(),
+            embedding_url: None,
             context: 4_096,
             answer: 512,
             temperature: 0.2,
@@ -292,6 +310,11 @@ impl Config {
                 "programs can't call listen = \"{}\"; set `address` to one that they can call",
                 self.listen
             ));
+        }
+        if self.ollama.embedding_url.is_some() && self.ollama.api == Api::Ollama {
+            return invalid(
+                "ollama.embedding_url needs api = \"openai\"; Ollama serves both models at ollama.url".into(),
+            );
         }
         let OllamaConfig { context, answer, parallel, .. } = self.ollama;
         if answer == 0 || context < answer * 2 {
@@ -427,6 +450,22 @@ mod tests {
         ] {
             let choice = load(&format!("{MINIMAL}[ollama]\n{keys}")).expect("usable").choice();
             assert_eq!((choice.is_automatic, choice.requires_test), expected, "{keys}");
+        }
+    }
+
+    /// Creating a client sends nothing.
+    #[test]
+    fn embeddings_stay_on_own_servers() {
+        for (keys, is_allowed) in [
+            ("", true),
+            ("cloud = true", false),
+            ("cloud = true\nown_server = true", false),
+            ("embedding_url = 'http://models.invalid'", false),
+            ("embedding_url = 'http://models.invalid'\nown_server = true", true),
+        ] {
+            let config =
+                load(&format!("{MINIMAL}[ollama]\napi = 'openai'\nurl = 'http://127.0.0.1:1'\n{keys}")).unwrap();
+            assert_eq!(config.ollama.embedding_client().unwrap().is_some(), is_allowed, "{keys}");
         }
     }
 }

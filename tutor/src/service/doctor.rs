@@ -255,7 +255,7 @@ async fn check_model(config: &Config, ollama: &Ollama, report: &mut impl FnMut(F
         return None;
     }
     report(passed(settings.server_name(), format!("answers at {}", settings.address())));
-    if let Some(finding) = check_embedding(&settings.embedding, ollama).await {
+    if let Some(finding) = check_embedding(settings).await {
         report(finding);
     }
 
@@ -276,12 +276,22 @@ async fn check_model(config: &Config, ollama: &Ollama, report: &mut impl FnMut(F
 }
 
 /// Checks the embedding model, if one is configured. The tutor also works without one.
-async fn check_embedding(name: &str, ollama: &Ollama) -> Option<Finding> {
+pub(super) async fn check_embedding(settings: &OllamaConfig) -> Option<Finding> {
     const SUBJECT: &str = "search";
-    if name.is_empty() || ollama.api() != Api::Ollama {
-        return None;
-    }
-    Some(match Embedder::find(ollama, name).await {
+    let name = &settings.embedding;
+    let client = match settings.embedding_client() {
+        Ok(Some(client)) => client,
+        Ok(None) if name.is_empty() => return None,
+        Ok(None) => {
+            return Some(passed(SUBJECT, "by words alone; embeddings need loopback or own_server, and no cloud"));
+        }
+        Err(error) => return Some(failed(SUBJECT, format!("ollama.embedding_url: {error}"))),
+    };
+    Some(match Embedder::find(&client, name).await {
+        Ok(None) if settings.api == Api::OpenAi => passed(
+            SUBJECT,
+            format!("by words alone; the server has no {name} (ollama.embedding, ollama.embedding_url)"),
+        ),
         Ok(Some(_)) => passed(SUBJECT, format!("by words, and by meaning with {name}")),
         Ok(None) => {
             passed(SUBJECT, format!("by words alone; to search by meaning, too, get {name}: lectern-tutor setup"))

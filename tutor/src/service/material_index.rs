@@ -506,8 +506,7 @@ mod tests {
 
     /// Opens an index without an embedding model.
     fn open(folder: &Path) -> MaterialIndex {
-        let unused = crate::client::Client::new("http://127.0.0.1:1", UNREADABLE_RETRY_DELAY).expect("an address");
-        MaterialIndex::open(folder, SemanticRanker::new(unused, String::new(), folder.into())).expect("an index")
+        MaterialIndex::open(folder, SemanticRanker::new(None, String::new(), folder.into())).expect("an index")
     }
 
     fn page(number: u32, text: &str) -> v1::Page {

@@ -103,6 +103,10 @@ async fn set_up(args: &SetupArgs) -> Result<(), SetupError> {
     output::note(&format!("Trying {}. Without a GPU, this can take a few minutes.", chosen.model.name));
     let timeouts = config.as_ref().map_or(Limits::COLD, Config::timeouts);
     let mut warn = |it: Finding| report(&Finding { ok: true, is_warning: it.is_warning || !it.ok, ..it });
+    if let Some(search) = doctor::check_embedding(&settings).await {
+        warn(search);
+    }
+
     let tried = doctor::try_model(&choice, timeouts, &client, &mut chosen, &mut warn).await;
     match &tried {
         Ok(()) => {}
