@@ -41,6 +41,7 @@ pub mod form;
 pub mod host;
 pub mod instructions;
 pub mod leaks;
+mod markup;
 mod openai;
 pub mod pace;
 pub mod policy;

@@ -484,6 +484,7 @@ fn versioned_digest(material: &v1::Material) -> Vec<u8> {
     let mut digest = material.file.as_ref().map(|file| file.digest.clone()).unwrap_or_default();
     let is_docx = material.file.as_ref().is_some_and(|file| lectern_extract::is_docx(&file.name));
     digest.extend((is_docx || material.kind() == v1::MaterialKind::Pdf).then_some(lectern_extract::TEXT_VERSION));
+    digest.extend((material.kind() == v1::MaterialKind::Markdown).then_some(crate::markup::VERSION));
     digest
 }
 
