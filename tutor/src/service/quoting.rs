@@ -155,7 +155,8 @@ impl<'a> Hit<'a> {
     }
 
     fn quote(&self, range: &Range<usize>) -> Quotation {
-        let text = format!("{}\n\n{}\n\n— {}", self.heading(), self.outline.markdown(range), source(self.passage));
+        let body = self.outline.markdown(&self.outline.with_list(range.clone()));
+        let text = format!("{}\n\n{body}\n\n— {}", self.heading(), source(self.passage));
         Quotation { text, remark: String::new(), position: self.position }
     }
 
