@@ -138,6 +138,26 @@ fn extreme_programs_get_bounded_traces() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
+fn traces_show_changed_parts_and_shared_objects() {
+    let fixture = programs(&[
+        ("cell", "board = [[0] * 20 for _ in range(20)]\nboard[9][8] = 7"),
+        ("rows", "board = [[0] * 8] * 8\nboard[0][3] = 7"),
+        ("field", "class A:\n    items = []\n    __eq__ = exit\na = A()\na.items.append(1)"),
+        ("default", "def add(bag=[]):\n    bag.append(1)\nadd()"),
+    ]);
+    let expected = [
+        "board[9][8] = 7",
+        "board[0][3] = 7; board[0], board[1] and 6 more are the same object",
+        "a.items = [1]; a.items and A.items are the same object",
+        "bag = [1]; bag and the default argument are the same object",
+    ];
+    for (test, effects) in traced_tests(&fixture).iter().zip(expected) {
+        assert!(trace(test).unwrap().steps.iter().any(|step| step.effects().join("; ") == effects), "{test}");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
 fn trace_is_a_separate_run_of_visible_tests() {
     // The program counts its runs in a file, and would pass under a tracer.
     let code =

@@ -21,8 +21,9 @@ use crate::safe_folder::Folder;
 use crate::{Bundle, Environment, Limits, Outcome, Runner, Status, Test, Visibility, Work};
 
 /// The recorder's modules.
-const MODULES: [(&str, &str); 4] = [
+const MODULES: [(&str, &str); 5] = [
     ("sitecustomize.py", include_str!("sitecustomize.py")),
+    ("lectern_heap.py", include_str!("lectern_heap.py")),
     ("lectern_recorder.py", include_str!("lectern_recorder.py")),
     ("lectern_source.py", include_str!("lectern_source.py")),
     ("lectern_values.py", include_str!("lectern_values.py")),

@@ -90,6 +90,12 @@ pub struct Step {
     /// The variables that the step assigned or changed.
     #[serde(skip_serializing_if = "is_default")]
     pub values: Vec<Variable>,
+    /// The changed parts of those variables, such as `board[4][3]`. A variable has all of its changes here, or none.
+    #[serde(skip_serializing_if = "is_default")]
+    pub changes: Vec<Variable>,
+    /// The names of each shared object that the step changed, or gave another name.
+    #[serde(skip_serializing_if = "is_default")]
+    pub shared: Vec<Vec<String>>,
     /// The calculations inside a `print`, and their results.
     #[serde(skip_serializing_if = "is_default")]
     pub parts: Vec<Variable>,
@@ -243,13 +249,39 @@ impl Step {
             },
         }
 
-        effects.extend(self.values.iter().map(|(name, value)| format!("{name} = {value}")));
+        effects.extend(self.assignments().into_iter().map(|(name, value)| format!("{name} = {value}")));
+        effects.extend(self.sharing());
         effects.extend(self.parts.iter().map(|(code, value)| format!("{code} is {value}")));
         if !self.output.is_empty() {
             effects.push(format!("printed {}", quote_output(&self.output)));
         }
         effects
     }
+
+    /// Returns the changed parts of each variable, or else the whole variable.
+    fn assignments(&self) -> Vec<&Variable> {
+        let mut assignments = Vec::new();
+        for variable in &self.values {
+            let parts: Vec<&Variable> = self.changes_of(&variable.0).collect();
+            assignments.extend(if parts.is_empty() { vec![variable] } else { parts });
+        }
+        assignments
+    }
+
+    fn changes_of(&self, name: &str) -> impl Iterator<Item = &Variable> {
+        self.changes.iter().filter(move |(path, _)| root(path) == name)
+    }
+
+    /// Says which names refer to one object.
+    fn sharing(&self) -> impl Iterator<Item = String> {
+        let groups = self.shared.iter().filter_map(|names| names.split_last());
+        groups.map(|(last, others)| format!("{} and {last} are the same object", others.join(", ")))
+    }
+}
+
+/// Returns the variable that a path such as `board[4][3]` or `self.items` starts with.
+fn root(path: &str) -> &str {
+    path.split(['[', '.']).next().unwrap_or_default()
 }
 
 fn plural(count: u32, noun: &str) -> String {

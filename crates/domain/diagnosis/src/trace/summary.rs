@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{End, Kind, Step, Trace, plural, quote_output, shorten};
+use super::{End, Kind, Step, Trace, plural, quote_output, root, shorten};
 use crate::SourceFile;
 use crate::syntax::is_name_char;
 
@@ -17,6 +17,8 @@ const MAX_VALUE_CHARS: usize = 48;
 const MAX_SENTENCE_CHARS: usize = 180;
 /// The size at which a list of values is cut to its first ones and its last, in characters.
 const MAX_SERIES_CHARS: usize = 40;
+/// The maximum number of one variable's parts in a sentence.
+const MAX_PARTS: usize = 3;
 
 /// All steps of one kind on one line.
 struct Fact<'a> {
@@ -83,6 +85,11 @@ fn by_relevance(facts: &[Fact<'_>], focus: usize) -> Vec<usize> {
     let mut order: Vec<usize> = facts.iter().position(|fact| fact.latest == focus).into_iter().collect();
     let mut latest_first: Vec<usize> = (0..facts.len()).collect();
     latest_first.sort_by_key(|at| std::cmp::Reverse(facts[*at].latest));
+
+    // A change to a shared object reaches variables that its line doesn't name.
+    let is_sharing = |at: &usize| facts[*at].steps.iter().any(|step| !step.shared.is_empty());
+    let sharing = latest_first.iter().copied().find(is_sharing).filter(|at| !order.contains(at));
+    order.extend(sharing);
 
     // Any condition may have decided the result, and the test's call has the input.
     let mut names: BTreeSet<&str> = BTreeSet::new();
@@ -218,16 +225,7 @@ impl Fact<'_> {
             effects.push(format!("`{condition}` was {results}{operands}"));
         }
 
-        let mut names: Vec<&str> = Vec::new();
-        for (name, _) in self.steps.iter().filter(|step| step.kind == Kind::Line).flat_map(|step| &step.values) {
-            if !names.contains(&&**name) {
-                names.push(name);
-            }
-        }
-        for name in names {
-            let value = |step: &Step| step.values.iter().find(|(it, _)| it == name).map(|(_, value)| clip(value));
-            effects.extend(self.series(value).map(|values| format!("{name} = {values}")));
-        }
+        effects.extend(self.assignments());
 
         let parts = &trace.steps[self.latest].parts;
         effects.extend(parts.iter().map(|(code, value)| format!("`{}` is {}", clip(code), clip(value))));
@@ -236,6 +234,30 @@ impl Fact<'_> {
         if !self.code.contains("input(") || self.latest == trace.focus {
             let printed = self.series(|step| (!step.output.is_empty()).then(|| quote_output(&clip(&step.output))));
             effects.extend(printed.map(|texts| format!("printed {texts}")));
+        }
+        effects
+    }
+
+    /// Lists the values of each variable that the line changed, and the objects that it shares.
+    fn assignments(&self) -> Vec<String> {
+        let steps = || self.steps.iter().filter(|step| step.kind == Kind::Line);
+        let mut paths: Vec<&str> = Vec::new();
+        for (path, _) in steps().flat_map(|step| step.assignments()) {
+            if !paths.contains(&path.as_str()) {
+                paths.push(path);
+            }
+        }
+
+        // Sharing comes first, because a long sentence loses its end.
+        let mut effects: Vec<String> = steps().rev().find_map(|step| step.sharing().next()).into_iter().collect();
+        for parts in paths.chunk_by(|one, next| root(one) == root(next)) {
+            for path in parts.iter().take(MAX_PARTS) {
+                let value = |step: &Step| step.assignments().iter().find(|it| it.0 == *path).map(|it| clip(&it.1));
+                effects.extend(self.series(value).map(|values| format!("{path} = {values}")));
+            }
+            if parts.len() > MAX_PARTS {
+                effects.push("…".into());
+            }
         }
         effects
     }

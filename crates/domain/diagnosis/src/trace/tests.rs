@@ -73,6 +73,21 @@ fn question_has_no_values_of_unsent_files() {
 }
 
 #[test]
+fn fold_lists_all_changed_parts_or_none() {
+    let folded = |changing: &[u32]| {
+        let mut trace = counting();
+        for step in trace.steps.iter_mut().filter(|step| changing.contains(&step.round)) {
+            step.values.push(("row".into(), "[…]".into()));
+            step.changes.push((format!("row[{}]", step.round), "7".into()));
+        }
+        let trace = trace.fold(100_000).unwrap();
+        trace.steps.iter().find(|step| step.kind == Kind::Fold).unwrap().effects().join("; ")
+    };
+    assert!(folded(&[20, 30]).contains("; row[20] = 7; row[30] = 7; printed"));
+    assert!(folded(&[20, 21, 22, 23, 24, 25, 26, 27]).contains("; row = […]; printed"));
+}
+
+#[test]
 fn bad_json_names_its_reason() {
     assert_eq!(Trace::parse(""), Err(NoTrace::OldRunner));
     assert_eq!(Trace::parse(&NoTrace::Script.to_json()), Err(NoTrace::Script));
