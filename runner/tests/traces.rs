@@ -199,26 +199,29 @@ fn crash_in_pytest_is_traced() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
-fn trace_shows_only_the_failed_run_of_its_own_test() {
+fn trace_follows_earlier_visible_tests() {
     if !system_can("python3 -c 'import pytest'") {
         return skip("this machine has no pytest");
     }
 
     let tests = "import a
 def test_double(): assert a.double(2) == 5
-def test_first_call(): assert len(a.calls) == 0 and a.double(1) == 2
 class TestSecret:
-    def test_double(self): assert a.double(4242) == 0";
+    def test_double(self): assert a.double(4242) == 0
+def test_first_call(): assert a.double(1) == 2 and a.calls == [1]
+def test_few_calls(): assert len(a.calls) < 3";
     let fixture = Fixture::new()
         .bundle("test_a.py", tests)
         .bundle("visibility.toml", "'TestSecret::test_double' = 'hidden'")
         .submission("a.py", "calls = []\ndef double(n):\n    calls.append(n)\n    return 2 * n");
     let tests = traced_tests(&fixture);
 
-    assert_eq!(tests.len(), 2);
-    assert!(trace(&tests[0]).is_ok(), "{}", tests[0]);
-    assert!(!tests[0].to_string().contains("4242"), "{}", tests[0]);
-    assert_eq!(trace(&tests[1]), Err(NoTrace::NothingRecorded), "it passes when it runs alone");
+    assert_eq!(tests.len(), 3);
+    for (test, calls) in tests.iter().zip(["[2]", "[2, 1]"]) {
+        let json = trace(test).unwrap().to_json();
+        assert!(json.contains(calls) && !json.contains("4242"), "{json}");
+    }
+    assert_eq!(trace(&tests[2]), Err(NoTrace::Passes), "it only fails after the hidden test");
 }
 
 #[test]

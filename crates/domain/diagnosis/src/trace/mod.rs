@@ -130,6 +130,8 @@ pub enum NoTrace {
     Script,
     /// None of the student's lines ran, or the run was killed.
     NothingRecorded,
+    /// The test didn't fail again, either alone or after the earlier visible tests.
+    Passes,
     /// Earlier tests have used up the run's traces.
     TooManyFailures,
     /// The runner or the server is from before traces.
@@ -145,6 +147,7 @@ impl fmt::Display for NoTrace {
             Self::OtherLanguage => f.write_str("only Python is traced"),
             Self::Script => f.write_str("your instructor's own script runs it"),
             Self::NothingRecorded => f.write_str("it recorded no line of your Python files"),
+            Self::Passes => f.write_str("it passed when it ran again on its own"),
             Self::TooManyFailures => write!(f, "only the first {MAX_TRACED_TESTS} failed tests get one"),
             Self::OldRunner => f.write_str("the runner or the server is older than version 0.6"),
             Self::Unreadable => f.write_str("this version can't read it"),
@@ -189,6 +192,9 @@ impl Trace {
 
     /// Reads the tracer's JSON, whose steps refer to `files`. The student's code could have written it.
     pub fn parse_recording(json: &[u8], files: &[String]) -> Result<Self, NoTrace> {
+        if let Ok(Missing { missing: NoTrace::Passes }) = serde_json::from_slice(json) {
+            return Err(NoTrace::Passes);
+        }
         let recorded: Self = serde_json::from_slice(json).map_err(|_| NoTrace::NothingRecorded)?;
         Self { files: files.into(), focus: 0, ..recorded }.validated().map_err(|_| NoTrace::NothingRecorded)
     }
