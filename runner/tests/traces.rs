@@ -54,8 +54,11 @@ fn assert_summaries(mut fixture: Fixture, bugs: &[&Bug]) {
     }
 
     let tests = traced_tests(&fixture);
-    let traces = tests.iter().map(|test| trace(test).unwrap_or_else(|reason| panic!("{reason}: {test}")));
-    let mut found: Vec<_> = traces.map(|trace| (trace.files[0].clone(), summary(&trace, &files))).collect();
+    let summarise = |test: &Value| {
+        let trace = trace(test).unwrap_or_else(|reason| panic!("{reason}: {test}"));
+        (trace.files[0].clone(), summary(&trace, &files, test["output"].as_str().unwrap()))
+    };
+    let mut found: Vec<_> = tests.iter().map(summarise).collect();
     let mut expected: Vec<_> = bugs.iter().map(|bug| (file(bug).name, bug.summary.trim().to_owned())).collect();
     found.sort();
     expected.sort();

@@ -1,7 +1,7 @@
 //! The screen that explains a failed test, and lets the student ask the tutor or the staff about it.
 
 use crossterm::event::MouseEvent;
-use lectern_diagnosis::{Cause, diagnose};
+use lectern_diagnosis::{Cause, diagnose_run};
 use lectern_proto::v1::AskedOf;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
@@ -27,6 +27,8 @@ use crate::checks::failed_test::{describe_sending, to_request, visible_output};
 pub struct DiagnosisScreen {
     failed: FailedTest,
     files: Live<TestedFiles>,
+    /// The trace, which the explanation doesn't wait for.
+    traced: Live<TracedTest>,
     /// The explanation, in Markdown.
     diagnosis: String,
     /// The trace that a question waits for, and whom the question is for.
@@ -40,6 +42,7 @@ impl DiagnosisScreen {
     pub fn new(failed: FailedTest) -> Self {
         Self {
             files: Live::new(TestedFiles::of(&failed)),
+            traced: Live::new(TracedTest::for_question(&failed)),
             failed,
             diagnosis: String::new(),
             asking: None,
@@ -102,7 +105,7 @@ impl Screen<Student> for DiagnosisScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        vec![&mut self.files]
+        vec![&mut self.files, &mut self.traced]
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -125,8 +128,13 @@ impl Screen<Student> for DiagnosisScreen {
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
         self.confirm_question(cx);
         let output = self.output();
-        if let Some(files) = self.files.arrived() {
-            let mut diagnosis = diagnose(&output, files);
+        let has_new_files = self.files.arrived().is_some();
+        let has_new_trace = self.traced.arrived().is_some();
+        if (has_new_files || has_new_trace)
+            && let Some(files) = self.files.value()
+        {
+            let trace = self.traced.value().and_then(|traced| traced.trace.as_ref().ok());
+            let mut diagnosis = diagnose_run(&output, files, trace);
             // Without an explanation, the output is all that the student has, and its end often says most.
             if diagnosis.cause == Cause::Unknown && diagnosis.explanation.is_empty() {
                 diagnosis.evidence = output.lines().filter(|line| !line.trim().is_empty()).map(Into::into).collect();

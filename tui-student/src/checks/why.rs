@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use lectern_client::outbox::is_cluster_unavailable;
-use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose};
+use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose_run};
 use lectern_features::checks::check;
 use lectern_features::messages::tutor;
 use lectern_proto::v1;
@@ -87,13 +87,13 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let FailedResult { test, report, files, .. } = &found;
 
     let visible = failed_test::visible_output(test, report);
+    let traced = found.trace(assignment, QUESTION_TIMEOUT, session).await;
     if args.tutor {
-        let traced = found.trace(assignment, QUESTION_TIMEOUT, session).await;
         let question = traced.question(args.question.as_deref().unwrap_or_default(), &test.name, &visible);
         return ask_tutor(assignment, &question, session).await;
     }
 
-    let diagnosis = diagnose(&visible, files);
+    let diagnosis = diagnose_run(&visible, files, traced.trace.as_ref().ok());
     let failed: Vec<&v1::TestResult> = report.tests.iter().filter(|test| !test.passed).collect();
     let names: Vec<&str> = failed.iter().map(|it| &*it.name).collect();
     let value =
@@ -175,6 +175,7 @@ fn to_json(diagnosis: &Diagnosis) -> Value {
     json!({
         "cause": diagnosis.cause.name(), "summary": diagnosis.summary, "evidence": diagnosis.evidence,
         "explanation": diagnosis.explanation, "lines": lines, "question": diagnosis.question, "hint": diagnosis.hint,
+        "trace": diagnosis.trace.lines().collect::<Vec<_>>(),
     })
 }
 

@@ -29,11 +29,18 @@ struct Fact<'a> {
 }
 
 /// Returns the lines and values that matter in a trace, in about 100 tokens. It quotes only the student's own code.
-pub fn summary(trace: &Trace, files: &[SourceFile]) -> String {
+///
+/// `test_output` is the failed test's message.
+pub fn summary(trace: &Trace, files: &[SourceFile], test_output: &str) -> String {
+    // Many functions are meant to return nothing. A doctest calls `None` "nothing".
+    let is_about_none = test_output.contains("None") || test_output.contains("Got nothing");
     let facts = collect(trace, files);
     let mut chosen: Vec<(usize, String)> = Vec::new();
     let mut size = 0;
     for at in by_relevance(&facts, trace.focus) {
+        if facts[at].lacks_return() && !is_about_none {
+            continue;
+        }
         let Some(mut sentence) = facts[at].sentence(trace) else { continue };
         shorten(&mut sentence, MAX_SENTENCE_CHARS);
         if chosen.is_empty() || size + sentence.chars().count() <= MAX_CHARS {
@@ -148,6 +155,12 @@ impl Fact<'_> {
         self.steps.iter().any(|step| step.holds.is_some() || step.round > 0)
     }
 
+    /// Returns true if a function ended here without a `return` statement.
+    fn lacks_return(&self) -> bool {
+        let gives_none = self.steps.iter().all(|step| step.kind == Kind::Return && step.text == "None");
+        gives_none && !names_in(self.code).any(|word| word == "return")
+    }
+
     fn is_idle(&self) -> bool {
         self.steps.iter().all(|step| step.kind == Kind::Line && step.effects().is_empty())
     }
@@ -183,7 +196,8 @@ impl Fact<'_> {
 
         Some(match first.kind {
             Kind::Call => format!("called {}", self.series(|step| Some(format!("{}({})", step.name, step.text)))?),
-            Kind::Return if last.text == "None" && !names_in(self.code).any(|word| word == "return") => {
+            Kind::Return if self.lacks_return() && first.name == "__init__" => return None,
+            Kind::Return if self.lacks_return() => {
                 format!("{} ended without `return`, so it gave None", first.name)
             }
             Kind::Return => format!("{place} returned {}", self.series(|step| Some(clip(&step.text)))?),

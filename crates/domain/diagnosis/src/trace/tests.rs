@@ -58,7 +58,7 @@ fn long_loop_keeps_its_ends_and_the_focus() {
 fn summary_counts_folded_rounds() {
     let file = SourceFile { name: "a.py".into(), text: "for i in range(1, 101):\n    print(i)".into() };
     let trace = Trace { focus: 200, ..counting() }.fold(1_500).unwrap();
-    let summary = summary(&trace, &[file]);
+    let summary = summary(&trace, &[file], "");
     assert!(summary.starts_with("line 1: the loop ran 100 times; i = 1, 2, 3, …, then 100\n"), "{summary}");
 }
 
@@ -85,6 +85,26 @@ fn fold_lists_all_changed_parts_or_none() {
     };
     assert!(folded(&[20, 30]).contains("; row[20] = 7; row[30] = 7; printed"));
     assert!(folded(&[20, 21, 22, 23, 24, 25, 26, 27]).contains("; row = […]; printed"));
+}
+
+#[test]
+fn none_is_mentioned_only_if_the_failure_does() {
+    let files = [SourceFile { name: "a.py".into(), text: "x = 7".into() }];
+    let end = Step { kind: Kind::Return, name: "add".into(), text: "None".into(), ..line(1) };
+    let trace = Trace { focus: 2, ..program([assigns(1, "x", 7), end]) };
+    assert_eq!(summary(&trace, &files, "assert 7 == 8"), "line 1: x = 7");
+    assert!(summary(&trace, &files, "assert None == 8").ends_with("so it gave None"));
+}
+
+#[test]
+fn values_replace_guessed_lines() {
+    let files = [SourceFile { name: "a.py".into(), text: "x = 3 + 4\nprint(x)".into() }];
+    let trace = Trace { focus: 2, ..program([assigns(1, "x", 7), prints(2, "7\n")]) };
+    let shown = |trace| crate::diagnose_run("Expected:\n8\nActual:\n7", &files, trace).to_string();
+    assert!(shown(None).contains("Look at"));
+
+    let traced = shown(Some(&trace));
+    assert!(traced.contains("line 1: x = 7") && !traced.contains("Look at"), "{traced}");
 }
 
 #[test]
@@ -131,6 +151,6 @@ proptest! {
 
         let trace = Trace::parse(&json).unwrap();
         let file = SourceFile { name: "a.py".into(), text: "while a:\n  b = a\nprint(b)".into() };
-        prop_assert!(summary(&trace, &[file]).chars().count() < 400);
+        prop_assert!(summary(&trace, &[file], "None").chars().count() < 400);
     }
 }
