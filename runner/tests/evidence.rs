@@ -138,3 +138,11 @@ fn outdated_tool_is_named() {
 
     assert!(String::from_utf8_lossy(&output.stdout).contains("needs a newer tool"), "{output:?}");
 }
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn crash_of_the_starter_proves_nothing() {
+    let shown = verify(&shell_project("sh work.sh").bundle("work.sh", "kill -SEGV $$"));
+
+    assert!(shown.contains("no test was seen to fail"), "{shown}");
+}

@@ -31,6 +31,16 @@ const BUILD_MEMORY: u64 = 2 << 30;
 /// The number of failures outside the expected tests that a student sees.
 const MAX_OTHER_FAILURES: usize = 3;
 const MAX_LOG_BYTES: usize = 4_000;
+/// What a signal or an uncaught exception leaves in the output.
+const CRASH_SIGNS: [&str; 7] = [
+    "Segmentation fault",
+    "Floating point exception",
+    "Illegal instruction",
+    "Aborted",
+    "AddressSanitizer",
+    "Traceback (most recent call last)",
+    "Exception in thread",
+];
 /// What build tools print if a manifest asks for a later version of them.
 const OLD_TOOL_SIGNS: [&str; 8] = [
     "invalid go version",
@@ -102,8 +112,20 @@ fn has_started(ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> bo
         return true;
     }
 
+    // Stub code can also crash a driver that exits with 0 for any wrong answer.
+    let is_by_exit_code = reading.format == Format::ExitCode && !reading.tests.is_empty();
+    if is_by_exit_code && is_only_crash(&ended.output) {
+        return false;
+    }
+
     let has_run = !is_from_tool || reading.tests.iter().any(|test| test.status == Status::Passed);
     has_run && ended.limit_reached.is_none() && !shows_failed_build(&ended.output)
+}
+
+/// Returns true if a program has crashed before any check failed.
+fn is_only_crash(output: &str) -> bool {
+    let lower = output.to_lowercase();
+    CRASH_SIGNS.iter().any(|sign| output.contains(sign)) && !lower.contains("assert") && !output.contains("FAIL")
 }
 
 fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> Outcome {
