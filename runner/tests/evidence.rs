@@ -146,3 +146,16 @@ fn crash_of_the_starter_proves_nothing() {
 
     assert!(shown.contains("no test was seen to fail"), "{shown}");
 }
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn check_that_only_prints_its_failure_counts() {
+    let check = |code: &str| {
+        let work = format!("got=$n; trap '{code}' EXIT");
+        shell_project("sh test_n.sh 1 2").submission("work.sh", &work).check_with_solution(&[])
+    };
+
+    assert_eq!(check("echo FAIL: leak; exit 1").score(), "1");
+    assert_eq!(check("echo FAIL: leak").outcome["check"]["unreadable"], true);
+    assert_eq!(check("echo lookup failed").score(), "2");
+}

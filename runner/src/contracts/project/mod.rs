@@ -7,12 +7,14 @@ mod reruns;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::project::Project;
 use lectern_bundle::test_files::{file_name, name_some};
 use lectern_grading::points::POINT;
 use lectern_session::Result;
 
+use super::c::reports_failure;
 use super::classroom::shares;
 use super::reports::{Damage, Format, Reading, explanations, prove};
 use super::size::check_tests;
@@ -83,6 +85,9 @@ pub(crate) fn check(workspace: &Workspace, project: &Project) -> Result<Outcome>
         reruns::go_past_failures(commands, &mut ended, &mut reading, expected)?;
         reruns::complete(commands, &ended, &mut reading, expected)?;
     }
+    if project.edition >= Edition::V0_7 && reading.format == Format::Verdicts {
+        weigh_other_verdicts(&ended, &mut reading, expected);
+    }
     // An endless loop that prints has reached a limit, and that is a result.
     if let Some(damage) = reading.damage.filter(|_| ended.limit_reached.is_none()) {
         return Ok(unreadable(damage, &ended, &reading, expected));
@@ -100,6 +105,24 @@ pub(crate) fn run_once(workspace: &Workspace, project: &Project) -> Result<()> {
         commands.run(&project.scripts.test, *workspace.limits())?;
     }
     Ok(())
+}
+
+/// Leaves only the `expected` tests if they have all passed, so that a failure of the command counts.
+///
+/// Hand-written tests may print some checks only if they fail. If the command succeeds all the same, such a line can't
+/// be told from the submission's own output.
+fn weigh_other_verdicts(ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {
+    let names: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
+    let (own, others): (Vec<Test>, Vec<Test>) =
+        reading.tests.iter().cloned().partition(|test| names.contains(test.name.as_str()));
+    if !reruns::missing(&own, expected).is_empty() || own.iter().any(|test| test.status != Status::Passed) {
+        return;
+    }
+
+    if ended.failure.is_none() && others.iter().any(|test| reports_failure(&test.output)) {
+        reading.damage = Some(Damage::Garbled);
+    }
+    reading.tests = own;
 }
 
 /// Returns true if a failure of this run comes from its tests. Under make, a failed build has the same exit code.
@@ -136,11 +159,15 @@ fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &Expec
 
     let passed: Vec<Test> = reading.tests.iter().filter(|test| test.status == Status::Passed).cloned().collect();
     let others: Vec<&str> = reruns::missing(&passed, expected).iter().map(|(test, _)| test.name.as_str()).collect();
+    let rest = if others.is_empty() {
+        "Another line reports a failure".into()
+    } else {
+        format!("Failed or unreadable: {}", name_some(&others))
+    };
     let output = format!(
-        "{} of {} passed. Failed or unreadable: {}.\n{}",
+        "{} of {} passed. {rest}.\n{}",
         expected.0.len() - others.len(),
         lectern_text::count(expected.0.len(), "test", "tests"),
-        name_some(&others),
         describe(ended)
     );
     Outcome::Unreadable { reason: reason.into(), output }
