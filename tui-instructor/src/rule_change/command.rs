@@ -63,11 +63,13 @@ pub async fn send_as_is<Q: Call>(request: Q, session: &Session) -> Result<Q::Res
 
 /// Scales the typed scores if the user chose that, and prints the effect of the writes, which have been sent.
 pub(super) async fn finish(writes: &[Request], plan: &Plan, session: &Session) -> Result<()> {
-    if let Some(scaling) = plan.scaling.clone() {
-        send_as_is(scaling, session).await.map_err(|error| advise_on_scaling(error, plan))?;
+    let mut notes = notes(writes, plan);
+    if let Some(scaling) = &plan.scaling {
+        let scaled = send_as_is(scaling.clone(), session).await.map_err(|error| advise_on_scaling(error, plan))?;
+        notes.extend(undo::of_scaling(scaling, &scaled.change_id));
     }
     if !session.is_json() || plan.impact.as_ref().is_some_and(Impact::needs_warning) {
-        for note in notes(writes, plan) {
+        for note in notes {
             session.note(&note);
         }
     }
@@ -208,11 +210,6 @@ fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
         let frozen = text::count(impact.frozen, "grade is", "grades are");
         notes.push(format!(
             "{frozen} frozen above what the rules give.\nTo apply the rules: grade recalculate {course} --lower"
-        ));
-    }
-    if plan.scaling.is_some() {
-        notes.push(format!(
-            "Scaled the typed scores.\nTo undo that, run `grade undo {course}`, then set the old --points again."
         ));
     }
     if let (Some(from), Request::UpdateAssignment(update)) = (plan.unscaled_from, first) {
