@@ -85,6 +85,10 @@ pub fn add(course: &str, items: Vec<v1::ItemContent>) -> Add {
 
 /// Fails if an older server would silently drop a setting of these questions.
 async fn check_server(items: &[v1::ItemContent], session: &Session) -> Result<()> {
+    if items.iter().any(lectern_grading::quiz::has_practice_settings) {
+        let requirement = Requirement::new(Release::V0_7, "a question's `ignore_spaces`, `pools` or `source`");
+        rule_change::require(&requirement, session).await?;
+    }
     if items.iter().any(|item| item.case_sensitive) {
         rule_change::require(&Requirement::new(Release::V0_6, "a case-sensitive question"), session).await?;
     }
@@ -98,7 +102,7 @@ fn archive(course: &str, number: u32, archived: bool) -> v1::ArchiveItemRequest 
 
 /// Builds the request that releases questions for practice, or withdraws them.
 fn release(course: &str, items: Vec<u32>, withdraw: bool) -> v1::ReleaseItemsRequest {
-    v1::ReleaseItemsRequest { course: course.into(), items, withdraw }
+    v1::ReleaseItemsRequest { course: course.into(), items, withdraw, approve: false }
 }
 
 /// Returns how many questions students can practise after a release. An older server only says how many are released.
