@@ -186,10 +186,10 @@ pub enum ItemCommand {
         /// How many questions to draft.
         #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=20))]
         count: u32,
-        /// A topic for all questions.
+        /// A topic for all questions; by default the material's title, which quizzes' pools ignore.
         #[arg(long, default_value = "")]
         topic: String,
-        /// The difficulty of all questions, from 1 to 5.
+        /// The difficulty of all questions, from 1 to 5: 1 and 2 ask students to recall, 3 to apply, and 4 and 5 to reason.
         #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=5))]
         difficulty: u32,
     },

@@ -44,7 +44,8 @@ pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
         }
         ItemCommand::Draft { course, material, count, topic, difficulty } => {
             let course = course.to_string();
-            draft(v1::DraftItemsRequest { course, material, count, topic, difficulty }, session).await
+            draft(v1::DraftItemsRequest { course, material, count, topic, difficulty, passage: String::new() }, session)
+                .await
         }
         ItemCommand::Release(args) => release(args, false, session).await,
         ItemCommand::Withdraw(args) => release(args, true, session).await,
@@ -206,8 +207,13 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: bool, lower: boo
 async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> {
     session.require_token()?;
     let mut drafting = session.client().draft_items(&request).await?;
+    let topic = automatic_topic(&request, session).await?;
     let mut numbers = Vec::new();
-    while let Some(item) = drafting.next().await? {
+    while let Some(mut item) = drafting.next().await? {
+        if let Some(topic) = &topic {
+            item.topics = vec![topic.clone()];
+            item.set_pools(v1::ItemPools::WithoutTopic);
+        }
         let prompt = first_line(&item.prompt);
         let add = v1::CreateItemsRequest { drafted: true, ..super::add(&request.course, vec![item]).0 };
         let number = session.call(add).await?.first_number;
@@ -222,6 +228,15 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
              {course}/N` or `question archive {course}/N`."
         )
     })
+}
+
+/// Returns the topic for drafts that were given none. An older server couldn't keep it from enlarging a quiz's pool.
+async fn automatic_topic(request: &v1::DraftItemsRequest, session: &Session) -> Result<Option<String>> {
+    if !request.topic.is_empty() || !session.supports(lectern_proto::Release::V0_7).await? {
+        return Ok(None);
+    }
+    let get = v1::GetMaterialRequest { course: request.course.clone(), material: request.material.clone() };
+    Ok(session.call(get).await?.material.map(|material| super::topic_of(&material.title)))
 }
 
 async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result<()> {

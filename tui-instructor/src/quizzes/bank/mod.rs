@@ -235,3 +235,15 @@ fn regrades(update: &v1::UpdateItemRequest, response: &v1::UpdateItemResponse) -
 fn kind_label(content: &v1::ItemContent) -> String {
     kind_name(content.kind()).replace('_', " ")
 }
+
+/// Turns a material's title into a topic, such as `loops` for `Lecture 3: Loops`.
+fn topic_of(title: &str) -> String {
+    const UNITS: [&str; 9] = ["lecture", "week", "chapter", "part", "notes", "lesson", "unit", "day", "module"];
+    let title = title.to_lowercase();
+    let words: Vec<&str> = title.split_whitespace().collect();
+    let is_numbering = |word: &str| !word.contains(char::is_alphabetic);
+
+    let has_unit = matches!(words[..], [unit, number, ..] if UNITS.contains(&unit) && is_numbering(number));
+    let name: Vec<&str> = words.into_iter().skip(has_unit.into()).skip_while(|word| is_numbering(word)).collect();
+    if name.is_empty() { title } else { name.join(" ") }
+}

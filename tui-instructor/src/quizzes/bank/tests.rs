@@ -74,3 +74,9 @@ fn release_is_summarised_in_two_lines() {
     done.available = None;
     assert!(describe_release("ma101", &done).starts_with("Students can practise 17 questions"));
 }
+
+#[test]
+fn topic_drops_the_numbering_of_a_title() {
+    let titles = ["Lecture 3: Loops", "1.4 Strings", "Unit tests", "2D lists", "Week 2"];
+    assert_eq!(titles.map(super::topic_of), ["loops", "strings", "unit tests", "2d lists", "week 2"]);
+}
