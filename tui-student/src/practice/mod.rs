@@ -44,6 +44,20 @@ impl Query for ChosenStyle {
     }
 }
 
+/// Whether the course with this slug has questions to practise now.
+#[derive(Clone, Debug, PartialEq)]
+pub struct HasPractice(pub String);
+
+impl Query for HasPractice {
+    type Output = bool;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<bool> {
+        let request = v1::ListMasteryRequest { course: self.0.clone(), page_size: 1, ..Default::default() };
+        Ok(!session.call(request).await?.no_practice)
+    }
+}
+
 /// The next practice question. The server repeats it until it is answered.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NextQuestion {

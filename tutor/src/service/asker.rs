@@ -410,6 +410,7 @@ async fn fetch_mastery(
         let request = v1::ListMasteryRequest { course, page_size, page_token, ..Default::default() };
         let mut page = client.call(request).await?;
         all.topics.append(&mut page.topics);
+        all.topics_without_practice.append(&mut page.topics_without_practice);
         all.next_page_token = page.next_page_token;
     }
     Ok(all)

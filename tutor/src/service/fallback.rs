@@ -15,7 +15,7 @@ use crate::instructions::Style;
 use crate::quotation::escape;
 
 const NOT_FOUND: &str = "The tutor found no answer to this in the course's pages.";
-const NOTHING_MORE: &str = "That is all the tutor can find on this. Say \"quiz me\" to try it out, or ask a person.";
+const NOTHING_MORE: &str = "That is all the tutor can find on this. Ask about something else, or ask a person.";
 const NO_MORE_HINTS: &str =
     "The tutor has no more hints for this assignment. Ask about a term in its task, or ask a person.";
 

@@ -509,8 +509,10 @@ fn practice_drafts_are_approved_and_released_together() {
     // The second draft is for quizzes, so nothing is approved.
     assert!(class.send("tom", approve(vec![1, 2])).is_err());
     assert!(class.send("ada", next()).is_err());
+    assert!(first_page(&class, "ada", 1).no_practice);
 
     assert_eq!(class.send("tom", approve(vec![1])).unwrap().available, Some(1));
+    assert!(!first_page(&class, "ada", 1).no_practice);
     for (text, is_right) in [("[1,2]", true), ("[ 1 , 2 ]", true), ("[12]", false)] {
         let number = class.send("ada", next()).unwrap().question.unwrap().number;
         let answer = Some(v1::Answer { text: text.into(), ..Default::default() });
