@@ -14,7 +14,7 @@ use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
 use super::args::{FilterArgs, FormatArg, ItemCommand, ReleaseArgs};
-use super::{Questions, Update, Updated, import, kind_label};
+use super::{Questions, Update, Updated, generate, import, kind_label};
 use crate::ui::editor;
 use crate::ui::labels::first_line;
 
@@ -47,6 +47,8 @@ pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
             draft(v1::DraftItemsRequest { course, material, count, topic, difficulty, passage: String::new() }, session)
                 .await
         }
+        ItemCommand::Generate(args) => Box::pin(generate::command::generate(args, session)).await,
+        ItemCommand::Review(args) => generate::command::review(args, session).await,
         ItemCommand::Release(args) => release(args, false, session).await,
         ItemCommand::Withdraw(args) => release(args, true, session).await,
         ItemCommand::Edit { item, file, regrade, lower } => edit(&item, file.as_deref(), regrade, lower, session).await,
@@ -209,7 +211,7 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
     let mut drafting = session.client().draft_items(&request).await?;
     let topic = automatic_topic(&request, session).await?;
     let mut numbers = Vec::new();
-    while let Some(mut item) = drafting.next().await? {
+    while let Some(v1::DraftedItem { item: Some(mut item), .. }) = drafting.next().await? {
         if let Some(topic) = &topic {
             item.topics = vec![topic.clone()];
             item.set_pools(v1::ItemPools::WithoutTopic);

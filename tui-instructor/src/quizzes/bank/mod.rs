@@ -3,6 +3,7 @@
 pub mod args;
 pub mod command;
 pub mod form;
+pub mod generate;
 mod import;
 pub mod keys;
 pub mod screen;
@@ -35,7 +36,7 @@ pub enum Shelf {
     Active,
     /// The archived questions.
     Archive,
-    /// The questions that a language model drafted, and that nobody has approved yet.
+    /// The questions that were drafted, and that nobody has approved yet.
     Drafts,
 }
 

@@ -8,6 +8,7 @@ use crate::tests::{keys, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Questions| fake.if_busy(quizzes::items));
+    call.query(|_: &super::generate::PracticeDrafts| fake.if_busy(quizzes::items));
     call.query(|import: &PreviewImport| quizzes::preview(&import.course, &import.topics));
     call.change(|Add(request): &Add| v1::CreateItemsResponse {
         first_number: 4,
