@@ -62,7 +62,10 @@ async fn draft(
     let user = client.call(v1::WhoAmIRequest {}).await.map_err(refused)?.user.unwrap_or_default();
     let get = v1::GetMaterialRequest { course: course.slug.clone(), material: request.material.clone() };
     let material = client.call(get).await.map_err(refused)?.material.unwrap_or_default();
-    let asking = Requester { course: &course.slug, student: &user.user_id };
+
+    // One person's hourly quota is too small for a whole course, so it applies to each material.
+    let requester = format!("{}/{}", user.user_id, material.material_id);
+    let asking = Requester { course: &course.slug, student: &requester };
 
     if !request.passage.is_empty() {
         let item =
