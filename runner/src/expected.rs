@@ -13,6 +13,7 @@ use lectern_session::{Error, Result};
 use lectern_text as text;
 
 use crate::compiler_errors::{build_errors, compiler_errors, lines_about, shows_failed_build};
+use crate::contracts::project::pass_marks;
 use crate::contracts::unit_tests::BUILD_TEST;
 use crate::{Bundle, Environment, Limits, Origin, Outcome, Report, Runner, Status, Test, Work, truncate_middle};
 
@@ -61,7 +62,9 @@ impl Runner {
         let outcome = self.check(bundle, environment, &Work::of(solution), limits);
 
         bundle.test_list = match &outcome {
-            Ok(Outcome::Checked(report)) if report.origin == Origin::TestTool => TestList::Only(list(&report.tests)),
+            Ok(Outcome::Checked(report)) if report.origin == Origin::TestTool => {
+                TestList::Only(pass_marks::record(list(&report.tests), &report.log, bundle))
+            }
             _ => TestList::Any,
         };
         if bundle.expected_tests().is_some() {
@@ -173,8 +176,12 @@ impl Runner {
 }
 
 fn list(tests: &[Test]) -> ExpectedTests {
-    let expected =
-        |test: &Test| ExpectedTest { suite: test.suite.clone(), name: test.name.clone(), is_todo: test.max_score == 0 };
+    let expected = |test: &Test| ExpectedTest {
+        suite: test.suite.clone(),
+        name: test.name.clone(),
+        is_todo: test.max_score == 0,
+        prints: String::new(),
+    };
     ExpectedTests(tests.iter().map(expected).collect())
 }
 

@@ -159,3 +159,28 @@ fn check_that_only_prints_its_failure_counts() {
     assert_eq!(check("echo FAIL: leak").outcome["check"]["unreadable"], true);
     assert_eq!(check("echo lookup failed").score(), "2");
 }
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn only_the_tests_own_word_passes() {
+    for (code, score) in [("echo ok; got=2", "1"), ("echo input ok; exit 0", "0"), ("echo cache OK; got=$n", "3")] {
+        let run = shell_project("sh test_n.sh 1 2 3").submission("work.sh", code).check_with_solution(&[]);
+
+        assert_eq!(run.score(), score, "{code}");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn doubtful_exit_code_gets_no_score() {
+    let check = |code: &str| {
+        let fixture = shell_project("sh test_n.sh").bundle("test_n.sh", "n=2; . ./work.sh; [ $got = 2 ] && echo Done");
+        fixture.submission("work.sh", code).check_with_solution(&[])
+    };
+
+    for code in ["exit 0", "got=2; echo 'FAIL'"] {
+        assert_eq!(check(code).outcome["check"]["unreadable"], true, "{code}");
+    }
+    assert_eq!(check("got=2; printf here").score(), "1");
+    assert_eq!(check("got=3; echo 'FAIL'").score(), "0");
+}

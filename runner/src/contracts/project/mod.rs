@@ -1,6 +1,8 @@
 //! Runs a project's own test command, and scores its results by the tests of the solution's run.
 
 mod command;
+mod doubts;
+pub(crate) mod pass_marks;
 mod placement;
 mod reruns;
 
@@ -14,7 +16,6 @@ use lectern_bundle::test_files::{file_name, name_some};
 use lectern_grading::points::POINT;
 use lectern_session::Result;
 
-use super::c::reports_failure;
 use super::classroom::shares;
 use super::reports::{Damage, Format, Reading, explanations, prove};
 use super::size::check_tests;
@@ -85,8 +86,8 @@ pub(crate) fn check(workspace: &Workspace, project: &Project) -> Result<Outcome>
         reruns::go_past_failures(commands, &mut ended, &mut reading, expected)?;
         reruns::complete(commands, &ended, &mut reading, expected)?;
     }
-    if project.edition >= Edition::V0_7 && reading.format == Format::Verdicts {
-        weigh_other_verdicts(&ended, &mut reading, expected);
+    if project.edition >= Edition::V0_7 {
+        doubts::weigh(commands, &ended, &mut reading, expected);
     }
     // An endless loop that prints has reached a limit, and that is a result.
     if let Some(damage) = reading.damage.filter(|_| ended.limit_reached.is_none()) {
@@ -105,24 +106,6 @@ pub(crate) fn run_once(workspace: &Workspace, project: &Project) -> Result<()> {
         commands.run(&project.scripts.test, *workspace.limits())?;
     }
     Ok(())
-}
-
-/// Leaves only the `expected` tests if they have all passed, so that a failure of the command counts.
-///
-/// Hand-written tests may print some checks only if they fail. If the command succeeds all the same, such a line can't
-/// be told from the submission's own output.
-fn weigh_other_verdicts(ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {
-    let names: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
-    let (own, others): (Vec<Test>, Vec<Test>) =
-        reading.tests.iter().cloned().partition(|test| names.contains(test.name.as_str()));
-    if !reruns::missing(&own, expected).is_empty() || own.iter().any(|test| test.status != Status::Passed) {
-        return;
-    }
-
-    if ended.failure.is_none() && others.iter().any(|test| reports_failure(&test.output)) {
-        reading.damage = Some(Damage::Garbled);
-    }
-    reading.tests = own;
 }
 
 /// Returns true if a failure of this run comes from its tests. Under make, a failed build has the same exit code.
@@ -155,6 +138,7 @@ fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &Expec
     let reason = match damage {
         Damage::Garbled => "Some results are garbled, probably by output of the code.",
         Damage::Truncated => "Some results are lost, because the code prints more than 1 MiB.",
+        Damage::Unfinished => "The code seems to exit before the tests have finished.",
     };
 
     let passed: Vec<Test> = reading.tests.iter().filter(|test| test.status == Status::Passed).cloned().collect();

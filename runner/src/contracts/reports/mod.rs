@@ -23,6 +23,7 @@ use crate::expected::TestList;
 use crate::safe_folder::Folder;
 use crate::{Bundle, Origin, Report, Status, Test};
 pub use junit::{junit, junit_with};
+pub(crate) use noise::split_pass_word;
 pub use reading::{Damage, Format, Reading, Run};
 pub use tap::tap;
 pub(crate) use verdicts::explanations;

@@ -96,7 +96,7 @@ pub(super) fn read(output: &str, expected: &Names, has_succeeded: bool) -> Readi
         } else if let Some((name, is_passed)) = result {
             tests.push(Test::new(name, POINT, status(is_passed), if is_passed { "" } else { end }));
             is_in_failure = !is_passed;
-            may_be_noise = expected.contains_key(name) && text.contains("...");
+            may_be_noise = expected.contains_key(name) && (text.contains("...") || text.starts_with(name));
         } else if may_be_noise && contradicts_last(text, &tests) {
             tests.pop();
             damage = Some(Damage::Garbled);
