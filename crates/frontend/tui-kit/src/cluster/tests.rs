@@ -187,7 +187,7 @@ fn failed_poll_does_not_mark_servers_as_down() {
     history.record(None, 14_000);
     assert_eq!(history.roles[&2].last(), None);
     history.record(Some(&during_failover(16)), 16_000);
-    assert_eq!(messages(&history), ["No server is responding.", "The servers are back."]);
+    assert_eq!(messages(&history), ["No server is responding.", "A server is responding again."]);
 }
 
 #[test]
