@@ -34,6 +34,7 @@ pub(super) fn health(cluster: &Cluster, witness: Witness) -> Health {
 
     let assess = |&number: &u64| {
         let state = match leader {
+            _ if cluster.reachable() == 0 => NodeState::NoAnswer,
             _ if !facts.running.contains(&number) => NodeState::Down,
             _ if witness == Witness::Itself && facts.own(number).is_none() => NodeState::NoAnswer,
             _ if facts.has_hung_disk(number) => NodeState::Stalled,
