@@ -145,7 +145,7 @@ pub const ENTRIES: &[Entry] = &[
         .command("question import {} FILE")
         .keys(&[IMPORT_ITEMS]),
     Entry::new("Generate practice from the materials", COURSE, |it, cx| {
-        cx.push(PracticeDraftsScreen::generating(&it.course))
+        cx.push(PracticeDraftsScreen::generating(&it.course));
     })
     .words("generate questions with AI, exercises from lecture notes")
     .command("question generate {}")
