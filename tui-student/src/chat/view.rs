@@ -57,12 +57,11 @@ pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'
     canvas.lines(header, level);
 
     let width = if is_short { body.width.saturating_sub(MARKER_WIDTH) } else { body.width };
-    let lines = match &chat.dialogue {
-        Some(dialogue) => transcript(chat, dialogue, Rect { width, ..body }, ctx),
-        None => {
-            let quiz = if chat.has_practice == Some(true) { "\n- Quiz me" } else { "" };
-            markdown::generated(&format!("{WELCOME}{quiz}\n\n{PRIVACY}"), width, ctx)
-        }
+    let lines = if let Some(dialogue) = &chat.dialogue {
+        transcript(chat, dialogue, Rect { width, ..body }, ctx)
+    } else {
+        let quiz = if chat.has_practice == Some(true) { "\n- Quiz me" } else { "" };
+        markdown::generated(&format!("{WELCOME}{quiz}\n\n{PRIVACY}"), width, ctx)
     };
     chat.scroll.view(lines.len(), |at| lines[at].clone(), body, canvas);
     canvas.lines(hints, footer);
