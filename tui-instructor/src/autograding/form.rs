@@ -68,9 +68,10 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
             total: Some(wanted.total).filter(|total| *total != before.total),
             ..request(&target, Some(settings), before.version, form.text("reason"))
         };
-        Ok(Job::change(SetTests { request, tests, choices }, |warnings, cx| match &warnings[..] {
-            [] => cx.toast(Tone::Good, "The tests are set."),
-            _ => {
+        Ok(Job::change(SetTests { request, tests, choices }, |warnings, cx| {
+            if warnings.is_empty() {
+                cx.toast(Tone::Good, "The tests are set.");
+            } else {
                 let facts = vec![("Tests", "are set. Go back to see what a runner's trial finds.".to_owned())];
                 cx.push(DetailScreen::new("Notes on the tests", facts, warnings.join("\n\n")));
             }
