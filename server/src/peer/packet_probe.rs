@@ -20,41 +20,64 @@ use super::Hub;
 use super::dialer::{self, Traffic};
 
 const PATH: &str = "/lectern.internal.v1.PeerService/PacketProbe";
-const INTERVAL: Duration = Duration::from_secs(5);
-/// A link that takes longer for a small call is too busy to judge.
-const SMALL_TIMEOUT: Duration = Duration::from_secs(1);
-const LARGE_TIMEOUT: Duration = Duration::from_secs(3);
+/// The time between probes of a sound link. An election brings the next one forward.
+const INTERVAL: Duration = Duration::from_secs(30);
+/// The time between probes of a faulty link, or after an unclear result.
+const RETRY_INTERVAL: Duration = Duration::from_secs(5);
+/// Keeps probes out of an election's way, and limits their rate.
+const MIN_PAUSE: Duration = Duration::from_secs(1);
+/// How long the large call runs alone.
+const HEAD_START: Duration = Duration::from_secs(2);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Fills even a jumbo frame.
-const PADDING_BYTES: usize = 9_000;
+const LARGE_BYTES: usize = 9_000;
+/// Fits into a packet on any link.
+const SMALL_BYTES: usize = 900;
 
 /// Probes the link to a peer regularly, and publishes each clear result.
 pub(super) async fn watch(hub: &Hub, peer: NodeId, address: &str) -> Infallible {
+    let mut leadership = hub.shared.board.watch_leadership();
+    let probe = || timeout(PROBE_TIMEOUT, loses_large_packets(hub, peer, address));
     loop {
-        sleep(INTERVAL).await;
+        sleep(MIN_PAUSE).await;
+        leadership.mark_unchanged();
 
-        let mut verdict = loses_large_packets(hub, peer, address).await;
+        let mut verdict = probe().await.unwrap_or_default();
         if verdict == Some(true) {
-            // The peer may have frozen between the two calls.
-            verdict = loses_large_packets(hub, peer, address).await;
+            // Random loss can hold up one connection for seconds.
+            verdict = probe().await.unwrap_or_default();
         }
         if let Some(is_lossy) = verdict {
             hub.shared.board.set_large_packets_lost(peer, is_lossy);
         }
+
+        let pause = if verdict == Some(false) { INTERVAL } else { RETRY_INTERVAL };
+        let _ = timeout(pause, leadership.changed()).await;
     }
 }
 
-/// Returns whether a large call gets stuck where a small one passes. Returns `None` if the link has another fault.
+/// Returns whether the same bytes in small calls overtake a large call. A slow link or a busy peer delays the small
+/// calls more. Returns `None` if the link has another fault.
 async fn loses_large_packets(hub: &Hub, peer: NodeId, address: &str) -> Option<bool> {
     if !hub.shared.board.is_peer_connected(peer) {
         return None;
     }
-    let connecting = dialer::connect(address, hub.connector(peer), Traffic::Bulk);
-    let channel = timeout(LARGE_TIMEOUT, connecting).await.ok()?.ok()?;
-    timeout(SMALL_TIMEOUT, call(channel.clone(), 1)).await.ok()??;
+    let connect = || dialer::connect(address, hub.connector(peer), Traffic::Bulk);
+    let large = call(connect().await.ok()?, LARGE_BYTES);
 
-    match timeout(LARGE_TIMEOUT, call(channel, PADDING_BYTES)).await {
-        Ok(answer) => answer.map(|()| false),
-        Err(_) => Some(true),
+    let small = async {
+        sleep(HEAD_START).await;
+        let channel = connect().await.ok()?;
+        // Header compression would leave out a repeated value.
+        for number in 0..LARGE_BYTES / SMALL_BYTES {
+            call(channel.clone(), SMALL_BYTES + number).await?;
+        }
+        Some(true)
+    };
+    tokio::select! {
+        biased;
+        answer = large => answer.map(|()| false),
+        verdict = small => verdict,
     }
 }
 
