@@ -17,8 +17,8 @@ use crate::rule_change;
 use crate::ui::dates;
 
 const STATE_A_PERIOD: &str = "To state a period yourself, use --from and --until";
-/// A restart or an election is shorter than this.
-const BRIEF_SECONDS: u64 = 120;
+/// Outages whose lengths differ by less than this count as equally long.
+const NOTABLE_SECONDS: u64 = 90;
 
 pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
     match command {
@@ -133,17 +133,17 @@ async fn choose(course: &CourseArg, time: &TimeArgs, session: &Session) -> Resul
     Ok(Choice { outage, is_stated: false, skips_later: outage != latest })
 }
 
-/// Names the longest outage within `reach` before a brief one, because the instructor may mean that.
+/// Names a longer outage within `reach` before the chosen one, because the instructor may mean that.
 pub(super) fn longer_outage_warning(chosen: &v1::Outage, recent: &[v1::Outage], reach: Duration) -> Option<String> {
     let reached = chosen.started_at_ms - i64::from(seconds(reach)) * 1000..=chosen.started_at_ms;
     let longest = recent.iter().copied().filter(|it| reached.contains(&it.ended_at_ms)).max_by_key(length_seconds)?;
-    if length_seconds(chosen) >= BRIEF_SECONDS || length_seconds(&longest) < BRIEF_SECONDS {
+    if length_seconds(&longest) < length_seconds(chosen) + NOTABLE_SECONDS {
         return None;
     }
 
     let length = text::span(length_seconds(&longest));
     let began = rfc3339(longest.started_at_ms);
-    Some(format!("warning: this outage was brief. For the earlier one of {length}, use --began {began}"))
+    Some(format!("warning: an earlier outage lasted {length}. To choose it, use --began {began}"))
 }
 
 fn seconds(duration: Duration) -> u32 {
