@@ -62,6 +62,9 @@ async fn extend(
         extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
     };
     let plan = Plan(extension.clone()).run(session).await?;
+    if let Some(note) = &plan.kept_exams {
+        output::note(note);
+    }
     let request = super::extend(&extension, &plan, reason);
     if !plan.moved.is_empty() {
         rule_change::command::show_impact(&request, session).await?;

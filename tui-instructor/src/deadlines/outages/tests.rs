@@ -4,13 +4,16 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::command::longer_outage_warning;
 use super::keys::{EXTEND, MORE_TIME};
-use super::{CourseOutages, HOUR, OutageList, Plan, default_extension_seconds};
+use super::{CourseOutages, HOUR, OutageList, Plan, PlannedMoves, default_extension_seconds};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, dates};
 use crate::tests::{keys, signed_in};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &CourseOutages| OutageList { outages: fake.if_busy(dates::outages), suggested: None });
-    call.query(|_: &Plan| fake.if_busy(dates::outage_plan));
+    call.query(|_: &Plan| {
+        let plan = fake.if_busy(dates::outage_plan);
+        PlannedMoves { moved: plan.moved, digest: plan.digest, kept_exams: None }
+    });
 }
 
 #[test]
