@@ -7,7 +7,7 @@
 //! If the silence comes from a slow link, further copies of a pledge leave out its content.
 
 use std::pin::pin;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -16,6 +16,7 @@ use lectern_rpc::Call as _;
 use tokio::time::{sleep, timeout};
 
 use crate::attempt::{Attempt, LARGE_REQUEST_BYTES, RawRequest};
+use crate::connection::Connection;
 use crate::error::FailureKind;
 use crate::failure::AttemptError;
 use crate::node::{Lane, Node};
@@ -48,10 +49,11 @@ pub(crate) async fn send(
     avoid: &[String],
     bare_pledge: &OnceLock<RawRequest>,
 ) -> Result<Bytes, AttemptError> {
+    let delay = delay(attempt.client);
     let first_copy = Attempt { raw: bare_pledge.get().unwrap_or(attempt.raw), ..*attempt };
     let is_heavy = small_work::is_heavy_pledge(first_copy.raw);
     let mut first = pin!(async {
-        if is_heavy {
+        if is_heavy && connect(node, delay).await.is_some() {
             sleep(PING_HEAD_START).await;
         }
         first_copy.send(node).await
@@ -60,10 +62,10 @@ pub(crate) async fn send(
         return first.await;
     }
 
-    let delay = delay(attempt.client);
     let watch_link = async {
         if is_heavy
-            && Box::pin(is_clogged(delay, ping(node), ping(node))).await
+            && let Some(connection) = connect(node, delay).await
+            && Box::pin(is_clogged(delay, connection.ping(), connection.ping())).await
             && let Some(bare) = small_work::without_content(attempt.raw)
         {
             let _ = bare_pledge.set(bare);
@@ -113,12 +115,20 @@ pub(crate) async fn send(
 async fn is_clogged(period: Duration, ahead: impl Future<Output = bool>, behind: impl Future<Output = bool>) -> bool {
     let half = period / 2;
     let (answer, ()) = tokio::join!(timeout(half, ahead), sleep(half));
-    answer == Ok(true) && timeout(half, behind).await.is_err()
+    if answer != Ok(true) {
+        return false;
+    }
+    if timeout(half, behind).await.is_err() {
+        return true;
+    }
+
+    // The request may only just have arrived, so its answer gets time too.
+    sleep(half).await;
+    false
 }
 
-async fn ping(node: &Node) -> bool {
-    let Ok(connection) = node.connect(Lane::Calls).await else { return false };
-    connection.ping().await
+async fn connect(node: &Node, limit: Duration) -> Option<Arc<Connection>> {
+    timeout(limit, Box::pin(node.connect(Lane::Calls))).await.ok()?.ok()
 }
 
 /// Returns true if the cluster has accepted or refused the request. Another server's refusal says nothing about that.
