@@ -103,7 +103,8 @@ fn replication(facts: &Facts, health: &Health, node: &NodeStatus, report: &mut R
             (Level::Problem, "is stalled: it leads, but its entries reach no majority", packets)
         }
         Some(NodeState::Stalled) => (Level::Problem, "is stalled: it is connected, but does not replicate", packets),
-        _ if link.is_some() => (Level::Problem, "has a broken link", network.as_str()),
+        // Either end may be at fault.
+        _ if link.is_some() => return report.add(Level::Problem, link.unwrap_or_default(), network.as_str()),
         Some(NodeState::Connecting) => (Level::Problem, "is still connecting", "Check again in a moment."),
         Some(NodeState::Behind) => (Level::Warning, "is catching up", "Wait for it before you stop another node."),
         _ => return,
