@@ -17,7 +17,7 @@ use ratatui::text::Line;
 
 use super::keys::{ASK_STAFF_ABOUT_TEST, ASK_TUTOR_ABOUT_TEST, DIAGNOSIS_SCOPE, TRACE};
 use super::trace::screen::TraceScreen;
-use super::trace::{Traced, TracedTest};
+use super::trace::{Traced, TracedTest, of_run};
 use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::checks::TestedFiles;
@@ -27,8 +27,6 @@ use crate::checks::failed_test::{describe_sending, to_request, visible_output};
 pub struct DiagnosisScreen {
     failed: FailedTest,
     files: Live<TestedFiles>,
-    /// The trace, which the explanation doesn't wait for.
-    traced: Live<TracedTest>,
     /// The explanation, in Markdown.
     diagnosis: String,
     /// The trace that a question waits for, and whom the question is for.
@@ -42,7 +40,6 @@ impl DiagnosisScreen {
     pub fn new(failed: FailedTest) -> Self {
         Self {
             files: Live::new(TestedFiles::of(&failed)),
-            traced: Live::new(TracedTest::for_question(&failed)),
             failed,
             diagnosis: String::new(),
             asking: None,
@@ -105,7 +102,7 @@ impl Screen<Student> for DiagnosisScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
-        vec![&mut self.files, &mut self.traced]
+        vec![&mut self.files]
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -128,13 +125,9 @@ impl Screen<Student> for DiagnosisScreen {
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
         self.confirm_question(cx);
         let output = self.output();
-        let has_new_files = self.files.arrived().is_some();
-        let has_new_trace = self.traced.arrived().is_some();
-        if (has_new_files || has_new_trace)
-            && let Some(files) = self.files.value()
-        {
-            let trace = self.traced.value().and_then(|traced| traced.trace.as_ref().ok());
-            let mut diagnosis = diagnose_run(&output, files, trace);
+        if let Some(files) = self.files.arrived() {
+            let trace = of_run(&self.failed.test, &self.failed.report);
+            let mut diagnosis = diagnose_run(&output, files, trace.as_ref().ok());
             // Without an explanation, the output is all that the student has, and its end often says most.
             if diagnosis.cause == Cause::Unknown && diagnosis.explanation.is_empty() {
                 diagnosis.evidence = output.lines().filter(|line| !line.trim().is_empty()).map(Into::into).collect();

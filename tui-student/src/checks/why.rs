@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use lectern_client::outbox::is_cluster_unavailable;
+use lectern_diagnosis::trace::Trace;
 use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose_run};
 use lectern_features::checks::check;
 use lectern_features::messages::tutor;
@@ -70,6 +71,21 @@ impl FailedResult {
         format!("✗ {}{origin}", text::clean(&self.test.name))
     }
 
+    /// Returns the test's trace without running anything. An attempt has that of the last `test run` on the same files.
+    async fn recorded_trace(&self, assignment: &AssignmentRef, session: &Session) -> Option<Trace> {
+        if self.attempt == 0 {
+            return Trace::parse(&self.test.trace).ok();
+        }
+
+        let (run, files) = last_run::read(assignment, session).await?;
+        if !files.iter().all(|file| self.files.contains(file)) {
+            return None;
+        }
+        // A graded test can have a public test's name, but other values.
+        let is_same = |it: &v1::TestResult| it.name == self.test.name && it.output == self.test.output;
+        Trace::parse(&run.report?.tests.into_iter().find(is_same)?.trace).ok()
+    }
+
     /// Returns the files with the test's trace. An attempt is traced now, for at most `timeout`.
     pub async fn trace(&self, assignment: &AssignmentRef, timeout: Duration, session: &Session) -> Traced {
         let trace = match self.attempt {
@@ -87,13 +103,14 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let FailedResult { test, report, files, .. } = &found;
 
     let visible = failed_test::visible_output(test, report);
-    let traced = found.trace(assignment, QUESTION_TIMEOUT, session).await;
     if args.tutor {
+        let traced = found.trace(assignment, QUESTION_TIMEOUT, session).await;
         let question = traced.question(args.question.as_deref().unwrap_or_default(), &test.name, &visible);
         return ask_tutor(assignment, &question, session).await;
     }
 
-    let diagnosis = diagnose_run(&visible, files, traced.trace.as_ref().ok());
+    let recorded = found.recorded_trace(assignment, session).await;
+    let diagnosis = diagnose_run(&visible, files, recorded.as_ref());
     let failed: Vec<&v1::TestResult> = report.tests.iter().filter(|test| !test.passed).collect();
     let names: Vec<&str> = failed.iter().map(|it| &*it.name).collect();
     let value =
