@@ -106,8 +106,8 @@ const CONFIG_KEYS_HELP: &str = "Keys of tutor.toml, with their defaults in brack
                        the test of `doctor` [true, unless `model` is set]
     embedding          the model that orders passages by meaning, used if the
                        server has it; \"\" for none [all-minilm]
-    embedding_url      with api = \"openai\", the server of that model; it gets
-                       the same token [`url`]
+    embedding_url      with api = \"openai\", the server of that model; another
+                       host or port gets no token [`url`]
     context            the language model's context in tokens [4096]
     answer             the longest answer in tokens; a thinking model gets 2048
                        more for its thoughts [512]

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use lectern_client::{Client, ClientError, ClientOptions, Secret, Trust};
 use lectern_tls::Paths;
+use reqwest::Url;
 use serde::Deserialize;
 
 use crate::choice::{Choice, DEFAULT_MODEL};
@@ -124,7 +125,7 @@ impl OllamaConfig {
 
     /// Creates a client for the server.
     pub fn client(&self) -> Result<Ollama, ConfigError> {
-        self.client_at(&self.url)
+        self.client_at(&self.url, self.token_file.as_ref())
     }
 
     /// Creates a client for the embedding model's server. Returns `None` if embeddings are off or not allowed there.
@@ -132,17 +133,22 @@ impl OllamaConfig {
     /// That server reads every passage and question. A gateway on loopback can forward to a cloud, so `cloud` rules
     /// out every OpenAI-compatible server.
     pub fn embedding_client(&self) -> Result<Option<Ollama>, ConfigError> {
-        let client = self.client_at(self.embedding_url.as_ref().unwrap_or(&self.url))?;
+        let address = self.embedding_url.as_ref().unwrap_or(&self.url);
+        let origin = |address: &str| Url::parse(address).ok().map(|url| url.origin());
+        // The key was issued for the chat model's server.
+        let token_file = if origin(address) == origin(&self.url) { self.token_file.as_ref() } else { None };
+        let client = self.client_at(address, token_file)?;
+
         let is_own = !self.cloud && (self.own_server || host::is_loopback(client.url()));
         let is_allowed = self.api == Api::Ollama || is_own;
         Ok((is_allowed && !self.embedding.is_empty()).then_some(client))
     }
 
-    fn client_at(&self, address: &str) -> Result<Ollama, ConfigError> {
+    fn client_at(&self, address: &str, token_file: Option<&PathBuf>) -> Result<Ollama, ConfigError> {
         let read = |path: &PathBuf| {
             std::fs::read_to_string(path).map_err(|source| ConfigError::Unreadable { path: path.clone(), source })
         };
-        let token = self.token_file.as_ref().map(read).transpose()?;
+        let token = token_file.map(read).transpose()?;
         let token = token.as_deref().map(str::trim);
         let server = Server { address, api: self.api, token, ca: self.ca.as_deref() };
         Ok(Ollama::for_server(server, Limits::COLD.connect)?)
@@ -466,6 +472,16 @@ mod tests {
             let config =
                 load(&format!("{MINIMAL}[ollama]\napi = 'openai'\nurl = 'http://127.0.0.1:1'\n{keys}")).unwrap();
             assert_eq!(config.ollama.embedding_client().unwrap().is_some(), is_allowed, "{keys}");
+        }
+    }
+
+    /// The key's file is missing, so creating a client that would send it fails.
+    #[test]
+    fn key_stays_with_its_server() {
+        for (url, needs_key) in [("http://127.0.0.1:1/other", true), ("http://127.0.0.1:2", false)] {
+            let keys = format!("api = 'openai'\nurl = 'http://127.0.0.1:1'\ntoken_file = 'k'\nembedding_url = '{url}'");
+            let config = load(&format!("{MINIMAL}[ollama]\n{keys}")).unwrap();
+            assert_eq!(config.ollama.embedding_client().is_err(), needs_key, "{url}");
         }
     }
 }
