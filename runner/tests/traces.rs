@@ -146,12 +146,14 @@ fn traces_show_changed_parts_and_shared_objects() {
         ("cell", "board = [[0] * 20 for _ in range(20)]\nboard[9][8] = 7"),
         ("rows", "board = [[0] * 8] * 8\nboard[0][3] = 7"),
         ("field", "class A:\n    items = []\n    __eq__ = exit\na = A()\na.items.append(1)"),
+        ("read", "class A:\n    items = []\n    def all(self):\n        return self.items\nA().all()"),
         ("default", "def add(bag=[]):\n    bag.append(1)\nadd()"),
     ]);
     let expected = [
         "board[9][8] = 7",
         "board[0][3] = 7; board[0], board[1] and 6 more are the same object",
         "a.items = [1]; a.items and A.items are the same object",
+        "called all(self=A(items=[])); self.items and A.items are the same object",
         "bag = [1]; bag and the default argument are the same object",
     ];
     for (test, effects) in traced_tests(&fixture).iter().zip(expected) {

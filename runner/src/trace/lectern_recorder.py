@@ -123,7 +123,15 @@ class Call:
         count += bool(code.co_flags & CO_VARARGS) + bool(code.co_flags & CO_VARKEYWORDS)
         arguments = ", ".join(f"{name}={text}" for name, text in values if name in code.co_varnames[:count])
         line = self.source.statement(self.frame.f_lineno).line if self.name else 1
-        return self.new_step(line, kind="call", name=self.name, text=arguments, values=values)
+        shared = self.class_state()[:MAX_SHARED_OBJECTS]
+        return self.new_step(line, kind="call", name=self.name, text=arguments, values=values, shared=shared)
+
+    def class_state(self) -> list[list[str]]:
+        """Returns the names of the containers that a method reaches through `self`, but that belong to the class."""
+        used = {f"self.{name}" for name in self.frame.f_code.co_names if not name.isupper()}
+        nodes = [node for node in self.snapshot.nodes.values() if node.paths[0] in used and node.is_notably_shared()]
+        groups = [node.paths[:1] + self.snapshot.class_paths(node.value) for node in nodes]
+        return [abridge(paths) for paths in groups if len(paths) > 1]
 
 
 class Tee:

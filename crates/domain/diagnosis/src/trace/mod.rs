@@ -93,7 +93,8 @@ pub struct Step {
     /// The changed parts of those variables, such as `board[4][3]`. A variable has all of its changes here, or none.
     #[serde(skip_serializing_if = "is_default")]
     pub changes: Vec<Variable>,
-    /// The names of each shared object that the step changed, or gave another name.
+    /// The names of each shared object that the step changed, or gave another name. A method's call has those
+    /// that it shares with its class.
     #[serde(skip_serializing_if = "is_default")]
     pub shared: Vec<Vec<String>>,
     /// The calculations inside a `print`, and their results.
@@ -240,7 +241,10 @@ impl Step {
         let mut effects = Vec::new();
         match self.kind {
             Kind::Call if self.name.is_empty() => return vec!["the file starts".into()],
-            Kind::Call => return vec![format!("called {}({})", self.name, self.text)],
+            Kind::Call => {
+                let call = format!("called {}({})", self.name, self.text);
+                return [call].into_iter().chain(self.sharing()).collect();
+            }
             Kind::Return => effects.push(format!("{} returned {}", self.name, self.text)),
             Kind::Error => effects.push(self.text.clone()),
             Kind::Fold if self.rounds > 0 => effects.push(format!("… {} folded", plural(self.rounds, "round"))),

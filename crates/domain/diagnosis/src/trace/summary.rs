@@ -195,7 +195,11 @@ impl Fact<'_> {
         let code = clip(self.code.trim_end_matches(':'));
 
         Some(match first.kind {
-            Kind::Call => format!("called {}", self.series(|step| Some(format!("{}({})", step.name, step.text)))?),
+            Kind::Call => {
+                let calls = self.series(|step| Some(format!("{}({})", step.name, step.text)))?;
+                let sharing = last.sharing().next().map(|it| format!("; {it}")).unwrap_or_default();
+                format!("called {calls}{sharing}")
+            }
             Kind::Return if self.lacks_return() && first.name == "__init__" => return None,
             Kind::Return if self.lacks_return() => {
                 format!("{} ended without `return`, so it gave None", first.name)
