@@ -10,6 +10,8 @@ use lectern_search::{FenceTracker, LineKind, Page};
 pub(crate) const VERSION: u8 = 1;
 /// The elements that have no closing tag.
 const VOID_ELEMENTS: [&str; 3] = ["br", "hr", "img"];
+/// The fence around a program's output. It is longer than one that the output may contain.
+const FENCE: &str = "````";
 
 /// Returns the pages of one text without their markup.
 pub(crate) fn strip(pages: &[Page]) -> Vec<Page> {
@@ -17,13 +19,23 @@ pub(crate) fn strip(pages: &[Page]) -> Vec<Page> {
     let elements: HashSet<&str> = closed.chain(VOID_ELEMENTS).collect();
 
     let mut tracker = FenceTracker::default();
+    let mut output_end: Option<String> = None;
     let mut stripped = Vec::new();
     for page in pages {
         let source = if stripped.is_empty() { without_front_matter(&page.text) } else { &page.text };
         let mut text = String::new();
         for line in source.split_inclusive('\n') {
-            if tracker.read(line) != LineKind::Prose || line.starts_with("    ") {
+            if let Some(end) = &output_end {
+                let is_last = line.contains(end);
+                append_output(&mut text, &without_tags(line, &elements), is_last);
+                if is_last {
+                    output_end = None;
+                }
+            } else if tracker.read(line) != LineKind::Prose || line.starts_with("    ") {
                 text += line;
+            } else if let Some(name) = output_element(line).filter(|name| elements.contains(name)) {
+                output_end = Some(format!("</{name}"));
+                text.extend([FENCE, "text\n"]);
             } else if is_directive(line.trim()) {
                 text.push('\n');
             } else {
@@ -33,6 +45,24 @@ pub(crate) fn strip(pages: &[Page]) -> Vec<Page> {
         stripped.push(Page { number: page.number, text });
     }
     stripped
+}
+
+/// Returns the element's name if a line only opens one whose line breaks matter, such as `<pre>` or `<sample-output>`.
+fn output_element(line: &str) -> Option<&str> {
+    let name = line.trim().strip_prefix('<')?.strip_suffix('>')?;
+    (element_name(name) == name && (name == "pre" || name.ends_with("output"))).then_some(name)
+}
+
+/// Adds a line to a block of output, which neither starts nor ends with a blank line.
+fn append_output(text: &mut String, line: &str, is_last: bool) {
+    let is_first = text.strip_suffix("text\n").is_some_and(|before| before.ends_with(FENCE));
+    if !(is_first && line.trim().is_empty()) {
+        text.push_str(line);
+    }
+    if is_last {
+        text.truncate(text.trim_end().len());
+        text.extend(["\n", FENCE, "\n"]);
+    }
 }
 
 fn without_front_matter(text: &str) -> &str {
@@ -108,6 +138,11 @@ mod tests {
     fn removes_front_matter_and_tags() {
         let text = "---\npath: /a\n---\n<note-box name='Hi'>\n<b>Try</b> 2<sup>3</sup>.<br/>\n</note-box>\n::: tip\n";
         assert_eq!(stripped(text).trim(), "Try 2^3.");
+    }
+
+    #[test]
+    fn output_keeps_its_lines() {
+        assert_eq!(stripped("<sample-output>\n\n1\n2\n\n</sample-output>\nSo."), "````text\n1\n2\n````\nSo.");
     }
 
     #[test]
