@@ -8,6 +8,7 @@ use super::noise::{self, Finding, Names};
 use super::reading::{Damage, Format, Reading};
 use super::{POINT, status};
 use crate::Test;
+use crate::contracts::c::reports_failure;
 
 const MAX_LINE_BYTES: usize = 500;
 const VERDICT: &str = r"(?:(?<passed>(?i:passed)|PASS|OK|ok|[✓✔])|(?i:failed)|FAIL|[✗✘✕])";
@@ -139,7 +140,9 @@ fn add_announced<'a>(
             Finding::Garbled => reading.damage = Some(Damage::Garbled),
             Finding::Result(status) => {
                 *count -= 1;
-                reading.tests.push(Test::new(test.name, POINT, status, format!("{}{}", test.name, test.lines[0])));
+                let verdict = test.lines.iter().position(|line| reports_failure(line)).unwrap_or(0);
+                let output = format!("{}{}", test.name, test.lines[..=verdict].join("\n"));
+                reading.tests.push(Test::new(test.name, POINT, status, output));
             }
         }
     }
@@ -162,7 +165,7 @@ pub(crate) fn explanations(output: &str) -> String {
     let mut has_more = false;
     for line in output.lines().filter(|line| !line.trim().is_empty() && !line.starts_with("make: ")) {
         let result = parse(noise::tail(line.trim(), MAX_LINE_BYTES));
-        has_more |= result.is_none() && !is_summary(line);
+        has_more |= result.is_none() && !is_summary(line) && !matches!(line.trim(), "FAIL" | "FAILED");
         if result.is_none_or(|(_, is_passed)| !is_passed) {
             lines.push(line);
         }

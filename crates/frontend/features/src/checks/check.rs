@@ -25,7 +25,7 @@ pub enum Part {
 
 /// Tells a student what to do about a submission whose results can't be read.
 pub const UNREADABLE_ADVICE: &str =
-    "Your instructor was notified. If your code prints debugging output, remove it and submit again.";
+    "Your instructor was notified. If your code prints debugging output or exits early, fix that and submit again.";
 
 /// Fetches the check for one of a user's attempts. An empty `user` means the caller, and an `attempt` of 0 means the
 /// latest attempt.
