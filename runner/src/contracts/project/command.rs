@@ -11,7 +11,7 @@ use ulid::Ulid;
 
 use crate::check::{Step, Workspace, describe_failure};
 use crate::contracts::formats::without_escapes;
-use crate::contracts::reports::{Damage, Format, Reading, Run, prove};
+use crate::contracts::reports::{Damage, Format, Reading, Run, prove, unittest};
 use crate::contracts::unit_tests::DIRECTORY;
 use crate::safe_folder::Folder;
 use crate::{LimitReached, Limits};
@@ -68,6 +68,7 @@ impl Commands<'_> {
         let mut ended = self.start(&format!("{LINE_BUFFERING}\n{script}"), &reports, only, limits)?;
         if self.project.edition >= Edition::V0_7 {
             ended.output = prove::without_file_verdicts(&ended.output);
+            ended.output = unittest::with_short_names(&ended.output);
         }
 
         let files = self.reports(&reports, began)?;

@@ -14,6 +14,7 @@ mod noise;
 pub(crate) mod prove;
 mod reading;
 mod tap;
+pub(crate) mod unittest;
 mod verdicts;
 
 use serde_json::Value;
