@@ -102,7 +102,8 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     // Strip the hints before comparing outputs, because tests with the same output may have different hints.
     let outputs = || report.tests.iter().map(|test| (test, split_hint(&test.output).1.trim()));
     let mut output_counts = BTreeMap::new();
-    for (_, output) in outputs().filter(|(test, _)| !test.passed) {
+    // Above the list, a sentence about "this test" would seem to be about the first one.
+    for (_, output) in outputs().filter(|(test, output)| !test.passed && !output.starts_with("This test ")) {
         *output_counts.entry(output).or_insert(0) += 1;
     }
     let shared = outputs().map(|(_, output)| output).filter(|output| output_counts.get(output) > Some(&1));
@@ -344,6 +345,13 @@ mod tests {
         check.report.as_mut().unwrap().limit = "Stopped after 60 s.".into();
         check.hidden_tests = 2;
         assert_eq!(describe(&check, false), "Stopped after 60 s.\n✗ Tests  0 of 1\n2 more tests are hidden for now.");
+    }
+
+    #[test]
+    fn sentence_about_one_test_stays_with_it() {
+        let reason = "This test did not run.";
+        let check = checked(vec![test("a", false, reason), test("b", false, reason)]);
+        assert_eq!(describe(&check, false), format!("✗ a  0 of 1\n    {reason}\n✗ b  0 of 1\n    {reason}"));
     }
 
     #[test]
