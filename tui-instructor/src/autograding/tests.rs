@@ -161,3 +161,16 @@ fn notes_on_new_tests_stay_on_the_screen() {
     program.keys("esc");
     program.assert_shows("Tests of hw");
 }
+
+#[test]
+fn oldest_wait_grows_on_the_screen() {
+    let (mut program, _) = start_and_press("enter enter");
+    program.keys("T");
+    for seconds in [2, 12] {
+        let queue = Some(v1::QueueStatus { length: 1, oldest_wait_ms: Some(seconds * 1_000) });
+        program.answer_query::<Checker>(Ok(v1::GetCheckerResponse { queue, ..rubrics::checker() }));
+
+        program.assert_shows(&format!("oldest wait {seconds} seconds"));
+        program.advance_time(10_000);
+    }
+}
