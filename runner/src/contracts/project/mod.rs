@@ -34,6 +34,8 @@ const BUILD_MEMORY: u64 = 2 << 30;
 /// The number of failures outside the expected tests that a student sees.
 const MAX_OTHER_FAILURES: usize = 3;
 const MAX_LOG_BYTES: usize = 4_000;
+/// The output that is quoted with unreadable results. The server keeps 500 bytes of the whole reason.
+const MAX_QUOTED_BYTES: usize = 280;
 /// What a signal or an uncaught exception leaves in the output.
 const CRASH_SIGNS: [&str; 7] = [
     "Segmentation fault",
@@ -148,11 +150,14 @@ fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &Expec
     } else {
         format!("Failed or unreadable: {}", name_some(&others))
     };
+
+    let log = ended.output.trim();
+    let end = &log[log.ceil_char_boundary(log.len().saturating_sub(MAX_QUOTED_BYTES))..];
+    let quote = if end.is_empty() { "It printed nothing.".into() } else { format!("The output ends with:\n{end}") };
     let output = format!(
-        "{} of {} passed. {rest}.\n{}",
+        "{} of {} passed. {rest}.\n{quote}",
         expected.0.len() - others.len(),
-        lectern_text::count(expected.0.len(), "test", "tests"),
-        describe(ended)
+        lectern_text::count(expected.0.len(), "test", "tests")
     );
     Outcome::Unreadable { reason: reason.into(), output }
 }
