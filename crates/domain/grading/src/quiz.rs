@@ -51,7 +51,7 @@ impl TypedAnswer<'_> {
         } else {
             normalize_text(text, item.case_sensitive)
         };
-        if item.ignore_spaces { text.replace(' ', "") } else { text }
+        if item.ignore_spaces { without_spaces(&text) } else { text }
     }
 
     /// Returns whether the answer matches `pattern`, in which `*` matches any text and `\*` is a literal asterisk.
@@ -75,6 +75,18 @@ impl TypedAnswer<'_> {
 /// Represents a wildcard during pattern matching. An answer never contains this character, because answers with control
 /// characters are refused.
 const WILDCARD: char = '\u{1}';
+
+/// Removes the spaces of a text, except between digits, because `1 23` and `12 3` are different numbers.
+fn without_spaces(text: &str) -> String {
+    let mut joined = String::new();
+    for word in text.split_whitespace() {
+        if joined.ends_with(|c: char| c.is_ascii_digit()) && word.starts_with(|c: char| c.is_ascii_digit()) {
+            joined.push(' ');
+        }
+        joined.push_str(word);
+    }
+    joined
+}
 
 /// Maps a typographic quote or dash to the ASCII character that looks like it.
 fn ascii_look_alike(character: char) -> char {

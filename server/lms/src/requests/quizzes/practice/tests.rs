@@ -495,7 +495,7 @@ fn practice_drafts_are_approved_and_released_together() {
     let mut class = Class::new();
     let source = Some(v1::ItemSource { material: "lists".into(), page: 2, ..Default::default() });
     let draft = ItemContent {
-        accepted: vec!["[1, 2]".into()],
+        accepted: vec!["[1, 2] 3 45".into()],
         ignore_spaces: true,
         pools: v1::ItemPools::None.into(),
         source: source.clone(),
@@ -513,7 +513,9 @@ fn practice_drafts_are_approved_and_released_together() {
 
     assert_eq!(class.send("tom", approve(vec![1])).unwrap().available, Some(1));
     assert!(!first_page(&class, "ada", 1).no_practice);
-    for (text, is_right) in [("[1,2]", true), ("[ 1 , 2 ]", true), ("[12]", false)] {
+    for (text, is_right) in
+        [("[1,2]3 45", true), ("[ 1 , 2 ] 3  45", true), ("[1, 2] 34 5", false), ("[1, 2] 345", false)]
+    {
         let number = class.send("ada", next()).unwrap().question.unwrap().number;
         let answer = Some(v1::Answer { text: text.into(), ..Default::default() });
         let result =
