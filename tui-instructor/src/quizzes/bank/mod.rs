@@ -240,7 +240,12 @@ fn kind_label(content: &v1::ItemContent) -> String {
 /// Turns a material's title into a topic, such as `loops` for `Lecture 3: Loops`.
 fn topic_of(title: &str) -> String {
     const UNITS: [&str; 9] = ["lecture", "week", "chapter", "part", "notes", "lesson", "unit", "day", "module"];
-    let title = title.to_lowercase();
+    let mut title = title.to_lowercase();
+    // A title without spaces is usually a file's name.
+    if !title.contains(' ') && title.contains(char::is_alphabetic) {
+        title = title.replace(['-', '_'], " ");
+    }
+
     let words: Vec<&str> = title.split_whitespace().collect();
     let is_numbering = |word: &str| !word.contains(char::is_alphabetic);
 

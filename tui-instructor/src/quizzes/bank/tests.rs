@@ -78,6 +78,6 @@ fn release_is_summarised_in_two_lines() {
 
 #[test]
 fn topic_drops_the_numbering_of_a_title() {
-    let titles = ["Lecture 3: Loops", "1.4 Strings", "Unit tests", "2D lists", "Week 2"];
-    assert_eq!(titles.map(super::topic_of), ["loops", "strings", "unit tests", "2d lists", "week 2"]);
+    let titles = ["Lecture 3: Loops", "1.4 Strings", "Unit tests", "2D lists", "Week 2", "07-Control-Flow"];
+    assert_eq!(titles.map(super::topic_of), ["loops", "strings", "unit tests", "2d lists", "week 2", "control flow"]);
 }
