@@ -22,12 +22,14 @@ fn run_gives_the_key_difficulty_and_steps() {
         "prices = [2, 5]",
         ">>> len(prices)  # two\n99",
         "total = 0\nfor price in prices:\n    if price > 2:\n        total += price\nprint(total)",
+        "twice = [2 * p for p in prices]\nprint(twice)",
     ]);
     assert_eq!(made[1]["code"], "prices = [2, 5]\nprint(len(prices))");
     assert_eq!([&made[1]["output"], &made[2]["output"]], ["2", "5"]);
     assert_eq!([&made[1]["difficulty"], &made[2]["difficulty"]], [1, 4]);
     assert_eq!(made[2]["steps"][1], "`price > 2` is false");
     assert_eq!(made[2]["steps"][4], "`total += price` makes `total = 5`");
+    assert_eq!(made[3]["steps"][0], "`twice = [2 * p for p in prices]` makes `twice = [4, 10]`");
 }
 
 #[test]

@@ -136,8 +136,14 @@ def explain(code: str, tree: ast.AST, ran: Run) -> list[str]:
     """Returns the first and last steps that say more than their line of code does."""
     lines = code.split("\n")
     bodies = {it.lineno: it.body[0].lineno for it in ast.walk(tree) if isinstance(it, ast.If)}
+    # The result of a comprehension says more than each of its rounds.
+    targets = [it.target for it in ast.walk(tree) if isinstance(it, ast.comprehension)]
+    rounds = {(it.lineno, f"makes `{name}") for it in targets for name in names(it)}
+
     steps = []
     for number, effect in ran.steps:
+        if (number, effect.partition(" = ")[0]) in rounds:
+            continue
         line = lines[number - 1].strip().rstrip(":")
         if effect.startswith("goes to "):
             if bodies.get(number, number) > number and line != lines[number - 1].strip() and "__name__" not in line:
