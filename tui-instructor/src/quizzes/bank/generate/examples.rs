@@ -13,6 +13,8 @@ use serde_json::Value;
 use super::{Origin, Skip, key_of};
 
 const MAX_EXAMPLE_BYTES: usize = 16 << 10;
+const NO_SANDBOX: &str = "Python examples run only in the sandbox of lectern-runner, which isn't installed. It needs Linux, so on \
+    macOS or Windows, sign in from a Linux machine for this step";
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Example {
@@ -60,7 +62,10 @@ pub(super) async fn questions(examples: &[Example]) -> Result<Vec<std::result::R
 
     let mut command = runner::command("questions", None);
     command.arg(&file);
-    let ran = runner::capture(command).await?;
+    let ran = match runner::capture(command).await {
+        Err(error) if error.to_string().contains(runner::NOT_INSTALLED) => return Err(Error::environment(NO_SANDBOX)),
+        ran => ran?,
+    };
     if ran.status.code() == Some(2) {
         return Err(Error::environment("this needs lectern-runner 0.7 or newer"));
     }

@@ -13,6 +13,8 @@ pub mod screen;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
+
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Change, Query, Result, Session};
 
@@ -70,6 +72,8 @@ struct Step {
     /// The material's title.
     title: String,
     input: Input,
+    /// The keys of the questions that the course has when the step starts.
+    known: BTreeSet<String>,
 }
 
 /// The result of a [`Step`].
@@ -77,6 +81,8 @@ struct Step {
 struct Outcome {
     /// The numbers of the saved drafts.
     drafted: Vec<u32>,
+    /// The step's known keys, and those of its drafts.
+    known: BTreeSet<String>,
     /// The reason for each example or passage that gave no draft.
     skipped: Vec<Skip>,
 }
@@ -124,8 +130,7 @@ impl Change for Step {
             Input::Prose(passage) => vec![Box::pin(passage.question(&self.course, session)).await?],
         };
 
-        // An earlier step or a colleague may have added the same question since the plan was made.
-        let mut known = plan::known_keys(&self.course, session).await?;
+        let mut known = self.known;
         let mut outcome = Outcome::default();
         let mut items = Vec::new();
         for question in made {
@@ -140,7 +145,7 @@ impl Change for Step {
             let added = session.call(v1::CreateItemsRequest { course: self.course, items, drafted: true }).await?;
             outcome.drafted.extend(added.first_number..added.first_number + added.count);
         }
-        Ok(outcome)
+        Ok(Outcome { known, ..outcome })
     }
 }
 

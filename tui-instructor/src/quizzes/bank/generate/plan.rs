@@ -47,7 +47,12 @@ impl Query for Plan {
                 }
                 pages => split(&material, &pages?),
             };
-            let step = |input| Step { course: self.course.clone(), title: material.title.clone(), input };
+            let step = |input| Step {
+                course: self.course.clone(),
+                title: material.title.clone(),
+                input,
+                known: BTreeSet::new(),
+            };
 
             let examples = examples(&sections);
             if !examples.is_empty() {
@@ -59,7 +64,7 @@ impl Query for Plan {
 
         // The examples take seconds, and a model may take an hour.
         steps.sort_by_key(|step| matches!(step.input, Input::Prose(_)));
-        Ok(Progress::new(steps, notes))
+        Ok(Progress::new(steps, known, notes))
     }
 }
 
@@ -91,7 +96,7 @@ impl Plan {
 }
 
 /// Returns the keys of all generated questions, including those that were declined or edited.
-pub(super) async fn known_keys(course: &str, session: &Session) -> Result<BTreeSet<String>> {
+async fn known_keys(course: &str, session: &Session) -> Result<BTreeSet<String>> {
     let mut keys = BTreeSet::new();
     // Drafts come first, because a review may move them to the other shelves meanwhile.
     for shelf in [Shelf::Drafts, Shelf::Active, Shelf::Archive] {

@@ -1,6 +1,6 @@
 //! Keeps track of one run: the steps that are left, what was saved, and what went wrong.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem::discriminant;
 
 use lectern_client::Reason;
@@ -14,7 +14,9 @@ const MAX_FAILURES_IN_A_ROW: usize = 2;
 #[derive(Debug, Default)]
 pub(super) struct Progress {
     steps: VecDeque<Step>,
-    total: usize,
+    known: BTreeSet<String>,
+    example_steps: usize,
+    prose_steps: usize,
     has_model: bool,
     failures_in_a_row: usize,
     pub drafted: Vec<u32>,
@@ -25,19 +27,22 @@ pub(super) struct Progress {
 }
 
 impl Progress {
-    pub fn new(steps: Vec<Step>, notes: Vec<String>) -> Self {
-        Self { total: steps.len(), steps: steps.into(), notes, ..Self::default() }
+    pub fn new(steps: Vec<Step>, known: BTreeSet<String>, notes: Vec<String>) -> Self {
+        let prose_steps = steps.iter().filter(|step| matches!(step.input, Input::Prose(_))).count();
+        let example_steps = steps.len() - prose_steps;
+        Self { steps: steps.into(), known, example_steps, prose_steps, notes, ..Self::default() }
     }
 
     /// Returns the step to do now.
     pub fn step(&self) -> Option<Step> {
-        self.steps.front().cloned()
+        self.steps.front().map(|step| Step { known: self.known.clone(), ..step.clone() })
     }
 
     /// Records the result of the current step.
     pub fn finish(&mut self, outcome: Outcome) {
         self.has_model |= self.steps.pop_front().is_some_and(|step| matches!(step.input, Input::Prose(_)));
         self.failures_in_a_row = 0;
+        self.known = outcome.known;
         self.drafted.extend(outcome.drafted);
         for reason in outcome.skipped {
             *self.skipped.entry(reason).or_default() += 1;
@@ -71,10 +76,17 @@ impl Progress {
                 drafts => format!("Drafted {}.", count(drafts, "question", "questions")),
             };
         };
-        let work = match &step.input {
-            Input::Examples(examples) => format!("running {}", count(examples.len(), "example", "examples")),
-            Input::Prose(passage) => format!("asking the model for difficulty {}", passage.difficulty),
+
+        // The two kinds are counted apart, because there may be no model.
+        let (total, work) = match &step.input {
+            Input::Examples(examples) => {
+                (self.example_steps, format!("running {}", count(examples.len(), "example", "examples")))
+            }
+            Input::Prose(passage) => {
+                (self.prose_steps, format!("asking the model for difficulty {}", passage.difficulty))
+            }
         };
-        format!("[{}/{}] {}: {work}", self.total + 1 - self.steps.len(), self.total, clean(&step.title))
+        let left = self.steps.iter().filter(|other| discriminant(&other.input) == discriminant(&step.input)).count();
+        format!("[{}/{total}] {}: {work}", total + 1 - left, clean(&step.title))
     }
 }

@@ -156,6 +156,7 @@ impl Screen<Instructor> for PracticeDraftsScreen {
         {
             self.step = cx.apply(step);
         }
+        self.list.table_mut().set_empty_message(if self.step.is_running() { "No drafts yet." } else { EMPTY });
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {

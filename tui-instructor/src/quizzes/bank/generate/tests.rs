@@ -37,15 +37,21 @@ fn interrupted_prose_resumes_where_it_stopped() {
 
 #[test]
 fn only_losing_the_model_is_a_problem() {
-    let step = |passage| Step { course: "cs1".into(), title: "Loops".into(), input: Input::Prose(passage) };
+    let step = |passage| Step {
+        course: "cs1".into(),
+        title: "Loops".into(),
+        input: Input::Prose(passage),
+        known: BTreeSet::new(),
+    };
     let steps: Vec<Step> = prose::choose(&notes(1), 2, &BTreeSet::new()).into_iter().map(step).collect();
 
-    let mut without = Progress::new(steps.clone(), Vec::new());
+    let mut without = Progress::new(steps.clone(), BTreeSet::new(), Vec::new());
     without.fail("NO_MODEL", "no answer");
     assert_eq!((without.step(), without.problem, without.notes.len()), (None, None, 1));
 
-    let mut lost = Progress::new(steps, Vec::new());
+    let mut lost = Progress::new(steps, BTreeSet::new(), Vec::new());
     lost.finish(Outcome::default());
+    assert_eq!(lost.status(), "[2/3] Loops: asking the model for difficulty 3");
     lost.fail("NO_MODEL", "no answer");
     assert_eq!(lost.problem.as_deref(), Some("Loops: no answer"));
 }
