@@ -42,7 +42,7 @@ fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
     class.assignment("unpublished", &["--due", "+5h", "--published", "false"]);
     class.assignment(
         "final",
-        &["--exam", "--time-limit", "1h", "--unlock", "+8h", "--due", "+10h", "--published", "false"],
+        &["--exam", "--time-limit", "1h", "--opens", "+8h", "--closes", "+10h", "--published", "false"],
     );
     let calendar = class.cluster.path("mine.ics");
     let file = calendar.to_str().expect("UTF-8");
