@@ -35,8 +35,9 @@ pub(super) async fn advice(writes: &[Request], impact: Option<&Impact>, session:
 
         // The scores that rise now would be frozen by the undo.
         let needs_consent = impact.up > 0 && !matches!(write, Request::RerunChecks(_) | Request::GiveUnits(_));
-        for line in lines {
-            advice.push(format!("To undo this: {}", if needs_consent { line.word("--lower") } else { line }));
+        for (index, line) in lines.into_iter().enumerate() {
+            let label = if index == 0 { "To undo this" } else { "    and then" };
+            advice.push(format!("{label}: {}", if needs_consent { line.word("--lower") } else { line }));
         }
     }
     advice.dedup();
