@@ -61,7 +61,11 @@ fn recalculating(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         .into_iter()
         .find(|it| it.old.zip(it.new).is_some_and(|(old, new)| new.frozen && !old.frozen));
     if let Some(change) = unmarked {
-        judge.about(change.cell, [&event.after, &event.after]);
+        // The missing mark hides a wrong score only if the rules give another one.
+        let thawed = event.after.thawed()?;
+        let is_wrong = thawed.differences(&event.after).iter().any(|it| it.cell == change.cell && it.changes_score());
+        let cells = if is_wrong { vec![change.cell] } else { Vec::new() };
+        judge.subject = Some(super::Subject::Scores(cells, [thawed, event.after.clone()]));
     }
     judge.expect(unmarked.is_none(), &format!("{kind}, not marked as frozen"), unmarked);
     Some(())

@@ -31,7 +31,7 @@ use clap::ValueEnum;
 use lectern_proto::internal::v1::command::Body;
 
 use crate::book::Cell;
-use crate::class::Name;
+use crate::class::{Name, STUDENTS};
 use crate::client;
 use crate::dice::Dice;
 use crate::run::{Options, Report};
@@ -251,23 +251,29 @@ impl Judge<'_> {
     }
 
     /// Says that the next comparison is about whatever differs between two terms: scores, or else course grades.
-    fn about_differences(&mut self, [left, right]: [&Term; 2]) {
+    /// Only the differences of the `students` count.
+    fn about_differences(&mut self, [left, right]: [&Term; 2], students: &[Name]) {
         let terms = [left.clone(), right.clone()];
-        let cells: Vec<Cell> =
-            left.differences(right).iter().filter(|it| it.changes_score()).map(|it| it.cell).collect();
+        let cells: Vec<Cell> = left
+            .differences(right)
+            .iter()
+            .filter(|it| it.changes_score() && students.contains(&it.cell.user))
+            .map(|it| it.cell)
+            .collect();
         if !cells.is_empty() {
             self.subject = Some(Subject::Scores(cells, terms));
             return;
         }
 
-        let users = left.students().into_iter().filter(|user| left.total(user) != right.total(user));
+        let users =
+            left.students().into_iter().filter(|user| students.contains(user) && left.total(user) != right.total(user));
         self.subject = Some(Subject::Totals(users.map(String::from).collect(), terms));
     }
 
     /// Like [`Self::expect`], about the differences between two terms. It looks for them only after a violation.
     pub fn expect_of(&mut self, terms: [&Term; 2], holds: bool, kind: &str, detail: impl Debug) {
         if !holds {
-            self.about_differences(terms);
+            self.about_differences(terms, &STUDENTS);
         }
         self.expect(holds, kind, detail);
     }
