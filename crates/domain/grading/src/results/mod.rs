@@ -233,14 +233,14 @@ impl CourseRules {
         let assignments = || marks.iter().zip(&self.program.catalog.assignments);
         let mut plan = plan.clone();
         // Only work that has at least the score `least(possible)` gets full marks.
-        let mut try_full_marks = |keeps_excuses: bool, least: fn(i64) -> Option<i64>| {
-            let full = assignments().map(|(mark, assignment)| Mark {
+        let mut try_full_marks = |excuses: &[usize], least: fn(i64) -> Option<i64>| {
+            let full = assignments().enumerate().map(|(at, (mark, assignment))| Mark {
                 score: Some(if mark.score < least(assignment.possible) && !mark.is_excused() {
                     0
                 } else {
                     assignment.possible
                 }),
-                excused: mark.not_assigned || (keeps_excuses && mark.excused),
+                excused: mark.not_assigned || excuses.contains(&at),
                 done: true,
                 late: false,
                 ..*mark
@@ -250,12 +250,21 @@ impl CourseRules {
             let score = self.score(&evaluator, &totals);
             (self.score.and(score.ok()), self.label(&evaluator, score).ok())
         };
-        let best = try_full_marks(false, |_| None);
+        let best = try_full_marks(&[], |_| None);
         // Optional work, such as retakes, must not be needed to make up for an excuse.
         let full_or_begun: [fn(i64) -> Option<i64>; 2] = [Some, |_| Some(1)];
-        let required = full_or_begun.into_iter().find(|least| try_full_marks(false, *least) == best);
-        let excused = try_full_marks(true, required.unwrap_or(|_| None));
-        let is_met = excused.0 >= best.0 && excused.1 == best.1;
+        let required = full_or_begun.into_iter().find(|least| try_full_marks(&[], *least) == best).unwrap_or(|_| None);
+
+        let excuses: Vec<usize> = (0..marks.len()).filter(|at| marks[*at].is_excused()).collect();
+        let excused = try_full_marks(&excuses, required);
+        // One excuse can cost the letter that another has gained.
+        let costs_letter = |one: &usize| {
+            let others: Vec<usize> = excuses.iter().copied().filter(|at| at != one).collect();
+            let without = try_full_marks(&others, required);
+            without.0 > excused.0 && without.1 != excused.1
+        };
+
+        let is_met = excused.0 >= best.0 && excused.1 == best.1 && !excuses.iter().any(costs_letter);
         assignments().filter(|(mark, _)| !is_met && mark.is_excused()).map(|(_, it)| it.slug.clone()).collect()
     }
 
