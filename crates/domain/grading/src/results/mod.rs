@@ -48,6 +48,8 @@ pub struct CourseRules {
     usage: Usage,
     /// The course's plan, if excuses have to be checked against formulas.
     plan: Option<Plan>,
+    /// Whether to check each of a student's excuses too. Release 0.6 checked them only together.
+    pub checks_each_excuse: bool,
 }
 
 #[derive(Debug)]
@@ -107,7 +109,16 @@ impl CourseRules {
         let score = program.column(SCORE);
         let scheme = contract::scheme(policy).unwrap_or_default();
         let usage = Usage::of(&program, &rows, score);
-        let mut rules = Self { program, scheme, rows, score, show_points: policy.show_points, usage, plan: None };
+        let mut rules = Self {
+            program,
+            scheme,
+            rows,
+            score,
+            show_points: policy.show_points,
+            usage,
+            plan: None,
+            checks_each_excuse: true,
+        };
         // If the table ignores the course percentage, that number says nothing about passing.
         if score.is_none() && !rules.uses_weights() && rules.rows.iter().any(|row| row.standing == Standing::Fails) {
             for row in rules.rows.iter_mut().filter(|row| row.standing == Standing::ByScore) {
@@ -264,7 +275,8 @@ impl CourseRules {
             without.0 > excused.0 && without.1 != excused.1
         };
 
-        let is_met = excused.0 >= best.0 && excused.1 == best.1 && !excuses.iter().any(costs_letter);
+        let has_costly_one = self.checks_each_excuse && excuses.iter().any(costs_letter);
+        let is_met = excused.0 >= best.0 && excused.1 == best.1 && !has_costly_one;
         assignments().filter(|(mark, _)| !is_met && mark.is_excused()).map(|(_, it)| it.slug.clone()).collect()
     }
 
