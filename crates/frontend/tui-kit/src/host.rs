@@ -72,8 +72,8 @@ impl Host {
         let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '-';
         for piece in message.split_inclusive(is_separator) {
             let word = piece.trim_end_matches(is_separator);
-            // A word such as `f1` may also be the name of a file or an assignment.
-            let is_key = word.starts_with("ctrl-") || ["press ", "Press "].iter().any(|it| hint.ends_with(it));
+            // Elsewhere, the word may be part of a title or a file's name.
+            let is_key = ["Press ", "press ", ", or ", ", and "].iter().any(|lead_in| hint.ends_with(lead_in));
             let replacement = if is_key { self.replacement(word) } else { None };
 
             hint.push_str(replacement.as_deref().unwrap_or(word));
@@ -116,12 +116,12 @@ mod tests {
 
     #[test]
     fn messages_name_keys_that_arrive() {
-        let hints = Host::ALL.map(|host| host.with_second_keys("Saved f1.py. Press f1, ctrl-s or ctrl-t."));
+        let hints = Host::ALL.map(|host| host.with_second_keys("Saved f1 on ctrl-t. Press f1, and ctrl-s, or ctrl-t."));
         let expected = [
-            "Saved f1.py. Press f1, ctrl-s or ctrl-t.",
-            "Saved f1.py. Press f1, alt-s or alt-t.",
-            "Saved f1.py. Press alt-h, ctrl-s or alt-t (ctrl-t on a Mac).",
-            "Saved f1.py. Press f1, ctrl-s or alt-t (ctrl-t on a Mac).",
+            "Saved f1 on ctrl-t. Press f1, and ctrl-s, or ctrl-t.",
+            "Saved f1 on ctrl-t. Press f1, and alt-s, or alt-t.",
+            "Saved f1 on ctrl-t. Press alt-h, and ctrl-s, or alt-t (ctrl-t on a Mac).",
+            "Saved f1 on ctrl-t. Press f1, and ctrl-s, or alt-t (ctrl-t on a Mac).",
         ];
         assert_eq!(hints, expected);
     }
