@@ -170,15 +170,15 @@ async fn serve_push(
     session: &Session,
     ready: impl FnOnce(),
 ) -> Result<()> {
-    let may_be_editor = caller.local.is_some() && !output::stderr_is_terminal();
+    let is_for_editor = verdict::is_for_editor();
     let prepared = prepare_push(repository, assignment, session).await;
-    if may_be_editor && let Err(error) = &prepared {
+    if is_for_editor && let Err(error) = &prepared {
         output::note(&verdict::headline(error));
     }
     let connection = prepared.map_err(pre_receive::not_submitted)?;
 
     ready();
-    if may_be_editor {
+    if is_for_editor {
         verdict::receive(repository)?;
     } else {
         repository.serve("receive-pack")?;

@@ -1,7 +1,7 @@
 //! Reports a refused push so that an editor shows the reason.
 //!
 //! If git says "failed to push some refs", VS Code advises a pull and hides the rest. For any other failure, it shows
-//! the first line. So without a terminal, the hook's output is held back until its verdict is known. A refusal is then
+//! the first line. So for VS Code, the hook's output is held back until its verdict is known. A refusal is then
 //! printed first, and reaches git as an error packet (see gitprotocol-pack(5)) in place of the status report.
 
 use std::fs;
@@ -20,6 +20,12 @@ const FLUSH: &[u8] = b"0000";
 const MESSAGE_BAND: u8 = 2;
 /// An error packet, inside a packet of the data band.
 const ERROR_PACKET: &[u8] = b"001c\x010017ERR the push failed";
+
+/// Returns true if VS Code's Source Control has started git. Terminals and scripts keep git's usual report, because an
+/// error packet changes its exit code from 1 to 128.
+pub fn is_for_editor() -> bool {
+    lectern_platform::variable("VSCODE_GIT_COMMAND").is_some()
+}
 
 /// Records in the hook that the push is accepted.
 pub fn accept() {
@@ -42,7 +48,7 @@ pub fn headline(error: &Error) -> String {
     if matches!(error, Error::OutcomeUnknown { .. }) { reason } else { format!("NOT submitted. Reason: {reason}") }
 }
 
-/// Receives a push from a git whose messages a program reads.
+/// Receives a push from an editor.
 pub fn receive(repository: &Repository) -> Result<()> {
     let verdict = || fs::read_to_string(repository.git_dir().join(VERDICT_FILE)).ok();
     repository.serve_through("receive-pack", |service| relay(service, io::stdout(), verdict))
