@@ -3,12 +3,13 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_client::receipt::SignedReceipt;
 use lectern_client::{Code, Destination, LocalFile, NewSubmission, Reason, SubmitOutcome, declare, submit_work_once};
 use lectern_features::coursework::starter::WorkFolder;
-use lectern_features::coursework::{folder, offline, receipt, starter, submission, transfer};
+use lectern_features::coursework::{assignment, folder, offline, receipt, starter, submission, transfer};
 use lectern_features::deadlines::{late_rule, lateness};
 use lectern_features::json;
 use lectern_files::scratch::Scratch;
@@ -26,6 +27,9 @@ use crate::ui::labels;
 use crate::ui::piped::{Content, Piped, content_root};
 use crate::{checks, drafts};
 
+/// How long reading the accepted file types may delay a submission.
+const SETTINGS_TIMEOUT: Duration = Duration::from_secs(1);
+
 pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     let (assignment, started) = resolve_assignment(&args)?;
     let comment = input::text_or_stdin(&args.comment)?;
@@ -38,7 +42,7 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     session.require_token()?;
     let piped = if is_piped(&args) { Some(Piped::read("submit", &assignment)?) } else { None };
     let may_prompt = !args.yes && input::is_interactive(session);
-    let needs_settings = may_prompt || args.folder.skip_junk || single_archive(&args).is_some() || piped.is_some();
+    let needs_settings = may_prompt || single_archive(&args).is_some() || piped.is_some();
     let details = if needs_settings { Some(fetch_assignment(&assignment, session).await) } else { None };
     let (details, connect_error) = match details {
         // Piped work can't be queued, because the assignment's settings are needed to tell whether the input is text, a
@@ -55,7 +59,10 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         None => collect(&args, started, details.as_ref(), session)?,
     };
     let is_folder = directory || is_working_folder;
-    if is_folder && let Some(settings) = known_settings(&assignment, details.as_ref(), session).await {
+    if is_folder
+        && (may_prompt || args.folder.skip_junk)
+        && let Some(settings) = known_settings(&assignment, details.as_ref(), session).await
+    {
         folder::leave_out_unaccepted(&mut files, &settings, &args.folder, may_prompt)?;
     }
     let details = details.filter(|_| may_prompt);
@@ -116,15 +123,19 @@ async fn known_settings(
     details: Option<&v1::GetAssignmentResponse>,
     session: &Session,
 ) -> Option<v1::AssignmentSettings> {
-    match details {
-        Some(details) => details.assignment.as_ref()?.settings.clone(),
-        None => offline::assignment(session, assignment).await?.settings,
+    if let Some(details) = details {
+        return details.assignment.as_ref()?.settings.clone();
+    }
+    match tokio::time::timeout(SETTINGS_TIMEOUT, assignment::get(assignment, session)).await {
+        Ok(Ok(found)) => found.settings,
+        // The submission itself reports what is wrong with the server.
+        _ => offline::assignment(session, assignment).await?.settings,
     }
 }
 
 /// Returns true if the assignment accepts some of the files, but not all.
 async fn has_mixed_types(files: &[LocalFile], assignment: &AssignmentRef, session: &Session) -> bool {
-    let details = fetch_assignment(assignment, session).await.or_warn("the accepted file types");
+    let details = assignment::fetch(assignment, session).await.or_warn("the accepted file types");
     let settings = details.and_then(|details| details.assignment?.settings).unwrap_or_default();
 
     let accepted = files.iter().filter(|file| labels::accepts_file(&file.name, &settings)).count();
