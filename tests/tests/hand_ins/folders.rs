@@ -1,6 +1,7 @@
 //! Tests what a working folder saves the student: typing names, and tidying up after an editor.
 
-use lectern_tests::Class;
+use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::{Class, wait};
 
 #[test]
 fn course_and_assignment_can_be_left_out() {
@@ -32,6 +33,12 @@ fn course_and_assignment_can_be_left_out() {
         inside.run_line(incomplete).refused(2, "USAGE");
     }
     student.run_line("submission show").refused(2, "USAGE");
+
+    // One working folder inside another goes to its own assignment.
+    inside.run_line("start short-b").ok();
+    inside.write("short-b/main.py", "print('b')");
+    inside.run_line("submit short-b/").ok();
+    assert_eq!(class.attempts(&student, "cs101/short-b"), 2);
 }
 
 #[test]
@@ -44,8 +51,11 @@ fn one_of_two_courses_is_never_guessed() {
         class.instructor.run_line(line).ok();
     }
 
-    let refused = class.student.run_without_json(&["grade", "list"]);
-    assert!(refused.code == 2 && refused.stderr.contains("you are in cs10"), "{}", refused.stderr);
+    // While the server is slow, its last answer decides.
+    let refused = wait::until("the second course to count", TIMEOUT, || {
+        Some(class.student.run_without_json(&["grade", "list"])).filter(|ran| ran.code == 2)
+    });
+    assert!(refused.stderr.contains("you are in cs10"), "{}", refused.stderr);
     class.student.inside("hw1").run_line("grade list").ok();
 }
 

@@ -375,7 +375,10 @@ fn nearby_folder(assignment: &AssignmentRef) -> Result<WorkFolder> {
             return Ok(folder);
         }
     }
-    Err(Error::usage("name the files or the directory to submit, or give a text with --text FILE or --draft"))
+    Err(Error::usage(format!(
+        "there is no folder for {assignment} here; name the files or the directory to submit, or give a text with \
+         --text FILE or --draft"
+    )))
 }
 
 /// Fetches the receipt and saves it in the default location, and also in `destination` if given.

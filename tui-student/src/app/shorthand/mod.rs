@@ -21,7 +21,9 @@ use self::slot::{Kind, Slot};
 use super::cli::{Cli, Command};
 use crate::courses::args::CourseCommand;
 
-/// How long to wait for the server, before this machine's copies decide.
+/// How long to wait for the server if this machine has an answer too. A deadline may be close.
+const SHORT_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long to wait for the server otherwise.
 const TIMEOUT: Duration = Duration::from_secs(8);
 /// The name of the offline copy of the student's current courses.
 const COURSES: &str = "current courses";
@@ -43,13 +45,24 @@ pub fn complete(arguments: &[OsString]) -> Option<Vec<OsString>> {
     program.build();
     let slot = Slot::find(&program, arguments)?;
     let folder = assignment_of_folder(Path::new("."));
-    let (gap, cli) = find_gap(&slot, folder.is_some())?;
+    let (mut gap, cli) = find_gap(&slot, folder.is_some())?;
 
     // An invitation is to a course that the student doesn't have yet.
     let is_invitation =
         matches!(cli.command, Some(Command::Course(CourseCommand::Accept { .. } | CourseCommand::Decline { .. })));
     if is_invitation || (guest::is_on() && super::guest::require_allowed(&cli).is_err()) {
         return None;
+    }
+
+    // A submission's time counts, so don't ask the server what the files can tell.
+    if let (Some(Command::Submit(args)), Some(word)) = (&cli.command, slot.word()) {
+        let is_folder_submitted = folder.is_some() || (args.paths.is_empty() && args.text.is_none() && !args.draft);
+        if is_folder_submitted && let Some(course) = course_of_folder(word) {
+            return slot.with_course(&course);
+        }
+        if matches!(gap, Gap::Either) && !Path::new(word).exists() {
+            gap = Gap::Course;
+        }
     }
 
     let global = GlobalArgs { timeout: cli.global.timeout.or(Some(TIMEOUT)), ..cli.global };
@@ -107,7 +120,7 @@ async fn fill(
         Gap::Course => true,
         Gap::Either if folder.as_ref().is_some_and(|folder| folder.assignment == word) => true,
         // The student may mean a file of this work. Never send it to another assignment.
-        Gap::Either if Path::new(word).exists() => false,
+        Gap::Either if Path::new(word).is_file() => false,
         Gap::Either => exists(&AssignmentRef::new(&course, word), &Session::open(global)?).await?,
     };
     Ok(match folder {
@@ -126,15 +139,24 @@ fn assignment_of_folder(path: &Path) -> Option<AssignmentRef> {
     Some(folder.assignment)
 }
 
-/// Returns the student's only course. In an outage, `submit hw2` must still queue the work, so the server's last
-/// answer decides, or else the working folder called `word`.
+/// Returns the course of the working folder `./SLUG`, if it belongs to the assignment with this slug.
+fn course_of_folder(slug: &str) -> Option<String> {
+    assignment_of_folder(Path::new(slug)).filter(|it| it.assignment == slug).map(|it| it.course)
+}
+
+/// Returns the student's only course. If the server is slow or down, its last answer decides, or else the working
+/// folder called `word`.
 async fn only_course(word: &str, session: &Session) -> Result<String> {
-    let courses = match current_courses(session).await {
-        Err(error) if is_cluster_unavailable(&error) => match offline::read(session, COURSES).await {
-            Some(saved) => String::from_utf8_lossy(&saved).lines().map(str::to_owned).collect(),
-            None => vec![assignment_of_folder(Path::new(word)).ok_or(error)?.course],
+    let known = match offline::read(session, COURSES).await.filter(|saved| !saved.is_empty()) {
+        Some(saved) => Some(String::from_utf8_lossy(&saved).lines().map(str::to_owned).collect()),
+        None => course_of_folder(word).map(|course| vec![course]),
+    };
+    let courses: Vec<String> = match known {
+        Some(known) => match tokio::time::timeout(SHORT_TIMEOUT, current_courses(session)).await {
+            Ok(answer) if !answer.as_ref().is_err_and(is_cluster_unavailable) => answer?,
+            _ => known,
         },
-        courses => courses?,
+        None => current_courses(session).await?,
     };
 
     match &*courses {
