@@ -6,7 +6,6 @@ use lectern_session::args::AssignmentRef;
 use lectern_session::{Result, Session, output};
 use lectern_text as text;
 
-use crate::ui::labels;
 use crate::ui::records::summaries;
 
 /// The warning's name among the end-of-term warnings.
@@ -66,7 +65,8 @@ fn is_waiting(row: &v1::SubmissionSummary) -> bool {
 
 /// Returns true if the tests have scored an earlier attempt, but ended without a score for the one that counts.
 fn is_outdated(row: &v1::SubmissionSummary) -> bool {
-    !row.awaits_tests && labels::needs_grading(row) && row.grade.as_ref().is_some_and(|grade| grade.by_checker)
+    let counted = row.counted.unwrap_or_default().attempt;
+    !row.awaits_tests && row.grade.as_ref().is_some_and(|grade| grade.by_checker && grade.attempt < counted)
 }
 
 /// Says whose work is affected, such as `hw1 (ada, bob)`.
@@ -120,8 +120,9 @@ mod tests {
 
     #[test]
     fn names_grades_whose_newer_attempt_has_no_score() {
-        let resubmitted = v1::SubmissionSummary { state: v1::WorkflowState::Submitted.into(), ..row("ada", |_| {}) };
-        let found = warning("hw1", &[resubmitted, row("bob", |_| {})], &[]);
+        let counted = Some(v1::Counted { attempt: 2, ..Default::default() });
+        let rows = [row("ada", |grade| grade.attempt = 1), row("bob", |grade| grade.attempt = 2)];
+        let found = warning("hw1", &rows.map(|row| v1::SubmissionSummary { counted, ..row }), &[]);
 
         assert_eq!(found.unwrap(), "These grades are for an earlier attempt: hw1 (ada).");
     }
