@@ -184,3 +184,12 @@ fn doubtful_exit_code_gets_no_score() {
     assert_eq!(check("got=2; printf here").score(), "1");
     assert_eq!(check("got=3; echo 'FAIL'").score(), "0");
 }
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn driver_with_its_own_words_is_read() {
+    let driver = r#"for n in 1 2; do . ./work.sh; [ $got = $n ] && echo "f($n), correct" || echo "wanted $n"; done"#;
+    let run = shell_project("sh test_n.sh").bundle("test_n.sh", driver).check_with_solution(&[]);
+
+    assert!(run.score() == "1" && run.feedback().contains("wanted 2"), "{}", run.last_line);
+}

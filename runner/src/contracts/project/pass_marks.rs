@@ -9,7 +9,7 @@ use lectern_text::languages::is_code;
 
 use crate::Bundle;
 use crate::contracts::read_text;
-use crate::contracts::reports::split_pass_word;
+use crate::contracts::reports::{other_words, split_pass_word};
 use crate::safe_folder::Folder;
 
 /// A shorter line could be in the tests' code by chance.
@@ -22,7 +22,7 @@ pub(crate) fn record(mut tests: ExpectedTests, log: &str, bundle: &Bundle) -> Ex
         return tests;
     }
 
-    let results = log.lines().filter_map(split_pass_word);
+    let results = log.lines().filter_map(|line| other_words::parse(line).or_else(|| split_pass_word(line)));
     let words: BTreeMap<&str, &str> =
         results.map(|(before, word)| (before.trim().trim_end_matches([' ', '.', ':', '[', '-']), word)).collect();
     for test in &mut tests.0 {

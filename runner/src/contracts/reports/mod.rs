@@ -11,6 +11,7 @@ mod jest;
 mod junit;
 mod lines;
 mod noise;
+pub(crate) mod other_words;
 pub(crate) mod prove;
 mod reading;
 mod tap;

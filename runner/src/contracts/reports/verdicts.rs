@@ -6,7 +6,7 @@ use fancy_regex::{Captures, Regex};
 
 use super::noise::{self, Finding, Names};
 use super::reading::{Damage, Format, Reading};
-use super::{POINT, status};
+use super::{POINT, other_words, status};
 use crate::Test;
 use crate::contracts::c::reports_failure;
 
@@ -164,7 +164,8 @@ pub(crate) fn explanations(output: &str) -> String {
     let mut lines = Vec::new();
     let mut has_more = false;
     for line in output.lines().filter(|line| !line.trim().is_empty() && !line.starts_with("make: ")) {
-        let result = parse(noise::tail(line.trim(), MAX_LINE_BYTES));
+        let end = noise::tail(line.trim(), MAX_LINE_BYTES);
+        let result = parse(end).or_else(|| other_words::parse(end).map(|(name, _)| (name, true)));
         has_more |= result.is_none() && !is_summary(line) && !matches!(line.trim(), "FAIL" | "FAILED");
         if result.is_none_or(|(_, is_passed)| !is_passed) {
             lines.push(line);
