@@ -56,7 +56,7 @@ class CodeTab(Tab):
             self.page.mouse.move(x - 10, y)
             self.page.mouse.move(x, y)
             self.page.keyboard.down("Control")
-            return self.page.locator(".xterm-cursor-pointer").count() > 0
+            return bool(self.page.locator(".xterm-cursor-pointer").count())
 
         wait_until("a link in the traceback", is_link)
         self.page.mouse.click(x, y)
