@@ -7,7 +7,6 @@
 //! down = ["j", "down", "ctrl-n"]
 //! ```
 
-use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap};
 
 use lectern_platform::System;
@@ -110,8 +109,8 @@ impl Keymap {
         for group in scope.all_groups() {
             for action in group.actions.iter().filter(|action| !is_overridden(group.name, action, overrides)) {
                 let Some(chord) = action.keys.iter().copied().find_map(host::second_key) else { continue };
-                if let Entry::Vacant(free) = self.bound.entry((scope.name, chord)) {
-                    free.insert(action);
+                // Two screens may share a name, so the key may be this action's already.
+                if *self.bound.entry((scope.name, chord)).or_insert(action) == action {
                     self.keys.entry((scope.name, action.name)).or_default().push(chord);
                 }
             }
