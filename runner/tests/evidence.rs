@@ -156,7 +156,7 @@ fn check_that_only_prints_its_failure_counts() {
     };
 
     assert_eq!(check("echo FAIL: leak; exit 1").score(), "1");
-    assert_eq!(check("echo FAIL: leak").outcome["check"]["unreadable"], true);
+    assert_eq!(check("echo FAIL: leak").outcome["unreadable"], true);
     assert_eq!(check("echo lookup failed").score(), "2");
 }
 
@@ -179,7 +179,7 @@ fn doubtful_exit_code_gets_no_score() {
     };
 
     for code in ["exit 0", "got=2; echo 'FAIL'"] {
-        assert_eq!(check(code).outcome["check"]["unreadable"], true, "{code}");
+        assert_eq!(check(code).outcome["unreadable"], true, "{code}");
     }
     assert_eq!(check("got=2; printf here").score(), "1");
     assert_eq!(check("got=3; echo 'FAIL'").score(), "0");
