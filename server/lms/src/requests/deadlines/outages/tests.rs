@@ -263,6 +263,7 @@ fn exam_that_opens_later_keeps_its_dates() {
             it.lock_at_ms = at(21);
             it.time_limit_seconds = HOUR;
             it.exam = is_exam;
+            it.submission_types = vec![v1::SubmissionType::Files.into()];
         });
     }
     let date = |hours| Some(OverriddenDate { at_ms: at(hours) });
