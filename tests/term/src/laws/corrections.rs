@@ -90,7 +90,10 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let warning = term.warning_for(INSTRUCTOR, &client::complete(term, INSTRUCTOR, body), cell);
         warning.is_some_and(|it| it.before.is_some_and(|before| before.score == old.score))
     };
-    let holds = (moved - expected).abs() < CENT || (is_share && is_averaged(term, cell)) || is_warned();
+    // A typed score hides nothing if the new marks add up to it.
+    let total = marking.marks.iter().map(|it| it.points).sum::<i64>() + marking.other_points + marking.adjustment;
+    let is_total = moved == 0 && new.raw() == total + step;
+    let holds = is_total || (moved - expected).abs() < CENT || (is_share && is_averaged(term, cell)) || is_warned();
     judge.expect(holds, &format!("{:?}", old.origin), (cell, step, old, new));
     Some(())
 }
