@@ -137,18 +137,27 @@ impl Term {
 
     /// Returns the warnings about `cell`: those of `gradebook final`, and of the commands that `other` didn't get.
     fn warnings_about(&self, cell: Cell, other: &Self) -> Vec<Warning> {
-        let mut warnings = self.at_end_of_term(cell).final_warnings(cell).unwrap_or_default();
+        let mut warnings = self.once_counted(cell).final_warnings(cell).unwrap_or_default();
         if self.has_announced(cell, other) {
             warnings.push(Warning { name: "command", direction: Some(Ordering::Less) });
         }
         warnings
     }
 
-    /// Posts anonymous work. Until then, it is in nobody's course grade, and the gradebook shows nothing about it.
-    fn at_end_of_term(&self, cell: Cell) -> Self {
-        let assignment = cell.assignment;
-        let posted = if self.is_anonymous(assignment) { self.with(command!(PostGrades { assignment })) } else { None };
-        posted.unwrap_or_else(|| self.clone())
+    /// Returns the term as it is once the score counts. Anonymous work must be posted first, and a student who has left
+    /// must return. Until then, the score is in no course grade, and the gradebook doesn't show it.
+    fn once_counted(&self, cell: Cell) -> Self {
+        let Cell { assignment, user } = cell;
+        let mut term = self.clone();
+        if !term.is_enrolled(user) {
+            let active = command!(UpdateEnrollment { user, state: v1::EnrollmentState::Active as i32 });
+            let enroll = command!(Enroll { user, r#type: v1::EnrollmentType::Student });
+            term = term.with(active).or_else(|| term.with(enroll)).unwrap_or(term);
+        }
+        if term.is_anonymous(assignment) {
+            term = term.with(command!(PostGrades { assignment })).unwrap_or(term);
+        }
+        term
     }
 
     fn final_warnings(&self, cell: Cell) -> Option<Vec<Warning>> {

@@ -170,7 +170,7 @@ fn undo_under_new_rule(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     for (&cell, old) in event.before.book().grades.iter().filter(|(cell, _)| cell.assignment == assignment) {
         if old.origin == Origin::Tests && !old.frozen && event.before.attempts(cell).len() == 1 {
             let [one, other] = [&first, &last].map(|term| term.grade(cell).map(|it| it.score));
-            judge.about(cell, [&first, &last]).equal("score", cell, &one, &other);
+            judge.about(cell, [&last, &first]).equal("score", cell, &one, &other);
         }
     }
     Some(())
