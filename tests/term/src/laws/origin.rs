@@ -47,11 +47,10 @@ impl Given {
                 || (route == "rubric" && event.after.takes(change.cell.assignment, SubmissionType::Quiz))
                 || (matches!(route, "rubric" | "regrade")
                     && change.new.is_some_and(|it| matches!(it.origin, Origin::Automatic | Origin::Missing)));
-            // A curve that ends a freeze uncovers the calculated raw score.
-            let is_thawed = route == "curve"
-                && change.old.is_some_and(|it| it.frozen)
-                && change.new.is_some_and(|it| matches!(it.origin, Origin::Automatic | Origin::Tests));
-            if change.new.is_none() || is_automatic || is_thawed {
+            // A curved score stays calculated, even if the curve ends a freeze or overtakes a job.
+            let is_calculated =
+                route == "curve" && change.new.is_some_and(|it| matches!(it.origin, Origin::Automatic | Origin::Tests));
+            if change.new.is_none() || is_automatic || is_calculated {
                 self.0.remove(&change.cell);
             } else {
                 self.0.insert(change.cell, route);
