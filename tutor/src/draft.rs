@@ -61,7 +61,7 @@ pub enum Unusable {
     /// An option is empty, too long or duplicated, or the number of options is wrong.
     #[error("an option is empty, too long, or there twice")]
     Options,
-    /// The question and the correct option share no content words with the passage.
+    /// The question, the correct option and its explanation share no content words with the passage.
     #[error("it is not about the passage")]
     OffTopic,
 }
@@ -100,7 +100,7 @@ pub fn parse_reply(reply: &str, passage: &str) -> Result<Draft, Unusable> {
         return Err(Unusable::Options);
     }
     let passage_words: HashSet<String> = content_words(passage).into_iter().collect();
-    let draft_words = content_words(&format!("{} {}", draft.question, draft.right));
+    let draft_words = content_words(&format!("{} {} {}", draft.question, draft.right, draft.why));
     if !draft_words.iter().any(|word| passage_words.contains(word)) {
         return Err(Unusable::OffTopic);
     }
@@ -122,6 +122,13 @@ mod tests {
         let wrong = ["Never", "Once", "When it likes"];
         let draft = parse_reply(&reply("When does a while loop end?", "When its condition is false", &wrong), PASSAGE);
         assert_eq!(draft.map(|draft| draft.wrong.len()), Ok(3));
+    }
+
+    /// A question on a new case may name the passage's idea only in its explanation.
+    #[test]
+    fn explanation_can_show_the_topic() {
+        let reply = json!({"question": "Suppose n = 3. And then?", "right": "0", "wrong": ["1", "2", "3"], "why": "The loop ends."});
+        assert!(parse_reply(&reply.to_string(), PASSAGE).is_ok());
     }
 
     #[test]
