@@ -24,6 +24,7 @@ fn drafts_are_generated_reviewed_and_released_once() {
     ines.assert_shows("Right: When its condition is false");
 
     ines.press("x y p");
+    ines.assert_shows(&format!("A model wrote {} of them", drafts.len() - 1));
     assert!(generated(&server, false).is_empty());
     ines.press("y");
     let approved = generated(&server, false);

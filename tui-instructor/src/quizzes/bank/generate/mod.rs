@@ -173,6 +173,11 @@ pub(super) fn is_for_practice(draft: &v1::Item) -> bool {
     draft.content.as_ref().is_some_and(|it| it.pools() == v1::ItemPools::None)
 }
 
+/// Of the generated questions, only a model's have options.
+fn is_by_model(content: &v1::ItemContent) -> bool {
+    content.source.is_some() && !content.options.is_empty()
+}
+
 /// Builds the request that approves practice drafts and releases them.
 fn approve(course: &str, items: Vec<u32>) -> v1::ReleaseItemsRequest {
     v1::ReleaseItemsRequest { course: course.into(), items, withdraw: false, approve: true }
@@ -184,5 +189,6 @@ fn with_answer(content: &v1::ItemContent) -> String {
         content.options.iter().map(|it| format!("- {}: {}", if it.right { "Right" } else { "Wrong" }, it.text));
     let typed = content.accepted.iter().chain(content.numbers.iter().map(|it| &it.value));
     let answers: Vec<String> = options.chain(typed.map(|text| format!("Answer: `{text}`"))).collect();
-    format!("{}\n\n{}\n\n{}", content.prompt, answers.join("\n"), content.feedback)
+    let warning = if is_by_model(content) { "*A model wrote this. Check its answer.*\n\n" } else { "" };
+    format!("{warning}{}\n\n{}\n\n{}", content.prompt, answers.join("\n"), content.feedback)
 }

@@ -61,9 +61,14 @@ impl PracticeDraftsScreen {
 
     fn confirm_approve(&mut self, cx: &mut Cx<'_>) {
         let numbers: Vec<u32> = self.list.table().shown().map(|item| item.number).collect();
+        let contents = self.list.table().shown().filter_map(|item| item.content.as_ref());
+        let warning = match contents.filter(|content| super::is_by_model(content)).count() {
+            0 => String::new(),
+            count => format!("A model wrote {count} of them, and its answers may be wrong. "),
+        };
         let question = Confirm {
             question: format!("Approve and release {}?", lectern_text::count(numbers.len(), "draft", "drafts")),
-            consequence: "Students can practise them at once. Quizzes' pools stay as they are.".into(),
+            consequence: format!("{warning}Students can practise them at once. Quizzes' pools stay as they are."),
             yes: "release".into(),
         };
 
