@@ -81,7 +81,13 @@ fn adapt_words(mut words: Vec<String>, project: &Project, package: &Value) -> Op
     if needs_npm {
         let all = [&mut scripts.build, &mut scripts.test, &mut scripts.single, &mut scripts.past_failures];
         for script in all.into_iter().filter(|script| !script.is_empty()) {
-            *script = format!("export REPORTS TEST SUITE PATTERN\nnpm exec --script-shell=bash -c {}", quote(script));
+            // npm is slow to start, and only its own variables need it.
+            let shell = if script.contains("npm_") {
+                "npm exec --script-shell=bash"
+            } else {
+                "PATH=$PWD/node_modules/.bin:$PATH bash"
+            };
+            *script = format!("export REPORTS TEST SUITE PATTERN\n{shell} -c {}", quote(script));
         }
     }
     Some(scripts)
