@@ -93,6 +93,13 @@ fn by_relevance(facts: &[Fact<'_>], focus: usize) -> Vec<usize> {
     let mut latest_first: Vec<usize> = (0..facts.len()).collect();
     latest_first.sort_by_key(|at| std::cmp::Reverse(facts[*at].latest));
 
+    // A function without a result is tested for what it changes.
+    if order.first().is_some_and(|at| facts[*at].lacks_return()) {
+        let changes_part =
+            |at: &usize| facts[*at].steps.iter().any(|it| it.kind == Kind::Line && !it.changes.is_empty());
+        order.extend(latest_first.iter().copied().find(changes_part));
+    }
+
     // A change to a shared object reaches variables that its line doesn't name.
     let is_sharing = |at: &usize| facts[*at].steps.iter().any(|step| !step.shared.is_empty());
     let sharing = latest_first.iter().copied().find(is_sharing).filter(|at| !order.contains(at));
@@ -237,7 +244,7 @@ impl Fact<'_> {
             let is_endless = trace.end == End::Stopped && self.latest == trace.focus;
             let length = if is_endless { "kept running".into() } else { format!("ran {rounds}") };
             effects.push(format!("the loop {length}{ending}"));
-        } else if let Some(results) = self.series(|step| step.holds.map(|holds| holds.to_string())) {
+        } else if let Some(results) = self.outcomes() {
             let condition = code.split_once(' ').map_or(code, |(_, condition)| condition);
             let operands = if self.steps.len() == 1 { self.operands(trace) } else { String::new() };
             effects.push(format!("`{condition}` was {results}{operands}"));
@@ -254,6 +261,16 @@ impl Fact<'_> {
             effects.extend(printed.map(|texts| format!("printed {texts}")));
         }
         effects
+    }
+
+    /// Lists the results of a condition. A shortened list must not hide its only `true`, or its only `false`.
+    fn outcomes(&self) -> Option<String> {
+        let listed = self.series(|step| step.holds.map(|holds| holds.to_string()))?;
+        let hidden = self.steps.iter().filter_map(|step| step.holds).find(|it| !listed.contains(&it.to_string()));
+        Some(match hidden {
+            Some(rare) => format!("{} at first, and {rare} in at least one later round", !rare),
+            None => listed,
+        })
     }
 
     /// Lists the values of each variable that the line changed, and the objects that it shares.

@@ -97,6 +97,18 @@ fn none_is_mentioned_only_if_the_failure_does() {
 }
 
 #[test]
+fn summary_keeps_a_rare_branch_and_its_change() {
+    let files = [SourceFile { name: "a.py".into(), text: "if x:\n    row[9] = 7".into() }];
+    let mut trace = program((0..20).map(|round| Step { holds: Some(round == 15), ..line(1) }));
+    trace.steps.push(Step { changes: vec![("row[9]".into(), "7".into())], ..assigns(2, "row", 0) });
+    trace.steps.push(Step { kind: Kind::Return, text: "None".into(), ..line(1) });
+    trace.focus = trace.steps.len() - 1;
+
+    let summary = summary(&trace, &files, "");
+    assert!(summary.contains("true") && summary.contains("row[9] = 7"), "{summary}");
+}
+
+#[test]
 fn values_replace_guessed_lines() {
     let files = [SourceFile { name: "a.py".into(), text: "x = 3 + 4\nprint(x)".into() }];
     let trace = Trace { focus: 2, ..program([assigns(1, "x", 7), prints(2, "7\n")]) };
