@@ -15,7 +15,6 @@ mod isolation;
 mod preparation;
 mod projects;
 mod pytest_batches;
-mod questions;
 mod service;
 #[path = "../../tests/src/skip.rs"]
 mod skip;

@@ -41,6 +41,7 @@ use app::model::Model;
 pub use app::program::Instructor;
 use app::{cli, dispatch};
 use home::screen::HomeScreen;
+pub use results::final_grades::Sources as FinalReportSources;
 
 /// Runs `lectern-instructor`.
 pub fn main() -> ExitCode {

@@ -1,6 +1,5 @@
 //! Tests receipts, the outbox, and choosing which attempt counts. Uses the real programs and a real cluster.
 
-mod folders;
 mod git;
 
 use std::fs;

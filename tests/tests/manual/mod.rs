@@ -1,6 +1,5 @@
 //! Keeps the manual in step with the programs.
 
-mod advertised;
 mod help;
 mod reference;
 mod transcript;

@@ -73,7 +73,8 @@ impl Row {
                 Line::from(spans)
             }
             (None, CheckState::Failed) if self.check.compiler_errors.is_empty() => {
-                Line::styled(super::summary::describe_failure(&self.check), theme.bad)
+                let reason = text::clean(self.check.failure.lines().next().unwrap_or_default());
+                Line::styled(format!("could not be tested: {reason}"), theme.bad)
             }
             (None, CheckState::Waiting) => Line::styled("waiting", theme.dim),
             (None, _) => Line::styled(lectern_features::checks::check::status_text(&self.check), theme.dim),

@@ -35,7 +35,6 @@ pub mod course;
 pub mod curve;
 pub mod decimal;
 pub mod derive;
-pub mod doubts;
 pub mod drops;
 mod edition;
 pub mod formula;

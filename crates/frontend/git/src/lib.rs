@@ -32,7 +32,6 @@ mod service;
 mod starter;
 mod submission;
 mod team_change;
-mod verdict;
 
 use std::path::Path;
 use std::process::ExitCode;

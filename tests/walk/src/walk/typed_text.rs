@@ -158,12 +158,9 @@ impl<P: Simulated> Walk<'_, P> {
 
     /// Tries redo first, because the key may have chosen undo in the menu.
     fn undo_restores(&mut self, word: &str) -> bool {
-        for key in ["alt-r", "f2"] {
+        ["alt-r", "f2"].into_iter().any(|key| {
             self.user.press(key);
-            if self.user.screen().contains(word) {
-                return true;
-            }
-        }
-        false
+            self.user.screen().contains(word)
+        })
     }
 }

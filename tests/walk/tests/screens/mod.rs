@@ -9,7 +9,6 @@ mod late_rules;
 mod materials;
 mod outages;
 mod policy;
-mod practice;
 mod previews;
 mod proctoring;
 mod roles;

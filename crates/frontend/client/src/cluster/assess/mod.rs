@@ -34,7 +34,6 @@ pub(super) fn health(cluster: &Cluster, witness: Witness) -> Health {
 
     let assess = |&number: &u64| {
         let state = match leader {
-            _ if cluster.reachable() == 0 => NodeState::NoAnswer,
             _ if !facts.running.contains(&number) => NodeState::Down,
             _ if witness == Witness::Itself && facts.own(number).is_none() => NodeState::NoAnswer,
             _ if facts.has_hung_disk(number) => NodeState::Stalled,
@@ -58,12 +57,9 @@ fn usable_voters(nodes: &[NodeHealth], links: &[PeerLink]) -> usize {
     let mut usable: BTreeSet<u64> = usable.map(|node| node.number).collect();
 
     // Two voters that can't connect can't elect each other, so only one of them counts.
-    let broken = || links.iter().filter(|link| link.is_broken).map(|link| link.ends);
-    let faults = |node: u64| broken().filter(|ends| ends.contains(&node)).count();
-    for [one, other] in broken() {
-        if usable.contains(&one) && usable.contains(&other) {
-            let worse = if faults(one) > faults(other) { one } else { other };
-            usable.remove(&worse);
+    for [one, other] in links.iter().filter(|link| link.is_broken).map(|link| link.ends) {
+        if usable.contains(&one) {
+            usable.remove(&other);
         }
     }
     usable.len()
@@ -146,8 +142,7 @@ impl Facts<'_> {
         let mut links = Vec::new();
         for (at, &one) in settled.iter().enumerate() {
             for &other in &settled[at + 1..] {
-                let is_lossy = self.loses_large_packets(one, other) || self.loses_large_packets(other, one);
-                links.push(PeerLink { ends: [one, other], is_broken: is_lossy || !self.are_linked(one, other) });
+                links.push(PeerLink { ends: [one, other], is_broken: !self.are_linked(one, other) });
             }
         }
 
@@ -221,10 +216,6 @@ impl Facts<'_> {
             return !is_heard || !self.accepts(node, observer);
         }
         !seen.reachable && self.own(node).is_none()
-    }
-
-    fn loses_large_packets(&self, from: u64, to: u64) -> bool {
-        self.seen(from, to).is_some_and(|seen| seen.large_packets_lost)
     }
 
     fn is_silent(&self, leader: u64, node: u64) -> bool {

@@ -1,1 +1,0 @@
-"""The browser drill, which scripts/browser-drill starts."""
