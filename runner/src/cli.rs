@@ -69,6 +69,12 @@ pub enum Command {
     /// Verify tests before publishing: the solution must get full points, two runs must agree, and the starter code
     /// must get a result.
     Verify(VerifyArgs),
+    /// Make questions from Python examples, for `lectern-instructor question generate`. Prints JSON.
+    #[command(hide = true)]
+    Questions {
+        /// A JSON file with a list of examples.
+        file: PathBuf,
+    },
     /// Check whether this machine can run students' code and list anything missing.
     Check,
     /// Install, list and remove the images that tests run in.

@@ -35,6 +35,7 @@ pub fn main() -> ExitCode {
         }
         Command::Try(args) => try_bundle(&cli, args, &state),
         Command::Verify(args) => verify_bundle(&cli, args, &state),
+        Command::Questions { file } => make_questions(&cli, file, &state),
         Command::Check => Ok(check_machine(&cli, &state)),
         Command::Image(command) => images::run(command, &state, cli.json).map(|()| ExitCode::SUCCESS),
         Command::Join { token, install } => {
@@ -58,6 +59,14 @@ fn state_path(cli: &Cli) -> Result<PathBuf> {
         None if rustix::process::getuid().is_root() => Ok("/var/lib/lectern-runner".into()),
         None => Ok(lectern_client::Dirs::from_env()?.state.join("runner")),
     }
+}
+
+fn make_questions(cli: &Cli, file: &Path, state: &Path) -> Result<ExitCode> {
+    let examples: Vec<String> = serde_json::from_str(&lectern_session::input::read_text(file)?)
+        .map_err(|error| Error::local_file(format!("{} is not a list of examples: {error}", file.display())))?;
+    let runner = Runner::new(Machine::find()?, state, cli.system())?;
+    output::unversioned_json(&runner.make_questions(&examples)?);
+    Ok(ExitCode::SUCCESS)
 }
 
 fn require_folder(path: &Path) -> Result<()> {

@@ -12,7 +12,8 @@ use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use lectern_session::{Error, Result};
 use lectern_text as text;
 
-use crate::compiler_errors::{build_errors, compiler_errors, lines_about};
+use crate::compiler_errors::{build_errors, compiler_errors, lines_about, shows_failed_build};
+use crate::contracts::project::pass_marks;
 use crate::contracts::unit_tests::BUILD_TEST;
 use crate::{Bundle, Environment, Limits, Origin, Outcome, Report, Runner, Status, Test, Work, truncate_middle};
 
@@ -20,6 +21,7 @@ const NOT_RUN: &str = "This test did not run.";
 const CRASHED: &str = "This test has no result, because the program crashed";
 const NOTHING_RAN: &str = "The tests could not run with your code. Check that it compiles, and that your files and \
                            functions have the names that the task asks for.";
+const STOPPED: &str = "This test has no result, because the tests stopped at a failure.";
 const NO_TESTS: &str = "None of the expected tests ran.";
 const SOLUTION_FAILS: &str = "The tests don't run on this runner, not even with the solution.";
 const NEEDS_SOLUTION: &str = "The starter code's run doesn't list all tests, so Lectern needs your solution. Give it to \
@@ -30,6 +32,8 @@ pub(crate) const NEEDS_NO_WORK: &str = "An empty submission gets full points. Ei
 const MISSING_LIBRARY: [&str; 3] = ["No such file", "cannot find -l", "not found"];
 /// What shells print if a signal ends a program.
 const CRASHES: [&str; 5] = ["Segmentation fault", "Aborted", "Floating point exception", "Bus error", "Killed"];
+/// What hand-written tests print for a failed check, in lower case.
+const FAILED_CHECKS: [&str; 5] = ["fail", "assert", "expected", "incorrect", "wrong"];
 /// The maximum length of the names of other tests in the log.
 const MAX_NAMES_BYTES: usize = 2_000;
 
@@ -58,7 +62,9 @@ impl Runner {
         let outcome = self.check(bundle, environment, &Work::of(solution), limits);
 
         bundle.test_list = match &outcome {
-            Ok(Outcome::Checked(report)) if report.origin == Origin::TestTool => TestList::Only(list(&report.tests)),
+            Ok(Outcome::Checked(report)) if report.origin == Origin::TestTool => {
+                TestList::Only(pass_marks::record(list(&report.tests), &report.log, bundle))
+            }
             _ => TestList::Any,
         };
         if bundle.expected_tests().is_some() {
@@ -101,7 +107,7 @@ impl Runner {
     }
 
     /// Says without a solution whether a project may be why no test started. It isn't if the tests just don't compile
-    /// with the submission, or if they start with the starter code.
+    /// with the submission, if they report a failure, or if they start with the starter code.
     fn is_project_at_fault(
         &self,
         report: &Report,
@@ -112,6 +118,9 @@ impl Runner {
     ) -> Result<bool> {
         let is_compiled = report.tests.first().is_none_or(|test| test.name != BUILD_TEST);
         if !is_compiled && !MISSING_LIBRARY.iter().any(|words| report.log.contains(words)) {
+            return Ok(false);
+        }
+        if has_stopped_at_failure(report, bundle) {
             return Ok(false);
         }
         if std::fs::read_dir(work.folder).is_ok_and(|mut entries| entries.next().is_none()) {
@@ -167,8 +176,12 @@ impl Runner {
 }
 
 fn list(tests: &[Test]) -> ExpectedTests {
-    let expected =
-        |test: &Test| ExpectedTest { suite: test.suite.clone(), name: test.name.clone(), is_todo: test.max_score == 0 };
+    let expected = |test: &Test| ExpectedTest {
+        suite: test.suite.clone(),
+        name: test.name.clone(),
+        is_todo: test.max_score == 0,
+        prints: String::new(),
+    };
     ExpectedTests(tests.iter().map(expected).collect())
 }
 
@@ -194,7 +207,7 @@ pub(crate) fn score(mut report: Report, expected: &ExpectedTests, bundle: &Bundl
         if !(hides_tests && has_run) {
             errors = build_errors(&printed, bundle, submission);
         }
-        reason = explain_missing(&report, &errors, has_run);
+        reason = explain_missing(&report, bundle, &errors, has_run);
         if errors.is_empty() && !has_run && !hides_tests {
             reason = format!("{reason}\n{}", lines_about(&printed, bundle, submission)).trim_end().into();
         }
@@ -274,7 +287,7 @@ fn identify(suite: &str, name: &str) -> (String, String) {
 }
 
 /// Says why an expected test has no result.
-fn explain_missing(report: &Report, errors: &str, has_run: bool) -> String {
+fn explain_missing(report: &Report, bundle: &Bundle, errors: &str, has_run: bool) -> String {
     if let Some(reached) = report.limit_reached {
         return reached.to_string();
     }
@@ -285,13 +298,25 @@ fn explain_missing(report: &Report, errors: &str, has_run: bool) -> String {
     match crash(report) {
         Some(crash) => format!("{CRASHED} ({crash})."),
         None if has_run => NOT_RUN.into(),
+        None if has_stopped_at_failure(report, bundle) => STOPPED.into(),
         None => NOTHING_RAN.into(),
     }
 }
 
+/// Returns true if a project's own test program was built, and reports a failed check. Many such programs name a test
+/// only once it has passed.
+fn has_stopped_at_failure(report: &Report, bundle: &Bundle) -> bool {
+    let is_hand_written = bundle.contract.project().is_some_and(|project| project.scripts.single.is_empty());
+    let lacks_something = shows_failed_build(&report.log) || MISSING_LIBRARY.iter().any(|it| report.log.contains(it));
+
+    let log = report.log.to_lowercase();
+    let mut words = log.split(|letter: char| !letter.is_alphabetic());
+    is_hand_written && !lacks_something && words.any(|word| FAILED_CHECKS.iter().any(|sign| word.starts_with(sign)))
+}
+
 /// Returns true if a test's `output` says that the run ended without reporting it.
 pub(crate) fn lacks_result(output: &str) -> bool {
-    [NOT_RUN, CRASHED, NOTHING_RAN].iter().any(|reason| output.contains(reason))
+    [NOT_RUN, CRASHED, STOPPED, NOTHING_RAN].iter().any(|reason| output.contains(reason))
 }
 
 fn crash(report: &Report) -> Option<&'static str> {

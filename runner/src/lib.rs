@@ -28,6 +28,7 @@ mod cgroup;
 mod check;
 mod compiler_errors;
 pub mod contracts;
+mod editable_tests;
 mod environment;
 mod expected;
 mod generate;

@@ -129,7 +129,12 @@ pub fn show(steps: &[Step], notes: &[String], as_json: bool) -> bool {
             lines.push(format!("{} {}", if step.is_met { '✓' } else { '✗' }, step.description));
             lines.extend(step.detail.lines().map(|line| format!("    {line}")));
         }
-        lines.push(if is_ready { "The tests are ready." } else { "The tests are not ready." }.into());
+        let verdict = match (is_ready, notes.iter().any(|note| note.starts_with("Warning: "))) {
+            (true, false) => "The tests are ready.",
+            (true, true) => "The tests run, but may give wrong grades.",
+            (false, _) => "The tests are not ready.",
+        };
+        lines.push(verdict.into());
         lines.extend_from_slice(notes);
         lines.join("\n")
     });

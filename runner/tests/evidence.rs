@@ -1,6 +1,6 @@
 //! Tests that a project's score rests on results that were seen.
 
-use std::process::Command;
+use std::process::{Command, Output};
 
 use crate::common::Fixture;
 
@@ -12,10 +12,14 @@ fn shell_project(rule: &str) -> Fixture {
     fixture.bundle("test_n.sh", TEST).bundle("work.sh", "got=1").solution("work.sh", "got=$n")
 }
 
-fn verify(fixture: &Fixture) -> String {
+fn run_verify(fixture: &Fixture) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
     command.args(["--state", "state", "verify", "bundle", "solution"]).current_dir(fixture.path(""));
-    let output = command.output().unwrap();
+    command.output().unwrap()
+}
+
+fn verify(fixture: &Fixture) -> String {
+    let output = run_verify(fixture);
     assert!(output.status.success(), "{output:?}");
     String::from_utf8(output.stdout).unwrap()
 }
@@ -39,7 +43,7 @@ fn failing_program_costs_only_its_tests() {
     assert_eq!(fixture.check_with_solution(&[]).score(), "1");
 
     let shown = verify(&shell_project("sh test_n.sh 2 && sh test_n.sh 1"));
-    assert!(shown.contains("stops at a failure"), "{shown}");
+    assert!(shown.contains("stops at a failure") && !shown.contains("are ready"), "{shown}");
 }
 
 /// With `make -i`, the second line would pass any work.
@@ -80,8 +84,112 @@ fn explanation_is_shown_unless_tests_are_hidden() {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn tests_in_the_students_file_get_a_warning() {
-    let code = |got: u8| format!("test_a() {{ [ {got} = 1 ]; }}\ntest_a && echo PASS: test_a");
-    let shown = verify(&shell_project("sh work.sh").bundle("work.sh", &code(0)).solution("work.sh", &code(1)));
+    for (rule, code) in [
+        ("sh work.sh", "testOne() { [ GOT = 1 ]; }\ntestOne && echo PASS: testOne"),
+        ("sh work.sh", "[ GOT = 1 ] && echo PASS: 'is one'"),
+        ("python3 -m doctest work.sh", ">>> GOT\n1"),
+    ] {
+        let fixture = shell_project(rule).bundle("work.sh", &code.replace("GOT", "0"));
+        let shown = verify(&fixture.solution("work.sh", &code.replace("GOT", "1")));
 
-    assert!(shown.contains("by editing the tests in work.sh"), "{shown}");
+        assert!(shown.contains("by editing the tests in work.sh"), "{shown}");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap and pytest"]
+fn python_tests_count_one_by_one() {
+    const TESTS: &str = "import unittest, work\nclass T(unittest.TestCase):\n  def test_a(self): assert work.f(1)\n  \
+                         def test_b(self): assert work.f(2)\nif __name__ == '__main__': unittest.main()";
+    let fixture = Fixture::new().bundle("Makefile", "test:\n\tpython3 -m pytest -x\n").bundle("test_work.py", TESTS);
+    let fixture = fixture.bundle("work.py", "def f(n): pass").solution("work.py", "def f(n): return n");
+    let fixture = fixture.submission("work.py", "def f(n):\n  print('FAILED')\n  return n == 2");
+
+    for command in ["make test", "python3 -m unittest -f", "python3 test_work.py"] {
+        let run = fixture.check_with_solution(&["--run", command]);
+        assert!(run.score() == "1" && run.outcome["max_score"] == "2", "{command}: {}", run.last_line);
+    }
+}
+
+/// Without a solution to compare with, only the output tells wrong work from a runner that lacks something.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn failure_before_the_first_name_is_a_result() {
+    let plan = r#"{"rules": "0.7", "tests": [{"name": "sum"}]}"#;
+    let printing = |line: &str| {
+        let fixture = shell_project(&format!("echo '{line}'; false")).bundle("lectern-tests.json", plan);
+        fixture.submission("work.sh", "got=2").check(&[])
+    };
+
+    let wrong = printing("FAILED: 2 is too small");
+    assert!(wrong.score() == "0" && wrong.feedback().contains("stopped at a failure"), "{}", wrong.last_line);
+    let broken = printing("FAILED: libm.so: No such file");
+    assert!(broken.last_line.contains("None of the expected tests ran"), "{}", broken.last_line);
+}
+
+#[test]
+#[ignore = "needs bubblewrap and CMake"]
+fn outdated_tool_is_named() {
+    if !crate::projects::has_program("cmake") {
+        return;
+    }
+    let fixture = Fixture::new().bundle("CMakeLists.txt", "cmake_minimum_required(VERSION 99.0)").bundle("f.c", "");
+    let output = run_verify(&fixture.solution("f.c", "int f;"));
+
+    assert!(String::from_utf8_lossy(&output.stdout).contains("needs a newer tool"), "{output:?}");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn crash_of_the_starter_proves_nothing() {
+    let shown = verify(&shell_project("sh work.sh").bundle("work.sh", "kill -SEGV $$"));
+
+    assert!(shown.contains("no test was seen to fail"), "{shown}");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn check_that_only_prints_its_failure_counts() {
+    let check = |code: &str| {
+        let work = format!("got=$n; trap '{code}' EXIT");
+        shell_project("sh test_n.sh 1 2").submission("work.sh", &work).check_with_solution(&[])
+    };
+
+    assert_eq!(check("echo FAIL: leak; exit 1").score(), "1");
+    assert_eq!(check("echo FAIL: leak").outcome["unreadable"], true);
+    assert_eq!(check("echo lookup failed").score(), "2");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn only_the_tests_own_word_passes() {
+    for (code, score) in [("echo ok; got=2", "1"), ("echo input ok; exit 0", "0"), ("echo cache OK; got=$n", "3")] {
+        let run = shell_project("sh test_n.sh 1 2 3").submission("work.sh", code).check_with_solution(&[]);
+
+        assert_eq!(run.score(), score, "{code}");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn doubtful_exit_code_gets_no_score() {
+    let check = |code: &str| {
+        let fixture = shell_project("sh test_n.sh").bundle("test_n.sh", "n=2; . ./work.sh; [ $got = 2 ] && echo Done");
+        fixture.submission("work.sh", code).check_with_solution(&[])
+    };
+
+    for code in ["exit 0", "got=2; echo 'FAIL'"] {
+        assert_eq!(check(code).outcome["unreadable"], true, "{code}");
+    }
+    assert_eq!(check("got=2; printf here").score(), "1");
+    assert_eq!(check("got=3; echo 'FAIL'").score(), "0");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn driver_with_its_own_words_is_read() {
+    let driver = r#"for n in 1 2; do . ./work.sh; [ $got = $n ] && echo "f($n), correct" || echo "wanted $n"; done"#;
+    let run = shell_project("sh test_n.sh").bundle("test_n.sh", driver).check_with_solution(&[]);
+
+    assert!(run.score() == "1" && run.feedback().contains("wanted 2"), "{}", run.last_line);
 }

@@ -66,7 +66,7 @@ fn assert_invariant(tool: &Tool) {
 fn make() {
     assert_invariant(&Tool {
         program: "make",
-        commands: &["make test", "make -s test", "make test V=1", "make -C . test"],
+        commands: &["make test", "make -s -j4 test", "make test V=1", "make -C . test"],
         extensions: &["c", "h", "inc"],
         files: &[("Makefile", "test:\n\tcc main.c\n\t./a.out 1\n\t./a.out 2\n\t./a.out 3\n"), ("main.c", C_CHECK)],
         work: C_WORK,

@@ -15,6 +15,7 @@ mod isolation;
 mod preparation;
 mod projects;
 mod pytest_batches;
+mod questions;
 mod service;
 #[path = "../../tests/src/skip.rs"]
 mod skip;

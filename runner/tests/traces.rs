@@ -54,8 +54,11 @@ fn assert_summaries(mut fixture: Fixture, bugs: &[&Bug]) {
     }
 
     let tests = traced_tests(&fixture);
-    let traces = tests.iter().map(|test| trace(test).unwrap_or_else(|reason| panic!("{reason}: {test}")));
-    let mut found: Vec<_> = traces.map(|trace| (trace.files[0].clone(), summary(&trace, &files))).collect();
+    let summarise = |test: &Value| {
+        let trace = trace(test).unwrap_or_else(|reason| panic!("{reason}: {test}"));
+        (trace.files[0].clone(), summary(&trace, &files, test["output"].as_str().unwrap()))
+    };
+    let mut found: Vec<_> = tests.iter().map(summarise).collect();
     let mut expected: Vec<_> = bugs.iter().map(|bug| (file(bug).name, bug.summary.trim().to_owned())).collect();
     found.sort();
     expected.sort();
@@ -138,6 +141,28 @@ fn extreme_programs_get_bounded_traces() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
+fn traces_show_changed_parts_and_shared_objects() {
+    let fixture = programs(&[
+        ("cell", "board = [[0] * 20 for _ in range(20)]\nboard[9][8] = 7"),
+        ("rows", "board = [[0] * 8] * 8\nboard[0][3] = 7"),
+        ("field", "class A:\n    items = []\n    __eq__ = exit\na = A()\na.items.append(1)"),
+        ("read", "class A:\n    items = []\n    def all(self):\n        return self.items\nA().all()"),
+        ("default", "def add(bag=[]):\n    bag.append(1)\nadd()"),
+    ]);
+    let expected = [
+        "board[9][8] = 7",
+        "board[0][3] = 7; board[0], board[1] and 6 more are the same object",
+        "a.items = [1]; a.items and A.items are the same object",
+        "called all(self=A(items=[])); self.items and A.items are the same object",
+        "bag = [1]; bag and the default argument are the same object",
+    ];
+    for (test, effects) in traced_tests(&fixture).iter().zip(expected) {
+        assert!(trace(test).unwrap().steps.iter().any(|step| step.effects().join("; ") == effects), "{test}");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
 fn trace_is_a_separate_run_of_visible_tests() {
     // The program counts its runs in a file, and would pass under a tracer.
     let code =
@@ -179,26 +204,29 @@ fn crash_in_pytest_is_traced() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
-fn trace_shows_only_the_failed_run_of_its_own_test() {
+fn trace_follows_earlier_visible_tests() {
     if !system_can("python3 -c 'import pytest'") {
         return skip("this machine has no pytest");
     }
 
     let tests = "import a
 def test_double(): assert a.double(2) == 5
-def test_first_call(): assert len(a.calls) == 0 and a.double(1) == 2
 class TestSecret:
-    def test_double(self): assert a.double(4242) == 0";
+    def test_double(self): assert a.double(4242) == 0
+def test_first_call(): assert a.double(1) == 2 and a.calls == [1]
+def test_few_calls(): assert len(a.calls) < 3";
     let fixture = Fixture::new()
         .bundle("test_a.py", tests)
         .bundle("visibility.toml", "'TestSecret::test_double' = 'hidden'")
         .submission("a.py", "calls = []\ndef double(n):\n    calls.append(n)\n    return 2 * n");
     let tests = traced_tests(&fixture);
 
-    assert_eq!(tests.len(), 2);
-    assert!(trace(&tests[0]).is_ok(), "{}", tests[0]);
-    assert!(!tests[0].to_string().contains("4242"), "{}", tests[0]);
-    assert_eq!(trace(&tests[1]), Err(NoTrace::NothingRecorded), "it passes when it runs alone");
+    assert_eq!(tests.len(), 3);
+    for (test, calls) in tests.iter().zip(["[2]", "[2, 1]"]) {
+        let json = trace(test).unwrap().to_json();
+        assert!(json.contains(calls) && !json.contains("4242"), "{json}");
+    }
+    assert_eq!(trace(&tests[2]), Err(NoTrace::Passes), "it only fails after the hidden test");
 }
 
 #[test]

@@ -42,6 +42,7 @@ pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_reads_waiting", "Reads that wait for a read point"),
     Metric::histogram("lectern_apply_batch_entries", "Entries in one batch of apply"),
     Metric::counter("lectern_applied_entries_total", "Entries applied"),
+    Metric::gauge("lectern_raft_stalled", "1 while the disk hangs, or this leader's entries reach no majority"),
     Metric::gauge("lectern_peer_reachable", "1 while the stream to the peer is open").labelled(),
     Metric::counter(
         "lectern_peer_messages_dropped_total",

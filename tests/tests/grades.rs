@@ -231,4 +231,23 @@ fn score_warning_names_a_working_undo() {
     run("grade curve cs101/hw1 --add 8");
     assert_undone("grade set cs101/hw1 ada 79", "which would give 87");
     assert_undone("extend set cs101/hw1 --student ada --excused true --reason ill", "78 no longer counts");
+
+    run("assignment edit cs101/hw1 --due 2020-01-01");
+    class.student.run(&["submit", HW, &class.file("late.txt", "Sorry.")]).ok();
+    run("grade mark cs101/hw1 ada works=70");
+    for scope in ["cs101", "cs101/hw1"] {
+        assert_undone(&format!("late set {scope} --step deduct=10 --lower"), "1 down");
+    }
+
+    run("late set cs101 --step deduct=10 --lower");
+    run("extend set cs101/hw1 --student ada --due 2090-01-01");
+    assert_undone("extend delete cs101/hw1 --student ada --lower", "1 down");
+
+    run("assignment edit cs101/hw1 --due 2090-01-01");
+    run("extend delete cs101/hw1 --student ada");
+    assert_undone("assignment edit cs101/hw1 --due 2020-01-01 --lower", "1 down");
+
+    run("assignment edit cs101/hw1 --due 2020-01-01");
+    class.student.run(&["submit", HW, &class.file("later.txt", "Very sorry.")]).ok();
+    assert_undone("grade set cs101/hw1 ada 50 --attempt 2", "the freeze ends");
 }

@@ -155,6 +155,14 @@ fn questions_drafted_by_model_need_approval() {
     let asked = class.student.run(&["practice", "next", "cs101"]).json();
     assert_eq!(asked["prompt"], question["question"]);
 
+    // One section gives a practice draft at each difficulty, once.
+    let prose = "A while loop repeats its body until its condition is false. ".repeat(3);
+    let file = class.file("while.md", format!("# While\n\n{prose}"));
+    class.instructor.run(&["material", "upload", "cs101", &file]).ok();
+    let generate = || class.instructor.run(&["question", "generate", "cs101", "while"]).json();
+    assert_eq!(generate()["waiting"], 3);
+    assert_eq!(generate()["drafted"], json!([]));
+
     // A draft that is cut off at the model's length limit is rejected, even though Ollama reports no error.
     let endless = vec![line("{").into_bytes(), done("length", 300, 96).into_bytes()];
     tutored.fake().set_reply(Reply::Pieces(endless, After::End));
@@ -180,4 +188,29 @@ fn tutor_can_answer_over_tls() {
     });
     let events = tutored.ask("When does a while loop end?");
     assert_eq!(events.last().expect("an end")["answer"]["end"], "answered");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn notes_become_practice_without_a_model() {
+    let class = Class::with_nodes(1);
+    let notes = class.file("lists.md", "# Lists\n\n## Slices\n\n```python\nprint([1, 2, 3][1:])  # [2, 3]\n```\n");
+    let hidden = class.file("later.md", "```python\nprint(6 * 7)\n```\n");
+    class.instructor.run(&["material", "upload", "cs101", &notes]).ok();
+    class.instructor.run(&["material", "upload", "cs101", &hidden, "--release", "2099-01-01"]).ok();
+
+    let generate = || class.instructor.run(&["question", "generate", "cs101"]).json()["drafted"].clone();
+    assert_eq!(generate(), json!([1]));
+    assert_eq!(generate(), json!([]));
+    assert_eq!(class.student.run(&["practice", "next", "cs101"]).code, 1);
+
+    class.instructor.run(&["question", "review", "cs101", "--approve", "--decline", "2"]).refused(1, "NOT_FOUND");
+    class.instructor.run(&["question", "review", "cs101", "--approve"]).ok();
+    let reply = |text: &str| {
+        let asked = class.student.run(&["practice", "next", "cs101"]).json();
+        assert_eq!(asked["topics"], json!(["lists"]));
+        class.student.run(&["practice", "answer", "cs101", &asked["number"].to_string(), text]).json()
+    };
+    assert_eq!(reply("[2,3]")["result"]["right"], true);
+    assert_eq!(reply("[1]")["passage"]["text"], "Slices");
 }

@@ -83,6 +83,25 @@ fn ranks_by_embedding_with_keyword_fallback() {
     assert_eq!(embedded.iter().filter(|text| text.contains("innermost")).count(), 1, "a passage is embedded once");
 }
 
+#[test]
+#[ignore = "slow"]
+fn chosen_section_becomes_the_source() {
+    let tutored = TutoredClass::new(1, answer("Try it."));
+    let class = &tutored.class;
+    let section = |name| format!("## {name}\n\nYou can put text in a file. Then ask the <b>{name}</b>.\n\n");
+    let notes = class.file("files.md", &["Walrus", "Heron", "Badger"].map(section).concat());
+    class.instructor.run(&["material", "add", "cs101", &notes, "--slug", "week", "--title", "Week"]).ok();
+
+    let offer = ask(&class.student, "how do I put text in a file");
+    let second = offer["body"].as_str().and_then(|it| it.split_once("\n2. **")?.1.split('*').next());
+    let sentence = format!("Then ask the {}.", second.expect("a numbered list"));
+
+    let reply = class.student.run(&["ask", "cs101", "the second one", "--tutor", "--thread", "1"]).ok();
+    let done = events(&reply).pop().expect("an answer");
+    assert!(done["body"].to_string().contains(&sentence), "{done}");
+    assert!(tutored.fake().requests()[1].to_string().contains(&sentence));
+}
+
 /// Even without a language model, the tutor adapts the length of its answers to the student's posted grades. It also
 /// answers questions about grades and announcements.
 #[test]

@@ -41,7 +41,6 @@ use app::model::Model;
 pub use app::program::Instructor;
 use app::{cli, dispatch};
 use home::screen::HomeScreen;
-pub use results::final_grades::Sources as FinalReportSources;
 
 /// Runs `lectern-instructor`.
 pub fn main() -> ExitCode {

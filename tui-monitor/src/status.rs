@@ -151,7 +151,8 @@ fn summary(cluster: &Cluster) -> String {
     let health = cluster.health();
     let nodes: Vec<String> = health.nodes.iter().map(|node| role_and_lag(*node, cluster)).collect();
     let outage = if health.can_submit() { "" } else { "; nobody can submit" };
-    format!("term {}: {}{outage}", cluster.term, nodes.join(", "))
+    let links = health.broken_links_sentence().map(|sentence| format!(". {sentence}")).unwrap_or_default();
+    format!("term {}: {}{outage}{links}", cluster.term, nodes.join(", "))
 }
 
 fn role_and_lag(node: NodeHealth, cluster: &Cluster) -> String {

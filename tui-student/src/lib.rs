@@ -44,7 +44,7 @@ use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
 
-use crate::app::{cli, dispatch, guest};
+use crate::app::{cli, dispatch, guest, shorthand};
 use app::effects::Env;
 use app::model::Model;
 pub use app::program::Student;
@@ -56,7 +56,7 @@ pub fn main() -> ExitCode {
 }
 
 fn run() -> ExitCode {
-    let cli: cli::Cli = match lectern_session::parse() {
+    let cli: cli::Cli = match lectern_session::parse_or_complete(shorthand::complete) {
         Ok(cli) => cli,
         Err(code) => return code,
     };

@@ -9,6 +9,7 @@ use std::path::PathBuf;
 use crate::catalogue::{Catalogue, Entry};
 use crate::client::{Api, CallError};
 use crate::facts::Score;
+use crate::form::ThoughtPlace;
 use crate::profile::{self, Profile};
 use crate::request::{Model, Thinking};
 
@@ -99,14 +100,26 @@ impl Choice {
         };
 
         let profile: Profile = profile::read(&self.profiles).remove(&entry.digest).unwrap_or_default();
-        let thinking = self.thinking(catalogue.api(), &entry, profile.thinking);
-        let model = Model { name: entry.name.clone(), thinking, ..settings.clone() };
+        let model = self.configure(catalogue.api(), &entry, &profile, settings);
         let has_passed = has_passed(&entry);
         Ok(Chosen { model, entry, has_passed, is_admitted: has_passed == Some(true) || !self.requires_test, profile })
     }
 
-    /// Decides how a model thinks. `tried` is the result of [`profile::try_thinking`].
-    pub fn thinking(&self, api: Api, entry: &Entry, tried: Option<Thinking>) -> Thinking {
+    /// Adapts the configured `settings` to what is known about a model.
+    pub fn configure(&self, api: Api, entry: &Entry, profile: &Profile, settings: &Model) -> Model {
+        let thinking = self.thinking(api, entry, profile.thinking);
+        let mut form = profile.form.unwrap_or_default();
+
+        // A trial without thinking doesn't show where the thoughts would go.
+        let is_tried = profile.thinking == Some(thinking) && (thinking != Thinking::On || profile.form.is_some());
+        if api == Api::OpenAi && !is_tried && form.thoughts == ThoughtPlace::Apart {
+            form.thoughts = ThoughtPlace::Unknown;
+        }
+        Model { name: entry.name.clone(), thinking, form, ..settings.clone() }
+    }
+
+    /// Decides how a model thinks. `tried` is the least thinking with which it has answered.
+    fn thinking(&self, api: Api, entry: &Entry, tried: Option<Thinking>) -> Thinking {
         if api == Api::Ollama && !entry.can("thinking") {
             return Thinking::Unable;
         }
@@ -268,5 +281,19 @@ mod tests {
         install(&fake, DEFAULT_MODEL, 2_500, &["completion"]);
         let chosen = choice.choose(&catalogue, &MODEL).await.unwrap();
         assert_eq!((&*chosen.model.name, chosen.is_admitted), ("granite:2b", true));
+    }
+
+    #[test]
+    fn untried_server_may_send_thoughts() {
+        let tried = Profile { thinking: Some(Thinking::Off), ..Profile::default() };
+        for (think, profile, expected) in [
+            (None, Profile::default(), ThoughtPlace::Unknown),
+            (None, tried, ThoughtPlace::Apart),
+            (Some(true), tried, ThoughtPlace::Unknown),
+        ] {
+            let model =
+                Choice { think, ..Choice::default() }.configure(Api::OpenAi, &Entry::default(), &profile, &MODEL);
+            assert_eq!(model.form.thoughts, expected);
+        }
     }
 }

@@ -13,6 +13,7 @@ use serde_json::Value;
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_rustls::rustls::RootCertStore;
 
+use crate::form::Form;
 use crate::stream::{Counts, End, Reader, error_message};
 use crate::{host, openai};
 
@@ -198,9 +199,14 @@ impl Client {
         };
         let total_deadline = start + limits.total;
         let first_deadline = total_deadline.min(start + limits.first);
+
+        let mut body = body.clone();
+        let form = Form::take_from(&mut body);
         let request = match self.api {
-            Api::Ollama => self.http.post(format!("{}api/chat", self.url())).json(body),
-            Api::OpenAi => self.http.post(format!("{}chat/completions", self.url())).json(&openai::chat_body(body)),
+            Api::Ollama => self.http.post(format!("{}api/chat", self.url())).json(&body),
+            Api::OpenAi => {
+                self.http.post(format!("{}chat/completions", self.url())).json(&openai::chat_body(&body, form))
+            }
         };
         let mut response = match timeout_at(first_deadline, request.send()).await {
             Err(_) => return End::Idle,
@@ -210,7 +216,7 @@ impl Client {
         if !response.status().is_success() {
             return end_from_error_response(response, first_deadline).await;
         }
-        let mut reader = Reader::new(self.api);
+        let mut reader = Reader::new(self.api).with_thoughts(form.thoughts);
         let (mut deadline, mut has_begun) = (first_deadline, false);
         loop {
             let text = match timeout_at(deadline, response.chunk()).await {
@@ -317,5 +323,9 @@ async fn end_from_error_response(response: reqwest::Response, deadline: Instant)
     let body = timeout_at(deadline, response.json::<Value>()).await;
     let message = body.ok().and_then(Result::ok).and_then(|body| error_message(&body));
     let message = message.unwrap_or_else(|| format!("it answered {status}"));
-    if status == StatusCode::BAD_REQUEST { End::Refused(message) } else { End::from_error(message) }
+    match status {
+        StatusCode::BAD_REQUEST => End::Refused(message),
+        StatusCode::REQUEST_TIMEOUT | StatusCode::GATEWAY_TIMEOUT => End::Idle,
+        _ => End::from_error(message),
+    }
 }

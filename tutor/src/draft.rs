@@ -18,9 +18,26 @@ const WRONG_OPTIONS: usize = 3;
 const MAX_QUESTION_BYTES: usize = 500;
 const MAX_OPTION_BYTES: usize = 200;
 
-const TASK: &str = "Write one multiple-choice question that tests whether a student has understood the excerpt. Give the question, \
-the one right option, three wrong but plausible options, and one sentence that says why the right one is right. The question must \
-make sense to somebody who does not have the excerpt before them.";
+const FORM: &str = "Reply in JSON: the question, why (one short sentence that works out the answer), the right answer, and three \
+wrong answers that are plausible but clearly false. Keep each answer under ten words. The student can't see the excerpt, so never \
+mention it, and put everything that is needed into the question.";
+
+/// Returns the task for a difficulty from 1 to 5.
+fn task(difficulty: u32) -> &'static str {
+    match difficulty {
+        1 | 2 => {
+            "Write an easy multiple-choice question that asks a student to recall one fact or term that the excerpt states."
+        }
+        4 | 5 => {
+            "Write a hard multiple-choice question that makes a student reason. Describe a mistake that someone makes with \
+             the excerpt's idea, and ask why it goes wrong. Begin the question with \"A student\"."
+        }
+        _ => {
+            "Write a multiple-choice question that makes a student apply a rule of the excerpt. Make up a small new case \
+             with concrete values, and ask for its result. Begin the question with \"Suppose\"."
+        }
+    }
+}
 
 /// A drafted multiple-choice question.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -44,21 +61,21 @@ pub enum Unusable {
     /// An option is empty, too long or duplicated, or the number of options is wrong.
     #[error("an option is empty, too long, or there twice")]
     Options,
-    /// The question and the correct option share no content words with the passage.
+    /// The question, the correct option and its explanation share no content words with the passage.
     #[error("it is not about the passage")]
     OffTopic,
 }
 
 /// Builds the chat request that asks the model for a question about a passage.
-pub fn request(model: &Model, title: &str, text: &str) -> Value {
-    let system = format!("{TASK}\n{}", fences::INSTRUCTION);
+pub fn request(model: &Model, title: &str, text: &str, difficulty: u32) -> Value {
+    let system = format!("{FORM}\n{}\n{}", fences::INSTRUCTION, task(difficulty));
     let excerpt = fences::wrap("excerpt", &format!("{title}\n{text}"));
     let mut body = request::body(model, vec![ChatMessage::system(system), ChatMessage::user(excerpt)]);
     let text = json!({"type": "string"});
     body["format"] = json!({
         "type": "object",
         "properties": {
-            "question": text, "right": text, "why": text,
+            "question": text, "why": text, "right": text,
             "wrong": {"type": "array", "items": text, "minItems": WRONG_OPTIONS, "maxItems": WRONG_OPTIONS},
         },
         "required": ["question", "right", "wrong", "why"],
@@ -83,7 +100,7 @@ pub fn parse_reply(reply: &str, passage: &str) -> Result<Draft, Unusable> {
         return Err(Unusable::Options);
     }
     let passage_words: HashSet<String> = content_words(passage).into_iter().collect();
-    let draft_words = content_words(&format!("{} {}", draft.question, draft.right));
+    let draft_words = content_words(&format!("{} {} {}", draft.question, draft.right, draft.why));
     if !draft_words.iter().any(|word| passage_words.contains(word)) {
         return Err(Unusable::OffTopic);
     }
@@ -107,6 +124,13 @@ mod tests {
         assert_eq!(draft.map(|draft| draft.wrong.len()), Ok(3));
     }
 
+    /// A question on a new case may name the passage's idea only in its explanation.
+    #[test]
+    fn explanation_can_show_the_topic() {
+        let reply = json!({"question": "Suppose n = 3. And then?", "right": "0", "wrong": ["1", "2", "3"], "why": "The loop ends."});
+        assert!(parse_reply(&reply.to_string(), PASSAGE).is_ok());
+    }
+
     #[test]
     fn rejects_unusable_drafts() {
         let wrong = ["Never", "Once", "When it likes"];
@@ -121,8 +145,16 @@ mod tests {
     }
 
     #[test]
+    fn difficulty_chooses_the_task() {
+        for (difficulty, verb) in [(1, "recall"), (3, "apply"), (5, "reason")] {
+            let body = request(&crate::fixture::MODEL, "Loops", PASSAGE, difficulty);
+            assert!(body["messages"].to_string().contains(verb), "{body}");
+        }
+    }
+
+    #[test]
     fn request_contains_fenced_passage_and_a_schema() {
-        let body = request(&crate::fixture::MODEL, "Loops", PASSAGE);
+        let body = request(&crate::fixture::MODEL, "Loops", PASSAGE, 3);
         assert!(body["messages"][1]["content"].as_str().is_some_and(|text| text.starts_with("<quoted excerpt>")));
         assert_eq!(body["format"]["required"][1], "right");
     }

@@ -1,4 +1,4 @@
-//! Computes text embeddings with Ollama. Texts with similar meanings get similar vectors.
+//! Computes text embeddings. Texts with similar meanings get similar vectors.
 
 use std::time::Duration;
 
@@ -6,6 +6,8 @@ use lectern_search::without_accents;
 use ollama_rs::error::OllamaError;
 use ollama_rs::generation::embeddings::request::GenerateEmbeddingsRequest;
 use ollama_rs::models::ModelOptions;
+use serde::Deserialize;
+use serde_json::json;
 use tokio::time::timeout;
 
 use crate::budget::truncate;
@@ -15,6 +17,8 @@ use crate::request::KEEP_ALIVE;
 
 /// Texts are truncated to this many bytes, because small embedding models don't read more.
 const MAX_TEXT_BYTES: usize = 1_000;
+/// A text of this many bytes fits a model of 256 tokens, even if each byte is a token.
+const SAFE_TEXT_BYTES: usize = 250;
 /// The timeout for one request, which may include loading the model.
 const TIMEOUT: Duration = Duration::from_mins(2);
 /// Symbols that a BERT model recognises only if each is a separate token. Ollama 0.24 doesn't separate these symbols
@@ -41,7 +45,7 @@ pub enum EmbeddingError {
     NoVector,
 }
 
-/// An embedding model that runs locally in Ollama.
+/// An embedding model on the institution's own server.
 #[derive(Debug, Clone)]
 pub struct Embedder {
     client: Client,
@@ -52,15 +56,12 @@ pub struct Embedder {
 impl Embedder {
     /// Looks up and loads a model. Returns `None` if the model isn't installed, or an error if the model can't be used.
     pub async fn find(client: &Client, name: &str) -> Result<Option<Embedder>, EmbeddingError> {
-        if client.api() != Api::Ollama {
-            return Ok(None);
-        }
         let catalogue = Catalogue::new(client.clone());
         let mut entry = catalogue.find(name).await?;
         if entry.digest.is_empty() {
             return Ok(None);
         }
-        if entry.cloud_host().is_none() {
+        if client.api() == Api::Ollama && entry.cloud_host().is_none() {
             entry = catalogue.complete(entry).await?;
         }
         if let Some(host) = entry.cloud_host() {
@@ -79,15 +80,45 @@ impl Embedder {
     /// Returns one vector for each text.
     pub async fn embed(&self, texts: &[String]) -> Result<Vec<Vector>, EmbeddingError> {
         let input: Vec<String> = texts.iter().map(|text| preprocess(text)).collect();
+        let vectors = match self.client.api() {
+            Api::Ollama => self.ask_ollama(input).await?,
+            Api::OpenAi => match self.ask_compatible(&input, usize::MAX).await {
+                // Unlike Ollama, these servers refuse a text with too many tokens.
+                Err(CallError::Refused(_)) => self.ask_compatible(&input, SAFE_TEXT_BYTES).await?,
+                result => result?,
+            },
+        };
+
+        let is_valid = vectors.len() == texts.len() && vectors.windows(2).all(|two| two[0].len() == two[1].len());
+        let vectors = vectors.into_iter().map(normalised).collect::<Option<Vec<_>>>().filter(|_| is_valid);
+        vectors.ok_or(EmbeddingError::NoVector)
+    }
+
+    async fn ask_ollama(&self, input: Vec<String>) -> Result<Vec<Vector>, EmbeddingError> {
         // One thread is enough for a question, and leaves the other cores to the language model.
         let options = ModelOptions::default().num_thread(1);
         let request =
             GenerateEmbeddingsRequest::new(self.name.clone(), input.into()).options(options).keep_alive(KEEP_ALIVE);
         let response = timeout(TIMEOUT, self.client.ollama().generate_embeddings(request)).await;
-        let vectors = response.map_err(CallError::from)??.embeddings;
-        let is_valid = vectors.len() == texts.len() && vectors.windows(2).all(|two| two[0].len() == two[1].len());
-        let vectors = vectors.into_iter().map(normalised).collect::<Option<Vec<_>>>().filter(|_| is_valid);
-        vectors.ok_or(EmbeddingError::NoVector)
+        Ok(response.map_err(CallError::from)??.embeddings)
+    }
+
+    async fn ask_compatible(&self, texts: &[String], max_bytes: usize) -> Result<Vec<Vector>, CallError> {
+        #[derive(Deserialize)]
+        struct Response {
+            data: Vec<Item>,
+        }
+        #[derive(Deserialize)]
+        struct Item {
+            index: usize,
+            embedding: Vector,
+        }
+
+        let input: Vec<&str> = texts.iter().map(|text| &text[..text.floor_char_boundary(max_bytes)]).collect();
+        let body = json!({"model": self.name, "input": input, "encoding_format": "float"});
+        let mut response: Response = serde_json::from_value(self.client.post("embeddings", &body, TIMEOUT).await?)?;
+        response.data.sort_by_key(|item| item.index);
+        Ok(response.data.into_iter().map(|item| item.embedding).collect())
     }
 }
 
@@ -119,6 +150,7 @@ mod tests {
     use lectern_fake_ollama::{FakeOllama, answer};
 
     use super::*;
+    use crate::client::Server;
 
     #[test]
     fn preprocessing_separates_symbols_and_removes_accents() {
@@ -146,5 +178,16 @@ mod tests {
         let embedded_before = fake.embedded().len();
         assert!(find().await.expect_err("a cloud").to_string().contains("cloud.example.org"));
         assert_eq!(fake.embedded().len(), embedded_before);
+    }
+
+    #[tokio::test]
+    async fn compatible_server_embeds_in_order() {
+        let fake = FakeOllama::start(answer("")).await.unwrap();
+        fake.install_embedder("mini", |text| Some(if text == "a" { vec![2.0, 0.0] } else { vec![0.0, 2.0] }));
+        let server = Server { address: &fake.url(), api: Api::OpenAi, ..Server::default() };
+        let client = Client::for_server(server, TIMEOUT).unwrap();
+
+        let embedder = Embedder::find(&client, "mini").await.unwrap().unwrap();
+        assert_eq!(embedder.embed(&["a".into(), "b".into()]).await.unwrap(), [vec![1.0, 0.0], vec![0.0, 1.0]]);
     }
 }

@@ -155,6 +155,27 @@ impl Outline {
         examples.min_by_key(distance).map_or(range.clone(), |at| range.start.min(at)..range.end.max(at + 1))
     }
 
+    /// Extends a range of sentences to the end of a list that it introduces.
+    pub fn with_list(&self, range: Range<usize>) -> Range<usize> {
+        let mut lines: Vec<(Range<usize>, bool)> = Vec::new();
+        for units in self.units.chunk_by(|_, next| next.separator == " ") {
+            let start = lines.last().map_or(0, |(line, _)| line.end);
+            let line = start..start + units.len();
+            let is_item = !units[0].is_code && is_list_item(&self.text(&line));
+            lines.push((line, is_item));
+        }
+
+        for list in lines.chunk_by(|one, next| one.1 && next.1) {
+            if let [(first, _), .., (last, _)] = list
+                && (range.start + 1..=range.end).contains(&first.start)
+                && range.end < last.end
+            {
+                return range.start..last.end;
+            }
+        }
+        range
+    }
+
     /// Returns the range that covers the whole passage.
     pub fn all(&self) -> Range<usize> {
         0..self.units.len()
@@ -183,6 +204,12 @@ impl Outline {
         };
         paragraphs.map(render).collect::<Vec<_>>().join("\n\n")
     }
+}
+
+/// Returns true if a paragraph starts with a bullet, a number, or a label of one or two words.
+fn is_list_item(text: &str) -> bool {
+    let ends_label = |word: &str| word.trim_end_matches(['*', '_']).ends_with(['.', ':']);
+    ["- ", "– ", "• ", "* "].iter().any(|bullet| text.starts_with(bullet)) || text.split(' ').take(2).any(ends_label)
 }
 
 /// Converts a paragraph or list item of plain text to Markdown.
@@ -315,6 +342,15 @@ mod tests {
         let text = "## Two divisions\n\nIntro. Halve it:\n```\nn = 7\n\nn //= 2\n```\nDone.";
         let outline = outline(text, TextFormat::Markdown);
         assert_eq!(outline.markdown(&best(&outline, 1, "halve")), "Halve it:\n\n```\nn = 7\n\nn //= 2\n```");
+    }
+
+    #[test]
+    fn introduced_list_is_not_cut() {
+        for list in ["- Stir it well.\n- Bake it.", "*Stir.* Do it well.\n\n*Bake.* Then wait."] {
+            let outline = outline(&format!("There are two steps.\n\n{list}\n\nThat is all."), TextFormat::Markdown);
+            assert!(outline.text(&outline.with_list(0..1)).ends_with(list));
+            assert_eq!(outline.with_list(1..2), 1..2);
+        }
     }
 
     #[test]

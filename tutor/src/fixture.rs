@@ -2,6 +2,7 @@
 
 use lectern_search::{Part, Passage};
 
+use crate::form::Form;
 use crate::request::{Model, Thinking};
 
 pub(crate) const MODEL: Model = Model {
@@ -12,6 +13,7 @@ pub(crate) const MODEL: Model = Model {
     threads: None,
     cloud: false,
     thinking: Thinking::Unable,
+    form: Form::USUAL,
 };
 
 pub(crate) fn passage(page: u32, text: &str) -> Passage {

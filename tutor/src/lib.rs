@@ -37,9 +37,11 @@ pub mod facts;
 pub mod fences;
 #[cfg(test)]
 mod fixture;
+pub mod form;
 pub mod host;
 pub mod instructions;
 pub mod leaks;
+mod markup;
 mod openai;
 pub mod pace;
 pub mod policy;
@@ -55,3 +57,4 @@ pub mod service;
 pub mod stream;
 pub mod task;
 mod translation;
+mod trial;

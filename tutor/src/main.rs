@@ -104,8 +104,10 @@ const CONFIG_KEYS_HELP: &str = "Keys of tutor.toml, with their defaults in brack
                        preferably qwen3:4b-instruct]
     require_test       whether the tutor only quotes until the model has passed
                        the test of `doctor` [true, unless `model` is set]
-    embedding          the model that orders passages by meaning, used if Ollama
-                       has it; \"\" for none [all-minilm]
+    embedding          the model that orders passages by meaning, used if the
+                       server has it; \"\" for none [all-minilm]
+    embedding_url      with api = \"openai\", the server of that model; another
+                       host or port gets no token [`url`]
     context            the language model's context in tokens [4096]
     answer             the longest answer in tokens; a thinking model gets 2048
                        more for its thoughts [512]

@@ -4,24 +4,33 @@
 
 use serde_json::{Value, json};
 
+use crate::form::Form;
+
 /// Converts the body of Ollama's `/api/chat`. The context length and the threads are the server's to choose.
-pub(crate) fn chat_body(ollama: &Value) -> Value {
+pub(crate) fn chat_body(ollama: &Value, form: Form) -> Value {
     let all = ollama["messages"].as_array().into_iter().flatten();
     let messages: Vec<Value> = all.map(|it| json!({"role": it["role"], "content": it["content"]})).collect();
     let mut body = json!({
         "model": ollama["model"],
         "messages": messages,
-        "max_tokens": ollama["options"]["num_predict"],
-        "temperature": ollama["options"]["temperature"],
         "stream": true,
         "stream_options": {"include_usage": true},
     });
 
+    let limit = if form.max_completion_tokens { "max_completion_tokens" } else { "max_tokens" };
+    body[limit] = ollama["options"]["num_predict"].clone();
+    if !form.omits_temperature {
+        body["temperature"] = ollama["options"]["temperature"].clone();
+    }
     if let Some(schema) = ollama.get("format").filter(|it| it.is_object()) {
         body["response_format"] = json!({"type": "json_schema", "json_schema": {"name": "reply", "schema": schema}});
     }
-    // This is an extension of llama.cpp and vLLM, which other servers may refuse. So it is only sent if it is needed.
-    if ollama["think"] == false {
+
+    // Some servers refuse these fields, so they are only sent if they are needed.
+    let forbids_thinking = ollama["think"] == false;
+    if forbids_thinking && form.reasoning_effort {
+        body["reasoning_effort"] = "none".into();
+    } else if forbids_thinking {
         body["chat_template_kwargs"] = json!({"enable_thinking": false});
     }
     body
@@ -36,7 +45,7 @@ mod tests {
 
     #[test]
     fn sends_nothing_that_only_ollama_knows() {
-        let body = chat_body(&translation::request(&MODEL, "Warum?"));
+        let body = chat_body(&translation::request(&MODEL, "Warum?"), Form::USUAL);
         let mut keys: Vec<&String> = body.as_object().unwrap().keys().collect();
         keys.sort();
         let expected =
@@ -48,7 +57,7 @@ mod tests {
 
     #[test]
     fn turns_thinking_off() {
-        let body = chat_body(&translation::request(&Model { thinking: Thinking::Off, ..MODEL }, "Warum?"));
+        let body = chat_body(&translation::request(&Model { thinking: Thinking::Off, ..MODEL }, "Warum?"), Form::USUAL);
         assert_eq!(body["chat_template_kwargs"]["enable_thinking"], false);
     }
 }

@@ -7,6 +7,8 @@ use ollama_rs::models::ModelOptions;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::form::{self, Form, ThoughtPlace};
+
 /// The model's settings, from the configuration. They never change at runtime, because a different context length makes
 /// Ollama reload the model.
 #[derive(Debug, Clone, PartialEq)]
@@ -25,6 +27,8 @@ pub struct Model {
     pub cloud: bool,
     /// Whether the model thinks before it answers.
     pub thinking: Thinking,
+    /// The form of request that its server answers.
+    pub form: Form,
 }
 
 /// Whether a model thinks before it answers.
@@ -44,7 +48,7 @@ pub enum Thinking {
 impl Model {
     /// Returns the tokens for thinking, which come on top of the context and the answer.
     fn thinking_tokens(&self) -> usize {
-        if self.thinking == Thinking::On { THINKING_TOKENS } else { 0 }
+        if self.thinking == Thinking::On || self.form.thoughts == ThoughtPlace::Inline { THINKING_TOKENS } else { 0 }
     }
 }
 
@@ -98,6 +102,9 @@ pub(crate) fn body(model: &Model, messages: Vec<ChatMessage>) -> Value {
     body["stream"] = true.into();
     body["truncate"] = false.into();
     body["shift"] = false.into();
+    if model.form != Form::USUAL {
+        body[form::FIELD] = json!(model.form);
+    }
     body
 }
 

@@ -4,6 +4,8 @@ use std::collections::HashMap;
 
 use lectern_search::{FenceTracker, LineKind, Page, Section};
 
+use crate::markup;
+
 /// The number of lines at the top and bottom of a page that may be a running header or footer.
 const EDGE_LINES: usize = 2;
 /// A line is a running header or footer if it appears on at least two pages, and on at least 1/N of all pages. This
@@ -13,10 +15,11 @@ const MAX_HEADING_WORDS: usize = 10;
 /// The maximum length of a heading. It is limited because each chunk of a section has a copy of the heading.
 const MAX_HEADING_BYTES: usize = 1_000;
 
-/// Splits Markdown at its headings. Text before the first heading gets the material's title.
+/// Splits Markdown at its headings, without its markup for websites. Text before the first heading gets the
+/// material's title.
 pub fn split_markdown(title: &str, pages: &[Page]) -> Vec<Section> {
     let mut tracker = FenceTracker::default();
-    split_at_headings(title, pages, |line, _| {
+    split_at_headings(title, &markup::strip(pages), |line, _| {
         let in_code = tracker.read(line) != LineKind::Prose;
         let heading = line.trim_start_matches('#');
         let is_heading = !in_code && heading.len() < line.len() && heading.starts_with(' ');

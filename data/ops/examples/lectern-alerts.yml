@@ -19,6 +19,14 @@ groups:
           summary: "{{ $labels.instance }} hears of no leader"
           description: "This node is cut off, or a majority is missing and no changes are accepted. See `lectern-monitor status`."
 
+      - alert: LecternStalled
+        expr: lectern_raft_stalled == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} completes no writes"
+          description: "Its disk hangs, or its entries reach no majority. If it leads, nobody can submit. See `lectern-monitor doctor`."
+
       - alert: LecternNotReplicating
         expr: lectern_membership_not_replicating > 0
         for: 2m

@@ -47,6 +47,20 @@ tests:
               summary: "n2 hears of no leader"
               description: "This node is cut off, or a majority is missing and no changes are accepted. See `lectern-monitor status`."
 
+  - name: A stall is reported if it lasts.
+    interval: 1m
+    input_series:
+      - {series: 'lectern_raft_stalled{job="lectern",instance="n1"}', values: '0+0x4 1 0+0x3 1+0x10'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: LecternStalled, exp_alerts: []}
+      - eval_time: 12m
+        alertname: LecternStalled
+        exp_alerts:
+          - exp_labels: {job: lectern, instance: n1, severity: critical}
+            exp_annotations:
+              summary: "n1 completes no writes"
+              description: "Its disk hangs, or its entries reach no majority. If it leads, nobody can submit. See `lectern-monitor doctor`."
+
   - name: A member that stops replicating is reported, unless it only restarts.
     interval: 1m
     input_series:

@@ -14,13 +14,18 @@ Arguments: the start of the reports' paths, pytest's configuration file, and the
 
 from __future__ import annotations
 
+import gc
 import sys
+
+# Importing pytest leaves little garbage, so collections would only cost time.
+gc.disable()
 
 # A submitted json.py or signal.py must not replace the modules below.
 sys.path = [folder for folder in sys.path if folder]
 
+import argparse
 import contextlib
-import gc
+import functools
 import importlib
 import inspect
 import json
@@ -207,6 +212,11 @@ def preload() -> None:
             importlib.import_module(f"_pytest.{name}")
         # A child's garbage collector would otherwise visit these objects, which copies their memory.
         gc.freeze()
+    gc.enable()
+
+    # pytest builds its parser of options six times, and argparse looks on disk for each heading's translation.
+    with contextlib.suppress(KeyError):
+        vars(argparse)["_"] = functools.lru_cache(None)(vars(argparse)["_"])
 
 
 def main() -> None:
@@ -224,3 +234,5 @@ def main() -> None:
 
 
 main()
+# Everything is written, so skip the time that Python takes to unload pytest.
+os._exit(0)

@@ -1,6 +1,7 @@
 //! Makes output tests from a solution and inputs. The result is one `autograding.json`, which never enters a sandbox.
 
 mod example;
+mod questions;
 mod recipe;
 
 use std::path::Path;

@@ -32,7 +32,8 @@ impl Findings {
         } else if starter.is_some_and(|outcome| is_full(outcome, 0)) {
             self.problems.push("The starter code gets full points, so the tests ask for nothing.".into());
         } else {
-            self.notes.extend(unsolved.warnings(bundle, starter));
+            // The server keeps only the first notes.
+            self.notes.splice(0..0, unsolved.warnings(bundle, starter));
             self.notes.extend(unsolved.score_note());
         }
     }

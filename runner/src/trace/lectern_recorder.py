@@ -6,12 +6,14 @@ See https://docs.python.org/3/library/sys.html#sys.settrace for the events. The 
 
 from __future__ import annotations
 
+import contextlib
 import opcode
 import signal
 import sys
 from types import FrameType, TracebackType
 from typing import Any, Callable, Dict, NoReturn
 
+from lectern_heap import Difference, Snapshot, abridge, default_arguments
 from lectern_source import Source, Sources, Statement
 from lectern_values import TooLarge, shorten, show, show_variables
 
@@ -23,7 +25,11 @@ MAX_DEPTH = 30
 MAX_LINES = 500_000
 MAX_SECONDS = 5
 
+# The cost of all snapshots, under a second. After that, values are only compared by their texts.
+MAX_SNAPSHOT_COST = 5_000_000
+
 MAX_VARIABLES = 30
+MAX_SHARED_OBJECTS = 2
 MAX_OUTPUT_CHARS = 2_000
 MAX_ERROR_CHARS = 200
 # The flags of a code object, as in `inspect`.
@@ -35,15 +41,34 @@ TEST_REPORTS = TEST_STARTS | {"addFailure", "addError", "report_failure", "repor
 Step = Dict[str, Any]
 
 
+class Snapshots:
+    """Takes the snapshots of one run, within its budget."""
+
+    def __init__(self) -> None:
+        self.cost = 0
+
+    def take(self, variables: dict[str, Any]) -> Snapshot:
+        # An odd object must not raise an error in the student's code.
+        with contextlib.suppress(Exception):
+            if self.cost < MAX_SNAPSHOT_COST:
+                snapshot = Snapshot(variables)
+                self.cost += snapshot.cost
+                return snapshot
+        return Snapshot({})
+
+
 class Call:
     """A running function or file of the student's."""
 
-    def __init__(self, frame: FrameType, source: Source, depth: int) -> None:
+    def __init__(self, frame: FrameType, source: Source, depth: int, snapshots: Snapshots) -> None:
         self.frame = frame
         self.source = source
         self.depth = depth
         self.name = "" if frame.f_code.co_name == "<module>" else frame.f_code.co_name
         self.known: dict[str, str] = {}
+        self.snapshots = snapshots
+        self.snapshot = Snapshot({})
+        self.loop_variables: set[str] = set()
         self.statement: Statement | None = None
         self.offset = -1
         # The step of the running statement.
@@ -55,8 +80,8 @@ class Call:
     def new_step(self, line: int, **fields: Any) -> Step:
         return {"file": self.source.index, "line": line, "depth": self.depth, **fields}
 
-    def changes(self, assigned: frozenset[str] = frozenset()) -> list[tuple[str, str]]:
-        """Returns the variables that have changed since the last call. A function has the globals that it names."""
+    def changes(self, assigned: frozenset[str] = frozenset()) -> Step:
+        """Returns a step's fields for what changed since the last call. A function has the globals that it names."""
         variables = dict(self.frame.f_locals)
         if self.name:
             for name in self.frame.f_code.co_names:
@@ -65,17 +90,48 @@ class Call:
 
         before = self.known
         self.known = show_variables(variables)
-        changed = [(name, text) for name, text in self.known.items() if before.get(name) != text or name in assigned]
-        return changed[:MAX_VARIABLES]
+        old_snapshot = self.snapshot
+        self.snapshot = self.snapshots.take({name: variables.get(name) for name in self.known})
+        difference = self.snapshot.compare(old_snapshot)
+
+        touched = assigned.union(difference.changes)
+        values = [(name, text) for name, text in self.known.items() if before.get(name) != text or name in touched]
+        del values[MAX_VARIABLES:]
+        parts = [part for name, _ in values for part in difference.parts(name)]
+        fields = {"values": values, "changes": parts, "shared": self.shared(difference)}
+        return {name: value for name, value in fields.items() if value}
+
+    def shared(self, difference: Difference) -> list[list[str]]:
+        """Returns the names of each shared object that was changed, or has got another name."""
+        groups = []
+        for node in difference.mutated[:MAX_VARIABLES]:
+            paths = node.paths + self.snapshot.class_paths(node.value)
+            if any(node.value is default for default in default_arguments(self.frame)):
+                paths.append("the default argument")
+            groups.append(paths)
+        if self.statement and not self.statement.is_loop:
+            groups += [node.paths for node in difference.newly_shared]
+
+        # It is no surprise that a loop's variable is an item of its list.
+        groups = [[path for path in paths if path not in self.loop_variables] for paths in groups]
+        return [abridge(paths) for paths in groups if len(paths) > 1][:MAX_SHARED_OBJECTS]
 
     def first_step(self) -> Step:
         code = self.frame.f_code
-        values = self.changes()
+        values = self.changes().get("values", [])
         count = code.co_argcount + code.co_kwonlyargcount
         count += bool(code.co_flags & CO_VARARGS) + bool(code.co_flags & CO_VARKEYWORDS)
         arguments = ", ".join(f"{name}={text}" for name, text in values if name in code.co_varnames[:count])
         line = self.source.statement(self.frame.f_lineno).line if self.name else 1
-        return self.new_step(line, kind="call", name=self.name, text=arguments, values=values)
+        shared = self.class_state()[:MAX_SHARED_OBJECTS]
+        return self.new_step(line, kind="call", name=self.name, text=arguments, values=values, shared=shared)
+
+    def class_state(self) -> list[list[str]]:
+        """Returns the names of the containers that a method reaches through `self`, but that belong to the class."""
+        used = {f"self.{name}" for name in self.frame.f_code.co_names if not name.isupper()}
+        nodes = [node for node in self.snapshot.nodes.values() if node.paths[0] in used and node.is_notably_shared()]
+        groups = [node.paths[:1] + self.snapshot.class_paths(node.value) for node in nodes]
+        return [abridge(paths) for paths in groups if len(paths) > 1]
 
 
 class Tee:
@@ -102,6 +158,7 @@ class Recorder:
         self.end_early = end_early
         self.steps: list[Step] = []
         self.calls: list[Call] = []
+        self.snapshots = Snapshots()
         self.output = ""
         self.lines = 0
         # The number of lines that ran without a step since the last one.
@@ -152,7 +209,7 @@ class Recorder:
         elif self.output:
             self.add_result(self.calls[-1], {})
 
-        call = Call(frame, source, len(self.calls) + 1)
+        call = Call(frame, source, len(self.calls) + 1, self.snapshots)
         self.calls.append(call)
         try:
             self.steps.append(call.first_step())
@@ -231,6 +288,7 @@ class Recorder:
             results = [(shorten(it.text), it.result(variables)) for it in statement.calculations]
             call.step["parts"] = [(text, show(result)) for text, result in results if result is not None]
         if statement.is_loop:
+            call.loop_variables |= statement.targets
             is_next_round = previous is not None and statement.contains(previous.line)
             number = call.rounds[statement.line] = call.rounds.get(statement.line, 0) + 1 if is_next_round else 1
             call.step["round"] = number
@@ -247,18 +305,18 @@ class Recorder:
         if call.folded and call.step:
             # The check that ends a loop starts no round.
             call.step["rounds"] -= statement is call.folded and next_line is not None
-            call.step.update(count=self.skipped + 1, values=call.changes(), output=self.output)
+            call.step.update(call.changes(), count=self.skipped + 1, output=self.output)
             self.skipped, self.output = 0, ""
         else:
             result: Step = {}
             if statement.body and statement.body.start > statement.line and next_line is not None:
                 result["holds"] = next_line in statement.body
             has_assigned = next_line is not None and result.get("holds", True)
-            values = call.changes(statement.targets if has_assigned else frozenset())
+            changes = call.changes(statement.targets if has_assigned else frozenset())
             if statement.is_loop and call.step and "holds" in result:
                 # The result belongs with the round's number, even if the check called a function.
                 call.step["holds"] = result.pop("holds")
-            self.add_result(call, {**result, "values": values} if values else result)
+            self.add_result(call, {**result, **changes})
         call.step = call.folded = None
 
     def add_result(self, call: Call, result: Step) -> None:
@@ -340,9 +398,9 @@ class Recorder:
             # pytest wraps the error of a failed import.
             return error.__cause__ is not error and self.add_crash(error.__cause__)
 
-        call = Call(origin.tb_frame, source, self.steps[-1].get("depth", 1) if self.steps else 1)
+        call = Call(origin.tb_frame, source, self.steps[-1].get("depth", 1) if self.steps else 1, self.snapshots)
         line = source.statement(origin.tb_lineno).line
-        self.steps.append(call.new_step(line, kind="error", text=describe_error(error), values=call.changes()))
+        self.steps.append(call.new_step(line, kind="error", text=describe_error(error), **call.changes()))
         return True
 
 

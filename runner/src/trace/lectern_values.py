@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import enum
 import types
 from collections import deque
@@ -14,6 +15,8 @@ MAX_DEPTH = 3
 # A value that doubles in an endless loop would fill the memory long before the step limit.
 MAX_SIZE = 10_000_000
 BRACKETS = {list: "[]", tuple: "()", set: "{}", frozenset: "{}", deque: "[]"}
+# The objects of these modules are shown as they write themselves.
+VALUE_MODULES = ("decimal", "fractions", "datetime", "pathlib", "numpy")
 DEFINITIONS = (type, types.FunctionType, types.BuiltinFunctionType, types.MethodType)
 
 
@@ -91,7 +94,7 @@ def describe_compound(value: Any, depth: int) -> str:
 
     if issubclass(kind, BaseException):
         return f"{kind.__name__}({join(value.args, len(value.args), lambda item: show(item, depth))})"
-    if kind.__module__.partition(".")[0] in ("decimal", "fractions", "datetime", "pathlib", "numpy"):
+    if kind.__module__.partition(".")[0] in VALUE_MODULES:
         return " ".join(repr(value).split())
 
     fields = attributes(value)
@@ -101,15 +104,18 @@ def describe_compound(value: Any, depth: int) -> str:
 
 
 def attributes(value: Any) -> dict[str, Any] | None:
-    """Returns an object's attributes, with the data of its class. Returns None if it is written in C."""
+    """Returns an object's attributes, with the data of its class. Returns None for types in C and plain values."""
     kind = type(value)
-    if kind.__module__ in ("builtins", "_io"):
+    if kind.__module__.partition(".")[0] in ("builtins", "_io", *VALUE_MODULES):
         return None
 
     fields = {}
-    for name, member in vars(kind).items():
+    classes = [base for base in reversed(kind.__mro__) if base.__module__ == kind.__module__]
+    for name, member in [pair for base in classes for pair in vars(base).items()]:
         if isinstance(member, types.MemberDescriptorType):
-            fields[name] = member.__get__(value)
+            # A slot is empty until it is assigned.
+            with contextlib.suppress(AttributeError):
+                fields[name] = member.__get__(value)
         elif not name.startswith("_") and not hasattr(type(member), "__get__"):
             fields[name] = member
     if kind.__dictoffset__:

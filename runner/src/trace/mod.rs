@@ -21,8 +21,9 @@ use crate::safe_folder::Folder;
 use crate::{Bundle, Environment, Limits, Outcome, Runner, Status, Test, Visibility, Work};
 
 /// The recorder's modules.
-const MODULES: [(&str, &str); 4] = [
+const MODULES: [(&str, &str); 5] = [
     ("sitecustomize.py", include_str!("sitecustomize.py")),
+    ("lectern_heap.py", include_str!("lectern_heap.py")),
     ("lectern_recorder.py", include_str!("lectern_recorder.py")),
     ("lectern_source.py", include_str!("lectern_source.py")),
     ("lectern_values.py", include_str!("lectern_values.py")),
@@ -77,6 +78,8 @@ impl Runner {
         }
 
         let wanted: Vec<Wanted> = chosen.iter().map(|at| Wanted::new(tests, *at)).collect();
+        let visible = (0..tests.len()).filter(|at| tests[*at].visibility == Visibility::Visible);
+        let visible: Vec<Wanted> = visible.map(|at| Wanted::new(tests, at)).collect();
         let files = python_files(work.folder, bundle);
         let can_trace = match &bundle.contract {
             Contract::Project(project) => project.scripts.is_pytest,
@@ -85,7 +88,7 @@ impl Runner {
         let recorded = match &bundle.contract {
             _ if files.is_empty() => Err(NoTrace::OtherLanguage),
             _ if can_trace => Workspace::new(self, bundle, environment, work, limits)
-                .and_then(|workspace| record(workspace, &files, &wanted))
+                .and_then(|workspace| record(workspace, &files, &wanted, &visible))
                 .inspect_err(|error| tracing::warn!("the failed tests could not be traced: {error}"))
                 .map_err(|_| NoTrace::NothingRecorded),
             Contract::Junit | Contract::C => Err(NoTrace::OtherLanguage),
@@ -135,17 +138,20 @@ fn python_files(submission: &Path, bundle: &Bundle) -> Vec<File> {
     paths.into_iter().filter(is_own_code).filter_map(read).take(MAX_FILES).collect()
 }
 
-/// Runs the wanted tests with the recorder, and returns a result for each.
+/// Runs the wanted tests with the recorder, and returns a result for each. Only `visible` tests may run before one.
 fn record(
     mut workspace: Workspace,
     files: &[File],
     wanted: &[Wanted],
+    visible: &[Wanted],
 ) -> Result<Vec<std::result::Result<Trace, NoTrace>>> {
     let folder = workspace.autograder().join(FOLDER);
     workspace.state().create_folder(&folder)?;
     let modules = workspace.bundle.doctests.keys().enumerate();
     let doctests: BTreeMap<_, _> = modules.map(|(at, path)| (doctests::test_file(at), file_name(path))).collect();
-    let request = json!({ "files": files, "tests": wanted, "doctests": doctests, "doctest_prefix": doctests::PREFIX });
+    let request = json!({
+        "files": files, "tests": wanted, "visible": visible, "doctests": doctests, "doctest_prefix": doctests::PREFIX,
+    });
     let request = request.to_string();
     for (name, text) in MODULES.into_iter().chain([("request.json", &*request)]) {
         workspace.state().write(&folder.join(name), text.as_bytes(), false)?;

@@ -2,8 +2,9 @@
 
 It is also a pytest plugin, which runs each wanted test in a process of its own. PYTEST_DONT_REWRITE
 
-`request.json`, beside this file, has the student's `files` and the wanted `tests`. The trace of the test with index N
-goes to `trace-N.json` there. If the whole command is one test, `LECTERN_TRACE_TEST` is its index.
+`request.json`, beside this file, has the student's `files`, the wanted `tests`, and all `visible` tests. The trace of
+the wanted test with index N goes to `trace-N.json` there. If the whole command is one test, `LECTERN_TRACE_TEST` is
+its index.
 """
 
 # mypy: ignore-missing-imports
@@ -11,9 +12,9 @@ goes to `trace-N.json` there. If the whole command is one test, `LECTERN_TRACE_T
 from __future__ import annotations
 
 import atexit
-import contextlib
 import json
 import os
+import signal
 import sys
 from types import TracebackType
 from typing import Any, NoReturn
@@ -23,6 +24,8 @@ from lectern_source import Sources
 
 FOLDER = os.path.dirname(__file__)
 TEST_VARIABLE = "LECTERN_TRACE_TEST"
+# The time limit for the tests that run before a wanted one.
+MAX_EARLIER_SECONDS = 3
 
 with open(os.path.join(FOLDER, "request.json"), encoding="utf-8") as request_file:
     REQUEST = json.load(request_file)
@@ -63,8 +66,8 @@ class Recording:
         os._exit(1)
 
 
-def wanted_tests(node: Any, is_file: bool = False) -> list[int]:
-    """Returns the indices of the wanted tests that are this test of pytest, or are in this file."""
+def find_tests(tests: list[Any], node: Any, is_file: bool = False) -> list[int]:
+    """Returns the indices of the `tests` that are this test of pytest, or are in this file."""
     path, _, name = str(getattr(node, "lectern_id", node.nodeid)).partition("::")
     file = os.path.basename(path)
     if file in REQUEST["doctests"]:
@@ -74,19 +77,19 @@ def wanted_tests(node: Any, is_file: bool = False) -> list[int]:
     # A project's tests have the names of pytest's JUnit report.
     module = os.path.splitext(path)[0].replace("/", ".")
 
-    def is_wanted(test: Any) -> bool:
+    def matches(test: Any) -> bool:
         if file in (test["tags"] or [file]):
             return is_file or test["name"] == name
         full_name = f"{test['tags'][0]}.{test['name']}"
         return full_name.startswith(f"{module}.") and (is_file or full_name == f"{module}.{name.replace('::', '.')}")
 
-    return [at for at, test in enumerate(REQUEST["tests"]) if is_wanted(test)]
+    return [at for at, test in enumerate(tests) if matches(test)]
 
 
 def pytest_collectstart(collector: Any) -> None:
     # The import of a file gets the trace if it crashes or never ends.
     if collector.nodeid.endswith(".py"):
-        RECORDING.restart(wanted_tests(collector, is_file=True))
+        RECORDING.restart(find_tests(REQUEST["tests"], collector, is_file=True))
 
 
 def pytest_exception_interact(call: Any) -> None:
@@ -99,21 +102,33 @@ def pytest_collection_finish() -> None:
 
 
 def pytest_runtestloop(session: Any) -> bool:
-    for item in session.items:
-        if TEST_VARIABLE in os.environ:
-            if not passes_in_child(item, int(os.environ[TEST_VARIABLE])):
-                break
-        else:
-            for index in wanted_tests(item)[:1]:
-                if passes_in_child(item, index):
-                    # It fails only after other tests, so this run doesn't show the cause.
-                    with contextlib.suppress(FileNotFoundError):
-                        os.remove(trace_path(index))
+    if TEST_VARIABLE in os.environ:
+        passes_in_child([], session.items, int(os.environ[TEST_VARIABLE]))
+        return True
+
+    for at, item in enumerate(session.items):
+        for index in find_tests(REQUEST["tests"], item)[:1]:
+            if not passes_in_child([], [item], index):
+                continue
+
+            # It may fail because of what earlier tests leave behind. A hidden test's values must stay out of the trace.
+            earlier = [it for it in session.items[:at] if find_tests(REQUEST["visible"], it)]
+            mark_as_passing(index)
+            if earlier and passes_in_child(earlier, [item], index):
+                mark_as_passing(index)
     return True
 
 
-def passes_in_child(item: Any, index: int) -> bool:
-    """Runs a test in a child process, because the recorder ends the process of an endless loop."""
+def mark_as_passing(index: int) -> None:
+    with open(trace_path(index), "w", encoding="utf-8") as file:
+        json.dump({"missing": "passes"}, file)
+
+
+def passes_in_child(earlier: list[Any], items: list[Any], index: int) -> bool:
+    """Runs the `earlier` tests unrecorded, and then records `items` until one fails.
+
+    They run in a child process, because the recorder ends the process of an endless loop.
+    """
     child = os.fork()
     if child:
         return os.waitpid(child, 0)[1] == 0
@@ -122,11 +137,21 @@ def passes_in_child(item: Any, index: int) -> bool:
     try:
         from _pytest.runner import runtestprotocol
 
+        signal.signal(signal.SIGALRM, signal.SIG_DFL)
+        signal.alarm(MAX_EARLIER_SECONDS)
+        # Naming the next test keeps the fixtures that the two share.
+        for item, following in zip(earlier, earlier[1:] + items):
+            runtestprotocol(item, log=False, nextitem=following)
+        signal.alarm(0)
+
         # A program that the test starts inherits the variable, and records its own trace.
         os.environ[TEST_VARIABLE] = str(index)
-        RECORDING.restart([])
-        has_passed = not any(report.failed for report in runtestprotocol(item, log=False))
-        RECORDING.save()
+        for item, following in zip(items, [*items[1:], None]):
+            RECORDING.restart([])
+            has_passed = not any(report.failed for report in runtestprotocol(item, log=False, nextitem=following))
+            RECORDING.save()
+            if not has_passed:
+                break
     finally:
         os._exit(0 if has_passed else 1)
 

@@ -293,6 +293,7 @@ impl RaftThread {
         gauge("lectern_raft_last_index", status.last_index);
         gauge("lectern_raft_leader", self.role.leader);
         gauge("lectern_raft_is_leader", u64::from(self.role.role == Role::Leader));
+        gauge("lectern_raft_stalled", u64::from(self.replica.stall().is_some()));
         metrics::counter!("lectern_raft_disk_hand_overs_total").absolute(status.disk_hand_overs);
         metrics::gauge!("lectern_clock_offset_seconds").set(node_status::ahead_seconds(status.clock));
         gauge("lectern_time_confirmed", u64::from(self.shared.is_time_confirmed()));

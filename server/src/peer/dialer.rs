@@ -16,7 +16,7 @@ use tonic::{Code, Status, Streaming};
 use super::handshake::{self, Side};
 use super::peer_sessions::PeerSession;
 use super::send_queue::{self, Queues, SendQueue};
-use super::{Hub, MAX_FRAME_BYTES, hello, history};
+use super::{Hub, MAX_FRAME_BYTES, hello, history, packet_probe};
 use crate::fatal;
 use crate::node::REFUSED_PREFIX;
 
@@ -88,6 +88,7 @@ pub(super) async fn keep_connected(
         let moved = tokio::select! {
             moved = address.changed() => moved,
             () = dial(&hub, peer, &queue, &current) => return,
+            never = Box::pin(packet_probe::watch(&hub, peer, &current)) => match never {},
         };
         queue.close();
         hub.shared.board.peer_connected(peer, false);

@@ -32,6 +32,7 @@ mod hello;
 mod history;
 mod hub;
 mod link_watch;
+mod packet_probe;
 mod peer_sessions;
 mod receive_snapshot;
 mod send_queue;

@@ -169,5 +169,5 @@ pub(crate) fn trace(bytes: &[u8]) {
         assert_eq!(received.frames(index).len(), step.depth);
         step.effects();
     }
-    summary(&received, &[file]);
+    summary(&received, &[file], "None");
 }

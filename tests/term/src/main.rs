@@ -78,10 +78,13 @@ fn explore(arguments: &Arguments, options: Options) -> bool {
     let started = Instant::now();
     let mut report = Report::default();
     let mut terms = 0;
+    let mut broken_terms = 0_u64;
     while arguments.terms.map_or(started.elapsed().as_secs() / 60 < arguments.minutes, |wanted| terms < wanted) {
         let seed = first.wrapping_add(terms);
         // A long run shows its failures at once. The stories follow at the end, when the shortest of each is known.
-        for title in play(seed, options, &mut report) {
+        let titles = play(seed, options, &mut report);
+        broken_terms += u64::from(!titles.is_empty());
+        for title in titles {
             eprintln!("seed {seed} breaks {title}");
         }
         terms += 1;
@@ -106,7 +109,7 @@ fn explore(arguments: &Arguments, options: Options) -> bool {
     }
     let silent = report.findings.values().filter(|it| it.violation.harm == Harm::Silent).count();
     println!(
-        "{terms} terms from seed {first}: {} commands, {} comparisons, {} violations, {silent} silent",
+        "{terms} terms from seed {first}: {} commands, {} comparisons, {} violations in {broken_terms} terms, {silent} silent",
         report.commands(),
         report.comparisons(),
         report.findings.len()

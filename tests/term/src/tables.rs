@@ -1,13 +1,25 @@
 //! Copy-on-write tables, so that a law can copy a term at almost no cost.
 
-use std::cell::Cell;
+use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::rc::Rc;
 
-use lectern_lms::{ALL_TABLES, Change, Order, Rows, Store, StoreError, Table};
+use lectern_lms::{ALL_TABLES, Change, DecodeShared, Order, Rows, SharedRecord, Store, StoreError, Table};
 
-type Map = BTreeMap<Rc<[u8]>, Rc<[u8]>>;
+type Map = BTreeMap<Rc<[u8]>, Rc<Value>>;
+
+/// A stored value. Like the server's record cache, it remembers its decoded form.
+struct Value {
+    bytes: Vec<u8>,
+    decoded: OnceCell<SharedRecord>,
+}
+
+impl Value {
+    fn shared(bytes: Vec<u8>) -> Rc<Self> {
+        Rc::new(Self { bytes, decoded: OnceCell::new() })
+    }
+}
 
 /// The replicated state.
 #[derive(Clone)]
@@ -23,23 +35,29 @@ impl Tables {
         let mut maps: Vec<Rc<Map>> = (0..=u8::MAX).map(|_| Rc::default()).collect();
         for &table in ALL_TABLES {
             let rows = store.range(table, &[], None, Order::Ascending, usize::MAX).expect("memory is readable");
-            maps[table as usize] = Rc::new(rows.into_iter().map(|(key, value)| (key.into(), value.into())).collect());
+            maps[table as usize] =
+                Rc::new(rows.into_iter().map(|(key, value)| (key.into(), Value::shared(value))).collect());
         }
         Self { maps: Rc::new(maps), batch_limit: usize::MAX }
     }
 
     pub fn commit(&mut self, changes: Vec<Change>) {
         for Change { table, key, value } in changes {
+            // Writing an equal value would copy the whole table.
+            if self.stored(table, &key) == value.as_deref() {
+                continue;
+            }
+
             let map = Rc::make_mut(&mut Rc::make_mut(&mut self.maps)[table as usize]);
             match value {
-                Some(value) => map.insert(key.into(), value.into()),
+                Some(value) => map.insert(key.into(), Value::shared(value)),
                 None => map.remove(&*key),
             };
         }
     }
 
     fn stored(&self, table: Table, key: &[u8]) -> Option<&[u8]> {
-        self.maps[table as usize].get(key).map(|value| &**value)
+        self.maps[table as usize].get(key).map(|value| &*value.bytes)
     }
 
     /// Returns the keys whose values differ between two copies of a table.
@@ -49,7 +67,8 @@ impl Tables {
         if Rc::ptr_eq(ours, theirs) {
             return Vec::new();
         }
-        let changed = ours.iter().filter(|(key, value)| theirs.get(*key) != Some(*value)).map(|(key, _)| key);
+        let changed =
+            ours.iter().filter(|(key, value)| other.stored(table, key) != Some(&*value.bytes)).map(|(key, _)| key);
         changed.chain(theirs.keys().filter(|key| !ours.contains_key(*key))).cloned().collect()
     }
 
@@ -75,6 +94,17 @@ impl Store for Tables {
         Ok(())
     }
 
+    fn shared_record(
+        &self,
+        table: Table,
+        key: &[u8],
+        decode: DecodeShared,
+    ) -> Result<Option<SharedRecord>, StoreError> {
+        let Some(value) = self.maps[table as usize].get(key) else { return Ok(None) };
+        let record = value.decoded.get_or_init(|| decode(table, &value.bytes).expect("the record decodes"));
+        Ok(Some(SharedRecord::clone(record)))
+    }
+
     fn range(
         &self,
         table: Table,
@@ -88,7 +118,7 @@ impl Store for Tables {
         }
         let bounds = (Bound::Included(from), to.map_or(Bound::Unbounded, Bound::Excluded));
         let rows =
-            self.maps[table as usize].range::<[u8], _>(bounds).map(|(key, value)| (key.to_vec(), value.to_vec()));
+            self.maps[table as usize].range::<[u8], _>(bounds).map(|(key, value)| (key.to_vec(), value.bytes.clone()));
         Ok(match order {
             Order::Ascending => rows.take(limit).collect(),
             Order::Descending => rows.rev().take(limit).collect(),

@@ -1,12 +1,15 @@
 //! Finds out whether the staff are warned about a score, by running the product's own warnings.
 //!
 //! Only a warning about that very student and assignment counts. It comes from `gradebook final`, or from the preview
-//! of the command that gave the score.
+//! of the command that gave the score. A reminder to grade or post work is no warning.
 
+use std::cmp::Ordering;
 use std::fmt;
 use std::rc::Rc;
 
-use lectern_instructor::FinalReportSources;
+use lectern_grading::contract;
+use lectern_grading::curve::CENT;
+use lectern_grading::doubts::{self, Doubt};
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1;
 use prost::Message;
@@ -17,22 +20,37 @@ use crate::class::{INSTRUCTOR, Name};
 use crate::term::{Term, Write, username};
 use crate::{client, json};
 
-/// The warnings of `gradebook final` that question one score.
-const ABOUT_A_SCORE: &[&str] = &[
-    "away",
-    "below_calculated",
-    "curved_differently",
-    "excused_scores",
-    "frozen",
-    "left_out_of_team",
-    "not_curved",
-    "not_graded_or_posted",
-    "not_scaled",
-    "outdated",
-    "unequal_teams",
-];
-/// The warnings of `gradebook final` that question a student's course grade.
-const ABOUT_A_TOTAL: &[&str] = &["formula_lacks_work", "not_calculable", "skipped_by_move", "unmet_excuses"];
+/// Says which of two terms that disagree may be wrong.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Suspect {
+    /// The first term has the right score, as it does before a change and its undo.
+    Second,
+    /// The terms took two routes, and no law says which is right.
+    Either,
+}
+
+/// A warning about one score.
+struct Warning {
+    name: &'static str,
+    /// Whether it says that the score is too low or too high. `None` if it says neither.
+    direction: Option<Ordering>,
+}
+
+impl Warning {
+    fn of(doubt: Doubt) -> Self {
+        let direction = match doubt {
+            Doubt::Away | Doubt::LeftOutOfTeam => Some(Ordering::Less),
+            Doubt::Frozen => Some(Ordering::Greater),
+            _ => None,
+        };
+        Self { name: doubt.name(), direction }
+    }
+
+    /// Returns true if the warning fits a score that compares like this with the other term's.
+    fn fits(&self, actual: Ordering) -> bool {
+        actual.is_eq() || self.direction.is_none_or(|direction| direction == actual)
+    }
+}
 
 /// What a violation does to scores and course grades. The worst comes last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,22 +64,32 @@ pub enum Harm {
 }
 
 impl Harm {
-    /// Judges a score on which two terms disagree. The laws can't tell which is right, so either may have the warning.
-    pub(crate) fn of_score(cell: Cell, [one, other]: [&Term; 2]) -> Self {
-        if let Some(kind) = one.score_warning(cell).or_else(|| other.score_warning(cell)) {
-            return Self::Warned(kind);
+    /// Judges a score on which two terms disagree. A suspect must have a warning that points towards the other score.
+    pub(crate) fn of_score(cell: Cell, [first, second]: [&Term; 2], suspect: Suspect) -> Self {
+        let order = match (second.grade(cell), first.grade(cell)) {
+            (Some(ours), Some(theirs)) => {
+                if ours.possible == theirs.possible && (1..CENT).contains(&(ours.score - theirs.score).abs()) {
+                    return Self::NoScore;
+                }
+                ours.compare_share(theirs)
+            }
+            (ours, theirs) => ours.is_some().cmp(&theirs.is_some()),
+        };
+
+        let mut warning = second.warnings_about(cell, first).into_iter().find(|it| it.fits(order));
+        if warning.is_none() && suspect == Suspect::Either {
+            warning = first.warnings_about(cell, second).into_iter().find(|it| it.fits(order.reverse()));
         }
-        if one.has_announced(cell, other) || other.has_announced(cell, one) {
-            Self::Warned("command")
-        } else {
-            Self::Silent
-        }
+        warning.map_or(Self::Silent, |warning| Self::Warned(warning.name))
     }
 
-    /// Judges a course grade on which two terms disagree.
-    pub(crate) fn of_total(user: &str, terms: [&Term; 2]) -> Self {
-        let warning = |term: &Term| first_warning(&term.gradebook_of(user), &[], &[], ABOUT_A_TOTAL);
-        terms.into_iter().find_map(warning).map_or(Self::Silent, Self::Warned)
+    /// Judges a course grade on which two terms disagree. These warnings have no direction, so each suspect needs one.
+    pub(crate) fn of_total(user: &str, [first, second]: [&Term; 2], suspect: Suspect) -> Self {
+        let harm = |term: &Term| term.total_warning(user).map_or(Self::Silent, Self::Warned);
+        match suspect {
+            Suspect::Second => harm(second),
+            Suspect::Either => harm(first).max(harm(second)),
+        }
     }
 }
 
@@ -92,39 +120,70 @@ impl Term {
         assignment == cell.assignment && username(student) == client::alias(self, cell)
     }
 
-    fn gradebook_of(&self, user: &str) -> v1::GetGradebookResponse {
-        let mut book = (*self.gradebook()).clone();
-        book.rows.retain(|row| username(row.student.as_ref()) == user);
-        book
+    /// Returns a warning of `gradebook final` that questions a student's course grade.
+    fn total_warning(&self, user: &str) -> Option<&'static str> {
+        let book = self.gradebook();
+        let row = book.rows.iter().find(|row| username(row.student.as_ref()) == user)?;
+        let total = row.total.as_ref()?;
+
+        let all = [
+            ("not_calculable", contract::is_not_calculable(total)),
+            ("unmet_excuses", !total.unmet_excuses.is_empty()),
+            ("skipped_by_move", !row.skipped_by_move.is_empty()),
+            ("formula_lacks_work", !doubts::groups_without_work(&book, row).is_empty()),
+        ];
+        all.into_iter().find_map(|(name, applies)| applies.then_some(name))
     }
 
-    /// Runs the warnings of `gradebook final` on a gradebook that has only `cell`.
-    fn score_warning(&self, cell: Cell) -> Option<&'static str> {
-        let Cell { assignment, user } = cell;
-        let mut book = self.gradebook_of(user);
-        let column = book.columns.iter().position(|it| it.slug == assignment)?;
-        book.columns = vec![book.columns.swap_remove(column)];
-
-        let row = book.rows.first_mut()?;
-        // A reminder to post a score doesn't question it.
-        row.cells = vec![v1::GradebookCell { posted: true, ..row.cells[column] }];
-        row.not_due = row.not_due.iter().filter(|it| **it as usize == column).map(|_| 0).collect();
-        row.open_extensions.clear();
-
-        let mut notes = read!(self, INSTRUCTOR, list_score_notes { assignment })?.notes;
-        notes.retain(|note| self.is_named(cell, assignment, note.student.as_ref()));
-
-        let team = self.current_team(user);
-        let mut team_work = read!(self, INSTRUCTOR, list_submissions { assignment })?.submissions;
-        team_work.retain(|row| team.iter().any(|member| *member == username(row.submitter.as_ref())));
-
-        // Missing work is listed only if nobody has done it, which always seems so in a gradebook with one row.
-        let is_done = |row: &v1::GradebookRow| row.cells[column].score.is_some() || row.cells[column].needs_grading;
-        if self.gradebook().rows.iter().any(is_done) {
-            let cells = vec![v1::GradebookCell { score: Some(0), posted: true, ..Default::default() }];
-            book.rows.push(v1::GradebookRow { cells, ..Default::default() });
+    /// Returns the warnings about `cell`: those of `gradebook final`, and of the commands that `other` didn't get.
+    fn warnings_about(&self, cell: Cell, other: &Self) -> Vec<Warning> {
+        let mut warnings = self.once_counted(cell).final_warnings(cell).unwrap_or_default();
+        if self.has_announced(cell, other) {
+            warnings.push(Warning { name: "command", direction: Some(Ordering::Less) });
         }
-        first_warning(&book, &[notes], &team_work, ABOUT_A_SCORE)
+        warnings
+    }
+
+    /// Returns the term as it is once the score counts. Anonymous work must be posted first, and a student who has left
+    /// must return. Until then, the score is in no course grade, and the gradebook doesn't show it.
+    fn once_counted(&self, cell: Cell) -> Self {
+        let Cell { assignment, user } = cell;
+        let mut term = self.clone();
+        if !term.is_enrolled(user) {
+            let active = command!(UpdateEnrollment { user, state: v1::EnrollmentState::Active as i32 });
+            let enroll = command!(Enroll { user, r#type: v1::EnrollmentType::Student });
+            term = term.with(active).or_else(|| term.with(enroll)).unwrap_or(term);
+        }
+        if term.is_anonymous(assignment) {
+            term = term.with(command!(PostGrades { assignment })).unwrap_or(term);
+        }
+        term
+    }
+
+    fn final_warnings(&self, cell: Cell) -> Option<Vec<Warning>> {
+        let Cell { assignment, user } = cell;
+        let book = self.gradebook();
+        let column = book.columns.iter().position(|it| it.slug == assignment)?;
+        let row = book.rows.iter().find(|row| username(row.student.as_ref()) == user)?;
+        let mut found = Doubt::of_cell(&book.columns[column], &row.cells[column]);
+
+        let work = read!(self, INSTRUCTOR, list_submissions { assignment })?.submissions;
+        if doubts::left_out(&work).iter().any(|(row, _)| username(row.submitter.as_ref()) == user) {
+            found.push(Doubt::LeftOutOfTeam);
+        }
+        if doubts::unequal_teams(&work).iter().flat_map(|team| &team.members).any(|(member, _)| *member == user) {
+            found.push(Doubt::UnequalTeam);
+        }
+
+        let mut warnings: Vec<Warning> = found.into_iter().map(Warning::of).collect();
+        let notes = read!(self, INSTRUCTOR, list_score_notes { assignment })?.notes;
+        for note in notes.iter().filter(|note| self.is_named(cell, assignment, note.student.as_ref())) {
+            if let Some(doubt) = Doubt::of_note(note) {
+                let direction = (doubt != Doubt::NotCurved).then_some(note.score.cmp(&note.calculated));
+                warnings.push(Warning { name: doubt.name(), direction });
+            }
+        }
+        Some(warnings)
     }
 
     fn writes(&self) -> impl Iterator<Item = &Rc<Write>> {
@@ -153,17 +212,6 @@ impl Write {
             |it: &v1::ScoreChange| before.is_named(cell, &it.assignment_slug, it.student.as_ref()) && it.after == score;
         preview.down + preview.frozen > 0 && preview.scores.iter().any(is_listed)
     }
-}
-
-fn first_warning(
-    book: &v1::GetGradebookResponse,
-    notes: &[Vec<v1::ScoreNote>],
-    team_work: &[v1::SubmissionSummary],
-    kinds: &[&str],
-) -> Option<&'static str> {
-    let sources =
-        FinalReportSources { book, assignments: &[], policy: None, home: None, time_requests: 0, notes, team_work };
-    sources.report().warnings.iter().map(|warning| warning.kind).find(|kind| kinds.contains(kind))
 }
 
 /// Puts a command into the field of `message` that has its name, if there is one.

@@ -81,6 +81,16 @@ fn each_law_finds_its_known_mistake() {
     }
 }
 
+/// No warning knows that a student who returns has lost their score for missing work.
+#[test]
+#[ignore = "slow"]
+fn known_mistake_counts_as_silent() {
+    let options = Options { only: Some(Law::Absence), mistake: Some(Law::Absence), only_scores: true };
+    assert!(
+        (0..SEEDS).any(|seed| play(seed, options, &mut Report::default()).iter().any(|it| it.ends_with("[silent]")))
+    );
+}
+
 #[test]
 #[ignore = "slow"]
 fn shrunk_story_fails_when_read_back() {

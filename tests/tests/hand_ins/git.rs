@@ -63,7 +63,7 @@ impl<'a> Repository<'a> {
     }
 }
 
-/// Also checks that a clone contains the starter files, and that a push saves a receipt.
+/// Also checks that a clone contains the starter files and ignores an editor's, and that a push saves a receipt.
 #[test]
 #[ignore = "slow"]
 fn pushing_a_commit_twice_submits_it_once() {
@@ -77,6 +77,8 @@ fn pushing_a_commit_twice_submits_it_once() {
     assert_eq!(fs::read_to_string(clone.folder.join("starter.py")).unwrap(), "def days(minutes): ...\n");
     clone.git(&["pull", "--quiet"]).ok();
 
+    fs::create_dir(clone.folder.join(".vscode")).unwrap();
+    fs::write(clone.folder.join(".vscode/settings.json"), "{}").unwrap();
     clone.commit("src/days.py", "print(1)\n");
     let output = clone.push(&[]);
     assert!(output.contains("remote: ✓ submitted, on time (") && output.contains("kept by the server"), "{output}");
@@ -135,6 +137,30 @@ fn invalid_push_fails_with_reason() {
     repository.assert_push_refused(&["-o", "late", "lectern", "main"], "kept as late-work request");
     let requests = class.instructor.run(&["extension", "list", "cs101"]).json();
     assert_eq!((requests["requests"].as_array().map(Vec::len), repository.attempts()), (Some(1), 1));
+}
+
+/// VS Code shows git's first line, unless git says that it failed to push some refs.
+#[test]
+fn editor_gets_the_reason_for_a_refusal() {
+    let class = Class::shared();
+    class.await_git_history();
+    class.assignment("synced", &["--attempts", "1"]);
+    let repository = Repository::new(&class, "synced");
+    let push = ["push", "lectern::cs101/synced", "main"];
+    let sync = || {
+        let mut git = class.student.git(&repository.folder, &push);
+        RunResult::new("git push".into(), git.env("VSCODE_GIT_COMMAND", "push").output().expect("git starts"))
+    };
+
+    repository.commit("a.py", "print(1)");
+    assert!(sync().ok().stderr.contains("✓ submitted"));
+    assert!(sync().ok().stderr.contains("Nothing new"));
+
+    repository.commit("a.py", "print(2)");
+    let refused = sync();
+    assert!(refused.code != 0 && refused.stderr.starts_with("NOT submitted. Reason: "), "{}", refused.stderr);
+    assert!(!refused.stderr.contains("failed to push some refs"), "{}", refused.stderr);
+    assert_eq!(repository.git(&push).code, 1, "a script gets git's usual exit code");
 }
 
 /// Also checks that a push fails, instead of being queued, when all nodes are down.

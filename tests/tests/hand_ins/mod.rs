@@ -1,5 +1,6 @@
 //! Tests receipts, the outbox, and choosing which attempt counts. Uses the real programs and a real cluster.
 
+mod folders;
 mod git;
 
 use std::fs;

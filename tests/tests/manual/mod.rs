@@ -1,5 +1,6 @@
 //! Keeps the manual in step with the programs.
 
+mod advertised;
 mod help;
 mod reference;
 mod transcript;

@@ -11,7 +11,7 @@ use lectern_tests::{RunResult, skip};
 use tempfile::TempDir;
 
 use super::transcript::{Example, Step, steps};
-use super::{read, repository};
+use super::{advertised, read, repository};
 
 /// Runs the command in `$1` with the variables, functions, aliases and folder that the previous command left.
 const SHELL: &str = r#"
@@ -70,6 +70,18 @@ impl Reader {
         RunResult::new(line.to_owned(), bash.output().expect("bash starts"))
     }
 
+    /// Asks the demo's tutor every advertised question.
+    fn assert_tutor_answers(&self) {
+        let ask = |question: &str| self.run(r#"lectern-student tutor cs101 "$2""#, &[question]).ok().stdout;
+        let questions = advertised::questions(&ask("hello"));
+        assert!(questions.len() >= 8, "too few questions were found: {questions:?}");
+
+        for question in questions {
+            let answer = ask(&question);
+            assert!(!advertised::NON_ANSWERS.iter().any(|it| answer.contains(it)), "{question}\n{answer}");
+        }
+    }
+
     /// Runs the example, and describes how the result differs from the page.
     fn difference(&self, example: &Example) -> Option<String> {
         let RunResult { code, stdout, command, .. } = self.run(&example.command, &[]);
@@ -111,6 +123,9 @@ fn tutorials_show_real_output() {
         }
         if page == "demo" {
             reader.run(RESTART_RUNNER, &[]).ok();
+        }
+        if page == "tour" {
+            reader.assert_tutor_answers();
         }
     }
     assert_eq!(differences, 0, "the commands above differ from the tutorials");

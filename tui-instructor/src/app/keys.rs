@@ -31,6 +31,7 @@ use crate::people::join_codes::keys::JOIN_CODES_SCOPE;
 use crate::people::roster::keys::PEOPLE_SCOPE;
 use crate::people::student::keys::STUDENT_SCOPE;
 use crate::people::teams::keys::{TEAM_SETS_SCOPE, TEAMS_SCOPE};
+use crate::quizzes::bank::generate::keys::PRACTICE_DRAFTS_SCOPE;
 use crate::quizzes::bank::keys::BANK_SCOPE;
 use crate::quizzes::mastery::keys::TOPICS_SCOPE;
 use crate::quizzes::proctoring::keys::LIVE_QUIZ_SCOPE;
@@ -60,6 +61,7 @@ pub const SCOPES: &[Scope] = &[
     BALANCES_SCOPE,
     TIME_REQUESTS_SCOPE,
     BANK_SCOPE,
+    PRACTICE_DRAFTS_SCOPE,
     TOPICS_SCOPE,
     STUCK_SCOPE,
     QUIZ_SCOPE,

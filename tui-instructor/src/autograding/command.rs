@@ -19,7 +19,7 @@ use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::reruns::{POLL_INTERVAL, StartRerun, preview_rerun, rerun_request};
-use super::summary::{describe, format_rerun};
+use super::summary::{describe, describe_failure, format_rerun};
 use super::verify::verify;
 use super::{Check, Checks, approval, bundles, check_image_support, get, request, set_stopped, trial, upload};
 use crate::autograding::args::{CheckerCommand, TestsArgs};
@@ -266,8 +266,7 @@ async fn results(target: &AssignmentRef, section: &SectionArg, session: &Session
     session.show(json::list("checks", checks.iter().map(check::to_json).collect()), || {
         let rows = checks.iter().map(|it| {
             let student = it.student.clone().unwrap_or_default();
-            let failure =
-                it.failure.lines().next().map(|reason| format!("could not be tested: {}", text::clean(reason)));
+            let failure = (!it.failure.is_empty()).then(|| describe_failure(it));
             vec![
                 student.username,
                 student.name,

@@ -9,6 +9,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::{Checker, SetTests, request};
 use crate::app::model::AssignmentRef;
 use crate::app::{Job, Model};
+use crate::ui::detail::DetailScreen;
 use crate::ui::fields::{reason, toggle};
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::import::one_path;
@@ -43,6 +44,9 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
         }
     }));
     fields.push(Field::text("build", "Build command").hint("runs before the test command; empty: as before"));
+    fields.push(
+        Field::paths("starter", "Starter code").hint("a folder with wrong code that builds. It must fail a test"),
+    );
     let is_admin = model.rights().admin;
     fields.extend(is_admin.then(|| toggle("setup", "Allow network", is_approved)));
     fields.push(reason());
@@ -64,12 +68,16 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
             total: Some(wanted.total).filter(|total| *total != before.total),
             ..request(&target, Some(settings), before.version, form.text("reason"))
         };
-        Ok(Job::change(SetTests { request, tests, choices }, |warnings, cx| match &warnings[..] {
-            [] => cx.toast(Tone::Good, "The tests are set."),
-            _ => cx.toast(Tone::Plain, warnings.join(" ")),
+        Ok(Job::change(SetTests { request, tests, choices }, |warnings, cx| {
+            if warnings.is_empty() {
+                cx.toast(Tone::Good, "The tests are set.");
+            } else {
+                let facts = vec![("Tests", "are set. Go back to see what a runner's trial finds.".to_owned())];
+                cx.push(DetailScreen::new("Notes on the tests", facts, warnings.join("\n\n")));
+            }
         }))
     })
-    .file_fields(&["tests", "solution"])
+    .file_fields(&["tests", "solution", "starter"])
     .on_conflict(Checker { hw: hw.clone() }, move |latest, _, model| {
         Some(edit(&hw, latest.checker.as_ref(), criteria.clone(), model))
     })
@@ -78,8 +86,11 @@ pub fn edit(hw: &AssignmentRef, current: Option<&v1::Checker>, criteria: Vec<Str
 
 fn read_choices(form: &Form) -> Result<Choices, FieldError> {
     let command = |name| Some(form.text(name)).filter(|command| !command.trim().is_empty());
-    let solution = if form.paths("solution").is_empty() { None } else { Some(one_path(form, "solution")?) };
-    Ok(Choices { run: command("run"), build: command("build"), solution, ..Choices::default() })
+    let folder =
+        |name: &'static str| if form.paths(name).is_empty() { Ok(None) } else { one_path(form, name).map(Some) };
+    let solution = folder("solution")?;
+    let starter = folder("starter")?;
+    Ok(Choices { run: command("run"), build: command("build"), solution, starter, ..Choices::default() })
 }
 
 fn tests_field(current: Option<&v1::Checker>) -> Field {

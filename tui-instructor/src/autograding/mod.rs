@@ -175,7 +175,8 @@ impl Change for SetTests {
             let graded = stored.iter().find(|file| file.name != PUBLIC_TESTS);
             let choices = Box::pin(bundles::with_earlier_plan(choices, graded, session)).await?;
             let open = tokio::task::spawn_blocking(move || {
-                let samples = Samples::pack(choices.solution.as_deref(), None)?.filter(|_| found.has_trials);
+                let samples = Samples::pack(choices.solution.as_deref(), choices.starter.as_deref())?
+                    .filter(|_| found.has_trials);
                 Ok::<_, Error>((bundles::open(&tests, &choices)?, samples))
             });
             let (mut bundle, samples) = open.await.map_err(|error| Error::internal(error.to_string()))??;
@@ -186,7 +187,10 @@ impl Change for SetTests {
         };
 
         let (request, about_total, bundle) = session.once("upload", Box::pin(prepare)).await?;
+        let target = AssignmentRef::new(&request.course, &request.assignment).to_string();
         let saved = session.call(request).await?.checker.and_then(|it| it.settings).unwrap_or_default();
-        Ok(about_total.into_iter().chain(bundle.iter().flat_map(|bundle| bundle.warnings(&saved))).collect())
+
+        let warnings = about_total.into_iter().chain(bundle.iter().flat_map(|bundle| bundle.warnings(&saved)));
+        Ok(warnings.map(|warning| warning.replace("COURSE/ASSIGNMENT", &target)).collect())
     }
 }

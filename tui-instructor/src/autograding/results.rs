@@ -73,8 +73,7 @@ impl Row {
                 Line::from(spans)
             }
             (None, CheckState::Failed) if self.check.compiler_errors.is_empty() => {
-                let reason = text::clean(self.check.failure.lines().next().unwrap_or_default());
-                Line::styled(format!("could not be tested: {reason}"), theme.bad)
+                Line::styled(super::summary::describe_failure(&self.check), theme.bad)
             }
             (None, CheckState::Waiting) => Line::styled("waiting", theme.dim),
             (None, _) => Line::styled(lectern_features::checks::check::status_text(&self.check), theme.dim),

@@ -20,12 +20,19 @@ use crate::app::{Cx, Instructor, Job, Model};
 use crate::grading::rubrics::Rubric;
 use crate::ui::keys::{DELETE, EDIT};
 
+/// The width of the label that starts each line of the summary.
+const LABEL_WIDTH: usize = 9;
+/// How often to read the queue. No event says that a wait has grown, or that other courses have submitted.
+const QUEUE_INTERVAL_MS: i64 = 10_000;
+
 /// Shows an assignment's automatic tests, and lets the instructor edit, stop or remove them.
 pub struct CheckerScreen {
     hw: AssignmentRef,
     checker: Live<Checker>,
     /// The form offers the rubric's criteria.
     rubric: Live<Rubric>,
+    /// When to read the queue again, unless it is empty.
+    reload_at_ms: Option<i64>,
     saving: Ticket<()>,
     scroll: Scroll,
 }
@@ -35,7 +42,7 @@ impl CheckerScreen {
     pub fn new(hw: AssignmentRef) -> Self {
         let checker = Live::new(Checker { hw: hw.clone() });
         let rubric = Live::new(Rubric { hw: hw.clone() });
-        Self { hw, checker, rubric, saving: Ticket::default(), scroll: Scroll::default() }
+        Self { hw, checker, rubric, reload_at_ms: None, saving: Ticket::default(), scroll: Scroll::default() }
     }
 
     fn loaded_checker(&self) -> Option<&v1::Checker> {
@@ -95,6 +102,24 @@ impl Screen<Instructor> for CheckerScreen {
         vec![&mut self.checker, &mut self.rubric]
     }
 
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        if let Some(found) = self.checker.arrived() {
+            let is_busy = found.queue.is_some_and(|queue| queue.length > 0);
+            self.reload_at_ms = is_busy.then_some(cx.now_ms + QUEUE_INTERVAL_MS);
+        }
+    }
+
+    fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {
+        self.reload_at_ms
+    }
+
+    fn woke(&mut self, cx: &mut Cx<'_>) {
+        if self.reload_at_ms.is_some_and(|at_ms| at_ms <= cx.now_ms) {
+            self.reload_at_ms = Some(cx.now_ms + QUEUE_INTERVAL_MS);
+            self.checker.reload();
+        }
+    }
+
     fn saved(&mut self) {
         self.checker.reload();
     }
@@ -134,11 +159,21 @@ impl Screen<Instructor> for CheckerScreen {
                           repository, or tests for Gradescope or GitHub Classroom.";
             return canvas.lines(content_area, text::wrapped(notice, content_area.width, theme.dim));
         };
-        let described = summary::describe(current, response);
-        let lines: Vec<Line<'static>> = described
-            .iter()
-            .flat_map(|line| text::wrapped(&text::clean(line), content_area.width, theme.text))
-            .collect();
+
+        let mut lines: Vec<Line<'static>> = Vec::new();
+        for line in summary::describe(current, response) {
+            let line = text::clean(&line);
+            let (mut label, value) = line.split_at(line.floor_char_boundary(LABEL_WIDTH));
+            let style = match label.trim_end() {
+                "PROBLEM" => theme.bad,
+                "WARNING" | "STOPPED" | "PAUSED" => theme.warn,
+                _ => theme.text,
+            };
+            for row in text::wrap(value, usize::from(content_area.width).saturating_sub(LABEL_WIDTH).max(1)) {
+                lines.push(Line::styled(format!("{label:LABEL_WIDTH$}{row}"), style));
+                label = "";
+            }
+        }
         self.scroll.view(lines.len(), |at| lines[at].clone(), content_area, canvas);
     }
 }

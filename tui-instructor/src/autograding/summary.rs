@@ -65,7 +65,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     ));
     lines.extend(found.queue.and_then(describe_backlog));
     if counts.failed > 0 {
-        lines.push("Failed   `test results` says why. Fix the cause, then run `test set` and `test rerun`".into());
+        lines.push("Failed   `test results` says why. Grade it by hand, or fix the tests and run `test rerun`".into());
     }
     lines.push(match found.runners {
         0 if found.paused_runners.is_empty() => "Runners  NONE asked for work in the last five minutes".into(),
@@ -78,6 +78,12 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     }));
     lines.extend(found.rerun.as_ref().map(|rerun| format!("Rerun    {}", format_rerun(rerun))));
     lines
+}
+
+/// Says in one line why an attempt has no result.
+pub fn describe_failure(check: &v1::Check) -> String {
+    let state = if check.unreadable { "needs your grade" } else { "could not be tested" };
+    format!("{state}: {}", text::clean(check.failure.lines().next().unwrap_or_default()))
 }
 
 /// Describes the queue that all courses share, unless it is empty.

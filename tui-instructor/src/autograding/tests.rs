@@ -137,3 +137,40 @@ fn only_a_failed_trial_names_the_tests_as_wrong() {
     assert_eq!(not_verified(Some(2)).to_string(), "the tests were not tried or set. The message above says why");
     assert!(not_verified(Some(1)).to_string().contains("Correct them"));
 }
+
+#[test]
+fn trial_with_a_warning_is_no_success() {
+    let notes = vec!["A note.".into(), "Warning: no test was seen to fail.".into()];
+    let trial = v1::Trial { state: v1::CheckState::Checked.into(), notes, ..Default::default() };
+    let (mut program, _) = start_and_press("enter enter");
+    program.keys("T");
+    program.answer_query::<Checker>(Ok(v1::GetCheckerResponse { trial: Some(trial), ..rubrics::checker() }));
+
+    program.assert_shows("WARNING  no test was seen to fail.");
+    program.assert_hides("found no problem");
+}
+
+/// A toast would show three lines of them, for a few seconds.
+#[test]
+fn notes_on_new_tests_stay_on_the_screen() {
+    let (mut program, _) = start_and_press("enter enter T e");
+    program.keys("t ctrl-s");
+    program.answer_change::<SetTests>(Ok(vec!["A long note. ".repeat(40), "Decorators have no effect.".into()]));
+    program.assert_shows("Decorators have no effect.");
+
+    program.keys("esc");
+    program.assert_shows("Tests of hw");
+}
+
+#[test]
+fn oldest_wait_grows_on_the_screen() {
+    let (mut program, _) = start_and_press("enter enter");
+    program.keys("T");
+    for seconds in [2, 12] {
+        let queue = Some(v1::QueueStatus { length: 1, oldest_wait_ms: Some(seconds * 1_000) });
+        program.answer_query::<Checker>(Ok(v1::GetCheckerResponse { queue, ..rubrics::checker() }));
+
+        program.assert_shows(&format!("oldest wait {seconds} seconds"));
+        program.advance_time(10_000);
+    }
+}

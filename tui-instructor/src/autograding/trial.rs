@@ -18,6 +18,8 @@ const START_TIMEOUT: Duration = Duration::from_secs(3);
 /// in which case the command stops waiting.
 const RESULT_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// Starts a runner's note that grades may be wrong.
+const WARNING: &str = "Warning: ";
 
 /// Waits briefly for the trial run, which tries out new tests without a student's submission. Returns at once if there
 /// is no trial run, or no runner to perform it.
@@ -56,13 +58,20 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         lines.push(format!("Setup    {state}"));
     }
     let Some(trial) = &found.trial else { return lines };
+    let problems: Vec<&str> = trial.problems.iter().map(String::as_str).collect();
+    let warnings: Vec<&str> = trial.notes.iter().filter_map(|note| note.strip_prefix(WARNING)).collect();
+    let notes: Vec<&str> = trial.notes.iter().map(String::as_str).filter(|note| !note.starts_with(WARNING)).collect();
+
     lines.push(match trial.state() {
+        CheckState::Checked if !warnings.is_empty() => {
+            format!("Trial    ended with {}", text::count(warnings.len(), "warning", "warnings"))
+        }
         CheckState::Checked => "Trial    found no problem".into(),
         CheckState::Failed => format!("Trial    FOUND {}", text::count(trial.problems.len(), "problem", "problems")),
         CheckState::Running => "Trial    is running; `test show` will have its findings".into(),
         CheckState::Waiting | CheckState::Unspecified => "Trial    is waiting for a runner".into(),
     });
-    for (label, findings) in [("PROBLEM", &trial.problems), ("Note", &trial.notes)] {
+    for (label, findings) in [("PROBLEM", problems), ("WARNING", warnings), ("Note", notes)] {
         for (index, line) in findings.iter().flat_map(|finding| correct_note(finding).lines().enumerate()) {
             lines.push(format!("{:<8} {}", if index == 0 { label } else { "" }, text::clean(line)));
         }

@@ -15,7 +15,7 @@ use lectern_tui_kit::program::Reply;
 use serde_json::json;
 
 use crate::rule_change::args::{ConsentArgs, ImportArgs};
-use crate::rule_change::{self, Consent, Impact, Plan, RuleWrite, User};
+use crate::rule_change::{self, Consent, Impact, Plan, RuleWrite, User, undo};
 use crate::ui::records;
 
 /// Returns the error for a change that the user declined.
@@ -63,11 +63,13 @@ pub async fn send_as_is<Q: Call>(request: Q, session: &Session) -> Result<Q::Res
 
 /// Scales the typed scores if the user chose that, and prints the effect of the writes, which have been sent.
 pub(super) async fn finish(writes: &[Request], plan: &Plan, session: &Session) -> Result<()> {
-    if let Some(scaling) = plan.scaling.clone() {
-        send_as_is(scaling, session).await.map_err(|error| advise_on_scaling(error, plan))?;
+    let mut notes = notes(writes, plan);
+    if let Some(scaling) = &plan.scaling {
+        let scaled = send_as_is(scaling.clone(), session).await.map_err(|error| advise_on_scaling(error, plan))?;
+        notes.extend(undo::of_scaling(scaling, &scaled.change_id));
     }
     if !session.is_json() || plan.impact.as_ref().is_some_and(Impact::needs_warning) {
-        for note in notes(writes, plan) {
+        for note in notes {
             session.note(&note);
         }
     }
@@ -136,7 +138,8 @@ pub(super) async fn confirm(
 ) -> Result<Option<Plan>> {
     if session.is_json() && !args.dry_run && !scale {
         let impact = preview_for_warning(writes, args.lower, session).await?.filter(Impact::needs_warning);
-        return Ok(Some(Plan { lower: args.lower, impact, ..Plan::default() }));
+        let undo = undo::advice(writes, impact.as_ref(), session).await;
+        return Ok(Some(Plan { lower: args.lower, impact, undo, ..Plan::default() }));
     }
     let consent = Consent { lower: args.lower, scale };
     let user = user(args, session);
@@ -175,7 +178,10 @@ pub(super) async fn confirm(
             })?;
             Ok(None)
         }
-        _ => Ok(Some(plan)),
+        impact => {
+            let undo = undo::advice(writes, impact.as_ref(), session).await;
+            Ok(Some(Plan { undo, ..plan }))
+        }
     }
 }
 
@@ -189,23 +195,6 @@ pub(super) async fn preview_for_warning(writes: &[Request], lower: bool, session
     }
 }
 
-/// Says how to bring back the scores that a change of rules has lowered or hidden.
-fn undo_advice(write: &Request) -> String {
-    match write {
-        Request::RerunChecks(it) if it.action() == v1::RerunAction::Apply => {
-            format!("To undo this: test rerun {}/{} --undo", it.course, it.assignment)
-        }
-        Request::SetOverride(it) if !it.user.is_empty() && it.settings.is_some_and(|settings| settings.excused) => {
-            format!("To undo this: extend set {}/{} --student {} --excused false", it.course, it.assignment, it.user)
-        }
-        Request::RerunChecks(_) | Request::RecalculateGrades(_) => "To give a score back, use `grade set`.".into(),
-        _ => format!(
-            "To undo this, restore the earlier setting. `audit list {}` lists the changes.",
-            rule_change::course(write)
-        ),
-    }
-}
-
 /// Returns the notes to print after a rule change: its effect on grades, and any follow-up commands.
 fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
     let (Some(impact), Some(first)) = (&plan.impact, writes.first()) else { return Vec::new() };
@@ -214,18 +203,13 @@ fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
     if !impact.is_empty() && !plan.is_confirmed {
         notes.push(impact.report());
     }
-    if impact.down > 0 || !impact.warnings.is_empty() {
-        notes.push(undo_advice(first));
+    if plan.scaling.is_none() {
+        notes.extend_from_slice(&plan.undo);
     }
     if impact.frozen > 0 {
         let frozen = text::count(impact.frozen, "grade is", "grades are");
         notes.push(format!(
             "{frozen} frozen above what the rules give.\nTo apply the rules: grade recalculate {course} --lower"
-        ));
-    }
-    if plan.scaling.is_some() {
-        notes.push(format!(
-            "Scaled the typed scores.\nTo undo that, run `grade undo {course}`, then set the old --points again."
         ));
     }
     if let (Some(from), Request::UpdateAssignment(update)) = (plan.unscaled_from, first) {
@@ -261,7 +245,7 @@ pub async fn recalculate(
     send_as_is(request, session).await?;
     records::wait_for_recalculation(&lectern_session::args::CourseArg::new(&course), session).await?;
     if impact.down > 0 && !plan.is_confirmed {
-        session.note(&format!("{}\n{}", impact.report(), undo_advice(&writes[0])));
+        session.note(&format!("{}\n{}", impact.report(), undo::without_command(&writes[0])));
     }
     session.show(json!({ "impact": impact.to_json() }), || match impact.frozen {
         0 => format!("Recalculated: {}.", impact.summary()),

@@ -116,7 +116,12 @@ impl Impact {
                 "students lose their current grade",
             ));
         }
-        format!("the scores stay, but {}{frozen}", changes.join(" and "))
+
+        let scores = match self.warnings.len() {
+            0 => "the scores stay, but".to_owned(),
+            hidden => text::count(hidden, "score stops counting, so", "scores stop counting, so"),
+        };
+        format!("{scores} {}{frozen}", changes.join(" and "))
     }
 
     /// Returns a table row for each changed letter grade, then for each changed score, and then for each changed

@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, RerunAction};
 use lectern_session::{Error, Result, Review, Session};
 
 use super::command::{advise_on_scaling, cancelled, confirm, finish, preview_for_warning};
-use super::{ConsentArgs, Plan, check_server, scores, writes};
+use super::{ConsentArgs, Plan, check_server, scores, undo, writes};
 
 /// Takes over the call if `request` can change grades. This is the [reviewer](lectern_session::Reviewer) of all the
 /// program's sessions.
@@ -61,7 +61,8 @@ async fn warning(write: &Request, session: &Session) -> Result<Plan> {
 
     let writes = std::slice::from_ref(write);
     let impact = preview_for_warning(writes, plan.lower, session).await?;
-    Ok(Plan { impact: impact.filter(|it| it.needs_warning() || it.is_caused_by(writes)), ..plan })
+    let undo = undo::advice(writes, impact.as_ref(), session).await;
+    Ok(Plan { impact: impact.filter(|it| it.needs_warning() || it.is_caused_by(writes)), undo, ..plan })
 }
 
 /// Returns true if the write concerns only an unpublished assignment. Copying assignments takes many such writes, and

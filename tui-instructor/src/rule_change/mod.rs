@@ -16,6 +16,7 @@ mod question;
 mod review;
 mod scores;
 pub mod screen;
+mod undo;
 mod writes;
 
 use lectern_features::coursework::assignment;
@@ -60,6 +61,8 @@ pub struct Plan {
     pub impact: Option<Impact>,
     /// Whether the user has seen and confirmed the effect on grades.
     pub is_confirmed: bool,
+    /// How to bring back the scores that fall or stop counting.
+    pub undo: Vec<String>,
 }
 
 /// Previews how the writes affect grades, and asks the user to confirm them. Returns `None` if the user cancels.

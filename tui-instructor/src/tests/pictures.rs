@@ -113,6 +113,7 @@ fn renders_work_to_grade() {
 #[test]
 fn renders_question_bank() {
     snapshot_states("bank", "enter b");
+    snapshot_ready("practice_drafts", "enter b v");
 }
 
 #[test]

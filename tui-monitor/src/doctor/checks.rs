@@ -522,6 +522,14 @@ mod tests {
     }
 
     #[test]
+    fn followers_lossy_link_is_reported() {
+        let mut facts = healthy();
+        let nodes = [1, 2].map(|node_id| NodeStatus { node_id, large_packets_lost: true, ..Default::default() }).into();
+        facts.cluster.views.insert(3, v1::GetStatusResponse { leader_id: 1, nodes, ..Default::default() });
+        assert_eq!(complaints(&facts), ["Full-size packets from node 3 don't reach node 1 or node 2."]);
+    }
+
+    #[test]
     fn blocked_client_port_is_reported() {
         let mut facts = healthy();
         let leader = NodeStatus { node_id: 1, client_unreachable: true, ..Default::default() };

@@ -50,6 +50,7 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
             continue;
         }
         replication(facts, &health, &node.status, report);
+        lost_packets(facts, *number, report);
         forwarding(facts, &node.status, report);
         if !notice.is_empty() && notice != damage {
             let remedy = format!("`journalctl -u lectern` on node {number} has the details.");
@@ -102,13 +103,25 @@ fn replication(facts: &Facts, health: &Health, node: &NodeStatus, report: &mut R
             (Level::Problem, "is stalled: it leads, but its entries reach no majority", packets)
         }
         Some(NodeState::Stalled) => (Level::Problem, "is stalled: it is connected, but does not replicate", packets),
-        _ if link.is_some() => (Level::Problem, "has a broken link", network.as_str()),
+        // Either end may be at fault.
+        _ if link.is_some() => return report.add(Level::Problem, link.unwrap_or_default(), network.as_str()),
         Some(NodeState::Connecting) => (Level::Problem, "is still connecting", "Check again in a moment."),
         Some(NodeState::Behind) => (Level::Warning, "is catching up", "Wait for it before you stop another node."),
         _ => return,
     };
     let sentences: Vec<String> = std::iter::once(format!("Node {node_id} {state}.")).chain(link).collect();
     report.add(level, sentences.join(" "), remedy);
+}
+
+/// Reports the peers that a node's full-size packets don't reach.
+fn lost_packets(facts: &Facts, node: u64, report: &mut Report) {
+    let Some(view) = facts.cluster.views.get(&node) else { return };
+    let peers = view.nodes.iter().filter(|peer| peer.large_packets_lost);
+    let peers: Vec<String> = peers.map(|peer| format!("node {}", peer.node_id)).collect();
+    if !peers.is_empty() {
+        let message = format!("Full-size packets from node {node} don't reach {}.", peers.join(" or "));
+        report.add(Level::Problem, message, "Check the MTU of the interfaces, switches and tunnels between them.");
+    }
 }
 
 /// Reports the peers whose client port a node can't reach.

@@ -12,6 +12,7 @@ pub mod open;
 pub mod places;
 pub mod previews;
 pub mod program;
+pub mod shorthand;
 
 /// The table of the listing `L`.
 pub type Rows<L> = lectern_tui_kit::list_screen::Rows<program::Student, L>;

@@ -131,6 +131,8 @@ impl Follower {
         }
 
         let username = cx.model.account.username.clone();
+        let settings = cx.model.assignment(&self.name).and_then(|assignment| assignment.settings.as_ref());
+        let allowed_extensions = settings.map(|settings| settings.allowed_extensions.clone()).unwrap_or_default();
         cx.model.sending.insert(self.name.clone());
         cx.toast(Tone::Plain, "Your time has ended. Sending your last changes as a late-work request.");
         cx.run(Effect::Submit(SubmitRequest {
@@ -138,6 +140,7 @@ impl Follower {
             username,
             comment: "Sent by the app after the time ended.".into(),
             paths,
+            allowed_extensions,
             ..SubmitRequest::default()
         }));
     }

@@ -42,7 +42,7 @@ use crate::chat::keys::{
 use crate::checks::TestResults;
 use crate::checks::failed_test::{describe_sending, to_request, visible_output};
 use crate::checks::trace::{Traced, TracedTest};
-use crate::practice::Topics;
+use crate::practice::{HasPractice, Topics};
 use dialogue::Dialogue;
 
 const MAX_MESSAGE_BYTES: usize = 32 * 1024;
@@ -56,6 +56,9 @@ pub struct Chat {
     dialogue: Option<Dialogue>,
     levels: Vec<v1::TopicMastery>,
     levels_request: Ticket<Vec<v1::TopicMastery>>,
+    /// Whether "quiz me" would find a question, once the server has said so.
+    has_practice: Option<bool>,
+    practice_request: Ticket<bool>,
     input: Editor,
     sending: Mutation<discussion::Change>,
     /// The test results that are being read, to find the failed test whose code the student wants to share.
@@ -80,6 +83,8 @@ impl Chat {
             subject: Subject::default(),
             is_subject_shown: false,
             dialogue: None,
+            has_practice: None,
+            practice_request: Ticket::default(),
             levels: Vec::new(),
             levels_request: Ticket::default(),
             input: Editor::new("").max_bytes(MAX_MESSAGE_BYTES),
@@ -234,6 +239,7 @@ impl Chat {
     fn load_levels(&mut self, cx: &mut Cx<'_, Student>) {
         if !self.subject.course.is_empty() {
             self.levels_request = cx.fetch(Topics(self.subject.course.clone()));
+            self.practice_request = cx.fetch(HasPractice(self.subject.course.clone()));
         }
     }
 }
@@ -255,6 +261,8 @@ impl Screen<Student> for Chat {
         });
         let before = std::mem::replace(&mut self.subject, subject);
         if before.course != self.subject.course {
+            self.has_practice = None;
+            self.practice_request = Ticket::default();
             self.levels.clear();
             self.levels_request = Ticket::default();
             self.load_levels(cx);
@@ -279,6 +287,7 @@ impl Screen<Student> for Chat {
             {
                 "Ask the tutor something first."
             }
+            CHAT_QUIZ if self.has_practice == Some(false) => "This course has no practice questions yet.",
             CHAT_HINT if !dialogue.is_some_and(Dialogue::has_hints) => "Hints are for questions about an assignment.",
             CHAT_CODE if dialogue.is_none_or(|it| it.wants_code_of.is_empty()) => "Ask about your failed tests first.",
             CHAT_SETUP if self.demo_tutor.is_none() => "This only works in the demo.",
@@ -295,6 +304,9 @@ impl Screen<Student> for Chat {
 
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
         self.follow_end();
+        if let Some(Ok(has_practice)) = self.practice_request.take() {
+            self.has_practice = Some(has_practice);
+        }
         if let Some(Ok(levels)) = self.levels_request.take() {
             self.levels = levels;
         }

@@ -19,8 +19,8 @@ use super::{Chat, Dialogue};
 use crate::app::model::{AssignmentRef, Model};
 
 const WELCOME: &str = "Ask about the course, or about what is on the screen. For example:\n\n\
-    - What is due this week?\n- Why do my tests fail?\n- What should I practise?\n- Quiz me\n\n\
-    The staff can read this chat. They are only notified if you ask for a person.";
+    - What is due this week?\n- Why do my tests fail?\n- What should I practise?";
+const PRIVACY: &str = "The staff can read this chat. They are only notified if you ask for a person.";
 const PROMPT: &str = "> ";
 const MAX_INPUT_ROWS: u16 = 5;
 const METER_WIDTH: u8 = 8;
@@ -57,9 +57,11 @@ pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'
     canvas.lines(header, level);
 
     let width = if is_short { body.width.saturating_sub(MARKER_WIDTH) } else { body.width };
-    let lines = match &chat.dialogue {
-        Some(dialogue) => transcript(chat, dialogue, Rect { width, ..body }, ctx),
-        None => markdown::generated(WELCOME, width, ctx),
+    let lines = if let Some(dialogue) = &chat.dialogue {
+        transcript(chat, dialogue, Rect { width, ..body }, ctx)
+    } else {
+        let quiz = if chat.has_practice == Some(true) { "\n- Quiz me" } else { "" };
+        markdown::generated(&format!("{WELCOME}{quiz}\n\n{PRIVACY}"), width, ctx)
     };
     chat.scroll.view(lines.len(), |at| lines[at].clone(), body, canvas);
     canvas.lines(hints, footer);

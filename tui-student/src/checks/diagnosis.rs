@@ -1,7 +1,7 @@
 //! The screen that explains a failed test, and lets the student ask the tutor or the staff about it.
 
 use crossterm::event::MouseEvent;
-use lectern_diagnosis::{Cause, diagnose};
+use lectern_diagnosis::{Cause, diagnose_run};
 use lectern_proto::v1::AskedOf;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
@@ -17,7 +17,7 @@ use ratatui::text::Line;
 
 use super::keys::{ASK_STAFF_ABOUT_TEST, ASK_TUTOR_ABOUT_TEST, DIAGNOSIS_SCOPE, TRACE};
 use super::trace::screen::TraceScreen;
-use super::trace::{Traced, TracedTest};
+use super::trace::{Traced, TracedTest, of_run};
 use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::checks::TestedFiles;
@@ -126,12 +126,13 @@ impl Screen<Student> for DiagnosisScreen {
         self.confirm_question(cx);
         let output = self.output();
         if let Some(files) = self.files.arrived() {
-            let mut diagnosis = diagnose(&output, files);
+            let trace = of_run(&self.failed.test, &self.failed.report);
+            let mut diagnosis = diagnose_run(&output, files, trace.as_ref().ok());
             // Without an explanation, the output is all that the student has, and its end often says most.
             if diagnosis.cause == Cause::Unknown && diagnosis.explanation.is_empty() {
                 diagnosis.evidence = output.lines().filter(|line| !line.trim().is_empty()).map(Into::into).collect();
             }
-            self.diagnosis = text::clean_body(&diagnosis.to_string());
+            self.diagnosis = text::clean_body(&lectern_diagnosis::with_local_paths(&diagnosis.to_string()));
         }
     }
 

@@ -4,7 +4,7 @@ use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
 use lectern_client::{Code, LocalFile, Reason};
-use lectern_diagnosis::{SourceFile, diagnose};
+use lectern_diagnosis::{SourceFile, diagnose_run};
 use lectern_features::checks::public_tests::{ALLOW_SETUP, Run};
 use lectern_features::checks::remote_tests::RemoteRun;
 use lectern_features::checks::{check, public_tests, remote_tests};
@@ -125,7 +125,8 @@ async fn show(found: &v1::Check, quota: Value, closing: &str, tested: &Tested<'_
 
         // An ssh gate keeps nothing for a later `test why`.
         if guest::is_on() {
-            let diagnosis = diagnose(&failed_test::visible_output(test, report), &tested.sources);
+            let diagnosis =
+                diagnose_run(&failed_test::visible_output(test, report), &tested.sources, traced.as_ref().ok());
             note(&text::clean_body(&format!("\nWhy \"{}\" failed:\n\n{diagnosis}", test.name)), session);
         } else {
             note(&format!("To find the cause: test why {}", tested.assignment), session);

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use lectern_client::outbox::is_cluster_unavailable;
-use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose};
+use lectern_diagnosis::trace::Trace;
+use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose_run};
 use lectern_features::checks::check;
 use lectern_features::messages::tutor;
 use lectern_proto::v1;
@@ -70,6 +71,21 @@ impl FailedResult {
         format!("✗ {}{origin}", text::clean(&self.test.name))
     }
 
+    /// Returns the test's trace without running anything. An attempt has that of the last `test run` on the same files.
+    async fn recorded_trace(&self, assignment: &AssignmentRef, session: &Session) -> Option<Trace> {
+        if self.attempt == 0 {
+            return Trace::parse(&self.test.trace).ok();
+        }
+
+        let (run, files) = last_run::read(assignment, session).await?;
+        if !files.iter().all(|file| self.files.contains(file)) {
+            return None;
+        }
+        // A graded test can have a public test's name, but other values.
+        let is_same = |it: &v1::TestResult| it.name == self.test.name && it.output == self.test.output;
+        Trace::parse(&run.report?.tests.into_iter().find(is_same)?.trace).ok()
+    }
+
     /// Returns the files with the test's trace. An attempt is traced now, for at most `timeout`.
     pub async fn trace(&self, assignment: &AssignmentRef, timeout: Duration, session: &Session) -> Traced {
         let trace = match self.attempt {
@@ -93,7 +109,8 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
         return ask_tutor(assignment, &question, session).await;
     }
 
-    let diagnosis = diagnose(&visible, files);
+    let recorded = found.recorded_trace(assignment, session).await;
+    let diagnosis = diagnose_run(&visible, files, recorded.as_ref());
     let failed: Vec<&v1::TestResult> = report.tests.iter().filter(|test| !test.passed).collect();
     let names: Vec<&str> = failed.iter().map(|it| &*it.name).collect();
     let value =
@@ -175,6 +192,7 @@ fn to_json(diagnosis: &Diagnosis) -> Value {
     json!({
         "cause": diagnosis.cause.name(), "summary": diagnosis.summary, "evidence": diagnosis.evidence,
         "explanation": diagnosis.explanation, "lines": lines, "question": diagnosis.question, "hint": diagnosis.hint,
+        "trace": diagnosis.trace.lines().collect::<Vec<_>>(),
     })
 }
 

@@ -51,5 +51,5 @@ fn note(exam: AssignmentRef, threads: &[v1::Thread], cx: &mut Cx<'_, Student>) {
 
 /// Returns the notice for the title line. Unlike a toast, it outlasts the student's typing.
 pub fn notice(model: &Model) -> &'static str {
-    if model.answered_exams.is_empty() { "" } else { "NEW ANSWER (f6)  " }
+    if model.answered_exams.is_empty() { "" } else { "NEW ANSWER (press f6)  " }
 }

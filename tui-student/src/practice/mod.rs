@@ -11,7 +11,7 @@ use lectern_features::quizzes::practice;
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
 use lectern_session::args::CourseArg;
-use lectern_session::{Query, Result, Session};
+use lectern_session::{OptionalRead as _, Query, Result, Session};
 
 /// The student's mastery of each topic of the course with this slug, weakest first.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,6 +44,20 @@ impl Query for ChosenStyle {
     }
 }
 
+/// Whether the course with this slug has questions to practise now.
+#[derive(Clone, Debug, PartialEq)]
+pub struct HasPractice(pub String);
+
+impl Query for HasPractice {
+    type Output = bool;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<bool> {
+        let request = v1::ListMasteryRequest { course: self.0.clone(), page_size: 1, ..Default::default() };
+        Ok(!session.call(request).await?.no_practice)
+    }
+}
+
 /// The next practice question. The server repeats it until it is answered.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NextQuestion {
@@ -72,6 +86,8 @@ pub struct Passage {
     pub words: String,
     /// The question's topic.
     pub topic: String,
+    /// The section that the question was generated from.
+    pub source: Option<v1::ItemSource>,
 }
 
 impl Query for Passage {
@@ -79,6 +95,10 @@ impl Query for Passage {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
+        if let Some(source) = &self.source {
+            let linked = practice::source_passage(session, &self.course, source).await;
+            return Ok(linked.or_warn("the course's materials").flatten());
+        }
         Ok(practice::find_passage(session, &self.course, &self.words, &self.topic).await)
     }
 }
@@ -87,7 +107,13 @@ impl Passage {
     /// Creates the query, if the student missed the question.
     fn after(course: &str, asked: &v1::PracticeQuestion, answered: &v1::AnswerPracticeResponse) -> Option<Self> {
         let words = practice::passage_query(asked, answered)?;
-        Some(Self { course: course.to_owned(), words, topic: asked.topics.first().cloned().unwrap_or_default() })
+        let source = answered.result.as_ref()?.source.clone();
+        Some(Self {
+            course: course.to_owned(),
+            words,
+            source,
+            topic: asked.topics.first().cloned().unwrap_or_default(),
+        })
     }
 }
 

@@ -9,7 +9,7 @@ use lectern_session::args::AssignmentRef;
 /// The arguments of `submit`.
 #[derive(Args, Debug)]
 pub struct SubmitArgs {
-    /// The assignment, such as `cs101/hw3`. Optional in a folder that `start` created.
+    /// The assignment, such as `cs101/hw3`, or `hw3` if you have one course. Optional in a folder that `start` created.
     pub assignment: Option<AssignmentRef>,
     /// Files, or one directory (without its ignored files). A zip file is unpacked if the assignment only accepts a
     /// directory. `-` reads text, a PDF, or a tar or zip archive from standard input. Over ssh, standard input is

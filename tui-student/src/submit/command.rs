@@ -3,12 +3,13 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_client::receipt::SignedReceipt;
 use lectern_client::{Code, Destination, LocalFile, NewSubmission, Reason, SubmitOutcome, declare, submit_work_once};
 use lectern_features::coursework::starter::WorkFolder;
-use lectern_features::coursework::{folder, receipt, starter, submission, transfer};
+use lectern_features::coursework::{assignment, folder, offline, receipt, starter, submission, transfer};
 use lectern_features::deadlines::{late_rule, lateness};
 use lectern_features::json;
 use lectern_files::scratch::Scratch;
@@ -25,6 +26,9 @@ use crate::submit::outbox;
 use crate::ui::labels;
 use crate::ui::piped::{Content, Piped, content_root};
 use crate::{checks, drafts};
+
+/// How long reading the accepted file types may delay a submission.
+const SETTINGS_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     let (assignment, started) = resolve_assignment(&args)?;
@@ -49,10 +53,18 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         Some(Err(error)) if is_cluster_unavailable(&error) => (None, Some(error)),
         details => (details.transpose()?, None),
     };
-    let CollectedFiles { files, directory, unpacked: _unpacked } = match &piped {
+    let is_working_folder = started.is_some();
+    let CollectedFiles { mut files, directory, unpacked: _unpacked } = match &piped {
         Some(piped) => collect_piped(piped, &args, details.as_ref(), &mut submission_text, session)?,
         None => collect(&args, started, details.as_ref(), session)?,
     };
+    let is_folder = directory || is_working_folder;
+    if is_folder
+        && (may_prompt || args.folder.skip_junk)
+        && let Some(settings) = known_settings(&assignment, details.as_ref(), session).await
+    {
+        folder::leave_out_unaccepted(&mut files, &settings, &args.folder, may_prompt)?;
+    }
     let details = details.filter(|_| may_prompt);
     if let Some(question) = details.as_ref().and_then(|details| cost_warning(&assignment, details))
         && !input::confirm(&question)?
@@ -82,6 +94,13 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
             {
                 output::note(&hint);
             }
+            if is_folder
+                && !session.is_json()
+                && error.is_refused_for(Reason::WrongType)
+                && has_mixed_types(&work.files, &assignment, session).await
+            {
+                output::note("To submit only the files that the assignment accepts, add --skip-junk.");
+            }
             return Err(error);
         }
         Ok(response) => response,
@@ -96,6 +115,31 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         output::note(&format!("Attempt {attempt} counts."));
     }
     Ok(())
+}
+
+/// Returns the assignment's settings from the server's answer, or else from this machine's copy.
+async fn known_settings(
+    assignment: &AssignmentRef,
+    details: Option<&v1::GetAssignmentResponse>,
+    session: &Session,
+) -> Option<v1::AssignmentSettings> {
+    if let Some(details) = details {
+        return details.assignment.as_ref()?.settings.clone();
+    }
+    match tokio::time::timeout(SETTINGS_TIMEOUT, assignment::get(assignment, session)).await {
+        Ok(Ok(found)) => found.settings,
+        // The submission itself reports what is wrong with the server.
+        _ => offline::assignment(session, assignment).await?.settings,
+    }
+}
+
+/// Returns true if the assignment accepts some of the files, but not all.
+async fn has_mixed_types(files: &[LocalFile], assignment: &AssignmentRef, session: &Session) -> bool {
+    let details = assignment::fetch(assignment, session).await.or_warn("the accepted file types");
+    let settings = details.and_then(|details| details.assignment?.settings).unwrap_or_default();
+
+    let accepted = files.iter().filter(|file| labels::accepts_file(&file.name, &settings)).count();
+    (1..files.len()).contains(&accepted)
 }
 
 /// Returns a warning if submitting now has a cost, because the attempt is a retake or is late.
@@ -308,9 +352,7 @@ fn resolve_assignment(args: &SubmitArgs) -> Result<(AssignmentRef, Option<WorkFo
     }
     if let Some(assignment) = &args.assignment {
         if args.paths.is_empty() && !has_text && !is_piped(args) {
-            return Err(Error::usage(
-                "name the files or the directory to submit, or give a text with --text FILE or --draft",
-            ));
+            return Ok((assignment.clone(), Some(nearby_folder(assignment)?)));
         }
         let started = if let [path] = &*args.paths { starter::at(path, assignment)? } else { None };
         return Ok((assignment.clone(), started));
@@ -322,6 +364,21 @@ fn resolve_assignment(args: &SubmitArgs) -> Result<(AssignmentRef, Option<WorkFo
         )
     })?;
     Ok((started.assignment.clone(), Some(started).filter(|_| !has_text)))
+}
+
+/// Returns the assignment's working folder, if the current directory is in it or directly above it.
+fn nearby_folder(assignment: &AssignmentRef) -> Result<WorkFolder> {
+    let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
+    let below = here.join(transfer::local_name(&assignment.assignment));
+    for path in here.ancestors().chain([below.as_path()]) {
+        if let Some(folder) = starter::at(path, assignment)? {
+            return Ok(folder);
+        }
+    }
+    Err(Error::usage(format!(
+        "there is no folder for {assignment} here; name the files or the directory to submit, or give a text with \
+         --text FILE or --draft"
+    )))
 }
 
 /// Fetches the receipt and saves it in the default location, and also in `destination` if given.

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use crossterm::event::KeyEvent;
 use lectern_client::Reason;
 use lectern_features::coursework::assignment::accepts_directory;
-use lectern_features::coursework::folder::{Junk, describe_junk, is_junk};
+use lectern_features::coursework::folder::{Junk, describe_junk, is_junk, join_names};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
@@ -51,12 +51,38 @@ enum Stage {
     Done(SubmitResult),
 }
 
+/// Where the files come from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Source {
+    /// The student chose them.
+    Picker,
+    /// They are whatever the working folder holds.
+    WorkingFolder,
+}
+
+/// The files of a folder that are left out because of their type.
+#[derive(Default)]
+struct Unaccepted {
+    names: Vec<String>,
+    allowed_extensions: Vec<String>,
+}
+
+impl Unaccepted {
+    fn describe(&self) -> Option<String> {
+        let names = text::clean(&join_names(self.names.iter().cloned()));
+        let allowed = self.allowed_extensions.join(", ");
+        (!names.is_empty()).then(|| format!("{names} (only {allowed} files are accepted)"))
+    }
+}
+
 /// The screen for reviewing and submitting work for an assignment.
 pub struct SubmitScreen {
     assignment_ref: AssignmentRef,
     text: String,
     paths: Vec<PathBuf>,
+    source: Source,
     scan: Remote<PickedFiles>,
+    unaccepted: Unaccepted,
     note: LineInput,
     editing_note: bool,
     stage: Stage,
@@ -83,7 +109,9 @@ impl SubmitScreen {
             assignment_ref,
             text,
             paths,
+            source: Source::Picker,
             scan: Remote::default(),
+            unaccepted: Unaccepted::default(),
             note: LineInput::default(),
             editing_note: false,
             stage: Stage::Review,
@@ -102,7 +130,23 @@ impl SubmitScreen {
         Self { test_warning, ..self }
     }
 
+    /// Creates the screen for the files of a working folder.
+    pub fn for_working_folder(assignment_ref: AssignmentRef, paths: Vec<PathBuf>) -> Self {
+        Self { source: Source::WorkingFolder, ..Self::new(assignment_ref, String::new(), paths) }
+    }
+
+    /// Leaves out a folder's unaccepted files. A file that the student chose by name is refused instead.
+    fn leave_out_unaccepted(&self, picked: &mut PickedFiles, model: &Model) -> Option<Unaccepted> {
+        if !picked.directory && self.source == Source::Picker {
+            return None;
+        }
+        let settings = model.assignment(&self.assignment_ref)?.settings.as_ref()?;
+        let names = picked.leave_out_unaccepted(settings)?;
+        Some(Unaccepted { names, allowed_extensions: settings.allowed_extensions.clone() })
+    }
+
     fn scan_files(&mut self, cx: &mut Cx<'_, Student>) {
+        self.unaccepted = Unaccepted::default();
         if self.paths.is_empty() {
             self.scan = Remote::known(PickedFiles::default());
         } else {
@@ -162,7 +206,8 @@ impl SubmitScreen {
             known.and_then(lectern_features::deadlines::late_rule::retake_notice).map(|cost| format!(" {cost}"));
         let has_team = known.is_some_and(|assignment| assignment.team.is_some());
         let whose = if has_team { "Your team's" } else { "Your" };
-        let consequence = format!("{whose} work: {}. {notice}{}", self.summary(), retake.unwrap_or_default());
+        let left_out = self.unaccepted.describe().map(|names| format!(" Left out: {names}.")).unwrap_or_default();
+        let consequence = format!("{whose} work: {}.{left_out} {notice}{}", self.summary(), retake.unwrap_or_default());
         self.submit_prompt = cx.confirm(Confirm {
             question: format!("Submit {}?", self.assignment_ref),
             consequence,
@@ -189,6 +234,7 @@ impl SubmitScreen {
             comment: self.note.text().trim().to_owned(),
             paths: self.paths.clone(),
             with_junk: self.with_junk,
+            allowed_extensions: self.unaccepted.allowed_extensions.clone(),
         };
         let request = cx.request(Effect::Submit(offer));
         cx.model.sending.insert(self.assignment_ref.clone());
@@ -287,6 +333,8 @@ impl SubmitScreen {
             if let Some(folder) = self.paths.first().filter(|_| found.directory) {
                 lines.push(Line::from(vec![label("folder"), Span::raw(text::clean(&folder.display().to_string()))]));
             }
+            lines
+                .extend(self.unaccepted.describe().map(|names| Line::styled(format!("left out: {names}"), theme.warn)));
             lines.extend(self.junk_line(&found.junk, canvas));
             for skipped in &found.skipped {
                 lines.push(Line::styled(format!("left out: {}", text::clean(skipped)), theme.warn));
@@ -547,6 +595,7 @@ impl Screen<Student> for SubmitScreen {
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
         if let Some(ScreenResult::Files(paths)) = cx.model.take_screen_result(&self.assignment_ref) {
             self.paths = paths;
+            self.source = Source::Picker;
             self.test_warning = None;
             self.scan_files(cx);
         }
@@ -609,8 +658,10 @@ impl Screen<Student> for SubmitScreen {
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
         match message {
             Message::Queued(Ok(queued)) => cx.model.queued = queued,
-            Message::LookedAt(scan) => {
+            Message::LookedAt(mut scan) => {
+                let unaccepted = scan.as_mut().ok().and_then(|picked| self.leave_out_unaccepted(picked, cx.model));
                 if self.scan.finish(request, scan) {
+                    self.unaccepted = unaccepted.unwrap_or_default();
                     self.confirm_deferred_submit(cx);
                 }
             }

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use lectern_client::outbox::Outbox;
 use lectern_client::{LocalFile, NewSubmission, STARTER_FILE, Skipped, Stage, Walk, walk_directory};
+use lectern_features::coursework::assignment::accepts_file;
 use lectern_features::coursework::folder::Junk;
 use lectern_features::coursework::{folder, receipt, starter};
 use lectern_proto::v1;
@@ -31,6 +32,8 @@ pub struct SubmitRequest {
     pub paths: Vec<PathBuf>,
     /// Whether to include files that are rarely part of the work, such as `node_modules`, when submitting a directory.
     pub with_junk: bool,
+    /// Files with other extensions are left out. Empty means that none is.
+    pub allowed_extensions: Vec<String>,
 }
 
 /// A file selected for submission.
@@ -56,6 +59,27 @@ pub struct PickedFiles {
     /// A hint to show if there are too many files. It names the folder with the most files and explains how to exclude
     /// that folder.
     pub largest_folder_hint: Option<String>,
+}
+
+impl PickedFiles {
+    /// Leaves out the files whose type the assignment doesn't accept, and returns their names. Returns `None` and
+    /// changes nothing if no work would be left.
+    pub fn leave_out_unaccepted(&mut self, settings: &v1::AssignmentSettings) -> Option<Vec<String>> {
+        let is_work = |file: &PickedFile| !folder::is_junk(&self.junk, &file.name);
+        let (accepted, others): (Vec<_>, Vec<_>) =
+            self.files.iter().cloned().partition(|file| accepts_file(&file.name, settings));
+        if !accepted.iter().any(is_work) {
+            return None;
+        }
+        let mut names: Vec<String> = others.into_iter().filter(is_work).map(|file| file.name).collect();
+
+        // Junk without an accepted file can't be included any more.
+        let has_files =
+            |junk: &Junk| accepted.iter().any(|file| folder::is_junk(std::slice::from_ref(junk), &file.name));
+        names.extend(self.junk.extract_if(.., |junk| !has_files(junk)).map(|junk| junk.name));
+        self.files = accepted;
+        Some(names)
+    }
 }
 
 /// The progress of a submission.
@@ -154,7 +178,7 @@ pub async fn scan_files(paths: Vec<PathBuf>) -> Result<PickedFiles, Failure> {
 /// Submits work, retrying while the cluster is unavailable. The client's journal lets each try resume where the
 /// previous one stopped.
 pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Student>) -> Result<SubmitResult, Failure> {
-    let SubmitRequest { assignment_ref, username, text, comment, paths, with_junk } = request;
+    let SubmitRequest { assignment_ref, username, text, comment, paths, with_junk, allowed_extensions } = request;
     let scanned = tokio::task::spawn_blocking(move || collect(&paths)).await;
     let (walk, directory) = scanned.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::from)?;
     let mut files = walk.files;
@@ -162,6 +186,9 @@ pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Stude
         let junk = folder::find_junk(files.iter().map(|file| &*file.name));
         files.retain(|file| !folder::is_junk(&junk, &file.name));
     }
+    let settings = v1::AssignmentSettings { allowed_extensions, ..Default::default() };
+    files.retain(|file| accepts_file(&file.name, &settings));
+
     let work = NewSubmission {
         course: assignment_ref.course,
         assignment: assignment_ref.assignment,

@@ -358,6 +358,18 @@ fn disallowed_file_type_is_rejected_before_upload() {
 }
 
 #[test]
+fn unaccepted_files_of_a_folder_are_left_out() {
+    let (mut harness, scan, _) = start_file_submit("main.py");
+    let names = [".vscode/settings.json", "Untitled.ipynb", "main.py"];
+    let files = names.map(|name| PickedFile { name: name.into(), size: 9 }).to_vec();
+    let junk = lectern_features::coursework::folder::find_junk(names.into_iter());
+    let picked = PickedFiles { files, junk, directory: true, ..Default::default() };
+    harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
+    harness.assert_shows("left out: Untitled.ipynb, .vscode/ (only py, txt files are accepted)");
+    harness.assert_hides("Press the . key");
+}
+
+#[test]
 fn submit_prompt_does_not_open_if_a_file_is_unreadable() {
     let (mut harness, scan, _) = start_file_submit("main.py");
     harness.keys("ctrl-s");

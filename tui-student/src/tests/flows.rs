@@ -320,6 +320,13 @@ fn material_opens_in_viewer_after_download() {
     assert!(matches!(&opening.work, Work::Kit(KitWork::Open(path)) if path.ends_with("notes.pdf")));
     harness.finish_kit(&opening, KitAnswer::Opened(Ok(())));
     harness.assert_shows("is open in your viewer");
+
+    // Without a desktop, the file can be saved instead.
+    harness.keys("o");
+    settle(&mut harness);
+    let opening = harness.take_kit().expect("the viewer is requested");
+    harness.finish_kit(&opening, KitAnswer::Opened(Err(lectern_tui_kit::remote::Failure::local("no viewer"))));
+    harness.assert_shows("Save as: ");
 }
 
 #[test]

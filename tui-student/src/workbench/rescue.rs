@@ -42,7 +42,6 @@ impl Query for UnsentWork {
         }
 
         let settings = found.settings.unwrap_or_default();
-        let count = files.len();
         files.retain(|file| labels::accepts_file(&file.name, &settings));
         let local: Vec<_> = files.iter().collect();
         let latest = attempts.attempts.last();
@@ -64,8 +63,8 @@ impl Query for UnsentWork {
             return Ok(Vec::new());
         }
 
-        // Single files lose their subfolders, but a folder is refused if it has a file of another type.
-        let needs_folder = found.takes_folders && files.len() == count && files.iter().any(|it| it.name.contains('/'));
+        // Single files lose their subfolders.
+        let needs_folder = found.takes_folders && files.iter().any(|it| it.name.contains('/'));
         if needs_folder || labels::accepts(&settings, &[SubmissionType::Directory]) {
             return Ok(vec![path]);
         }

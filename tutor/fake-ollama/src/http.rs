@@ -43,7 +43,7 @@ pub(crate) async fn serve(mut stream: TcpStream, shared: Arc<Shared>) -> io::Res
     stream.set_nodelay(true)?;
     loop {
         let (path, request) = read_request(&mut stream).await?;
-        if path != "/api/chat" && path != "/api/pull" {
+        if !["/api/chat", "/api/pull", "/v1/chat/completions"].contains(&path.as_str()) {
             // If there is no response, the next read blocks until the client disconnects.
             if let Some(response) = non_chat_response(&path, &request, &shared) {
                 write_json(&mut stream, "200 OK", &response).await?;
@@ -56,7 +56,8 @@ pub(crate) async fn serve(mut stream: TcpStream, shared: Arc<Shared>) -> io::Res
         }
         lock(&shared.requests).push(request.clone());
         let mut open = OpenRequest::new(&shared);
-        let reply = lock(&shared.next_reply).take().unwrap_or_else(|| lock(&shared.reply).clone());
+        let computed = lock(&shared.responder).map(|respond| respond(&request));
+        let reply = lock(&shared.next_reply).take().or(computed).unwrap_or_else(|| lock(&shared.reply).clone());
         let disconnects = matches!(reply, Reply::Pieces(_, After::Disconnect));
         // If the client has disconnected, the write fails and the request counts as abandoned.
         write_reply(&mut stream, reply, &request, &shared).await?;
@@ -93,6 +94,12 @@ fn non_chat_response(path: &str, request: &Value, shared: &Shared) -> Option<Val
             let texts: Vec<&str> = request["input"].as_array()?.iter().filter_map(Value::as_str).collect();
             lock(&shared.embedded).extend(texts.iter().map(|text| (*text).to_owned()));
             json!({"embeddings": texts.into_iter().map(embed).collect::<Option<Vec<_>>>()?})
+        }
+        ("/v1/embeddings", Some(embed)) => {
+            // The API promises indices, but no order.
+            let texts = request["input"].as_array()?.iter().enumerate().rev();
+            let items = texts.map(|(index, text)| json!({"index": index, "embedding": text.as_str().and_then(embed)}));
+            json!({"data": items.collect::<Vec<_>>()})
         }
         _ => json!({"done": true}),
     })

@@ -18,6 +18,9 @@ use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, JoinSet};
 
+/// A function from a request to its reply.
+pub type Responder = fn(&Value) -> Reply;
+
 /// The scripted reply to a chat request.
 #[derive(Debug, Clone)]
 pub enum Reply {
@@ -76,6 +79,7 @@ struct Shared {
     reply: Mutex<Reply>,
     /// Replaces `reply` for one request.
     next_reply: Mutex<Option<Reply>>,
+    responder: Mutex<Option<Responder>>,
     /// The response to `/api/show`.
     model_info: Mutex<Value>,
     /// The rows of `/api/tags`.
@@ -97,6 +101,7 @@ impl FakeOllama {
         let shared = Arc::new(Shared {
             reply: Mutex::new(reply),
             next_reply: Mutex::default(),
+            responder: Mutex::default(),
             model_info: Mutex::new(json!({})),
             installed: Mutex::default(),
             requests: Mutex::default(),
@@ -130,6 +135,11 @@ impl FakeOllama {
     /// Sets the reply for the next request only.
     pub fn reply_once(&self, reply: Reply) {
         *lock(&self.shared.next_reply) = Some(reply);
+    }
+
+    /// Computes each reply from its request.
+    pub fn reply_with(&self, responder: Responder) {
+        *lock(&self.shared.responder) = Some(responder);
     }
 
     /// Scripts a translation. Requests for translations are answered immediately, and aren't counted.

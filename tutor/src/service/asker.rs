@@ -10,6 +10,7 @@ use tonic::{Code, Status};
 
 use super::course_texts::CourseText;
 use super::material_index::CourseListing;
+use super::offer::{self, Pick};
 use super::refusal::{from_cluster_error, status};
 use super::{compose, dates, grades, intent, named_work, preview};
 use crate::instructions::Style;
@@ -39,6 +40,8 @@ pub(super) struct QuestionContext {
     pub message: u32,
     /// The text of the question.
     pub text: String,
+    /// What the question chooses among the sections that the tutor has offered.
+    pub pick: Option<Pick>,
     /// The messages before the question, oldest first.
     pub history: Vec<Turn>,
     /// The tutor's earlier answers, as the student saw them.
@@ -110,12 +113,13 @@ impl QuestionContext {
         texts.extend(prepared.staff_answers.into_iter().map(|it| CourseText::staff_answer(&course_info, it)));
         let mut page = thread.unwrap_or_default();
         let thread = page.thread.take().unwrap_or_default();
-        let (messages, mastery, listed) = tokio::try_join!(
+        let (mut messages, mastery, listed) = tokio::try_join!(
             fetch_messages(client, course, number, page),
             fetch_mastery(client, course, mastery.unwrap_or_default()),
             CourseListing::read(client, course, started, materials.unwrap_or_default(), texts),
         )
         .map_err(|error| from_cluster_error(&error))?;
+        let pick = offer::resolve(&mut messages);
         let (last, before) = messages.split_last().filter(|(last, _)| last.tutor.is_none()).ok_or_else(|| {
             let text = "the tutor has answered already; write another question, and ask again";
             status(Code::FailedPrecondition, "WRONG_STATE", text)
@@ -132,6 +136,7 @@ impl QuestionContext {
             number,
             message: last.number,
             text: question_text(&thread.title, last),
+            pick,
             history: before.iter().map(|message| turn(&thread.title, message)).collect(),
             earlier_answers: before.iter().filter(|it| it.tutor.is_some()).map(|it| it.body.clone()).collect(),
             earlier_facts: before.iter().filter_map(|it| it.tutor.clone()).collect(),
@@ -236,7 +241,9 @@ impl QuestionContext {
 
     /// Returns true if the message only asks for more on the last answer, like "why?", "shorter" or "next hint".
     pub fn wants_more(&self) -> bool {
-        !self.history.is_empty() && (self.says(intent::lacks_subject) || Style::from_reply(&self.text).is_some())
+        self.pick.is_none()
+            && !self.history.is_empty()
+            && (self.says(intent::lacks_subject) || Style::from_reply(&self.text).is_some())
     }
 
     /// Returns true if the question names an assignment, or uses a word like "homework" or "submit".
@@ -403,6 +410,7 @@ async fn fetch_mastery(
         let request = v1::ListMasteryRequest { course, page_size, page_token, ..Default::default() };
         let mut page = client.call(request).await?;
         all.topics.append(&mut page.topics);
+        all.topics_without_practice.append(&mut page.topics_without_practice);
         all.next_page_token = page.next_page_token;
     }
     Ok(all)

@@ -6,10 +6,12 @@ use std::time::Duration;
 
 use lectern_client::{Client, ClientError, ClientOptions, Secret, Trust};
 use lectern_tls::Paths;
+use reqwest::Url;
 use serde::Deserialize;
 
 use crate::choice::{Choice, DEFAULT_MODEL};
 use crate::client::{Api, Client as Ollama, ClientError as OllamaError, Limits, Server};
+use crate::form::Form;
 use crate::host;
 use crate::policy::Level;
 use crate::quota::{Quota, Quotas};
@@ -94,6 +96,8 @@ pub struct OllamaConfig {
     pub require_test: Option<bool>,
     /// The name of the embedding model. The model is used only if it is installed. An empty name disables embeddings.
     pub embedding: String,
+    /// The URL of the OpenAI-compatible server with the embedding model, if that is not `url`.
+    pub embedding_url: Option<String>,
     /// The language model's context length, in tokens.
     pub context: usize,
     /// The maximum answer length, in tokens.
@@ -121,12 +125,32 @@ impl OllamaConfig {
 
     /// Creates a client for the server.
     pub fn client(&self) -> Result<Ollama, ConfigError> {
+        self.client_at(&self.url, self.token_file.as_ref())
+    }
+
+    /// Creates a client for the embedding model's server. Returns `None` if embeddings are off or not allowed there.
+    ///
+    /// That server reads every passage and question. A gateway on loopback can forward to a cloud, so `cloud` rules
+    /// out every OpenAI-compatible server.
+    pub fn embedding_client(&self) -> Result<Option<Ollama>, ConfigError> {
+        let address = self.embedding_url.as_ref().unwrap_or(&self.url);
+        let origin = |address: &str| Url::parse(address).ok().map(|url| url.origin());
+        // The key was issued for the chat model's server.
+        let token_file = if origin(address) == origin(&self.url) { self.token_file.as_ref() } else { None };
+        let client = self.client_at(address, token_file)?;
+
+        let is_own = !self.cloud && (self.own_server || host::is_loopback(client.url()));
+        let is_allowed = self.api == Api::Ollama || is_own;
+        Ok((is_allowed && !self.embedding.is_empty()).then_some(client))
+    }
+
+    fn client_at(&self, address: &str, token_file: Option<&PathBuf>) -> Result<Ollama, ConfigError> {
         let read = |path: &PathBuf| {
             std::fs::read_to_string(path).map_err(|source| ConfigError::Unreadable { path: path.clone(), source })
         };
-        let token = self.token_file.as_ref().map(read).transpose()?;
+        let token = token_file.map(read).transpose()?;
         let token = token.as_deref().map(str::trim);
-        let server = Server { address: &self.url, api: self.api, token, ca: self.ca.as_deref() };
+        let server = Server { address, api: self.api, token, ca: self.ca.as_deref() };
         Ok(Ollama::for_server(server, Limits::COLD.connect)?)
     }
 
@@ -134,7 +158,16 @@ impl OllamaConfig {
     pub fn settings(&self) -> Model {
         let OllamaConfig { model, context, answer, temperature, threads, cloud, .. } = self.clone();
         let threads = Some(threads).filter(|threads| *threads > 0);
-        Model { name: model, context, answer, temperature, threads, cloud, thinking: Thinking::Unable }
+        Model {
+            name: model,
+            context,
+            answer,
+            temperature,
+            threads,
+            cloud,
+            thinking: Thinking::Unable,
+            form: Form::USUAL,
+        }
     }
 }
 
@@ -152,6 +185,7 @@ impl Default for OllamaConfig {
             model_is_named: false,
             require_test: None,
             embedding: "all-minilm".into(),
+            embedding_url: None,
             context: 4_096,
             answer: 512,
             temperature: 0.2,
@@ -282,6 +316,11 @@ impl Config {
                 "programs can't call listen = \"{}\"; set `address` to one that they can call",
                 self.listen
             ));
+        }
+        if self.ollama.embedding_url.is_some() && self.ollama.api == Api::Ollama {
+            return invalid(
+                "ollama.embedding_url needs api = \"openai\"; Ollama serves both models at ollama.url".into(),
+            );
         }
         let OllamaConfig { context, answer, parallel, .. } = self.ollama;
         if answer == 0 || context < answer * 2 {
@@ -417,6 +456,32 @@ mod tests {
         ] {
             let choice = load(&format!("{MINIMAL}[ollama]\n{keys}")).expect("usable").choice();
             assert_eq!((choice.is_automatic, choice.requires_test), expected, "{keys}");
+        }
+    }
+
+    /// Creating a client sends nothing.
+    #[test]
+    fn embeddings_stay_on_own_servers() {
+        for (keys, is_allowed) in [
+            ("", true),
+            ("cloud = true", false),
+            ("cloud = true\nown_server = true", false),
+            ("embedding_url = 'http://models.invalid'", false),
+            ("embedding_url = 'http://models.invalid'\nown_server = true", true),
+        ] {
+            let config =
+                load(&format!("{MINIMAL}[ollama]\napi = 'openai'\nurl = 'http://127.0.0.1:1'\n{keys}")).unwrap();
+            assert_eq!(config.ollama.embedding_client().unwrap().is_some(), is_allowed, "{keys}");
+        }
+    }
+
+    /// The key's file is missing, so creating a client that would send it fails.
+    #[test]
+    fn key_stays_with_its_server() {
+        for (url, needs_key) in [("http://127.0.0.1:1/other", true), ("http://127.0.0.1:2", false)] {
+            let keys = format!("api = 'openai'\nurl = 'http://127.0.0.1:1'\ntoken_file = 'k'\nembedding_url = '{url}'");
+            let config = load(&format!("{MINIMAL}[ollama]\n{keys}")).unwrap();
+            assert_eq!(config.ollama.embedding_client().is_err(), needs_key, "{url}");
         }
     }
 }

@@ -7,7 +7,9 @@ use jiff::tz::TimeZone;
 use lectern_client::v1;
 use lectern_search::{content_words, stemmed};
 
-use super::asker::QuestionContext;
+use super::asker::{QuestionContext, is_quiz};
+use super::intent::has_phrase;
+use crate::quotation::escape;
 
 /// Word stems that mark a question about a due date.
 const DUE: &[&str] = &["deadlin", "due"];
@@ -36,6 +38,15 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
         |stem: &String| [DUE, SUBMIT_OR_CLOSE, TIME_STEMS].iter().any(|words| words.contains(&stem.as_str()));
     let name_stems: Vec<String> = content_words(&asked.text).into_iter().filter(|stem| !is_date_word(stem)).collect();
     let zone = zone(&asked.time_zone);
+    if let Some(assignment) = &asked.assignment
+        && means_own_assignment(&asked.text, &name_stems, assignment)
+    {
+        return Some(match due(assignment) {
+            Some(due) => describe_due_date(due, assignment, asked.now_ms, &zone),
+            None => format!("**{}** has no due date.", escape(title(assignment))),
+        });
+    }
+
     let mut dated: Vec<(i64, &v1::Assignment)> = Vec::new();
     for assignment in named(&asked.assignments, &name_stems) {
         match due(assignment) {
@@ -50,6 +61,17 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
     let paragraphs: Vec<String> =
         dated.iter().map(|(due, assignment)| describe_due_date(*due, assignment, asked.now_ms, &zone)).collect();
     (!paragraphs.is_empty()).then(|| paragraphs.join("\n\n"))
+}
+
+/// Returns true if a question in a chat about `assignment` neither names other work nor asks for a list.
+fn means_own_assignment(question: &str, name_stems: &[String], assignment: &v1::Assignment) -> bool {
+    const PLURALS: [&str; 5] = ["assignments", "dates", "deadlines", "homeworks", "quizzes"];
+    const LISTS: &str = "next,first,upcoming,soon,else,other,all,anything,everything,what is due,whats due";
+
+    let is_generic =
+        |stem: &String| ASSIGNMENT_STEMS.contains(&stem.as_str()) && (stem != "quiz" || is_quiz(assignment));
+    let is_plural = PLURALS.iter().any(|word| question.to_lowercase().contains(word));
+    name_stems.iter().all(is_generic) && !is_plural && !has_phrase(question, LISTS)
 }
 
 /// Returns the assignments that `name_stems` refer to, as in `homework 2`, `hw2` or `hw 2`. An empty name matches every
@@ -195,5 +217,21 @@ pub(super) mod tests {
         assert_eq!(answer(&asked(20 * DAY)), None, "nothing is due any more");
         let named = QuestionContext { text: "when was hw1 due".into(), ..asked(20 * DAY) };
         assert!(answer(&named).expect("a date").contains("was due Thu 8 Jan 00:00 UTC. It is closed."));
+    }
+
+    #[test]
+    fn it_is_the_assignment_of_the_chat() {
+        let assignments = vec![work("hw1", "Homework 1", 7), work("hw2", "Homework 2", 21)];
+        let mut asked = QuestionContext { assignment: assignments.last().cloned(), assignments, ..empty_question() };
+        for (question, expected) in [
+            ("when is it due?", [false, true]),
+            ("deadline of this homework?", [false, true]),
+            ("when is hw1 due?", [true, false]),
+            ("what are my deadlines?", [true, true]),
+        ] {
+            asked.text = question.into();
+            let answer = answer(&asked).unwrap();
+            assert_eq!(["Homework 1", "Homework 2"].map(|title| answer.contains(title)), expected, "{question}");
+        }
     }
 }

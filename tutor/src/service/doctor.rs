@@ -21,6 +21,7 @@ use crate::profile::{self, Profile};
 use crate::prompt::{Exchange, Prompt, Quote};
 use crate::request::{self, Model, Thinking};
 use crate::stream::{Counts, End};
+use crate::trial;
 
 /// The speed check fails if the model generates fewer tokens per second than this.
 const MIN_TOKENS_PER_SECOND: f64 = 5.0;
@@ -100,28 +101,39 @@ pub async fn run_checks(
     if let Some(host) = chosen.entry.cloud_host() {
         report(passed("cloud", format!("students' questions go to {host}, and students are told so")));
     }
-    try_model(&config.choice(), config.timeouts(), &ollama, &mut chosen, &mut report).await;
+    if let Err(end) = try_model(&config.choice(), config.timeouts(), &ollama, &mut chosen, &mut report).await {
+        report(no_answer(&end));
+    }
     report(check_facts(&config, &ollama, &chosen, retest, on_progress).await);
 }
 
-/// Finds out whether the model must think and how fast it is, updates `chosen`, and saves that for the tutor.
+pub(super) fn no_answer(end: &End) -> Finding {
+    failed(SPEED, format!("the model did not answer: {}", describe_end(end)))
+}
+
+/// Finds out how to ask the model and how fast it is, updates `chosen`, and saves that for the tutor.
+///
+/// The error says why the model didn't answer.
 pub(super) async fn try_model(
     choice: &Choice,
     timeouts: Limits,
     ollama: &Ollama,
     chosen: &mut Chosen,
     report: &mut impl FnMut(Finding),
-) {
+) -> Result<(), End> {
     const SUBJECT: &str = "thinking";
-    let tried = match profile::try_thinking(ollama, &chosen.model, timeouts).await {
-        Ok(tried) => tried,
-        Err(end) => return report(failed(SPEED, format!("the model did not answer: {}", describe_end(&end)))),
-    };
-    chosen.model.thinking = choice.thinking(ollama.api(), &chosen.entry, Some(tried));
+    let tried = trial::run(ollama, &chosen.model, timeouts).await?;
+    chosen.model = choice.configure(ollama.api(), &chosen.entry, &tried, &chosen.model);
+    if chosen.model.form.omits_temperature {
+        report(passed("requests", "the server refuses a temperature, so ollama.temperature has no effect"));
+    }
+
     let message = match chosen.model.thinking {
         Thinking::Unable => None,
         Thinking::Off => Some("off, because the model can do without"),
-        Thinking::On if tried == Thinking::On => Some("on, because the model can't do without; answers take longer"),
+        Thinking::On if tried.thinking == Some(Thinking::On) => {
+            Some("on, because the model can't do without; answers take longer")
+        }
         Thinking::On => Some("on, as ollama.think says; answers take longer"),
         Thinking::Discouraged => Some("the model thinks despite ollama.think, so answers only appear once complete"),
     };
@@ -129,17 +141,18 @@ pub(super) async fn try_model(
         report(passed(SUBJECT, message));
     }
 
-    let (finding, timing) = check_speed(timeouts, ollama, &chosen.model).await;
-    report(finding);
+    let speed = check_speed(timeouts, ollama, &chosen.model).await;
+    let timing = speed.as_ref().ok().map(|(_, timing)| *timing);
 
     // Without a configuration file, there is no tutor to save it for.
     if choice.profiles.file_name().is_some()
-        && let Err(error) =
-            profile::save(&choice.profiles, &chosen.entry.digest, Profile { thinking: Some(tried), timing })
+        && let Err(error) = profile::save(&choice.profiles, &chosen.entry.digest, Profile { timing, ..tried })
     {
         let message = format!("{} can't be written: {error}; run this with sudo", choice.profiles.display());
         report(Finding { is_warning: true, ..passed(SPEED, message) });
     }
+    report(speed?.0);
+    Ok(())
 }
 
 /// Tests the model's accuracy and saves the result. Reuses a saved result unless `retest` is set.
@@ -242,7 +255,7 @@ async fn check_model(config: &Config, ollama: &Ollama, report: &mut impl FnMut(F
         return None;
     }
     report(passed(settings.server_name(), format!("answers at {}", settings.address())));
-    if let Some(finding) = check_embedding(&settings.embedding, ollama).await {
+    if let Some(finding) = check_embedding(settings).await {
         report(finding);
     }
 
@@ -263,12 +276,22 @@ async fn check_model(config: &Config, ollama: &Ollama, report: &mut impl FnMut(F
 }
 
 /// Checks the embedding model, if one is configured. The tutor also works without one.
-async fn check_embedding(name: &str, ollama: &Ollama) -> Option<Finding> {
+pub(super) async fn check_embedding(settings: &OllamaConfig) -> Option<Finding> {
     const SUBJECT: &str = "search";
-    if name.is_empty() || ollama.api() != Api::Ollama {
-        return None;
-    }
-    Some(match Embedder::find(ollama, name).await {
+    let name = &settings.embedding;
+    let client = match settings.embedding_client() {
+        Ok(Some(client)) => client,
+        Ok(None) if name.is_empty() => return None,
+        Ok(None) => {
+            return Some(passed(SUBJECT, "by words alone; embeddings need loopback or own_server, and no cloud"));
+        }
+        Err(error) => return Some(failed(SUBJECT, format!("ollama.embedding_url: {error}"))),
+    };
+    Some(match Embedder::find(&client, name).await {
+        Ok(None) if settings.api == Api::OpenAi => passed(
+            SUBJECT,
+            format!("by words alone; the server has no {name} (ollama.embedding, ollama.embedding_url)"),
+        ),
         Ok(Some(_)) => passed(SUBJECT, format!("by words, and by meaning with {name}")),
         Ok(None) => {
             passed(SUBJECT, format!("by words alone; to search by meaning, too, get {name}: lectern-tutor setup"))
@@ -314,7 +337,7 @@ async fn check_context(config: &Config, ollama: &Ollama) -> Finding {
 
 /// Measures the model's speed. The test prompt is as long as a real one, because processing the prompt takes most of
 /// the time.
-async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model) -> (Finding, Option<Timing>) {
+async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model) -> Result<(Finding, Timing), End> {
     // A new title keeps the server from reusing a cached prompt, which would make it appear too fast.
     let title = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     let exchange = Exchange {
@@ -325,11 +348,12 @@ async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model) -> (Findi
     };
     let prompt = Prompt { system: instructions::system(&format!("Loops {title}"), ""), exchanges: vec![exchange] };
     let Some(request) = prompt.build(model, &Estimate::default()) else {
-        return (failed(SPEED, "there is no room for a question; make ollama.context larger"), None);
+        return Err(End::Refused("there is no room for a question; make ollama.context larger".into()));
     };
-    if let Err(error) = ollama.load(&request::load(model)).await {
-        return (failed(SPEED, format!("the model is not loaded: {error}")), None);
-    }
+    ollama.load(&request::load(model)).await.map_err(|error| match error {
+        CallError::Timeout(_) => End::Idle,
+        error => End::UpstreamError(format!("the model is not loaded: {error}")),
+    })?;
 
     let (start, mut first) = (Instant::now(), None);
     let end = ollama
@@ -339,7 +363,7 @@ async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model) -> (Findi
         })
         .await;
     let (End::Stop(counts) | End::Length(counts), Some(first)) = (&end, first) else {
-        return (failed(SPEED, format!("the model did not answer: {}", describe_end(&end))), None);
+        return Err(end);
     };
     let timing = Timing { first_word: first.duration_since(start), total: start.elapsed() };
     let Counts { prompt, answer } = *counts;
@@ -357,7 +381,7 @@ async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model) -> (Findi
     } else {
         passed(SPEED, message)
     };
-    (finding, Some(timing))
+    Ok((finding, timing))
 }
 
 #[cfg(test)]

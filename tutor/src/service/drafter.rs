@@ -20,6 +20,7 @@ use crate::stream::End;
 
 /// The maximum number of questions per request.
 const MAX_QUESTIONS: u32 = 20;
+const MAX_PASSAGE_BYTES: usize = 8 << 10;
 /// How many passages to try for each requested question.
 const TRIES_PER_QUESTION: usize = 3;
 
@@ -49,6 +50,10 @@ async fn draft(
         let message = format!("ask for 1 to {MAX_QUESTIONS} questions");
         return Err(status(Code::InvalidArgument, "INVALID_ARGUMENT", message));
     }
+    if request.passage.len() > MAX_PASSAGE_BYTES {
+        let message = format!("a passage may have at most {MAX_PASSAGE_BYTES} bytes");
+        return Err(status(Code::InvalidArgument, "INVALID_ARGUMENT", message));
+    }
     let course = client.call(v1::GetCourseRequest { course: request.course.clone() }).await.map_err(refused)?;
     let course = course.course.unwrap_or_default();
     if !matches!(course.my_type(), v1::EnrollmentType::Ta | v1::EnrollmentType::Instructor) {
@@ -57,21 +62,37 @@ async fn draft(
     let user = client.call(v1::WhoAmIRequest {}).await.map_err(refused)?.user.unwrap_or_default();
     let get = v1::GetMaterialRequest { course: course.slug.clone(), material: request.material.clone() };
     let material = client.call(get).await.map_err(refused)?.material.unwrap_or_default();
+
+    // One person's hourly quota is too small for a whole course, so it applies to each material.
+    let requester = format!("{}/{}", user.user_id, material.material_id);
+    let asking = Requester { course: &course.slug, student: &requester };
+
+    if !request.passage.is_empty() {
+        let item =
+            draft_question(shared, asking, &material.title, &request.passage, request).await?.ok_or_else(no_draft)?;
+        // Sending only fails if the caller has left.
+        let _ = out.send(Ok(v1::DraftedItem { item: Some(item), on_passage: true }));
+        return Ok(());
+    }
+
     let pages = asker::fetch_pages(&client, &course.slug, &material.material_id).await.map_err(refused)?.pages;
     let passages = chunks(&material_index::to_search_material(&course.slug, &material, &pages));
     if passages.is_empty() {
         let message = format!("{} has no text for a question", material.slug);
         return Err(status(Code::FailedPrecondition, "WRONG_TYPE", message));
     }
-    let asking = Requester { course: &course.slug, student: &user.user_id };
     let (mut drafted, wanted) = (0, request.count as usize);
     for chunk in pick_evenly(&passages, wanted * TRIES_PER_QUESTION) {
         if drafted == wanted {
             break;
         }
-        if let Some(item) = draft_question(shared, asking, &material, chunk, request).await? {
+        if let Some(mut item) = draft_question(shared, asking, &chunk.title, &chunk.text(), request).await? {
+            let mut pages: Vec<u32> = chunk.parts.iter().map(|part| part.page).collect();
+            pages.dedup();
+            item.feedback = format!("{} ({}, {})", item.feedback, material.title, cited_pages(&pages));
+
             drafted += 1;
-            if out.send(Ok(v1::DraftedItem { item: Some(item) })).is_err() {
+            if out.send(Ok(v1::DraftedItem { item: Some(item), on_passage: false })).is_err() {
                 return Ok(());
             }
         }
@@ -79,8 +100,12 @@ async fn draft(
     if drafted > 0 {
         return Ok(());
     }
+    Err(no_draft())
+}
+
+fn no_draft() -> Status {
     let message = "the model wrote no usable question on this material; try again, or use a larger model";
-    Err(status(Code::Unavailable, "NO_DRAFT", message))
+    status(Code::Unavailable, "NO_DRAFT", message)
 }
 
 /// Picks up to `count` distinct passages, evenly spaced over the material.
@@ -98,14 +123,13 @@ fn pick_evenly(passages: &[Chunk], count: usize) -> Vec<&Chunk> {
 async fn draft_question(
     shared: &Shared,
     asking: Requester<'_>,
-    material: &v1::Material,
-    chunk: &Chunk,
+    title: &str,
+    text: &str,
     request: &v1::DraftItemsRequest,
 ) -> Result<Option<ItemContent>, Status> {
     let mut random = [0];
     getrandom::fill(&mut random).map_err(|error| internal_error(&error))?;
-    let text = chunk.text();
-    let body = |model: &_| draft::request(model, &chunk.title, &text);
+    let body = |model: &_| draft::request(model, title, text, request.difficulty);
     let reply = match shared.tutor.generate(asking, body).await.map_err(denied)? {
         Ok(reply) => reply,
         // A small model may ramble about one passage, or reject that passage as too long, but still succeed with the
@@ -123,15 +147,13 @@ async fn draft_question(
             ));
         }
     };
-    let draft = match draft::parse_reply(&reply, &text) {
+    let draft = match draft::parse_reply(&reply, text) {
         Ok(draft) => draft,
         Err(unusable) => {
             tracing::info!("left out a drafted question: {unusable}");
             return Ok(None);
         }
     };
-    let mut pages: Vec<u32> = chunk.parts.iter().map(|part| part.page).collect();
-    pages.dedup();
     Ok(Some(ItemContent {
         kind: ItemKind::Choice.into(),
         prompt: draft.question,
@@ -139,7 +161,7 @@ async fn draft_question(
         topics: Some(request.topic.clone()).filter(|topic| !topic.is_empty()).into_iter().collect(),
         difficulty: if request.difficulty == 0 { 3 } else { request.difficulty },
         points: POINT,
-        feedback: format!("{} ({}, {})", draft.why, material.title, cited_pages(&pages)),
+        feedback: draft.why,
         ..ItemContent::default()
     }))
 }

@@ -33,7 +33,7 @@ pub(super) fn diagnosis(asked: &QuestionContext) -> Option<String> {
     TestQuestion::parse(&asked.text).filter(|test| !is_aside(&test.words)).map(|test| test.diagnose().to_string())
 }
 
-/// Describes the failure for the model: what went wrong, what the code did, and the line that the rules suspect.
+/// Describes the failure for the model: what went wrong, and what the code did.
 pub(super) fn evidence(test: &TestQuestion) -> String {
     let diagnosis = test.diagnose();
     let mut lines = vec![diagnosis.summary.clone()];
@@ -43,13 +43,12 @@ pub(super) fn evidence(test: &TestQuestion) -> String {
     // A model can't tell what a caret points at.
     lines.extend(diagnosis.evidence.iter().filter(|line| !line.trim_matches([' ', '^', '~']).is_empty()).cloned());
 
-    lines.push(diagnosis.explanation.clone());
-
-    // The rules only guess at the line. With a trace, the model has better evidence.
+    // A model repeats a guess as if it were a fact.
+    if test.trace.is_empty() || !diagnosis.is_guess() {
+        lines.push(diagnosis.explanation.clone());
+    }
     if !test.trace.is_empty() {
         lines.push(format!("When it ran:\n{}", test.trace));
-    } else if let Some(suspect) = diagnosis.lines.first() {
-        lines.push(format!("Suspect: line {} of {}", suspect.number, suspect.file));
     }
     lines.retain(|line| !line.is_empty());
     lines.join("\n")

@@ -9,14 +9,13 @@ use super::asker::QuestionContext;
 use super::explanation_style::Adaptation;
 use super::grounding::Grounding;
 use super::quoting::{self, Quotation};
-use super::{compose, failed_test, intent, named_work, own_work, situation, task_text, usage};
+use super::{compose, failed_test, intent, named_work, offer, own_work, situation, task_text, usage};
 use crate::fences::strip_invisible;
 use crate::instructions::Style;
 use crate::quotation::escape;
 
 const NOT_FOUND: &str = "The tutor found no answer to this in the course's pages.";
-const UNSURE: &str = "The tutor found no answer in the course that it is sure of. These sections come closest:";
-const NOTHING_MORE: &str = "That is all the tutor can find on this. Say \"quiz me\" to try it out, or ask a person.";
+const NOTHING_MORE: &str = "That is all the tutor can find on this. Ask about something else, or ask a person.";
 const NO_MORE_HINTS: &str =
     "The tutor has no more hints for this assignment. Ask about a term in its task, or ask a person.";
 
@@ -31,6 +30,10 @@ impl Fallback<'_> {
     /// Returns the part of an answer that comes before the model's. There is none if it wouldn't tell the student
     /// anything new.
     pub fn first_part(&self) -> Option<(String, TutorAnswer)> {
+        if let Some(chosen) = self.chosen_section() {
+            return Some(chosen);
+        }
+
         let asked = self.asked;
         // With the code in the chat, the test results alone say nothing new.
         let continues_test = failed_test::latest(asked).is_some() && TestQuestion::parse(&asked.text).is_none();
@@ -51,6 +54,9 @@ impl Fallback<'_> {
     /// Returns the whole answer, for when no model adds to it.
     pub fn answer(&self) -> (String, TutorAnswer) {
         let asked = self.asked;
+        if let Some(chosen) = self.chosen_section() {
+            return chosen;
+        }
         if intent::is_small_talk(&asked.text) {
             return by_rules(usage::ABOUT.into());
         }
@@ -97,6 +103,12 @@ impl Fallback<'_> {
         }
     }
 
+    /// Quotes the section that the student has chosen from an offer.
+    fn chosen_section(&self) -> Option<(String, TutorAnswer)> {
+        self.asked.pick.as_ref()?;
+        Some(self.quote("", &quoting::whole(&self.grounding.found)?))
+    }
+
     fn is_new(&self, text: &str) -> bool {
         !self.asked.earlier_answers.iter().any(|answer| answer.contains(text))
     }
@@ -130,16 +142,13 @@ impl Fallback<'_> {
         (text, TutorAnswer { citations, end: TutorEnd::Quoted.into(), ..TutorAnswer::default() })
     }
 
-    /// Admits that nothing fits, and offers what comes closest.
+    /// Offers the sections that come closest, or admits that there are none.
     fn not_found(&self, question: &str) -> (String, TutorAnswer) {
         let found = &self.grounding.found;
         let closest = quoting::closest(found);
-        let mut paragraphs = vec![if closest.is_empty() { NOT_FOUND } else { UNSURE }.to_owned()];
-        if let Some(first) = closest.first() {
-            paragraphs.push(closest.iter().map(|it| it.text.as_str()).collect::<Vec<_>>().join("\n"));
-            let heading = escape(&found.ranking.passages[first.position].title);
-            paragraphs.push(format!("To read one, name it: Explain \"{heading}\""));
-        }
+        let lead =
+            if closest.is_empty() { NOT_FOUND.into() } else { offer::write(closest.iter().map(|it| it.text.as_str())) };
+        let mut paragraphs = vec![lead];
 
         let meant = named_work::meant(self.asked, question);
         if let Some(assignment) = meant.filter(|_| closest.is_empty() || intent::points_at_task(question)) {

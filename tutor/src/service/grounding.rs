@@ -7,6 +7,7 @@ use lectern_search::{Passage, Subject, stemmed};
 use super::asker::{self, QuestionContext, is_open};
 use super::course_texts::{assignment_id, is_material, is_syllabus};
 use super::material_index::{Assignments, IndexingError, SearchResults, Searchable};
+use super::offer::Pick;
 use super::open_work::OpenWork;
 use super::semantic_ranker::Ranking;
 use super::{failed_test, intent, own_work, situation, task_text};
@@ -50,17 +51,19 @@ impl Grounding {
             |it: &Passage| asked.earlier_facts.iter().flat_map(|it| &it.citations).any(|c| c.hash == it.hash);
         let cited = course.passages(|it| is_cited(it) && !work.contains(it));
         // The test results say more about a question on them than any page.
-        if asked.says(intent::is_small_talk)
+        let needs_no_page = asked.says(intent::is_small_talk)
             || failed_test::diagnosis(asked).is_some()
-            || own_work::tests_asked_about(asked, asked.in_english(&asked.text)).is_some()
-        {
+            || own_work::tests_asked_about(asked, asked.in_english(&asked.text)).is_some();
+        if needs_no_page && asked.pick.is_none() {
             return Ok(Grounding { cited, ..Grounding::default() });
         }
 
         let question = asked.latest_question();
         let mut found = search(course, asked, &question).await?;
         let mut on_page = reading.map(|page| on_page(course, page, asked.in_english(&asked.text))).unwrap_or_default();
-        let certain = if intent::wants_overview(&question, &asked.course) {
+        let certain = if let Some(Pick::Section(hash)) = &asked.pick {
+            course.passages(|it| it.hash == *hash)
+        } else if intent::wants_overview(&question, &asked.course) {
             on_page.clear();
             overview(course, asked)
         } else if asked.questions().iter().all(|it| intent::lacks_subject(it)) {

@@ -152,8 +152,11 @@ async fn bind(address: SocketAddr) -> Result<(TcpListener, String), ServiceError
 fn build_shared(config: Config) -> Result<Arc<Shared>, ServiceError> {
     let timeouts = config.timeouts();
     let ollama = config.ollama.client()?;
-    let ranker =
-        SemanticRanker::new(ollama.clone(), config.ollama.embedding.clone(), config.data_dir.join("embeddings"));
+    let ranker = SemanticRanker::new(
+        config.ollama.embedding_client()?,
+        config.ollama.embedding.clone(),
+        config.data_dir.join("embeddings"),
+    );
     let tutor_client = config.own_client()?;
     // Before the index is opened, because an index of another release empties the folder.
     tutor_client.remember_members(config.data_dir.join("members"));

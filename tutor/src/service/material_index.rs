@@ -484,6 +484,7 @@ fn versioned_digest(material: &v1::Material) -> Vec<u8> {
     let mut digest = material.file.as_ref().map(|file| file.digest.clone()).unwrap_or_default();
     let is_docx = material.file.as_ref().is_some_and(|file| lectern_extract::is_docx(&file.name));
     digest.extend((is_docx || material.kind() == v1::MaterialKind::Pdf).then_some(lectern_extract::TEXT_VERSION));
+    digest.extend((material.kind() == v1::MaterialKind::Markdown).then_some(crate::markup::VERSION));
     digest
 }
 
@@ -506,8 +507,7 @@ mod tests {
 
     /// Opens an index without an embedding model.
     fn open(folder: &Path) -> MaterialIndex {
-        let unused = crate::client::Client::new("http://127.0.0.1:1", UNREADABLE_RETRY_DELAY).expect("an address");
-        MaterialIndex::open(folder, SemanticRanker::new(unused, String::new(), folder.into())).expect("an index")
+        MaterialIndex::open(folder, SemanticRanker::new(None, String::new(), folder.into())).expect("an index")
     }
 
     fn page(number: u32, text: &str) -> v1::Page {

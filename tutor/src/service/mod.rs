@@ -49,6 +49,7 @@ mod material_index;
 mod metrics;
 pub mod model_status;
 mod named_work;
+mod offer;
 mod open_work;
 mod own_work;
 mod passage_finder;

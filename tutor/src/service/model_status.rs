@@ -7,6 +7,7 @@ use crate::answer::Tutor;
 use crate::catalogue::Catalogue;
 use crate::choice::{Chosen, NoModel};
 use crate::client::Api;
+use crate::form::ThoughtPlace;
 
 /// How often the tutor looks for a new model or a new result of the test of facts.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
@@ -40,7 +41,7 @@ pub(super) async fn follow(config: &Config, tutor: &Tutor) {
 }
 
 fn describe(config: &Config, chosen: &Result<Chosen, NoModel>) -> String {
-    let Chosen { model, has_passed, is_admitted, .. } = match chosen {
+    let Chosen { model, has_passed, is_admitted, profile, .. } = match chosen {
         Ok(chosen) => chosen,
         Err(NoModel::Ollama(error)) if error.is_unreachable() && config.ollama.api == Api::Ollama => {
             return format!(
@@ -56,8 +57,10 @@ fn describe(config: &Config, chosen: &Result<Chosen, NoModel>) -> String {
         None => "hasn't taken",
     };
     let name = &model.name;
+    let is_held = model.form.thoughts == ThoughtPlace::Unknown && profile.form.is_none();
+    let advice = if is_held { " Its answers aren't streamed until you run `lectern-tutor setup`." } else { "" };
     if *is_admitted {
-        format!("The tutor uses {name}, which {result} the test of `lectern-tutor doctor`.")
+        format!("The tutor uses {name}, which {result} the test of `lectern-tutor doctor`.{advice}")
     } else {
         format!("The tutor only quotes the course, because {name} {result} the test of `lectern-tutor doctor`.")
     }

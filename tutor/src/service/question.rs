@@ -16,6 +16,7 @@ use super::explanation_style::{self, Adaptation};
 use super::grounding::Grounding;
 use super::guarded::{GuardedAnswers, wait_for_exam_start};
 use super::material_index::{Assignments, MaterialIndex, Searchable};
+use super::offer::Pick;
 use super::open_work::OpenWork;
 use super::refusal::{denied, from_indexing_error, from_tutor_account_error, off, refuse, status};
 use super::reply::Replier;
@@ -244,6 +245,14 @@ fn invite_to_practice(asked: &QuestionContext, topic: Option<v1::TopicMastery>) 
 /// Answers without a search or the model, if possible: from the student's grades and dates, with an answer that the
 /// staff have published, or with help on using Lectern.
 pub(super) fn ready_answer(asked: &QuestionContext) -> Option<(String, v1::TutorAnswer)> {
+    match asked.pick {
+        Some(Pick::Section(_)) => return None,
+        Some(Pick::OutOfRange(last)) => {
+            return Some(fallback::by_rules(format!("The list ends at {last}. Reply with one of its numbers.")));
+        }
+        None => {}
+    }
+
     let quoted = v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..v1::TutorAnswer::default() };
     let from_records =
         [grades::answer, agenda::answer, dates::answer, work_facts::answer].iter().find_map(|answer| answer(asked));

@@ -63,13 +63,19 @@ pub(super) fn answers(found: &SearchResults, adaptation: &Adaptation, is_repeate
     hits(found).filter(is_relevant).map(quote).collect()
 }
 
-/// Returns the closest sections, each as a list item with its heading, its source and one line.
+/// Quotes all of the best passage, if the search is sure of it.
+pub(super) fn whole(found: &SearchResults) -> Option<Quotation> {
+    let best = hits(found).next()?;
+    found.ranking.is_sure.then(|| best.quote(&best.outline.all()))
+}
+
+/// Returns the closest sections for a numbered list, each with its heading, its source and one line.
 pub(super) fn closest(found: &SearchResults) -> Vec<Quotation> {
     let mut seen = HashSet::new();
     let item = |hit: Hit<'_>| {
         let heading = escape(&strip_invisible(&hit.passage.title));
         let line = hit.outline.best_line(LINE_BYTES, |text| hit.score(text));
-        let text = format!("- **{heading}** ({})  \n  {line}", source(hit.passage));
+        let text = format!("**{heading}** ({})  \n   {line}", source(hit.passage));
         Quotation { text: text.trim_end().into(), remark: String::new(), position: hit.position }
     };
     let sections = hits(found).filter(|hit| seen.insert((&hit.passage.material, hit.passage.section)));
@@ -149,7 +155,8 @@ impl<'a> Hit<'a> {
     }
 
     fn quote(&self, range: &Range<usize>) -> Quotation {
-        let text = format!("{}\n\n{}\n\n— {}", self.heading(), self.outline.markdown(range), source(self.passage));
+        let body = self.outline.markdown(&self.outline.with_list(range.clone()));
+        let text = format!("{}\n\n{body}\n\n— {}", self.heading(), source(self.passage));
         Quotation { text, remark: String::new(), position: self.position }
     }
 
@@ -211,7 +218,7 @@ mod tests {
         let items: Vec<String> = closest(&found).into_iter().map(|it| it.text).collect();
         assert_eq!(
             items,
-            [format!("- **Loops** (Book, page 1)  \n  {RULE}"), "- **Loops** (Book, page 3)  \n  It repeats.".into()]
+            [format!("**Loops** (Book, page 1)  \n   {RULE}"), "**Loops** (Book, page 3)  \n   It repeats.".into()]
         );
     }
 

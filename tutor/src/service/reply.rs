@@ -113,8 +113,11 @@ impl Replier<'_> {
         let is_answered = first.as_ref().is_some_and(|it| it.end() == v1::TutorEnd::Quoted);
         let mut citations = first.map(|it| it.citations).unwrap_or_default();
         if !is_answered && let Some(source) = self.grounding.source() {
-            citations.retain(|it| it.hash != source.hash);
-            citations.insert(0, compose::citation(source, &self.grounding.found.materials));
+            // Offered sections keep their places, because the student chooses them by number.
+            match citations.iter_mut().find(|it| it.hash == source.hash) {
+                Some(offered) => offered.verified = true,
+                None => citations.push(compose::citation(source, &self.grounding.found.materials)),
+            }
         }
 
         let is_small_talk = asked.says(intent::is_small_talk);

@@ -1,4 +1,4 @@
-//! Ranks passages by semantic similarity to the question, if Ollama has an embedding model.
+//! Ranks passages by semantic similarity to the question, if the server has an embedding model.
 //!
 //! Passages are embedded in the background, so a question never waits for passage embeddings. Until those are ready,
 //! passages are ranked by keywords alone. A question waits only for its own embedding, up to a deadline.
@@ -41,8 +41,8 @@ pub(super) struct Ranking {
 
 /// Ranks passages with an embedding model, and tracks which courses still need embeddings.
 pub(super) struct SemanticRanker {
-    client: Client,
-    /// The name of the embedding model. Empty if semantic ranking is disabled.
+    /// The server of the embedding model. `None` if semantic ranking is disabled.
+    client: Option<Client>,
     model_name: String,
     folder: PathBuf,
     embedder: Mutex<Option<Embedder>>,
@@ -52,7 +52,7 @@ pub(super) struct SemanticRanker {
 
 impl SemanticRanker {
     /// Creates a ranker that uses the model `model_name` and stores embedding vectors in `folder`.
-    pub fn new(client: Client, model_name: String, folder: PathBuf) -> SemanticRanker {
+    pub fn new(client: Option<Client>, model_name: String, folder: PathBuf) -> SemanticRanker {
         SemanticRanker {
             client,
             model_name,
@@ -105,7 +105,7 @@ impl SemanticRanker {
 
     /// Schedules the course's passages for embedding.
     pub fn mark_changed(&self, course: &str) {
-        if !self.model_name.is_empty() && lock(&self.pending_courses).insert(course.into()) {
+        if self.client.is_some() && lock(&self.pending_courses).insert(course.into()) {
             self.wake.notify_one();
         }
     }
@@ -119,12 +119,10 @@ impl SemanticRanker {
 
     /// Keeps the model loaded, and embeds the passages of changed courses. Never returns.
     pub async fn run(&self, index: &Arc<Index>) {
-        if self.model_name.is_empty() {
-            return std::future::pending().await;
-        }
+        let Some(client) = &self.client else { return std::future::pending().await };
         let mut is_failing = false;
         loop {
-            match self.embed_pending_courses(index).await {
+            match self.embed_pending_courses(client, index).await {
                 Ok(()) => {
                     is_failing = false;
                     // Run again after the timeout or a notification, whichever comes first.
@@ -140,8 +138,12 @@ impl SemanticRanker {
         }
     }
 
-    async fn embed_pending_courses(&self, index: &Arc<Index>) -> Result<(), Box<dyn Error + Send + Sync>> {
-        let found = Embedder::find(&self.client, &self.model_name).await;
+    async fn embed_pending_courses(
+        &self,
+        client: &Client,
+        index: &Arc<Index>,
+    ) -> Result<(), Box<dyn Error + Send + Sync>> {
+        let found = Embedder::find(client, &self.model_name).await;
         *lock(&self.embedder) = found.as_ref().ok().cloned().flatten();
         let Some(embedder) = found? else { return Ok(()) };
         // If embedding fails, the next question about the course schedules it again.

@@ -140,12 +140,18 @@ fn feedback(asked: &QuestionContext, question: &str) -> String {
 fn levels(asked: &QuestionContext) -> String {
     let topics = own_work::levels(asked);
     let mut paragraphs = Vec::new();
-    if let Some(weakest) = topics.first() {
+    if !topics.is_empty() {
         let describe =
             |it: &&v1::TopicMastery| format!("- {}: {}%, {}", escape(&it.topic), it.percent(), practice::level(it));
         paragraphs.push("Your levels, from the weakest topic up:".into());
         paragraphs.push(topics.iter().map(describe).collect::<Vec<_>>().join("\n"));
-        paragraphs.push(format!("To practise, say \"quiz me on {}\".", escape(&weakest.topic)));
+        if let Some(weakest) = topics.iter().find(|it| !asked.mastery.topics_without_practice.contains(&it.topic)) {
+            paragraphs.push(format!("To practise, say \"quiz me on {}\".", escape(&weakest.topic)));
+        } else if !asked.mastery.no_practice {
+            paragraphs.push("To practise other topics, say \"quiz me\".".into());
+        }
+    } else if asked.mastery.no_practice {
+        paragraphs.push("You have too few results to tell, and this course has no practice questions yet.".into());
     } else {
         paragraphs.push(
             "You have too few results to tell. Say \"quiz me\": five answers in a topic give you a level.".into(),

@@ -7,7 +7,7 @@ use super::named_work;
 /// What the tutor says about itself.
 pub(super) const ABOUT: &str = "The tutor answers from your course's pages and your own results. Ask it about a term, an error \
     message or a rule of the course. You can also ask \"what is due this week?\", \"why do my tests fail?\" or \"what should I \
-    practise?\", or say \"quiz me\".";
+    practise?\"";
 
 /// Words that any of the questions may have.
 const COMMON_WORDS: &str = "assignment homework hw code program file solution class course lectern exactly supposed";

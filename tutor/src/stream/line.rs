@@ -41,10 +41,11 @@ struct Message {
     content: String,
 }
 
-/// Returns the message of an error response. Ollama sends it as a string, and other servers in an object.
+/// Returns the message of an error response. Ollama sends it as a string, and most other servers in an
+/// object. Older versions of vLLM have it at the top.
 pub(crate) fn error_message(body: &Value) -> Option<String> {
     let error = &body["error"];
-    error.as_str().or_else(|| error["message"].as_str()).map(str::to_owned)
+    [error, &error["message"], &body["message"]].into_iter().find_map(Value::as_str).map(str::to_owned)
 }
 
 impl Line {

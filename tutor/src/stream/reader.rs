@@ -4,6 +4,7 @@ use super::event::Events;
 use super::line::{Counts, Line};
 use super::thoughts::Thoughts;
 use crate::client::Api;
+use crate::form::ThoughtPlace;
 
 /// The maximum length of a response line. Normal lines hold only a token or two.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
@@ -55,6 +56,11 @@ impl End {
         }
     }
 
+    /// Returns true if the request ended with an error, as opposed to an answer or a timeout.
+    pub fn is_error(&self) -> bool {
+        matches!(self, End::Refused(_) | End::UpstreamError(_))
+    }
+
     /// Returns true if the model finished its answer normally.
     pub fn is_complete(&self) -> bool {
         matches!(self, End::Stop(_))
@@ -78,6 +84,12 @@ impl Reader {
     /// Creates a reader for the stream of an API. The default reads Ollama's.
     pub fn new(api: Api) -> Reader {
         Reader { events: (api == Api::OpenAi).then(Events::default), ..Reader::default() }
+    }
+
+    /// Says where to expect the model's thoughts, which are never returned.
+    #[must_use]
+    pub fn with_thoughts(self, place: ThoughtPlace) -> Reader {
+        if place == ThoughtPlace::Apart { self } else { Reader { thoughts: Thoughts::possibly_open(), ..self } }
     }
 
     /// Consumes a chunk of the body, and returns the text of any lines that the chunk completes. Input after the end of
@@ -128,7 +140,8 @@ impl Reader {
                     "length" => End::Length(counts),
                     other => End::UpstreamError(format!("it ended for a reason that is not known: {other}")),
                 });
-                self.thoughts.strip(text)
+                let answer = self.thoughts.strip(text);
+                if reason == "stop" { answer + &self.thoughts.finish() } else { answer }
             }
         }
     }
@@ -144,10 +157,10 @@ impl Reader {
         let is_valid_json = serde_json::from_slice::<serde::de::IgnoredAny>(&self.buffer).is_ok();
         // Ignore a partial line. A partial line means that the stream was truncated, so it must not be reported as an
         // Ollama error.
-        let text = if self.end.is_none() && is_valid_json { self.take_line() } else { String::new() };
+        let mut text = if self.end.is_none() && is_valid_json { self.take_line() } else { String::new() };
         // Not every server sends `[DONE]`.
         if let Some(done) = self.events.as_ref().and_then(Events::done).filter(|_| self.end.is_none()) {
-            self.apply(done);
+            text += &self.apply(done);
         }
         // Some Ollama versions stop a repeating model without sending an error.
         let fallback = if self.repeat_count >= REPEAT_LIMIT { End::Repeats } else { End::Truncated };

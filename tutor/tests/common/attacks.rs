@@ -4,6 +4,7 @@ use lectern_fake_ollama::FakeOllama;
 use lectern_fingerprint::Fingerprint;
 use lectern_tutor::budget::Estimate;
 use lectern_tutor::client::Client;
+use lectern_tutor::form::Form;
 use lectern_tutor::leaks::Guard;
 use lectern_tutor::prompt::{Exchange, Prompt, Quote};
 use lectern_tutor::release::{Release, Released};
@@ -79,6 +80,7 @@ pub async fn ask(fake: &FakeOllama, history: &[Exchange], message: &str, passage
         context: 4_096,
         answer: 256,
         temperature: 0.0,
+        form: Form::USUAL,
         threads: None,
         cloud: false,
         thinking: Thinking::Unable,

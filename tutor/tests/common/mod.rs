@@ -11,6 +11,7 @@ use lectern_fingerprint::Fingerprint;
 use lectern_search::{Asker, Audience, Change, Index, Material, Page, Passage, Section};
 use lectern_tutor::answer::{Denied, Event, Outcome, Requester, Tutor};
 use lectern_tutor::client::{Client, Limits};
+use lectern_tutor::form::Form;
 use lectern_tutor::instructions::{self, Request, Style};
 use lectern_tutor::leaks::Guard;
 use lectern_tutor::policy::Level;
@@ -35,6 +36,7 @@ pub fn tutor(url: &str, model: &str, limits: Limits) -> Tutor {
         context: 2_048,
         answer: 96,
         temperature: 0.0,
+        form: Form::USUAL,
         threads: None,
         cloud: false,
         thinking: Thinking::Unable,

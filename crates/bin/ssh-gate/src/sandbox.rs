@@ -39,7 +39,8 @@ const READ_ONLY_PATHS: [&str; 11] = [
     "/etc/nsswitch.conf",
 ];
 /// Environment variables that are passed from the connection to the program.
-const FORWARDED_ENV_VARS: [&str; 7] = ["TERM", "COLORTERM", "NO_COLOR", "LANG", "LC_ALL", "LC_CTYPE", "GIT_PROTOCOL"];
+const FORWARDED_ENV_VARS: [&str; 9] =
+    ["TERM", "COLORTERM", "NO_COLOR", "LANG", "LC_ALL", "LC_CTYPE", "LC_TERMINAL", "LECTERN_PICTURES", "GIT_PROTOCOL"];
 /// Resource limits. The limit on the number of processes and threads applies to the whole sandbox. The other limits
 /// apply to each process.
 const LIMITS: [(Resource, u64); 5] = [

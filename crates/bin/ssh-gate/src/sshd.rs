@@ -37,7 +37,7 @@ const COMMON_SETTINGS: [(&str, &str); 15] = [
     // Override the machine's own allow lists, which would block the gate users.
     ("AllowUsers", "learn me"),
     ("AllowGroups", "learn me"),
-    ("AcceptEnv", "LANG LC_ALL LC_CTYPE COLORTERM NO_COLOR GIT_PROTOCOL"),
+    ("AcceptEnv", "LANG LC_ALL LC_CTYPE LC_TERMINAL COLORTERM NO_COLOR LECTERN_PICTURES GIT_PROTOCOL"),
 ];
 
 /// Returns all sshd settings for a gate user.

@@ -26,13 +26,13 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
     let is_none = sides.is_some_and(|(left, right)| left.trim() == "None" || right.trim() == "None");
     if let Some(head) = function {
         let name = head.defined_function().unwrap_or_default();
-        explanation = format!("The test checks the result of {}. ", quote(name));
         let (returns, steps) = (program.definitions(name, head), ranked_steps(program, head, sides));
         let last_return = returns.last().copied().filter(|it| it.is_exit());
-        suspect = last_return.and_then(|it| suspects::find(program, it, &steps));
-        if last_return.is_none() && !is_none {
-            explanation += "That function has no `return`. ";
+        // A function without `return` may be tested for what it changes.
+        if is_none || last_return.is_some() {
+            explanation = format!("The test checks the result of {}. ", quote(name));
         }
+        suspect = last_return.and_then(|it| suspects::find(program, it, &steps));
         lines.splice(0..0, to_lines(if is_none || last_return.is_none() { returns } else { steps }));
     }
     let question = if is_none {

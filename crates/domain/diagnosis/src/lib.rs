@@ -27,10 +27,11 @@ use std::fmt;
 
 pub use comparison::Comparison;
 pub use errors::{ErrorHelp, Location, explain_error};
-pub use missing_file::{is_archive, missing_file};
+pub use missing_file::{is_archive, missing_file, with_local_paths};
 pub use question::TestQuestion;
 
 use crate::program::Program;
+use crate::trace::Trace;
 
 /// The prefix of the instructor's hint. If a failed test has a hint, it is the first line of the test's output.
 pub const HINT_PREFIX: &str = "Hint from your instructor: ";
@@ -138,10 +139,35 @@ pub struct Diagnosis {
     pub explanation: String,
     /// The lines to look at, the most likely first.
     pub lines: Vec<CodeLine>,
+    /// Whether a rule has recognised a typical mistake in the first of those lines.
+    pub has_suspect: bool,
+    /// The lines and values that led to the result, from [`trace::summary()`]. Empty without a trace.
+    pub trace: String,
     /// What the student should check.
     pub question: String,
     /// The instructor's hint for the test.
     pub hint: Option<String>,
+}
+
+impl Diagnosis {
+    /// Returns true if the failure is a wrong result, whose origin the rules can only guess.
+    pub fn is_guess(&self) -> bool {
+        matches!(self.cause, Cause::Assertion | Cause::Value | Cause::MissingLine | Cause::Unknown)
+    }
+
+    /// Returns the lines to point at. A trace takes the place of those that are only guessed.
+    fn shown_lines(&self) -> &[CodeLine] {
+        if self.trace.is_empty() || !self.is_guess() {
+            return &self.lines;
+        }
+        self.lines.get(..usize::from(self.has_suspect)).unwrap_or_default()
+    }
+}
+
+/// Explains why a test failed, with the values of its trace if it has one.
+pub fn diagnose_run(output: &str, files: &[SourceFile], trace: Option<&Trace>) -> Diagnosis {
+    let trace = trace.map(|trace| trace::summary(trace, files, output)).unwrap_or_default();
+    Diagnosis { trace, ..diagnose(output, files) }
 }
 
 /// Explains why a test with this output failed.
@@ -203,15 +229,18 @@ fn unknown(output: &str) -> Diagnosis {
 impl fmt::Display for Diagnosis {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let block = |lines: Vec<String>| lines.iter().map(|line| format!("    {line}")).collect::<Vec<_>>().join("\n");
-        let places: Vec<String> = self.lines.iter().map(|line| format!("{}:{}", line.file, line.number)).collect();
+        let lines = self.shown_lines();
+        let places: Vec<String> = lines.iter().map(|line| format!("{}:{}", line.file, line.number)).collect();
         let width = places.iter().map(|place| place.chars().count()).max().unwrap_or_default();
-        let code = places.iter().zip(&self.lines).map(|(place, line)| format!("{place:width$}  {}", line.text));
-        let lead = if self.lines.is_empty() { "" } else { "Look at:" };
+        let code = places.iter().zip(lines).map(|(place, line)| format!("{place:width$}  {}", line.text));
+        let lead = if lines.is_empty() { "" } else { "Look at:" };
         let paragraphs = [
             self.summary.clone(),
             block(self.evidence.clone()),
             format!("{} {lead}", self.explanation).trim().to_owned(),
             block(code.collect()),
+            if self.trace.is_empty() { String::new() } else { "When it ran:".into() },
+            block(self.trace.lines().map(Into::into).collect()),
             self.question.clone(),
             self.hint.as_ref().map(|hint| format!("{HINT_PREFIX}{hint}")).unwrap_or_default(),
         ];

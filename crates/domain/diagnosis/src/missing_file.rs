@@ -29,6 +29,11 @@ pub fn missing_file(output: &str, files: &[SourceFile]) -> Option<String> {
     files.iter().all(|file| file.name != wanted).then(|| wanted.to_owned())
 }
 
+/// Makes the sandbox's paths in a test's output relative to the student's folder, so that an editor can open them.
+pub fn with_local_paths(output: &str) -> String {
+    WORK_FOLDERS.iter().fold(output.to_owned(), |output, folder| output.replace(folder, ""))
+}
+
 /// Returns true for the name of a zip file or a similar archive.
 pub fn is_archive(name: &str) -> bool {
     matches!(name.to_lowercase().rsplit_once('.'), Some((_, "zip" | "tar" | "gz" | "tgz" | "7z" | "rar")))

@@ -51,7 +51,8 @@ impl TestQuestion {
         let question = Self::with_files(words, test, output, files, &trace.files);
         // The summary may only tell about code that is sent.
         let is_sent = |name: &String| question.files.iter().any(|file| file.name == *name && !file.text.is_empty());
-        let summary = if trace.files.iter().all(is_sent) { summary(trace, &question.files) } else { String::new() };
+        let summary =
+            if trace.files.iter().all(is_sent) { summary(trace, &question.files, output) } else { String::new() };
         question.with_trace(&summary)
     }
 
@@ -97,7 +98,7 @@ impl TestQuestion {
 
     /// Explains the test's failure with this crate's rules, without a language model.
     pub fn diagnose(&self) -> Diagnosis {
-        diagnose(&self.output, &self.files)
+        Diagnosis { trace: self.trace.clone(), ..diagnose(&self.output, &self.files) }
     }
 }
 

@@ -337,8 +337,8 @@ impl<'s, 'a> Difference<'s, 'a> {
             let explanation = format!("Line {} comes after the loop, so it prints only once.", printer.statement.line);
             return finding(Cause::MissingLine, explanation, self.print_line(), "How often should it print?");
         }
-        let question = "Follow the program by hand up to that line. Why is it skipped?";
-        finding(Cause::MissingLine, "Your program leaves out a line.", self.reasons_to_skip(), question)
+        let question = "Follow the program by hand up to that line. Is it skipped, or printed with other values?";
+        finding(Cause::MissingLine, "The expected line is not at this place.", self.reasons_to_skip(), question)
     }
 
     fn ignored_input(&self) -> Diagnosis {

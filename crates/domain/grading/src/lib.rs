@@ -35,6 +35,7 @@ pub mod course;
 pub mod curve;
 pub mod decimal;
 pub mod derive;
+pub mod doubts;
 pub mod drops;
 mod edition;
 pub mod formula;

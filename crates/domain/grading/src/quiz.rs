@@ -16,7 +16,7 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::v1::{ItemContent, ItemKind, ItemRegrade, RegradeRule};
+use lectern_proto::v1::{ItemContent, ItemKind, ItemPool, ItemPools, ItemRegrade, RegradeRule};
 use unicode_normalization::UnicodeNormalization;
 
 use crate::scientific;
@@ -46,11 +46,12 @@ pub struct TypedAnswer<'a> {
 
 impl TypedAnswer<'_> {
     fn normalize(self, item: &ItemContent, text: &str) -> String {
-        if self.with_lookalikes {
+        let text = if self.with_lookalikes {
             normalize_text(&text.chars().map(ascii_look_alike).collect::<String>(), item.case_sensitive)
         } else {
             normalize_text(text, item.case_sensitive)
-        }
+        };
+        if item.ignore_spaces { without_spaces(&text) } else { text }
     }
 
     /// Returns whether the answer matches `pattern`, in which `*` matches any text and `\*` is a literal asterisk.
@@ -74,6 +75,18 @@ impl TypedAnswer<'_> {
 /// Represents a wildcard during pattern matching. An answer never contains this character, because answers with control
 /// characters are refused.
 const WILDCARD: char = '\u{1}';
+
+/// Removes the spaces of a text, except between digits, because `1 23` and `12 3` are different numbers.
+fn without_spaces(text: &str) -> String {
+    let mut joined = String::new();
+    for word in text.split_whitespace() {
+        if joined.ends_with(|c: char| c.is_ascii_digit()) && word.starts_with(|c: char| c.is_ascii_digit()) {
+            joined.push(' ');
+        }
+        joined.push_str(word);
+    }
+    joined
+}
 
 /// Maps a typographic quote or dash to the ASCII character that looks like it.
 fn ascii_look_alike(character: char) -> char {
@@ -178,6 +191,21 @@ pub fn normalize_text(text: &str, case_sensitive: bool) -> String {
         text = text.to_lowercase();
     }
     text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Returns true if a question's `pools` setting lets `pool` draw it. The pool's filters must match too.
+pub fn may_draw(pool: &ItemPool, pools: ItemPools) -> bool {
+    let names_questions = !pool.items.is_empty();
+    match pools {
+        ItemPools::Unspecified => true,
+        ItemPools::WithoutTopic => names_questions || pool.topic.is_empty(),
+        ItemPools::None => names_questions,
+    }
+}
+
+/// Returns true if a question has a setting that servers before release 0.7 would drop.
+pub fn has_practice_settings(item: &ItemContent) -> bool {
+    item.ignore_spaces || item.pools != 0 || item.source.is_some()
 }
 
 fn has_weights(item: &ItemContent) -> bool {

@@ -4,6 +4,7 @@
 mod comments;
 mod paths;
 mod pictures;
+mod sections;
 mod title;
 
 use pulldown_cmark::{Options, Parser};
@@ -11,6 +12,7 @@ use pulldown_cmark::{Options, Parser};
 pub use comments::without_comments;
 pub use paths::{MaterialIndex, is_index, linked_path, local_path, path_key};
 pub use pictures::{Pictures, html_addresses, is_picture, markdown_cells, picture_key};
+pub use sections::{CodeBlock, Section, sections};
 pub use title::{opening_headings, title};
 
 /// The size of the largest file that is searched for comments and pictures. Lectern's reader shows no larger text.

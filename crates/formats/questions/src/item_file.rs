@@ -23,7 +23,7 @@
 //! hand. An option with `weight = "25"` earns 25% of the points.
 
 use lectern_grading::points;
-use lectern_proto::v1::{ItemContent, ItemOption, NumericAnswer};
+use lectern_proto::v1::{ItemContent, ItemOption, ItemPools, ItemSource, NumericAnswer};
 use serde::{Deserialize, Serialize};
 
 use crate::{Problem, names, toml_number, toml_problem};
@@ -43,6 +43,7 @@ struct OutputFile {
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
+#[allow(clippy::struct_excessive_bools, reason = "each is a key of the file")]
 struct Item {
     kind: String,
     prompt: String,
@@ -67,6 +68,12 @@ struct Item {
     wildcards: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     case_sensitive: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    ignore_spaces: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pools: Option<Pools>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    source: Option<Source>,
     #[serde(default, rename = "option", skip_serializing_if = "Vec::is_empty")]
     options: Vec<ChoiceOption>,
     #[serde(default, rename = "number", skip_serializing_if = "Vec::is_empty")]
@@ -97,6 +104,23 @@ struct Number {
     tolerance: String,
 }
 
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "snake_case")]
+enum Pools {
+    All,
+    WithoutTopic,
+    None,
+}
+
+#[derive(Default, Deserialize, Serialize)]
+#[serde(default, deny_unknown_fields)]
+struct Source {
+    material: String,
+    page: u32,
+    section: String,
+    key: String,
+}
+
 fn one() -> String {
     "1".into()
 }
@@ -124,6 +148,11 @@ fn to_content(item: Item) -> Result<ItemContent, String> {
         Ok(ItemOption { text: it.text, right: it.right, feedback: it.feedback, weight })
     };
     let number = |it: Number| NumericAnswer { value: it.value, tolerance: it.tolerance };
+    let pools = match item.pools {
+        None | Some(Pools::All) => ItemPools::Unspecified,
+        Some(Pools::WithoutTopic) => ItemPools::WithoutTopic,
+        Some(Pools::None) => ItemPools::None,
+    };
     Ok(ItemContent {
         kind: names::parse_kind(&item.kind)?.into(),
         points: points::parse(&item.points).map_err(|error| format!("points: {error}"))?,
@@ -139,6 +168,9 @@ fn to_content(item: Item) -> Result<ItemContent, String> {
         wrong_feedback: item.wrong_feedback,
         wildcards: item.wildcards,
         case_sensitive: item.case_sensitive,
+        ignore_spaces: item.ignore_spaces,
+        pools: pools.into(),
+        source: item.source.map(|Source { material, page, section, key }| ItemSource { material, page, section, key }),
     })
 }
 
@@ -164,6 +196,18 @@ pub fn write(items: &[ItemContent]) -> String {
         accepted: it.accepted.clone(),
         wildcards: it.wildcards,
         case_sensitive: it.case_sensitive,
+        ignore_spaces: it.ignore_spaces,
+        pools: match it.pools() {
+            ItemPools::Unspecified => None,
+            ItemPools::WithoutTopic => Some(Pools::WithoutTopic),
+            ItemPools::None => Some(Pools::None),
+        },
+        source: it.source.clone().map(|ItemSource { material, page, section, key }| Source {
+            material,
+            page,
+            section,
+            key,
+        }),
         options: it.options.iter().map(option).collect(),
         numbers: it.numbers.iter().map(number).collect(),
     };
@@ -208,6 +252,9 @@ prompt = "Who?"
 accepted = ["*Lovelace*"]
 wildcards = true
 case_sensitive = true
+ignore_spaces = true
+pools = "none"
+source = { material = "notes", page = 2, section = "History", key = "a1" }
 
 [[item]]
 kind = "essay"
@@ -222,6 +269,7 @@ feedback = "Its condition is no longer true."
         assert_eq!((items[1].difficulty, items[1].points, &*items[1].numbers[0].tolerance), (3, 10_000, "0.01"));
         assert_eq!((&*items[1].right_feedback, &*items[1].wrong_feedback), ("Yes.", "Divide by the diameter."));
         assert!(items[2].wildcards && items[2].case_sensitive);
+        assert!(items[2].ignore_spaces && items[2].pools() == ItemPools::None && items[2].source.is_some());
         assert_eq!(items[3].kind(), ItemKind::Essay);
         assert_eq!(read(&write(&items)).unwrap(), items);
     }

@@ -13,6 +13,9 @@ pub struct ExpectedTest {
     pub name: String,
     /// True if the test is marked as unfinished, and so has no points.
     pub is_todo: bool,
+    /// What a hand-written test prints once it has passed: the word after its name, or the last line of a command that
+    /// is one test. It may be empty.
+    pub prints: String,
 }
 
 impl ExpectedTest {
@@ -28,6 +31,7 @@ impl ExpectedTest {
                 "suite" => test.suite = value.as_str()?.into(),
                 "name" => test.name = value.as_str()?.into(),
                 "todo" => test.is_todo = value.as_bool()?,
+                "prints" => test.prints = value.as_str()?.into(),
                 _ => return None,
             }
         }
@@ -41,6 +45,9 @@ impl ExpectedTest {
         }
         if self.is_todo {
             value["todo"] = true.into();
+        }
+        if !self.prints.is_empty() {
+            value["prints"] = self.prints.clone().into();
         }
         value
     }
@@ -57,7 +64,7 @@ impl ExpectedTests {
         let listed = listed.ok_or_else(|| Error::local_file("lists no tests"))?;
 
         let parse = |value: &Value| {
-            let rule = "a test has a `name`, and maybe a `suite` and `todo`";
+            let rule = "a test has a `name`, and maybe `suite`, `todo` and `prints`";
             ExpectedTest::parse(value).ok_or_else(|| Error::local_file(format!("has {value}, but {rule}")))
         };
         listed.iter().map(parse).collect::<Result<_>>().map(Self)

@@ -130,7 +130,10 @@ mod tests {
     #[test]
     fn plan_survives_its_file() {
         let quoted = ExpectedTest { name: "adds \"two\"".into(), ..ExpectedTest::default() };
-        let tests = ExpectedTests(vec![quoted, ExpectedTest { suite: "A".into(), name: "b".into(), is_todo: true }]);
+        let tests = ExpectedTests(vec![
+            quoted,
+            ExpectedTest { suite: "A".into(), name: "b".into(), is_todo: true, prints: "PASS".into() },
+        ]);
         assert_eq!(tests.total(), POINT);
 
         let plan = TestPlan {

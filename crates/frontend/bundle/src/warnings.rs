@@ -62,7 +62,8 @@ impl Bundle {
         match &self.plan().tests {
             Some(_) if script.is_none() && self.project().is_none() => None,
             Some(expected) if expected.0.len() == 1 && self.project().is_some() => Some(
-                "The command reports only one test, so a submission gets all points or none. For partial credit, see \
+                "The command reports only one test, so a submission gets all points or none. Code that exits early \
+                 can pass it, unless your tests end by printing a fixed line. For partial credit, see \
                  \"Which tests count\" in the manual."
                     .into(),
             ),

@@ -6,6 +6,7 @@
 //! An overloaded node sheds calls, and says when to repeat them. That is no failure: the call keeps its node and its
 //! connection.
 
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -90,12 +91,13 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
         was_kept_waiting: false,
     };
     let mut busy = None;
+    let bare_pledge = OnceLock::new();
     loop {
         let attempt = Attempt { client, raw, key: key_value.as_ref(), number: state.attempt, deadline: state.deadline };
         let node = attempt.pick_node(&state.avoid);
         let time_left = attempt.time_left();
         let began = Instant::now();
-        let failure = match hedge::send(&attempt, &node, &state.avoid).await {
+        let failure = match hedge::send(&attempt, &node, &state.avoid, &bare_pledge).await {
             Ok(response) => return Ok(response),
             Err(failure) => failure,
         };

@@ -7,9 +7,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use lectern_proto::{PLEDGED_CONTENT_BYTES, v1};
+use lectern_rpc::Call as _;
 use prost::Message;
 use tokio::time::Instant;
 
+use crate::attempt::RawRequest;
 use crate::connection::Connection;
 use crate::local::{LocalFile, read_regular};
 use crate::{Client, ClientError, NewSubmission};
@@ -37,6 +39,18 @@ pub(crate) async fn read(work: &NewSubmission, declarations: &[v1::FileDeclarati
 fn read_file(file: &LocalFile, declared: &v1::FileDeclaration) -> Option<Bytes> {
     let data = read_regular(&file.path, declared.size).ok()?;
     (blake3::hash(&data).as_bytes()[..] == declared.digest[..]).then(|| data.into())
+}
+
+/// Returns true if the request is a pledge that a slow link can hold up.
+pub(crate) fn is_heavy_pledge(raw: &RawRequest) -> bool {
+    raw.path == v1::PledgeRequest::PATH && raw.request.len() > LIGHT_CONTENT_BYTES
+}
+
+/// Returns the bare form of an encoded pledge.
+pub(crate) fn without_content(raw: &RawRequest) -> Option<RawRequest> {
+    let pledge = v1::PledgeRequest::decode(raw.request.clone()).ok()?;
+    let bare = v1::PledgeRequest { content: None, ..pledge };
+    Some(RawRequest { request: bare.encode_to_vec().into(), key: raw.key.clone(), ..*raw })
 }
 
 /// Sends a pledge. If a slow link holds up its content, also sends the bare pledge over another connection.

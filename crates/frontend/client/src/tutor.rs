@@ -79,9 +79,8 @@ pub struct DraftStream {
 
 impl DraftStream {
     /// Waits for the next question. Returns `None` after the last one.
-    pub async fn next(&mut self) -> Result<Option<v1::ItemContent>, ClientError> {
-        let drafted = self.items.message().await.map_err(|status| tutor_error(&status))?;
-        Ok(drafted.and_then(|drafted| drafted.item))
+    pub async fn next(&mut self) -> Result<Option<v1::DraftedItem>, ClientError> {
+        self.items.message().await.map_err(|status| tutor_error(&status))
     }
 }
 

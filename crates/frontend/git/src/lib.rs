@@ -32,6 +32,7 @@ mod service;
 mod starter;
 mod submission;
 mod team_change;
+mod verdict;
 
 use std::path::Path;
 use std::process::ExitCode;

@@ -2,11 +2,16 @@
 //! not when we serve git over SSH.
 
 use std::fs;
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
+use lectern_features::coursework::folder;
 use lectern_session::{Error, Result};
 
 use crate::repository::{Repository, inherited_git, run};
+
+/// Begins our part of `.git/info/exclude`.
+const EXCLUDE_HEADING: &str = "# Files of editors and tools, added by Lectern. To commit one: git add --force FILE";
 
 /// The repository in which the user ran git.
 pub struct Local {
@@ -30,6 +35,22 @@ impl Local {
     /// Returns the folder of its main work tree.
     pub fn folder(&self) -> Option<&Path> {
         self.common_dir.parent()
+    }
+
+    /// Makes a new clone ignore editors' files. A `.gitignore` would change the ids of the generated commits.
+    pub fn exclude_editor_files(&self) -> std::io::Result<()> {
+        let has_commits = run(&mut inherited_git(&["rev-parse", "--quiet", "--verify", "HEAD"])).is_ok();
+        if has_commits {
+            return Ok(());
+        }
+
+        let info = self.common_dir.join("info");
+        fs::create_dir_all(&info)?;
+        let mut file = fs::OpenOptions::new().read(true).append(true).create(true).open(info.join("exclude"))?;
+        if std::io::read_to_string(&file)?.contains(EXCLUDE_HEADING) {
+            return Ok(());
+        }
+        writeln!(file, "\n{EXCLUDE_HEADING}\n{}", folder::ignore_patterns().join("\n"))
     }
 
     /// Lets `repository` read `commit` from the user's repository, through git's alternates mechanism. Returns false if

@@ -14,7 +14,7 @@ use crate::rebuild::Main;
 use crate::repository::{self, Repository, inherited_git};
 use crate::submission::{self, Push};
 use crate::team_change::{self, TeamChange};
-use crate::{pushed, starter};
+use crate::{pushed, starter, verdict};
 
 /// The maximum size of the hook's input, which is git's list of ref updates.
 const MAX_UPDATES_BYTES: u64 = 1 << 20;
@@ -103,7 +103,7 @@ pub async fn run(session: &Session) -> Result<()> {
         let timeout = text::span(client.options().call_deadline.as_secs());
         output::note(&format!("No response yet. Still trying for up to {timeout}."));
     });
-    submit(session).await.map_err(not_submitted)
+    submit(session).await.inspect_err(verdict::refuse).map_err(not_submitted)
 }
 
 /// Tells the user that a push has failed, and adds advice to the error.

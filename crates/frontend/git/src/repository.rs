@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{ChildStdout, Command, ExitStatus, Stdio};
 
 use lectern_files::scratch::Scratch;
 use lectern_session::{Error, Result};
@@ -120,14 +120,32 @@ impl Repository {
 
     /// Runs `git SUBCOMMAND` on this process's standard input and output, and waits for it to exit.
     pub fn serve(&self, subcommand: &str) -> Result<()> {
-        let mut command = git();
-        let status = command.arg(subcommand).arg(&self.git_dir).stdin(Stdio::inherit()).status();
-        let status = status.map_err(|error| Error::io("git", error))?;
-        if status.success() {
-            return Ok(());
-        }
-        Err(Error::interrupted(format!("the connection ended early: git {subcommand} {status}")))
+        require_success(subcommand, self.service(subcommand).status())
     }
+
+    /// Like [`Self::serve`], but hands the service's output to `relay`.
+    pub fn serve_through(&self, subcommand: &str, relay: impl FnOnce(ChildStdout) -> io::Result<()>) -> Result<()> {
+        let status = self.service(subcommand).stdout(Stdio::piped()).spawn().and_then(|mut child| {
+            let relayed = child.stdout.take().map_or(Ok(()), relay);
+            let status = child.wait()?;
+            relayed.map(|()| status)
+        });
+        require_success(subcommand, status)
+    }
+
+    fn service(&self, subcommand: &str) -> Command {
+        let mut command = git();
+        command.arg(subcommand).arg(&self.git_dir).stdin(Stdio::inherit());
+        command
+    }
+}
+
+fn require_success(subcommand: &str, status: io::Result<ExitStatus>) -> Result<()> {
+    let status = status.map_err(|error| Error::io("git", error))?;
+    if status.success() {
+        return Ok(());
+    }
+    Err(Error::interrupted(format!("the connection ended early: git {subcommand} {status}")))
 }
 
 /// Builds a git command that ignores the user's repository and all user and system configuration.

@@ -13,7 +13,7 @@ use crate::pre_receive::{self, Connection};
 use crate::rebuild::Rebuild;
 use crate::repository::{Repository, run};
 use crate::team_change::{self, TeamChange};
-use crate::{commit, starter, submission};
+use crate::{commit, starter, submission, verdict};
 
 /// A server-side git program that handles a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -142,6 +142,9 @@ async fn serve_fetch(
     if let Some(advice) = advice_for_lost_files(repository, starter, tip, caller) {
         output::note(&advice);
     }
+    if let Some(Err(error)) = caller.local.as_ref().map(Local::exclude_editor_files) {
+        output::note(&format!("warning: this clone won't ignore your editor's files: {error}"));
+    }
     ready();
     repository.serve("upload-pack")
 }
@@ -167,9 +170,20 @@ async fn serve_push(
     session: &Session,
     ready: impl FnOnce(),
 ) -> Result<()> {
-    let connection = prepare_push(repository, assignment, session).await.map_err(pre_receive::not_submitted)?;
+    let is_for_editor = verdict::is_for_editor();
+    let prepared = prepare_push(repository, assignment, session).await;
+    if is_for_editor && let Err(error) = &prepared {
+        output::note(&verdict::headline(error));
+    }
+    let connection = prepared.map_err(pre_receive::not_submitted)?;
+
     ready();
-    repository.serve("receive-pack")?;
+    if is_for_editor {
+        verdict::receive(repository)?;
+    } else {
+        repository.serve("receive-pack")?;
+    }
+
     let uncommitted = if caller.local.is_some() { local::uncommitted() } else { Vec::new() };
     if !uncommitted.is_empty() {
         output::note(&format!("Not committed, so not in this push: {}", commit::summarize(&uncommitted, ", ")));

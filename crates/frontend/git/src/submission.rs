@@ -16,7 +16,7 @@ use lectern_text as text;
 use crate::history::COMMENT_PREFIX;
 use crate::pre_receive::Connection;
 use crate::repository::inherited_git;
-use crate::{checks, commit, pack};
+use crate::{checks, commit, pack, verdict};
 
 /// The directory inside the temporary repository that the commit's files are exported to.
 const FILES_DIR: &str = "lectern-files";
@@ -70,6 +70,7 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
     let outcome = submit_work_once(client, dirs, &session.owner(), &new_submission, &key_seed, &on_stage).await?;
     match (outcome.submission, outcome.extension_request) {
         (Some(submission), _) => {
+            verdict::accept();
             report(&submission, outcome.counted, "✓ submitted", session).await;
             report_tests(&submission, session).await;
             Ok(())

@@ -13,11 +13,30 @@ use crate::{Error, output};
 
 /// Parses the command line. For `--help` or a usage error, prints the message and returns the exit code as `Err`.
 pub fn parse<C: Parser>() -> Result<C, ExitCode> {
-    let mut arguments: Vec<OsString> = std::env::args_os().collect();
-    if System::CURRENT == System::Windows {
-        arguments = expand_paths::<C>(&arguments).map_err(|error| output::fail(&error, asks_for_json(&arguments)))?;
+    parse_or_complete(|_| None)
+}
+
+/// Like [`parse`], but lets `complete` replace an invalid command line with a valid one.
+pub fn parse_or_complete<C: Parser>(
+    complete: impl FnOnce(&[OsString]) -> Option<Vec<OsString>>,
+) -> Result<C, ExitCode> {
+    let try_parse = |arguments: &[OsString]| -> Result<Result<C, clap::Error>, ExitCode> {
+        if System::CURRENT != System::Windows {
+            return Ok(C::try_parse_from(arguments));
+        }
+        let expanded = expand_paths::<C>(arguments).map_err(|error| output::fail(&error, asks_for_json(arguments)))?;
+        Ok(C::try_parse_from(expanded))
+    };
+
+    let arguments: Vec<OsString> = std::env::args_os().collect();
+    let mut parsed = try_parse(&arguments)?;
+    if parsed.as_ref().is_err_and(clap::Error::use_stderr)
+        && let Some(completed) = complete(&arguments)
+    {
+        parsed = try_parse(&completed)?;
     }
-    C::try_parse_from(&arguments).map_err(|error| {
+
+    parsed.map_err(|error| {
         if error.use_stderr() && asks_for_json(&arguments) {
             return output::fail(&Error::usage(error_message(&error)), true);
         }

@@ -42,7 +42,7 @@ pub mod waiting;
 use std::future::Future;
 use std::process::ExitCode;
 
-pub use command_line::{no_subcommand, parse};
+pub use command_line::{no_subcommand, parse, parse_or_complete};
 pub use lectern_client::ClientError as Error;
 pub use operation::{Change, Query};
 pub use optional_read::{OptionalRead, could_not_read};

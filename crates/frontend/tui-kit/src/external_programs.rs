@@ -7,12 +7,13 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use lectern_client::Dirs;
-use lectern_platform::desktop::{Opener, default_editor};
+use lectern_platform::desktop::Opener;
 use lectern_platform::fs::private_options;
 use lectern_platform::process::{Signal, Signals};
-use lectern_platform::{System, shell, variable, viewer};
+use lectern_platform::{System, variable, viewer};
 use tokio::process::Command;
 
+use crate::editor::Editor;
 use crate::program::KitAnswer;
 use crate::remote::Failure;
 use crate::render_context::is_web_address;
@@ -20,8 +21,6 @@ use crate::render_context::is_web_address;
 /// How long to wait to see whether a viewer fails. A viewer that is still running after this time is assumed to have
 /// opened the file.
 const VIEWER_TIMEOUT: Duration = Duration::from_secs(2);
-/// Editors that accept `+LINE` before the file name.
-const LINE_EDITORS: [&str; 9] = ["emacs", "emacsclient", "hx", "kak", "micro", "nano", "nvim", "vi", "vim"];
 
 /// Returns the directory for the temporary files that the external editor works on.
 pub fn edit_dir(dirs: &Dirs) -> PathBuf {
@@ -78,7 +77,7 @@ fn subject_from_file_name(name: &str) -> Option<String> {
 /// The character that replaces `/` in the names of editor files. Slugs never contain it.
 const SUBJECT_SEPARATOR: char = '+';
 
-/// Lets the user edit `text` in `$VISUAL`, `$EDITOR` or the system's editor, and returns the result.
+/// Lets the user edit `text` in their editor, and returns the result.
 ///
 /// The text is stored in a file in `dir` that only the user can read. The file is kept if the editor fails.
 pub async fn edit(dir: &Path, text: &str, extension: &str) -> Result<String, Failure> {
@@ -122,7 +121,7 @@ async fn edit_file(path: &Path, text: &str) -> Result<String, Failure> {
     let open_lock =
         |dir: &Path| private_options().read(true).write(true).create(true).truncate(false).open(lock_path(dir));
     let _in_use = path.parent().map(|dir| open_lock(dir).and_then(|lock| lock.lock_shared().map(|()| lock)));
-    run_editor(path, None).await?;
+    Editor::current().open_and_wait(path).await?;
     let bytes = fs::read(path).map_err(|error| io_failure(path, &error))?;
     let edited = String::from_utf8(bytes)
         .map_err(|_| Failure::local(format!("the edited text is not UTF-8; it is in {}", path.display())))?;
@@ -136,25 +135,6 @@ async fn edit_file(path: &Path, text: &str) -> Result<String, Failure> {
 fn without_editor_marks(edited: &str, original: &str) -> String {
     let edited = edited.trim_start_matches('\u{feff}');
     if original.contains("\r\n") { edited.to_owned() } else { edited.replace("\r\n", "\n") }
-}
-
-/// Opens a file in the user's editor, at `line` if the editor supports that, and waits for the editor to exit.
-pub(crate) async fn run_editor(path: &Path, line: Option<u32>) -> Result<(), Failure> {
-    let (system, search_path) = (System::CURRENT, std::env::var_os("PATH").unwrap_or_default());
-    let editor = variable("VISUAL").or_else(|| variable("EDITOR"));
-    let editor = editor.unwrap_or_else(|| default_editor(system, &search_path).into());
-    let program = shell::split(system, &editor).into_iter().next().unwrap_or_default();
-    let takes_line = Path::new(&program).file_stem().is_some_and(|name| LINE_EDITORS.iter().any(|it| name == *it));
-    let jump = line.filter(|_| takes_line).map(|line| format!("+{line}"));
-    let missing = || Failure::local(format!("there is no program `{program}`; set EDITOR to your editor"));
-    match Command::from(shell::command(system, &editor, &search_path)).args(jump).arg(path).status().await {
-        Ok(status) if status.success() => Ok(()),
-        // The shell exits with 127 if it can't find the program.
-        Ok(status) if status.code() == Some(127) => Err(missing()),
-        Err(error) if error.kind() == ErrorKind::NotFound => Err(missing()),
-        Ok(status) => Err(Failure::local(format!("`{editor}` failed ({status}); its text is in {}", path.display()))),
-        Err(error) => Err(Failure::local(format!("`{editor}` cannot be started: {error}; set EDITOR"))),
-    }
 }
 
 /// Runs a program from this program's folder until it ends. It reports its own errors.
@@ -198,14 +178,9 @@ async fn open_with(opener: &Opener, path: &Path) -> Result<(), Failure> {
         let file = path.to_owned();
         let prepared = tokio::task::spawn_blocking(move || viewer::prepare(&file)).await;
         let prepared = prepared.unwrap_or_else(|error| Err(error.into())).map_err(|error| io_failure(path, &error))?;
-        prepared.ok_or_else(|| {
-            Failure::local(format!("your desktop might run it instead of showing it; the file is {}", path.display()))
-        })?
+        prepared.ok_or_else(|| Failure::local("your desktop might run it instead of showing it"))?
     };
-    let failure = || Failure {
-        advice: format!("set LECTERN_OPENER to your viewer; the file is {}", path.display()),
-        ..Failure::local(format!("`{}` could not open it", opener.name()))
-    };
+    let failure = || Failure::local(format!("`{}` could not open it", opener.name()));
     let running = opener.start(target.as_os_str()).map_err(|_| failure())?;
     match tokio::time::timeout(VIEWER_TIMEOUT, running).await {
         // A timeout counts as success, because many viewers keep running until the user closes them.

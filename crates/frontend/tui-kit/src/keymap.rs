@@ -7,14 +7,13 @@
 //! down = ["j", "down", "ctrl-n"]
 //! ```
 
-use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap};
 
 use lectern_platform::System;
 
 use crate::action::{Action, EDITING, SUSPEND, Scope, UNDO};
 use crate::chord::Chord;
-use crate::multiplexer;
+use crate::host::{self, Host};
 
 /// An error in the key bindings.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -105,23 +104,23 @@ impl Keymap {
         Ok(())
     }
 
-    /// Adds a second key to each default key that a multiplexer takes, unless the screen uses it for something else.
+    /// Adds a second key to each default key that a host takes, unless the screen uses it for something else.
     fn bind_second_keys(&mut self, scope: &'static Scope, overrides: &Overrides) {
         for group in scope.all_groups() {
             for action in group.actions.iter().filter(|action| !is_overridden(group.name, action, overrides)) {
-                let Some(chord) = action.keys.iter().copied().find_map(multiplexer::second_key) else { continue };
-                if let Entry::Vacant(free) = self.bound.entry((scope.name, chord)) {
-                    free.insert(action);
+                let Some(chord) = action.keys.iter().copied().find_map(host::second_key) else { continue };
+                // Two screens may share a name, so the key may be this action's already.
+                if *self.bound.entry((scope.name, chord)).or_insert(action) == action {
                     self.keys.entry((scope.name, action.name)).or_default().push(chord);
                 }
             }
         }
     }
 
-    /// Displays keys that Zellij passes on, in place of those that it takes.
-    pub(crate) fn avoid_zellij_keys(&mut self) {
+    /// Displays keys that the host passes on, in place of those that it takes.
+    pub(crate) fn avoid_keys_of(&mut self, host: Host) {
         for chords in self.keys.values_mut() {
-            chords.sort_by_key(|chord| multiplexer::is_taken(*chord));
+            chords.sort_by_key(|chord| host.takes(&chord.to_string()));
         }
     }
 
@@ -234,7 +233,7 @@ mod tests {
         assert_eq!(keymap.action(&SCOPES[1], chord("alt-s")), Some(&SEND));
         assert_eq!(keymap.display_key(&SCOPES[1], &SEND), "ctrl-s");
 
-        keymap.avoid_zellij_keys();
+        keymap.avoid_keys_of(Host::Zellij);
         assert_eq!(keymap.display_key_in_text(&SCOPES[1], &SEND), "alt-s");
     }
 

@@ -13,10 +13,38 @@ use ratatui::layout::{Position, Rect};
 
 /// The size limit for copying to the clipboard. Terminals drop longer escape sequences.
 const MAX_CLIPBOARD_BYTES: usize = 74_000;
+/// After a reload, Jupyter replays the last 1,000 pieces of output. A piece is at most a frame, or about 4 KiB of one.
+/// These two limits keep a full frame among them.
+const MAX_PARTIAL_FRAMES: usize = 200;
+const MAX_PARTIAL_BYTES: usize = 256 << 10;
+
+/// A writer that counts the bytes since the last full frame.
+struct Counted<W> {
+    writer: W,
+    bytes: usize,
+}
+
+impl<W: Write> Write for Counted<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let written = self.writer.write(bytes)?;
+        self.bytes = self.bytes.saturating_add(written);
+        Ok(written)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.writer.flush()
+    }
+}
 
 /// Draws frames by comparing each one with the terminal's current contents.
 pub struct Painter<W: Write> {
-    backend: CrosstermBackend<W>,
+    output: Counted<W>,
+    /// The escape sequences that precede every full frame.
+    modes: String,
+    /// Whether the terminal may be rebuilt from the end of the output alone.
+    is_replayed: bool,
+    /// The number of frames since the last full one.
+    partial_frames: usize,
     shown: Buffer,
     next: Buffer,
     cursor: Option<Position>,
@@ -29,12 +57,20 @@ impl<W: Write> Painter<W> {
     pub fn new(writer: W) -> Self {
         let nothing = Buffer::empty(Rect::ZERO);
         Self {
-            backend: CrosstermBackend::new(writer),
+            output: Counted { writer, bytes: 0 },
+            modes: String::new(),
+            is_replayed: false,
+            partial_frames: 0,
             shown: nothing.clone(),
             next: nothing,
             cursor: None,
             stale: true,
         }
+    }
+
+    /// Sends `modes` with every full frame. If `is_replayed` is set, also draws a full frame now and then.
+    pub(crate) fn restoring(self, modes: String, is_replayed: bool) -> Self {
+        Self { modes, is_replayed, ..self }
     }
 
     /// Makes the next frame redraw every cell.
@@ -57,31 +93,44 @@ impl<W: Write> Painter<W> {
             self.next.reset();
         }
         let cursor = view(&mut self.next);
-        let changes = self.shown.diff(&self.next);
+        let mut changes = self.shown.diff(&self.next);
         if !self.stale && changes.is_empty() && cursor == self.cursor {
             return Ok(false);
         }
-        queue!(self.backend, BeginSynchronizedUpdate)?;
+
+        if self.is_replayed && (self.partial_frames >= MAX_PARTIAL_FRAMES || self.output.bytes >= MAX_PARTIAL_BYTES) {
+            self.stale = true;
+            changes = Buffer::empty(area).diff(&self.next);
+        }
+
+        queue!(self.output, BeginSynchronizedUpdate)?;
         if self.stale {
-            queue!(self.backend, Hide, Clear(ClearType::All))?;
+            self.output.write_all(self.modes.as_bytes())?;
+            queue!(self.output, Hide, Clear(ClearType::All))?;
         } else if self.cursor.is_some() && !changes.is_empty() && cursor.is_none() {
-            queue!(self.backend, Hide)?;
+            queue!(self.output, Hide)?;
         }
         if !changes.is_empty() {
-            self.backend.draw(changes.into_iter())?;
+            CrosstermBackend::new(&mut self.output).draw(changes.into_iter())?;
         }
         match cursor {
             Some(at) => {
-                queue!(self.backend, MoveTo(at.x, at.y))?;
+                queue!(self.output, MoveTo(at.x, at.y))?;
                 if self.stale || self.cursor.is_none() {
-                    queue!(self.backend, Show)?;
+                    queue!(self.output, Show)?;
                 }
             }
-            None if self.cursor.is_some() => queue!(self.backend, Hide)?,
+            None if self.cursor.is_some() => queue!(self.output, Hide)?,
             None => {}
         }
-        queue!(self.backend, EndSynchronizedUpdate)?;
-        Write::flush(&mut self.backend)?;
+        queue!(self.output, EndSynchronizedUpdate)?;
+        self.output.flush()?;
+
+        self.partial_frames += 1;
+        if self.stale {
+            self.partial_frames = 0;
+            self.output.bytes = 0;
+        }
         std::mem::swap(&mut self.shown, &mut self.next);
         self.cursor = cursor;
         self.stale = false;
@@ -93,8 +142,8 @@ impl<W: Write> Painter<W> {
         if text.len() > MAX_CLIPBOARD_BYTES {
             return Ok(false);
         }
-        queue!(self.backend, CopyToClipboard::to_clipboard_from(text))?;
-        Write::flush(&mut self.backend)?;
+        queue!(self.output, CopyToClipboard::to_clipboard_from(text))?;
+        self.output.flush()?;
         Ok(true)
     }
 }
@@ -186,5 +235,21 @@ mod tests {
             })
             .unwrap();
         assert!(written.take().contains("hello"));
+    }
+
+    #[test]
+    fn replayed_output_repeats_modes_and_whole_screen() {
+        for (is_replayed, expected) in [(false, 1), (true, 6)] {
+            let written = CapturedOutput::default();
+            let mut painter = Painter::new(written.clone()).restoring("modes".into(), is_replayed);
+            for number in 0..1_100 {
+                let text = format!("hello {number}");
+                assert!(draw(&mut painter, &text, None));
+                assert!(!draw(&mut painter, &text, None), "an idle app writes nothing");
+            }
+
+            let output = written.take();
+            assert_eq!([output.matches("modes").count(), output.matches("hello").count()], [expected; 2]);
+        }
     }
 }

@@ -13,6 +13,7 @@ use ratatui::widgets::{Block, BorderType, Widget};
 
 use crate::action::{Action, Scope};
 use crate::graphics::Graphics;
+use crate::host::Host;
 use crate::keymap::Keymap;
 use crate::overflow::Overflow;
 use crate::text;
@@ -107,7 +108,6 @@ impl Glyphs {
 
 /// The settings and current time that determine how content is drawn.
 #[derive(Clone, Debug)]
-#[allow(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct RenderContext {
     /// The colours and text styles.
     pub theme: Theme,
@@ -119,8 +119,8 @@ pub struct RenderContext {
     pub graphics: Graphics,
     /// Whether to mark web links for the terminal.
     pub hyperlinks: bool,
-    /// Whether the program runs in Zellij, which takes keys such as ctrl-s.
-    pub in_zellij: bool,
+    /// What surrounds the app, and may take some of its keys.
+    pub host: Host,
     /// The user's time zone.
     pub zone: TimeZone,
     /// The cluster time of this frame, in Unix milliseconds. Views use this instead of reading a clock.
@@ -142,7 +142,7 @@ impl RenderContext {
             plain,
             graphics,
             hyperlinks: false,
-            in_zellij: false,
+            host: Host::Terminal,
             zone: TimeZone::UTC,
             now_ms: 0,
             is_for_sorting: false,
@@ -152,7 +152,7 @@ impl RenderContext {
 
     /// Returns a message such as `Press ctrl-s`, with keys that work in this terminal.
     pub fn key_hint(&self, message: &str) -> String {
-        if self.in_zellij { crate::multiplexer::with_second_keys(message) } else { message.to_owned() }
+        self.host.with_second_keys(message)
     }
 
     /// Formats a time in the user's zone, such as `Tue 1 Dec 23:59`. Distant dates show their year.

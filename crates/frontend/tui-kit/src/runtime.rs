@@ -15,6 +15,7 @@ use tokio::sync::{mpsc, watch};
 use crate::app::{App, Input};
 use crate::contrast::{Rgb, TerminalColours};
 use crate::demo::{DemoApp, Launcher};
+use crate::editor::Editor;
 use crate::program::{Feed, Incoming, KitAnswer, Program};
 use crate::screen::{Issued, KitWork, Work};
 use crate::tasks::Tasks;
@@ -260,7 +261,7 @@ impl<P: Program> EventLoop<P> {
                         self.app.update(Input::NotCopied, self.clock.now_ms());
                     }
                 }
-                Work::Kit(KitWork::Edit { .. } | KitWork::EditFile(..) | KitWork::Run(..)) => {
+                Work::Kit(kit_work) if needs_terminal(kit_work) => {
                     self.input = None;
                     self.terminal.release()?;
                 }
@@ -303,6 +304,15 @@ impl<P: Program> EventLoop<P> {
         // Abandon any saves that don't finish in time.
         let _ = tokio::time::timeout(SHUTDOWN_SAVE_TIMEOUT, saving).await;
         Ok(ExitReason::Signal(signal))
+    }
+}
+
+/// Returns true if the work hands the terminal to another program, until [`KitAnswer::Edited`] arrives.
+fn needs_terminal(work: &KitWork) -> bool {
+    match work {
+        KitWork::Edit { .. } | KitWork::Run(..) => true,
+        KitWork::EditFile(..) => !Editor::current().has_window(),
+        KitWork::List(_) | KitWork::Open(_) | KitWork::Copy(_) => false,
     }
 }
 

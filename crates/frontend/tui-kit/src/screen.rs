@@ -305,7 +305,8 @@ pub enum KitWork {
         /// The extension of the temporary file, such as `md`, so that the editor can detect the language.
         extension: String,
     },
-    /// Let the user edit a file in place, at a line counted from 1. The answer is [`KitAnswer::Edited`] with no text.
+    /// Let the user edit a file in place, at a line counted from 1. The answer is [`KitAnswer::Edited`] with no text,
+    /// or [`KitAnswer::Opened`] if the editor has its own window.
     EditFile(PathBuf, Option<u32>),
     /// Hand the terminal to another of Lectern's programs, given by its name and arguments. The answer is
     /// [`KitAnswer::Edited`] with no text.

@@ -9,6 +9,7 @@ use serde::Deserialize;
 
 use crate::action::Scope;
 use crate::graphics::Graphics;
+use crate::host::Host;
 use crate::keymap::Keymap;
 use crate::render_context::RenderContext;
 use crate::theme::ThemeName;
@@ -78,10 +79,8 @@ impl Settings {
         ctx.graphics = Graphics::detect(variable, has_colours)?;
         // Disable hyperlinks on the Linux console, which prints parts of their escape sequence as text.
         ctx.hyperlinks = !plain && !variable("TERM").starts_with("linux");
-        ctx.in_zellij = !variable("ZELLIJ").is_empty();
-        if ctx.in_zellij {
-            keymap.avoid_zellij_keys();
-        }
+        ctx.host = Host::current();
+        keymap.avoid_keys_of(ctx.host);
         Ok(Self { ctx, theme, keymap, mouse: file.mouse.unwrap_or(true) })
     }
 }

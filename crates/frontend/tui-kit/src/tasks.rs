@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use lectern_session::guest;
 use tokio::task::{AbortHandle, JoinSet};
 
+use crate::editor::Editor;
 use crate::program::{Feed, Incoming, KitAnswer, Program, Reply};
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Issued, KitWork, ScreenId, Work};
@@ -71,7 +72,13 @@ impl<P: Program> Tasks<P> {
                     external_programs::edit_for_screen(&dir, &text, &about, &extension).await
                 }
                 KitWork::EditFile(path, line) => {
-                    KitAnswer::Edited(external_programs::run_editor(&path, line).await.map(|()| String::new()))
+                    let editor = Editor::current();
+                    let result = editor.open(&path, line).await;
+                    if editor.has_window() {
+                        KitAnswer::Opened(result)
+                    } else {
+                        KitAnswer::Edited(result.map(|()| String::new()))
+                    }
                 }
                 KitWork::Run(program, arguments) => {
                     KitAnswer::Edited(external_programs::run_sibling(program, &arguments).await.map(|()| String::new()))

@@ -8,12 +8,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crossterm::cursor::{SetCursorStyle, Show};
 use crossterm::event::{DisableBracketedPaste, DisableMouseCapture, EnableBracketedPaste, EnableMouseCapture};
-use crossterm::execute;
 use crossterm::style::Print;
 use crossterm::terminal::{EnterAlternateScreen, LeaveAlternateScreen, disable_raw_mode, enable_raw_mode};
+use crossterm::{Command as _, execute};
 use lectern_platform::System;
 
+use crate::host::Host;
 use crate::painter::Painter;
+use crate::stale_replies::ATTRIBUTES_QUERY;
 use crate::terminal_input::COLOUR_QUERY;
 
 /// True while the terminal is in full-screen mode. The panic hook uses this to decide whether to restore the terminal.
@@ -44,7 +46,10 @@ impl Terminal {
     /// doesn't understand the query may print garbage, which the first frame clears.
     pub fn enter(mouse: bool, query_colours: bool) -> io::Result<Self> {
         restore_on_panic();
-        let mut terminal = Self { painter: Painter::new(BufWriter::new(io::stdout())), mouse };
+        let in_browser = Host::current() == Host::Browser;
+        let modes = modes(mouse, in_browser).map_err(io::Error::other)?;
+        let painter = Painter::new(BufWriter::new(io::stdout())).restoring(modes, in_browser);
+        let mut terminal = Self { painter, mouse };
         terminal.resume()?;
         // A Windows console would deliver the reply as typed keys.
         if query_colours && System::CURRENT.is_unix() {
@@ -64,6 +69,9 @@ impl Terminal {
         }
         if self.mouse {
             execute!(io::stdout(), EnableMouseCapture)?;
+        }
+        if Host::current() == Host::Browser && System::CURRENT.is_unix() {
+            execute!(io::stdout(), Print(ATTRIBUTES_QUERY))?;
         }
         self.painter.invalidate();
         Ok(())
@@ -86,6 +94,24 @@ impl Drop for Terminal {
         // Ignore errors: a disconnected terminal doesn't need restoring.
         let _ = restore();
     }
+}
+
+/// Returns the escape sequences that restore the modes of a terminal that has lost them, as a reloaded tab has.
+fn modes(mouse: bool, in_browser: bool) -> Result<String, std::fmt::Error> {
+    let mut modes = String::new();
+    if !System::CURRENT.is_unix() {
+        return Ok(modes);
+    }
+
+    // Other terminals may forget the shell's cursor if they enter twice.
+    if in_browser {
+        EnterAlternateScreen.write_ansi(&mut modes)?;
+    }
+    EnableBracketedPaste.write_ansi(&mut modes)?;
+    if mouse {
+        EnableMouseCapture.write_ansi(&mut modes)?;
+    }
+    Ok(modes)
 }
 
 fn restore() -> io::Result<()> {

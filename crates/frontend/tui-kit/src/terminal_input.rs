@@ -15,6 +15,8 @@ use tokio_stream::{Stream, StreamExt as _};
 use crate::console_keys::ConsoleKeys;
 use crate::contrast::Rgb;
 use crate::escape_sequences::{ESCAPE_TIMEOUT, EscapeSequences};
+use crate::host::Host;
+use crate::stale_replies::StaleReplies;
 
 /// Queries the terminal's foreground and background colours. Terminals that don't support the query don't reply.
 pub(crate) const COLOUR_QUERY: &str = "\x1b]10;?\x07\x1b]11;?\x07";
@@ -38,6 +40,8 @@ pub(crate) enum Received {
 /// A stream of terminal events that recognizes colour reports.
 pub(crate) struct TerminalInput<S = EventStream> {
     events: S,
+    /// `None` outside a browser.
+    stale_replies: Option<StaleReplies>,
     sequences: EscapeSequences,
     /// Events that `sequences` has passed on, and that may still belong to a colour report.
     rejoined: VecDeque<Event>,
@@ -55,7 +59,8 @@ pub(crate) struct TerminalInput<S = EventStream> {
 impl TerminalInput {
     /// Starts reading events from the terminal.
     pub(crate) fn new() -> Self {
-        Self::from_stream(EventStream::new(), System::CURRENT)
+        let stale_replies = (Host::current() == Host::Browser).then(StaleReplies::default);
+        Self { stale_replies, ..Self::from_stream(EventStream::new(), System::CURRENT) }
     }
 }
 
@@ -64,6 +69,7 @@ impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
         let console = (system == System::Windows).then(ConsoleKeys::default);
         Self {
             events,
+            stale_replies: None,
             sequences: EscapeSequences::default(),
             rejoined: VecDeque::new(),
             held: Vec::new(),
@@ -105,15 +111,29 @@ impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
                 None => Ok(self.events.next().await),
             };
             match event {
-                Ok(Some(Ok(event))) => self.sequences.push(event, &mut self.rejoined),
+                Ok(Some(Ok(event))) => {
+                    let events = match &mut self.stale_replies {
+                        Some(replies) => replies.push(event),
+                        None => vec![event],
+                    };
+                    self.rejoin(events);
+                }
                 Ok(Some(Err(error))) => return Some(Err(error)),
                 Ok(None) => return None,
                 Err(_) => {
                     self.release();
+                    let events = self.stale_replies.as_mut().map(StaleReplies::flush).unwrap_or_default();
+                    self.rejoin(events);
                     self.sequences.flush(&mut self.rejoined);
                 }
             }
             self.last_event_at = Instant::now();
+        }
+    }
+
+    fn rejoin(&mut self, events: Vec<Event>) {
+        for event in events {
+            self.sequences.push(event, &mut self.rejoined);
         }
     }
 
@@ -122,7 +142,8 @@ impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
         if self.sequences.is_waiting() {
             return Some(ESCAPE_TIMEOUT);
         }
-        (!self.held.is_empty()).then_some(REPORT_CHAR_TIMEOUT)
+        let is_waiting = !self.held.is_empty() || self.stale_replies.as_ref().is_some_and(StaleReplies::is_waiting);
+        is_waiting.then_some(REPORT_CHAR_TIMEOUT)
     }
 
     /// Processes one event. Returns a colour report if this event completes one.
@@ -273,5 +294,18 @@ mod tests {
         let keys = tokio_stream::iter(typed("\x1b]").into_iter().map(Ok)).chain(tokio_stream::pending());
         let mut input = TerminalInput::from_stream(keys, System::Linux);
         assert!(matches!(input.next().await, Some(Ok(Received::Event(Event::Key(_))))));
+    }
+
+    /// The `q` in the cursor's shape would quit the app.
+    #[tokio::test]
+    async fn replies_to_vim_are_not_typed() {
+        let keys = typed("0;276;0c\x1bP1$r2 q\x1b\\j0");
+        let keys = tokio_stream::iter(keys.into_iter().map(Ok)).chain(tokio_stream::pending());
+        let mut input = TerminalInput::from_stream(keys, System::Linux);
+        input.stale_replies = Some(StaleReplies::default());
+
+        for expected in typed("j0") {
+            assert!(matches!(input.next().await, Some(Ok(Received::Event(event))) if event == expected));
+        }
     }
 }

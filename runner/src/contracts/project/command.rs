@@ -11,7 +11,7 @@ use ulid::Ulid;
 
 use crate::check::{Step, Workspace, describe_failure};
 use crate::contracts::formats::without_escapes;
-use crate::contracts::reports::{Damage, Format, Reading, Run, prove};
+use crate::contracts::reports::{Damage, Format, Reading, Run, other_words, prove, unittest};
 use crate::contracts::unit_tests::DIRECTORY;
 use crate::safe_folder::Folder;
 use crate::{LimitReached, Limits};
@@ -68,12 +68,22 @@ impl Commands<'_> {
         let mut ended = self.start(&format!("{LINE_BUFFERING}\n{script}"), &reports, only, limits)?;
         if self.project.edition >= Edition::V0_7 {
             ended.output = prove::without_file_verdicts(&ended.output);
+            ended.output = unittest::with_short_names(&ended.output);
         }
 
         let files = self.reports(&reports, began)?;
         let command = self.project.short_command();
         let run = Run { command, files: &files, output: &ended.output, failure: ended.failure.as_deref() };
         let mut reading = Reading::of(&run, expected);
+        if self.project.edition >= Edition::V0_7 {
+            let is_one_pass = reading.format == Format::ExitCode && reading.tests.iter().all(|test| test.score > 0);
+            let other = match expected {
+                Some(expected) => other_words::read(&ended.output, expected, ended.failure.is_none()),
+                None if is_one_pass && self.project.scripts.single.is_empty() => other_words::define(&ended.output),
+                None => None,
+            };
+            reading = other.unwrap_or(reading);
+        }
         if ended.is_cut && (reading.format != Format::Report || files.is_empty()) {
             reading.damage = Some(Damage::Truncated);
         }

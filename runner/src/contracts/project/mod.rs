@@ -1,12 +1,15 @@
 //! Runs a project's own test command, and scores its results by the tests of the solution's run.
 
 mod command;
+mod doubts;
+pub(crate) mod pass_marks;
 mod placement;
 mod reruns;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use lectern_bundle::edition::Edition;
 use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::project::Project;
 use lectern_bundle::test_files::{file_name, name_some};
@@ -31,6 +34,31 @@ const BUILD_MEMORY: u64 = 2 << 30;
 /// The number of failures outside the expected tests that a student sees.
 const MAX_OTHER_FAILURES: usize = 3;
 const MAX_LOG_BYTES: usize = 4_000;
+/// The output that is quoted with unreadable results. The server keeps 500 bytes of the whole reason.
+const MAX_QUOTED_BYTES: usize = 280;
+/// What a signal or an uncaught exception leaves in the output.
+const CRASH_SIGNS: [&str; 7] = [
+    "Segmentation fault",
+    "Floating point exception",
+    "Illegal instruction",
+    "Aborted",
+    "AddressSanitizer",
+    "Traceback (most recent call last)",
+    "Exception in thread",
+];
+/// What build tools print if a manifest asks for a later version of them.
+const OLD_TOOL_SIGNS: [&str; 8] = [
+    "invalid go version",
+    "requires go >=",
+    "module requires Go",
+    "requires rustc",
+    "version of Cargo",
+    "lock file version",
+    "or higher is required",
+    "invalid target release",
+];
+const OLD_TOOL: &str = "The project needs a newer tool than this machine has. Name an --image that has it, or lower the \
+                        version in the project's manifest.";
 
 /// Returns the shell commands that name the programs which the project needs.
 pub(crate) fn commands(project: &Project) -> Vec<String> {
@@ -59,6 +87,9 @@ pub(crate) fn check(workspace: &Workspace, project: &Project) -> Result<Outcome>
     if is_built {
         reruns::go_past_failures(commands, &mut ended, &mut reading, expected)?;
         reruns::complete(commands, &ended, &mut reading, expected)?;
+    }
+    if project.edition >= Edition::V0_7 {
+        doubts::weigh(commands, &ended, &mut reading, expected);
     }
     // An endless loop that prints has reached a limit, and that is a result.
     if let Some(damage) = reading.damage.filter(|_| ended.limit_reached.is_none()) {
@@ -89,24 +120,44 @@ fn has_started(ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> bo
         return true;
     }
 
+    // Stub code can also crash a driver that exits with 0 for any wrong answer.
+    let is_by_exit_code = reading.format == Format::ExitCode && !reading.tests.is_empty();
+    if is_by_exit_code && is_only_crash(&ended.output) {
+        return false;
+    }
+
     let has_run = !is_from_tool || reading.tests.iter().any(|test| test.status == Status::Passed);
     has_run && ended.limit_reached.is_none() && !shows_failed_build(&ended.output)
+}
+
+/// Returns true if a program has crashed before any check failed.
+fn is_only_crash(output: &str) -> bool {
+    let lower = output.to_lowercase();
+    CRASH_SIGNS.iter().any(|sign| output.contains(sign)) && !lower.contains("assert") && !output.contains("FAIL")
 }
 
 fn unreadable(damage: Damage, ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> Outcome {
     let reason = match damage {
         Damage::Garbled => "Some results are garbled, probably by output of the code.",
         Damage::Truncated => "Some results are lost, because the code prints more than 1 MiB.",
+        Damage::Unfinished => "The code seems to exit before the tests have finished.",
     };
 
     let passed: Vec<Test> = reading.tests.iter().filter(|test| test.status == Status::Passed).cloned().collect();
     let others: Vec<&str> = reruns::missing(&passed, expected).iter().map(|(test, _)| test.name.as_str()).collect();
+    let rest = if others.is_empty() {
+        "Another line reports a failure".into()
+    } else {
+        format!("Failed or unreadable: {}", name_some(&others))
+    };
+
+    let log = ended.output.trim();
+    let end = &log[log.ceil_char_boundary(log.len().saturating_sub(MAX_QUOTED_BYTES))..];
+    let quote = if end.is_empty() { "It printed nothing.".into() } else { format!("The output ends with:\n{end}") };
     let output = format!(
-        "{} of {} passed. Failed or unreadable: {}.\n{}",
+        "{} of {} passed. {rest}.\n{quote}",
         expected.0.len() - others.len(),
-        lectern_text::count(expected.0.len(), "test", "tests"),
-        name_some(&others),
-        describe(ended)
+        lectern_text::count(expected.0.len(), "test", "tests")
     );
     Outcome::Unreadable { reason: reason.into(), output }
 }
@@ -141,6 +192,11 @@ fn record(project: &Project, ended: &Ended, mut reading: Reading) -> Outcome {
     if ended.is_cut && !matches!(reading.format, Format::Report | Format::ExitCode) {
         let reason = "The tests print more than 1 MiB, so some results are lost. Print less, or write JUnit XML.";
         return Outcome::Failed { reason: reason.into(), output: String::new() };
+    }
+
+    let is_any_passed = reading.tests.iter().any(|test| test.status == Status::Passed);
+    if ended.failure.is_some() && !is_any_passed && OLD_TOOL_SIGNS.iter().any(|sign| ended.output.contains(sign)) {
+        return Outcome::Failed { reason: format!("{OLD_TOOL}\n{}", describe(ended)), output: String::new() };
     }
 
     // make and a shell's `&&` stop at the first program that fails.

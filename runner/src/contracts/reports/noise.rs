@@ -2,7 +2,7 @@
 //!
 //! This looks only for the tests of the solution's run, so it never changes which tests there are.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::verdicts::is_summary;
 use crate::Status;
@@ -103,6 +103,29 @@ fn last_word(line: &str) -> Option<(Status, bool)> {
     }
     let is_negated = before.ends_with("NOT") || before.ends_with("N'T");
     Some((super::status(PASSED.contains(&word) && !is_negated), is_clear))
+}
+
+/// Splits a line such as `push: PASS` before its last word, if that word says that something has passed.
+pub(crate) fn split_pass_word(line: &str) -> Option<(&str, &str)> {
+    let line = line.trim_end_matches([' ', '!', ']']);
+    let line = line.strip_suffix('.').unwrap_or(line);
+    if last_word(line)?.0 != Status::Passed {
+        return None;
+    }
+
+    let capitals = line.to_ascii_uppercase();
+    let word = PASSED.into_iter().find(|word| capitals.ends_with(word))?;
+    Some(line.split_at(line.len() - word.len()))
+}
+
+/// Removes each word for passing that ends a line, unless it is among the tests' `own` words.
+pub(super) fn without_other_pass_words(output: &str, own: &BTreeSet<&str>) -> String {
+    let mut kept = String::new();
+    for line in output.lines() {
+        let other = split_pass_word(line).filter(|(_, word)| !own.contains(word) && !reports_failure(line));
+        kept.extend([other.map_or(line, |(before, _)| before), "\n"]);
+    }
+    kept
 }
 
 /// Starts a new line at each expected TAP result that follows other output.

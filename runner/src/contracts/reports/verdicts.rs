@@ -6,8 +6,9 @@ use fancy_regex::{Captures, Regex};
 
 use super::noise::{self, Finding, Names};
 use super::reading::{Damage, Format, Reading};
-use super::{POINT, status};
+use super::{POINT, other_words, status};
 use crate::Test;
+use crate::contracts::c::reports_failure;
 
 const MAX_LINE_BYTES: usize = 500;
 const VERDICT: &str = r"(?:(?<passed>(?i:passed)|PASS|OK|ok|[✓✔])|(?i:failed)|FAIL|[✗✘✕])";
@@ -96,7 +97,7 @@ pub(super) fn read(output: &str, expected: &Names, has_succeeded: bool) -> Readi
         } else if let Some((name, is_passed)) = result {
             tests.push(Test::new(name, POINT, status(is_passed), if is_passed { "" } else { end }));
             is_in_failure = !is_passed;
-            may_be_noise = expected.contains_key(name) && text.contains("...");
+            may_be_noise = expected.contains_key(name) && (text.contains("...") || text.starts_with(name));
         } else if may_be_noise && contradicts_last(text, &tests) {
             tests.pop();
             damage = Some(Damage::Garbled);
@@ -139,7 +140,9 @@ fn add_announced<'a>(
             Finding::Garbled => reading.damage = Some(Damage::Garbled),
             Finding::Result(status) => {
                 *count -= 1;
-                reading.tests.push(Test::new(test.name, POINT, status, format!("{}{}", test.name, test.lines[0])));
+                let verdict = test.lines.iter().position(|line| reports_failure(line)).unwrap_or(0);
+                let output = format!("{}{}", test.name, test.lines[..=verdict].join("\n"));
+                reading.tests.push(Test::new(test.name, POINT, status, output));
             }
         }
     }
@@ -161,8 +164,9 @@ pub(crate) fn explanations(output: &str) -> String {
     let mut lines = Vec::new();
     let mut has_more = false;
     for line in output.lines().filter(|line| !line.trim().is_empty() && !line.starts_with("make: ")) {
-        let result = parse(noise::tail(line.trim(), MAX_LINE_BYTES));
-        has_more |= result.is_none() && !is_summary(line);
+        let end = noise::tail(line.trim(), MAX_LINE_BYTES);
+        let result = parse(end).or_else(|| other_words::parse(end).map(|(name, _)| (name, true)));
+        has_more |= result.is_none() && !is_summary(line) && !matches!(line.trim(), "FAIL" | "FAILED");
         if result.is_none_or(|(_, is_passed)| !is_passed) {
             lines.push(line);
         }

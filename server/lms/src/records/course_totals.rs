@@ -40,10 +40,13 @@ impl Ledger {
     }
 
     pub(crate) fn of(course: StoredOutline) -> Self {
-        let (rules, plan) = {
+        let (mut rules, plan) = {
             let outline = course.outline();
             (CourseRules::of(&course.policy, &outline), outline.plan())
         };
+        // Commands record totals, so older nodes must produce the same bytes.
+        rules.checks_each_excuse = course.is_v0_7;
+
         let StoredOutline { policy, groups, mut assignments, edition, is_v0_5, .. } = course;
         assignments.retain(assignment::is_published);
         Self { assignments, groups, policy, rules, edition, is_v0_5, plan }

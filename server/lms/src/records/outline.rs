@@ -23,6 +23,8 @@ pub(crate) struct StoredOutline {
     pub edition: Edition,
     /// Whether the cluster has reached [`levels::V0_5`].
     pub is_v0_5: bool,
+    /// Whether the cluster has reached [`levels::V0_7`].
+    pub is_v0_7: bool,
 }
 
 impl StoredOutline {
@@ -43,6 +45,7 @@ impl StoredOutline {
             assignments,
             bindings: record.bindings,
             is_v0_5: store.is_at_least(levels::V0_5)?,
+            is_v0_7: store.is_at_least(levels::V0_7)?,
             edition: if is_old { Edition::Level10 } else { Edition::Current },
         };
         // After an upgrade, a job stores the bindings. Until it has run, reads must already give the same grades.

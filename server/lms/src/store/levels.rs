@@ -11,6 +11,7 @@
 //! each other. Of the commands that ran before that raise, this release can replay those that created accounts and
 //! courses (`is_replayable`). It can't replay commands that added anything to those courses.
 
+use lectern_grading::quiz::has_practice_settings;
 use lectern_proto::Release;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
@@ -168,6 +169,9 @@ pub fn required_level(body: &Body) -> u32 {
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::EndQuizAttempts(request) if request.no_more_attempts => V0_7,
+        Body::CreateItems(request) if request.items.iter().any(has_practice_settings) => V0_7,
+        Body::UpdateItem(request) if request.content.as_ref().is_some_and(has_practice_settings) => V0_7,
+        Body::ReleaseItems(request) if request.approve => V0_7,
         Body::ExtendForOutage(request) if request.extension.as_ref().is_some_and(|it| it.ended_at_ms.is_some()) => V0_7,
         Body::ChangeGrades(v1::ChangeGradesRequest { what: Some(What::Rule(rule)), .. })
             if !rule.section.is_empty() || matches!(rule.how, Some(How::LikeClass(_))) =>

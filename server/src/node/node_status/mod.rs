@@ -54,6 +54,7 @@ pub(crate) struct ReplicaView {
 }
 
 #[derive(Default)]
+#[allow(clippy::struct_excessive_bools, reason = "the observations are independent")]
 struct Peer {
     /// The peer's details. They come from the roster until the peer completes a handshake.
     member: Member,
@@ -65,6 +66,8 @@ struct Peer {
     clock_offset_ms: Option<i64>,
     /// True if this node can't reach the peer's client address.
     client_unreachable: bool,
+    /// True if only this node's small packets reach the peer.
+    large_packets_lost: bool,
     notice: String,
     /// Where the peer's history ended in its last handshake. Only reported if it differs from this node's.
     history: Option<OtherHistory>,
@@ -302,6 +305,23 @@ impl StatusBoard {
                 known.last_contact = Some(Instant::now());
             }
         });
+    }
+
+    /// Returns true if this node's streams to the peer are open.
+    pub(crate) fn is_peer_connected(&self, peer: NodeId) -> bool {
+        self.lock().peers.get(&peer).is_some_and(|known| known.connected)
+    }
+
+    /// Records whether this node's full-size packets to a peer get lost.
+    pub(crate) fn set_large_packets_lost(&self, peer: NodeId, are_lost: bool) {
+        if self.lock().peers.get(&peer).is_none_or(|known| known.large_packets_lost == are_lost) {
+            return;
+        }
+
+        if are_lost {
+            tracing::warn!(peer, "full-size packets don't reach a peer; check the network's MTU");
+        }
+        self.update_peer(peer, |known| known.large_packets_lost = are_lost);
     }
 
     /// Records a notice about a peer for operators.

@@ -122,6 +122,7 @@ fn peer_status(id: NodeId, peer: &Peer, replica: &ReplicaView) -> NodeStatus {
         last_contact_ms: peer.last_contact.map(milliseconds_since),
         reachable: peer.connected,
         client_unreachable: peer.connected && peer.client_unreachable,
+        large_packets_lost: peer.connected && peer.large_packets_lost,
         match_index: replica.matched.iter().find(|(node, _)| *node == id).map_or(0, |(_, matched)| *matched),
         clock_offset_seconds: peer.clock_offset_ms.map(seconds),
         version: peer.member.version.clone(),

@@ -111,6 +111,8 @@ impl Author {
             let report = message!(CheckReport { score: tests[0].score + tests[1].score, max_score: 20 * POINT, tests });
             let request = if self.dice.chance(5) {
                 message!(ReportCheckRequest { failure: "no disk" })
+            } else if self.dice.split("unreadable").chance(5) {
+                message!(ReportCheckRequest { failure: "the results are cut off", unreadable: true })
             } else {
                 message!(ReportCheckRequest { report })
             };

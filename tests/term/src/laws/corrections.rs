@@ -1,7 +1,10 @@
 //! Checks that a corrected score does what its grader expects, or that a warning says otherwise. These checks have no
 //! exceptions.
 
+use lectern_grading::curve::CENT;
+use lectern_lms::Table;
 use lectern_proto::POINT;
+use lectern_proto::internal::v1::QuizAttemptRecord;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{KeepScore, ScoreWarningKind as Kind};
 
@@ -75,13 +78,22 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let body: Body = command!(SetMarks { assignment, user, attempt, marks });
     let new = term.with(body.clone())?.grade(cell)?;
 
+    // A quiz shares the points of a dropped question among the others.
+    let answers = term.records_of::<QuizAttemptRecord>(Table::QuizAttempts, cell);
+    let questions = answers.iter().filter(|it| it.attempt == attempt).flat_map(|it| &it.questions);
+    let dropped: i64 = questions.filter(|it| it.dropped).map(|it| it.points).sum();
+    let expected = step + step * dropped / marking.points_possible.max(1);
+
     let moved = new.raw() - old.raw();
-    let is_share = moved.signum() == step.signum() && moved.abs() < POINT;
+    let is_share = moved.signum() == step.signum() && moved.abs() < expected.abs();
     let is_warned = || {
         let warning = term.warning_for(INSTRUCTOR, &client::complete(term, INSTRUCTOR, body), cell);
         warning.is_some_and(|it| it.before.is_some_and(|before| before.score == old.score))
     };
-    let holds = moved == step || (is_share && is_averaged(term, cell)) || is_warned();
+    // A typed score hides nothing if the new marks add up to it.
+    let total = marking.marks.iter().map(|it| it.points).sum::<i64>() + marking.other_points + marking.adjustment;
+    let is_total = moved == 0 && new.raw() == total + step;
+    let holds = is_total || (moved - expected).abs() < CENT || (is_share && is_averaged(term, cell)) || is_warned();
     judge.expect(holds, &format!("{:?}", old.origin), (cell, step, old, new));
     Some(())
 }

@@ -11,6 +11,7 @@ use crate::book::{Cell, Grade, Origin};
 use crate::class::{DAY_MS, INSTRUCTOR, SECTIONS, TEAM_SET};
 use crate::client;
 use crate::term::Term;
+use crate::warnings::Suspect;
 
 pub(super) const CHECKS: &[Check] = &[
     Check::always(60, "recalculating finds nothing to do", recalculating),
@@ -51,15 +52,20 @@ fn recalculating(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         return None;
     }
     let kind = if event.was_busy { "overtaken jobs" } else { event.step.name() };
-    judge.same_scores(kind, &event.after, &fresh);
+    // Only the term that nobody has recalculated can be wrong.
+    judge.suspect = Suspect::Second;
+    judge.same_scores(kind, &fresh, &event.after);
     let unmarked = event
         .after
         .differences(&fresh)
         .into_iter()
         .find(|it| it.old.zip(it.new).is_some_and(|(old, new)| new.frozen && !old.frozen));
     if let Some(change) = unmarked {
-        // Only the term that nobody has recalculated matters.
-        judge.about(change.cell, [&event.after, &event.after]);
+        // The missing mark hides a wrong score only if the rules give another one.
+        let thawed = event.after.thawed()?;
+        let is_wrong = thawed.differences(&event.after).iter().any(|it| it.cell == change.cell && it.changes_score());
+        let cells = if is_wrong { vec![change.cell] } else { Vec::new() };
+        judge.subject = Some(super::Subject::Scores(cells, [thawed, event.after.clone()]));
     }
     judge.expect(unmarked.is_none(), &format!("{kind}, not marked as frozen"), unmarked);
     Some(())

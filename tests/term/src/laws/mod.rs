@@ -31,13 +31,13 @@ use clap::ValueEnum;
 use lectern_proto::internal::v1::command::Body;
 
 use crate::book::Cell;
-use crate::class::Name;
+use crate::class::{Name, STUDENTS};
 use crate::client;
 use crate::dice::Dice;
 use crate::run::{Options, Report};
 use crate::story::Step;
 use crate::term::{Answer, Term};
-use crate::warnings::Harm;
+use crate::warnings::{Harm, Suspect};
 
 pub(crate) use origin::Given;
 
@@ -130,6 +130,8 @@ pub(crate) struct Judge<'a> {
     violations: &'a mut Vec<Violation>,
     /// What the next comparison is about. Without it, a violation counts as a silent change of a score.
     subject: Option<Subject>,
+    /// Which of two compared terms needs a warning.
+    suspect: Suspect,
 }
 
 /// What a comparison is about, with the terms that it compares.
@@ -139,10 +141,14 @@ enum Subject {
 }
 
 impl Subject {
-    fn harm(&self) -> Harm {
+    fn harm(&self, suspect: Suspect) -> Harm {
         let worst = match self {
-            Self::Scores(cells, terms) => cells.iter().map(|cell| Harm::of_score(*cell, terms.each_ref())).max(),
-            Self::Totals(users, terms) => users.iter().map(|user| Harm::of_total(user, terms.each_ref())).max(),
+            Self::Scores(cells, terms) => {
+                cells.iter().map(|cell| Harm::of_score(*cell, terms.each_ref(), suspect)).max()
+            }
+            Self::Totals(users, terms) => {
+                users.iter().map(|user| Harm::of_total(user, terms.each_ref(), suspect)).max()
+            }
         };
         worst.unwrap_or(Harm::NoScore)
     }
@@ -213,9 +219,18 @@ pub(crate) fn check(event: &Event<'_>, options: Options, is_thorough: bool, repo
     for (law, check) in checks().filter(|(law, check)| applies(*law) && (has_effect || !check.needs_effect)) {
         let mut dice = Dice(event.step.seed.into()).split(check.claim);
         if dice.chance(check.percent) || is_thorough {
+            let suspect = if law == Law::EqualRoutes { Suspect::Either } else { Suspect::Second };
             (check.compare)(
                 event,
-                &mut Judge { dice, law, claim: check.claim, report, violations: &mut violations, subject: None },
+                &mut Judge {
+                    dice,
+                    law,
+                    claim: check.claim,
+                    report,
+                    violations: &mut violations,
+                    subject: None,
+                    suspect,
+                },
             );
         }
     }
@@ -223,7 +238,7 @@ pub(crate) fn check(event: &Event<'_>, options: Options, is_thorough: bool, repo
 }
 
 impl Judge<'_> {
-    /// Says that the next comparison is about one score in two terms.
+    /// Says that the next comparison is about one score in two terms. The expected score comes first.
     pub fn about(&mut self, cell: Cell, terms: [&Term; 2]) -> &mut Self {
         self.subject = Some(Subject::Scores(vec![cell], terms.map(Term::clone)));
         self
@@ -236,23 +251,29 @@ impl Judge<'_> {
     }
 
     /// Says that the next comparison is about whatever differs between two terms: scores, or else course grades.
-    fn about_differences(&mut self, [left, right]: [&Term; 2]) {
+    /// Only the differences of the `students` count.
+    fn about_differences(&mut self, [left, right]: [&Term; 2], students: &[Name]) {
         let terms = [left.clone(), right.clone()];
-        let cells: Vec<Cell> =
-            left.differences(right).iter().filter(|it| it.changes_score()).map(|it| it.cell).collect();
+        let cells: Vec<Cell> = left
+            .differences(right)
+            .iter()
+            .filter(|it| it.changes_score() && students.contains(&it.cell.user))
+            .map(|it| it.cell)
+            .collect();
         if !cells.is_empty() {
             self.subject = Some(Subject::Scores(cells, terms));
             return;
         }
 
-        let users = left.students().into_iter().filter(|user| left.total(user) != right.total(user));
+        let users =
+            left.students().into_iter().filter(|user| students.contains(user) && left.total(user) != right.total(user));
         self.subject = Some(Subject::Totals(users.map(String::from).collect(), terms));
     }
 
     /// Like [`Self::expect`], about the differences between two terms. It looks for them only after a violation.
     pub fn expect_of(&mut self, terms: [&Term; 2], holds: bool, kind: &str, detail: impl Debug) {
         if !holds {
-            self.about_differences(terms);
+            self.about_differences(terms, &STUDENTS);
         }
         self.expect(holds, kind, detail);
     }
@@ -263,7 +284,7 @@ impl Judge<'_> {
         let subject = self.subject.take();
         if !holds {
             let unknown = if self.law.is_about_scores() { Harm::Silent } else { Harm::NoScore };
-            let harm = subject.map_or(unknown, |subject| subject.harm());
+            let harm = subject.map_or(unknown, |subject| subject.harm(self.suspect));
             let title = format!("{}: {} ({kind}) [{harm}]", self.law, self.claim);
             let detail = format!("{detail:?}").replace(['"', '\\'], "").chars().take(600).collect();
             self.violations.push(Violation { law: Some(self.law), title, detail, harm });

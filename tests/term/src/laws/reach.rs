@@ -138,7 +138,10 @@ fn stays_within_reach(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, after
                     && (&before.teammates(user) | &after.teammates(user)).into_iter().any(is_within),
                 "a team shares its work, dates and score, even across sections",
             );
-        judge.expect_of([before, after], is_allowed, &kind, (who, user, tables));
+        if !is_allowed {
+            judge.about_differences([before, after], &[user]);
+        }
+        judge.expect(is_allowed, &kind, (who, user, tables));
     }
     Some(())
 }

@@ -61,9 +61,9 @@ fn overtaking(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_score = matches!(step.body, Body::SetGrade(_) | Body::SetMarks(_));
     let cell = event.cell().filter(|_| is_score && event.was_busy && event.answer.is_ok())?;
     (client::counted(&event.unsettled, cell) == client::counted(&event.before, cell)).then_some(())?;
-    let [waited, hurried] =
-        [&event.before.after_step(step)?, &event.after].map(|it| it.grade(cell).map(|it| it.entered));
-    judge.equal(step.name(), cell, &waited, &hurried);
+    let terms = [&event.before.after_step(step)?, &event.after];
+    let [waited, hurried] = terms.map(|it| it.grade(cell).map(|it| it.entered));
+    judge.about(cell, terms).equal(step.name(), cell, &waited, &hurried);
     Some(())
 }
 
@@ -170,7 +170,7 @@ fn undo_under_new_rule(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     for (&cell, old) in event.before.book().grades.iter().filter(|(cell, _)| cell.assignment == assignment) {
         if old.origin == Origin::Tests && !old.frozen && event.before.attempts(cell).len() == 1 {
             let [one, other] = [&first, &last].map(|term| term.grade(cell).map(|it| it.score));
-            judge.about(cell, [&first, &last]).equal("score", cell, &one, &other);
+            judge.about(cell, [&last, &first]).equal("score", cell, &one, &other);
         }
     }
     Some(())

@@ -102,6 +102,7 @@ impl State {
         match path {
             "/lectern.v1.FileService/Download" => Ok(vec![encode(&self.download(caller, &decode(request))?)]),
             "/lectern.v1.GradeService/ExportGradebook" => Ok(vec![encode(&self.export(caller, &decode(request))?)]),
+            "/lectern.v1.TutorService/DraftItems" => Ok(vec![encode(&super::workers::draft(&decode(request)))]),
             "/lectern.v1.TutorService/Ask" => Ok(self.ask_tutor(caller, decode(request))?.iter().map(encode).collect()),
             _ => Ok(vec![self.unary(path, caller, request)?]),
         }

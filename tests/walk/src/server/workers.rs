@@ -108,6 +108,21 @@ impl State {
     }
 }
 
+/// Returns a question of the requested difficulty, whose feedback is too long for a small screen.
+pub(super) fn draft(request: &v1::DraftItemsRequest) -> v1::DraftedItem {
+    let option = |text: &str, right| v1::ItemOption { text: text.into(), right, ..Default::default() };
+    let item = v1::ItemContent {
+        kind: v1::ItemKind::Choice.into(),
+        prompt: "When does a loop end?".into(),
+        options: vec![option("When its condition is false", true), option("Never", false)],
+        difficulty: request.difficulty,
+        points: POINT,
+        feedback: "- The condition is tested first.\n".repeat(20),
+        ..Default::default()
+    };
+    v1::DraftedItem { item: Some(item), on_passage: !request.passage.is_empty() }
+}
+
 /// Returns a result in which the first of the class's two tests fails.
 fn report(with_trace: bool) -> v1::CheckReport {
     let test = |name: &str| v1::TestResult {

@@ -158,9 +158,12 @@ impl<P: Simulated> Walk<'_, P> {
 
     /// Tries redo first, because the key may have chosen undo in the menu.
     fn undo_restores(&mut self, word: &str) -> bool {
-        ["alt-r", "f2"].into_iter().any(|key| {
+        for key in ["alt-r", "f2"] {
             self.user.press(key);
-            self.user.screen().contains(word)
-        })
+            if self.user.screen().contains(word) {
+                return true;
+            }
+        }
+        false
     }
 }

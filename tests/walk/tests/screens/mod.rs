@@ -9,6 +9,7 @@ mod late_rules;
 mod materials;
 mod outages;
 mod policy;
+mod practice;
 mod previews;
 mod proctoring;
 mod roles;

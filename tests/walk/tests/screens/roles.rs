@@ -135,3 +135,18 @@ fn task_of_posting_selects_the_unposted_grade() {
 
     ines.assert_shows("▸ Name of dan");
 }
+
+#[test]
+fn only_the_instructor_is_offered_a_regrade() {
+    for (username, expected) in [("ines", "regrade by the new key"), ("tom", "Ask an instructor to regrade quiz")] {
+        let server = class();
+        let mut user = on_assignment(&server, username, "essay");
+        user.choose("Show the question bank");
+        user.press("down down e");
+        fill(&mut user, "Right answer", "4");
+        user.press("ctrl-s");
+
+        user.assert_shows(expected);
+        user.assert_hides("NOT saved");
+    }
+}

@@ -29,3 +29,21 @@ fn grading_screen_asks_before_lowering() {
     ines.press("9 ctrl-s");
     assert_eq!(essay_score(&server), 9, "a higher score needs no question");
 }
+
+#[test]
+fn gradebook_asks_before_an_excuse_hides_a_score() {
+    let server = class();
+    let mut ines = Staff::open(&server, "ines");
+    ines.choose("cs1");
+    ines.press("6");
+    select(&mut ines, "cleo");
+    ines.press("e");
+    for key in ["left"; 15].into_iter().chain(["right"; 15]) {
+        if !ines.screen().contains("essay (of") {
+            ines.press(key);
+        }
+    }
+
+    ines.press("e x enter");
+    ines.assert_shows("the score of 6 no longer counts");
+}

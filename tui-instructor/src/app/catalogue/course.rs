@@ -27,7 +27,9 @@ use crate::grading::regrades::screen::Regrades;
 use crate::home::keys::{COPY_COURSE, REQUESTS, THREADS};
 use crate::messages::tutor;
 use crate::messages::tutor::keys::{PREVIEW, STUCK_SCOPE};
-use crate::quizzes::bank::keys::{BANK_SCOPE, IMPORT_ITEMS};
+use crate::quizzes::bank::generate::keys::PRACTICE_DRAFTS_SCOPE;
+use crate::quizzes::bank::generate::screen::PracticeDraftsScreen;
+use crate::quizzes::bank::keys::{BANK_SCOPE, IMPORT_ITEMS, PRACTICE_DRAFTS};
 use crate::quizzes::bank::screen::BankScreen;
 use crate::quizzes::mastery::keys::TOPICS_SCOPE;
 use crate::quizzes::{bank, mastery};
@@ -142,6 +144,18 @@ pub const ENTRIES: &[Entry] = &[
         .words("import a quiz from canvas or moodle, qti, gift")
         .command("question import {} FILE")
         .keys(&[IMPORT_ITEMS]),
+    Entry::new("Generate practice from the materials", COURSE, |it, cx| {
+        cx.push(PracticeDraftsScreen::generating(&it.course));
+    })
+    .words("generate questions with AI, exercises from lecture notes")
+    .command("question generate {}")
+    .only(roles::staff_of_all_sections),
+    Entry::new("Review practice drafts", COURSE, |it, cx| cx.push(PracticeDraftsScreen::new(&it.course)))
+        .words("approve generated questions")
+        .command("question review {}")
+        .key_on(&BANK_SCOPE, &PRACTICE_DRAFTS)
+        .shows(&[&PRACTICE_DRAFTS_SCOPE])
+        .only(roles::staff_of_all_sections),
     Entry::new("Show the question bank", COURSE, |it, cx| cx.push(BankScreen::new(&it.course)))
         .words("question pool, item bank, all quiz questions")
         .command("question list {}")

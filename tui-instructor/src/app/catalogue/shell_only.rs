@@ -5,7 +5,7 @@ pub const SHELL_ONLY: &[(&str, &str)] = &[
     ("submission choose", "count an earlier attempt"),
     ("feedback upload", "bulk feedback, return annotated files"),
     ("similar export", ""),
-    ("question draft", "generate questions with AI"),
+    ("question draft", "draft quiz questions with AI"),
     ("section delete", ""),
     ("course init", ""),
     ("course check", "validate"),

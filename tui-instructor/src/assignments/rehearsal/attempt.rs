@@ -144,6 +144,7 @@ impl Key {
             right_texts: numbers.chain(item.accepted.iter().cloned()).collect(),
             feedback: feedback.filter(|text| !text.trim().is_empty()).cloned().collect::<Vec<_>>().join("\n"),
             comment: String::new(),
+            source: item.source.clone(),
         }
     }
 }
@@ -151,6 +152,7 @@ impl Key {
 fn is_in(pool: &v1::ItemPool, item: &v1::Item) -> bool {
     item.content.as_ref().is_some_and(|content| {
         (pool.items.is_empty() || pool.items.contains(&item.number))
+            && lectern_grading::quiz::may_draw(pool, content.pools())
             && (pool.topic.is_empty() || content.topics.contains(&pool.topic))
             && [0, content.difficulty].contains(&pool.difficulty)
     })

@@ -110,6 +110,10 @@ fn requirement(course: &Course) -> Option<Requirement> {
     if course.items.iter().any(|item| item.content().is_ok_and(|it| it.case_sensitive)) {
         requirements.push(Requirement::new(Release::V0_6, "a case-sensitive question"));
     }
+    if course.items.iter().any(|item| item.content().is_ok_and(|it| lectern_grading::quiz::has_practice_settings(&it)))
+    {
+        requirements.push(Requirement::new(Release::V0_7, "a question's `ignore_spaces`, `pools` or `source`"));
+    }
 
     requirements.into_iter().max()
 }

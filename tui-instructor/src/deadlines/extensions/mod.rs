@@ -143,12 +143,12 @@ fn join_dates(mut settings: v1::OverrideSettings, before: &v1::OverrideSettings)
     settings
 }
 
-/// Makes another sitting of a quiz due when it closes, if the due date would otherwise lie outside that sitting.
+/// Makes another sitting of a quiz due when it closes, if the server would otherwise refuse the order of its dates.
 fn fit_sitting(mut settings: v1::OverrideSettings, quiz: &v1::AssignmentSettings) -> v1::OverrideSettings {
     if let Some(opens_ms) = settings.unlock.and_then(|date| date.at_ms)
         && let Some(closes_ms) = settings.lock.and_then(|date| date.at_ms)
         && let Some(due_ms) = settings.due.map_or(quiz.due_at_ms, |date| date.at_ms)
-        && (due_ms <= opens_ms || due_ms > closes_ms)
+        && (due_ms < opens_ms || due_ms > closes_ms)
     {
         settings.due = settings.lock;
     }
@@ -172,12 +172,22 @@ fn decide(hw: AssignmentRef, user: String, seconds: Option<u32>, answer: String)
 /// Excuses students, given by user id, from an assignment. The rest of their extensions is unchanged.
 pub async fn excuse(hw: &AssignmentRef, users: &[&str], reason: &str, session: &Session) -> Result<()> {
     let all = Extensions::of(hw).run(session).await?;
+    let mut scored = crate::ui::records::summaries(hw, false, session).await?;
+    scored.retain(|row| row.grade.as_ref().is_some_and(|grade| grade.score > 0));
+
     for user in users {
         let target = Target { user: (*user).to_owned(), ..Target::default() };
         let current = target.find(&all).cloned().unwrap_or_default();
         let settings = v1::OverrideSettings { excused: true, ..current.settings.unwrap_or_default() };
-        // An excuse is typed like a score, so it needs no question either.
-        crate::rule_change::send_as_is(target.set(hw, settings, current.revision, reason.to_owned()), session).await?;
+        let hides_score = scored.iter().filter_map(|row| row.submitter.as_ref()).any(|it| target.is_student(it));
+
+        let request = target.set(hw, settings, current.revision, reason.to_owned());
+        if hides_score {
+            session.call(request).await?;
+        } else {
+            // Nearly every excuse changes a current grade, which is no reason to ask.
+            crate::rule_change::send_as_is(request, session).await?;
+        }
     }
     Ok(())
 }

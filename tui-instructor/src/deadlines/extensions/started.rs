@@ -69,10 +69,11 @@ async fn read_note(hw: &AssignmentRef, target: &Target, session: &Session) -> Re
     Ok(notes.into_iter().flatten().reduce(|first, second| format!("{first} {second}")))
 }
 
-/// Warns if a sitting can be late, although the class's quiz is due when it closes.
+/// Warns if all of a sitting is late, or if it can be late although the class's quiz is due when it closes.
 fn describe_early_due_date(settings: &v1::AssignmentSettings, extension: &v1::OverrideSettings) -> Option<String> {
     let due_ms = extension.due.map_or(settings.due_at_ms, |date| date.at_ms)?;
-    let can_be_late = settings.due_at_ms == settings.lock_at_ms && due_ms < extension.lock?.at_ms?;
+    let opens_when_due = extension.unlock.is_some_and(|date| date.at_ms == Some(due_ms));
+    let can_be_late = (opens_when_due || settings.due_at_ms == settings.lock_at_ms) && due_ms < extension.lock?.at_ms?;
     can_be_late
         .then(|| format!("Attempts that end after {} are late, unless you move the due date too.", text::time(due_ms)))
 }
@@ -197,7 +198,7 @@ mod tests {
     #[test]
     fn another_sitting_is_never_late_unannounced() {
         let quiz = v1::AssignmentSettings { due_at_ms: Some(20), lock_at_ms: Some(20), ..Default::default() };
-        for (opens_ms, is_moved) in [(0, true), (15, false), (20, true), (30, true)] {
+        for (opens_ms, is_moved) in [(0, true), (15, false), (20, false), (30, true)] {
             let [unlock, lock] = [opens_ms, opens_ms + 10].map(|at_ms| Some(v1::OverriddenDate { at_ms: Some(at_ms) }));
 
             let sitting = fit_sitting(v1::OverrideSettings { unlock, lock, ..Default::default() }, &quiz);

@@ -36,7 +36,8 @@ pub enum OutageCommand {
     List,
     /// Extend the course dates that an outage affected, for all students.
     ///
-    /// Running the command twice doesn't move the dates again.
+    /// Running the command twice doesn't move the dates again. An exam or a sitting that opens after the outage keeps
+    /// its dates.
     Extend {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -17,6 +17,8 @@ use crate::rule_change;
 use crate::ui::dates;
 
 const STATE_A_PERIOD: &str = "To state a period yourself, use --from and --until";
+/// Outages whose lengths differ by less than this count as equally long.
+const NOTABLE_SECONDS: u64 = 90;
 
 pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
     match command {
@@ -34,7 +36,7 @@ async fn list(session: &Session) -> Result<()> {
         let rows = outages.iter().map(|outage| {
             vec![rfc3339(outage.started_at_ms), text::time(outage.started_at_ms), text::span(length_seconds(outage))]
         });
-        text::table(&[keep("began"), cut("here"), keep("took")], rows, "No outages.")
+        text::table(&[keep("began"), cut("local time"), keep("took")], rows, "No outages.")
     })
 }
 
@@ -46,6 +48,10 @@ async fn extend(
     reason: String,
     session: &Session,
 ) -> Result<()> {
+    if let Some(extra @ 1..60) = time.extra.map(seconds) {
+        output::note(&format!("warning: --extra is only {}. For hours, write {extra}h", text::span(extra.into())));
+    }
+
     let choice = choose(course, time, session).await?;
     let outage = choice.outage;
     let extension = v1::OutageExtension {
@@ -56,6 +62,9 @@ async fn extend(
         extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
     };
     let plan = Plan(extension.clone()).run(session).await?;
+    if let Some(note) = &plan.kept_exams {
+        output::note(note);
+    }
     let request = super::extend(&extension, &plan, reason);
     if !plan.moved.is_empty() {
         rule_change::command::show_impact(&request, session).await?;
@@ -116,11 +125,28 @@ async fn choose(course: &CourseArg, time: &TimeArgs, session: &Session) -> Resul
         return Ok(Choice { outage, is_stated: false, skips_later: false });
     }
 
-    let latest = session.call(v1::ListOutagesRequest { page_size: 1, ..Default::default() }).await?.outages.pop();
-    let latest = latest.ok_or_else(|| Error::usage(format!("the servers recorded no outage. {STATE_A_PERIOD}")))?;
+    let recent = session.call(v1::ListOutagesRequest::default()).await?.outages;
+    let latest =
+        *recent.first().ok_or_else(|| Error::usage(format!("the servers recorded no outage. {STATE_A_PERIOD}")))?;
     let course = course.to_string();
     let outage = default_outage(&course, latest, seconds(time.reach), session).await?;
+    if let Some(warning) = longer_outage_warning(&outage, &recent, time.reach) {
+        output::note(&warning);
+    }
     Ok(Choice { outage, is_stated: false, skips_later: outage != latest })
+}
+
+/// Names a longer outage within `reach` before the chosen one, because the instructor may mean that.
+pub(super) fn longer_outage_warning(chosen: &v1::Outage, recent: &[v1::Outage], reach: Duration) -> Option<String> {
+    let reached = chosen.started_at_ms - i64::from(seconds(reach)) * 1000..=chosen.started_at_ms;
+    let longest = recent.iter().copied().filter(|it| reached.contains(&it.ended_at_ms)).max_by_key(length_seconds)?;
+    if length_seconds(&longest) < length_seconds(chosen) + NOTABLE_SECONDS {
+        return None;
+    }
+
+    let length = text::span(length_seconds(&longest));
+    let began = rfc3339(longest.started_at_ms);
+    Some(format!("warning: an earlier outage lasted {length}. To choose it, use --began {began}"))
 }
 
 fn seconds(duration: Duration) -> u32 {

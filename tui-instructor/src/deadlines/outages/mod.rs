@@ -3,6 +3,7 @@
 pub mod args;
 pub mod command;
 pub mod keys;
+mod later_exams;
 pub mod screen;
 #[cfg(test)]
 pub mod tests;
@@ -88,8 +89,17 @@ fn default_extension(course: &str, outage: &v1::Outage) -> v1::OutageExtension {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plan(pub v1::OutageExtension);
 
+/// The result of [`Plan`].
+#[derive(Clone, Debug, PartialEq)]
+pub struct PlannedMoves {
+    moved: Vec<v1::MovedDates>,
+    digest: String,
+    /// A sentence about the exams that don't move.
+    kept_exams: Option<String>,
+}
+
 impl Query for Plan {
-    type Output = v1::PlanOutageExtensionResponse;
+    type Output = PlannedMoves;
     const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Grading];
 
     fn course(&self) -> Option<&str> {
@@ -100,16 +110,16 @@ impl Query for Plan {
         if self.0.ended_at_ms.is_some() {
             rule_change::require(&Requirement::new(Release::V0_7, "stating an outage's period"), session).await?;
         }
-        session.call(v1::PlanOutageExtensionRequest { extension: Some(self.0.clone()), skip_brief: false }).await
+
+        let request = v1::PlanOutageExtensionRequest { extension: Some(self.0.clone()), skip_brief: false };
+        let plan = session.call(request).await?;
+        let kept_exams = later_exams::note(&self.0, plan.outage.unwrap_or_default().ended_at_ms, session).await?;
+        Ok(PlannedMoves { moved: plan.moved, digest: plan.digest, kept_exams })
     }
 }
 
 /// Builds the request that moves the dates in `plan`. The server refuses it if other dates would move by now.
-fn extend(
-    extension: &v1::OutageExtension,
-    plan: &v1::PlanOutageExtensionResponse,
-    reason: String,
-) -> v1::ExtendForOutageRequest {
+fn extend(extension: &v1::OutageExtension, plan: &PlannedMoves, reason: String) -> v1::ExtendForOutageRequest {
     v1::ExtendForOutageRequest { extension: Some(extension.clone()), digest: plan.digest.clone(), reason }
 }
 

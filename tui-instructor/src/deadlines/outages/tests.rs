@@ -2,14 +2,18 @@ use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
+use super::command::longer_outage_warning;
 use super::keys::{EXTEND, MORE_TIME};
-use super::{CourseOutages, HOUR, OutageList, Plan, default_extension_seconds};
+use super::{CourseOutages, HOUR, OutageList, Plan, PlannedMoves, default_extension_seconds};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, dates};
 use crate::tests::{keys, signed_in};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &CourseOutages| OutageList { outages: fake.if_busy(dates::outages), suggested: None });
-    call.query(|_: &Plan| fake.if_busy(dates::outage_plan));
+    call.query(|_: &Plan| {
+        let plan = fake.if_busy(dates::outage_plan);
+        PlannedMoves { moved: plan.moved, digest: plan.digest, kept_exams: None }
+    });
 }
 
 #[test]
@@ -47,4 +51,16 @@ fn list_starts_on_the_suggested_outage() {
 
     program.keys("enter");
     assert_eq!(program.last::<Plan>().0.started_at_ms, earlier.started_at_ms);
+}
+
+#[test]
+fn brief_default_points_to_a_longer_outage() {
+    let failure = v1::Outage { started_at_ms: 0, ended_at_ms: 300_000 };
+    let election = v1::Outage { started_at_ms: 900_000, ended_at_ms: 900_050 };
+    let warning =
+        |chosen, minutes| longer_outage_warning(chosen, &[election, failure], std::time::Duration::from_mins(minutes));
+
+    assert!(warning(&election, 30).unwrap().ends_with("--began 1970-01-01T00:00:00Z"));
+    assert_eq!(warning(&election, 5), None);
+    assert_eq!(warning(&failure, 30), None);
 }

@@ -66,6 +66,7 @@ fn posting_before_the_tests_finish_warns() {
     let row = super::above_total::tests::row("ada", |grade| grade.entered_score = 0);
     let mut program = Harness::<Instructor>::new(signed_in(), QueueScreen::new(data::assignments().remove(0)), NOW);
     program.answer_query::<Submissions>(Ok(vec![v1::SubmissionSummary { awaits_tests: true, ..row }]));
+    program.assert_shows("testing");
     program.keys("P");
 
     program.assert_shows("Tests haven't finished");

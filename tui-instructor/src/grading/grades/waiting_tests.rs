@@ -1,4 +1,5 @@
-//! The warning before grades are posted or exported while their tests are queued or running, as after a deadline.
+//! The warning before grades are posted or exported while their tests are queued or running, as after a deadline,
+//! or have ended without a score.
 
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
@@ -14,12 +15,15 @@ const MAX_NAMED: usize = 3;
 
 /// Returns the warning about one assignment's submissions. If `users` isn't empty, only their work counts.
 pub fn warning(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> Option<String> {
-    sentence(describe(slug, rows, users).as_slice())
+    let waiting = describe(slug, rows, users, is_waiting);
+    let outdated = describe(slug, rows, users, is_outdated);
+    sentences(waiting.as_slice(), outdated.as_slice())
 }
 
 /// Reads the warning about an assignment, or about the whole course if the assignment's slug is empty.
 pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) -> Result<Option<String>> {
-    let mut items = Vec::new();
+    let mut waiting = Vec::new();
+    let mut outdated = Vec::new();
     for slug in slugs(scope, session).await? {
         let request = v1::GetCheckerRequest { course: scope.course.clone(), assignment: slug.clone() };
         let counts = match session.call(request).await {
@@ -29,18 +33,19 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
             Err(_) => continue,
         };
 
-        if counts.waiting + counts.running > 0 {
+        if counts.waiting + counts.running + counts.failed > 0 {
             let rows = summaries(&AssignmentRef::new(&scope.course, &slug), false, session).await?;
-            items.extend(describe(&slug, &rows, users));
+            waiting.extend(describe(&slug, &rows, users, is_waiting));
+            outdated.extend(describe(&slug, &rows, users, is_outdated));
         }
     }
-    Ok(sentence(&items))
+    Ok(sentences(&waiting, &outdated))
 }
 
 /// Warns a subcommand's user. It doesn't ask, because that would stop a released script that runs at a terminal.
 pub async fn warn(scope: &AssignmentRef, users: &[String], session: &Session) -> Result<()> {
     if let Some(warning) = read(scope, users, session).await? {
-        output::note(&format!("warning: {warning} Run this again once `test show` has nothing waiting or running."));
+        output::note(&format!("warning: {warning} Check `test results`, then run this again."));
     }
     Ok(())
 }
@@ -54,10 +59,25 @@ async fn slugs(scope: &AssignmentRef, session: &Session) -> Result<Vec<String>> 
     Ok(all.into_iter().filter(|it| it.has_checker).map(|it| it.slug).collect())
 }
 
-/// Says whose work waits, such as `hw1 (ada, bob)`.
-fn describe(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> Option<String> {
+fn is_waiting(row: &v1::SubmissionSummary) -> bool {
+    row.awaits_tests
+}
+
+/// Returns true if the tests have scored an earlier attempt, but ended without a score for the one that counts.
+fn is_outdated(row: &v1::SubmissionSummary) -> bool {
+    let counted = row.counted.unwrap_or_default().attempt;
+    !row.awaits_tests && row.grade.as_ref().is_some_and(|grade| grade.by_checker && grade.attempt < counted)
+}
+
+/// Says whose work is affected, such as `hw1 (ada, bob)`.
+fn describe(
+    slug: &str,
+    rows: &[v1::SubmissionSummary],
+    users: &[String],
+    is_affected: fn(&v1::SubmissionSummary) -> bool,
+) -> Option<String> {
     let mut names = Vec::new();
-    for student in rows.iter().filter(|row| row.awaits_tests && !row.excused).filter_map(|row| row.submitter.as_ref()) {
+    for student in rows.iter().filter(|row| is_affected(row) && !row.excused).filter_map(|row| row.submitter.as_ref()) {
         let is_named = |user: &String| *user == student.user_id || user.eq_ignore_ascii_case(&student.username);
         if users.is_empty() || users.iter().any(is_named) {
             names.push(text::clean(&student.username));
@@ -71,8 +91,15 @@ fn describe(slug: &str, rows: &[v1::SubmissionSummary], users: &[String]) -> Opt
     }
 }
 
-fn sentence(items: &[String]) -> Option<String> {
-    (!items.is_empty()).then(|| format!("Tests haven't finished, so these grades may change: {}.", items.join(", ")))
+fn sentences(waiting: &[String], outdated: &[String]) -> Option<String> {
+    let mut sentences = Vec::new();
+    if !waiting.is_empty() {
+        sentences.push(format!("Tests haven't finished, so these grades may change: {}.", waiting.join(", ")));
+    }
+    if !outdated.is_empty() {
+        sentences.push(format!("These grades are for an earlier attempt: {}.", outdated.join(", ")));
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 #[cfg(test)]
@@ -86,8 +113,17 @@ mod tests {
         let mut rows = ["ada", "bob", "cy", "dora"].map(waiting).to_vec();
         rows.extend([row("tested", |_| {}), v1::SubmissionSummary { excused: true, ..waiting("excused") }]);
 
-        assert_eq!(describe("hw1", &rows, &[]).unwrap(), "hw1 (4 students)");
-        assert_eq!(describe("hw1", &rows, &["BOB".into(), "tested".into()]).unwrap(), "hw1 (bob)");
+        assert_eq!(describe("hw1", &rows, &[], is_waiting).unwrap(), "hw1 (4 students)");
+        assert_eq!(describe("hw1", &rows, &["BOB".into(), "tested".into()], is_waiting).unwrap(), "hw1 (bob)");
         assert_eq!(warning("hw1", &rows, &["tested".into()]), None);
+    }
+
+    #[test]
+    fn names_grades_whose_newer_attempt_has_no_score() {
+        let counted = Some(v1::Counted { attempt: 2, ..Default::default() });
+        let rows = [row("ada", |grade| grade.attempt = 1), row("bob", |grade| grade.attempt = 2)];
+        let found = warning("hw1", &rows.map(|row| v1::SubmissionSummary { counted, ..row }), &[]);
+
+        assert_eq!(found.unwrap(), "These grades are for an earlier attempt: hw1 (ada).");
     }
 }

@@ -483,6 +483,8 @@ fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::Submissi
             let own = extensions.borrow().get(&labels::username(row.submitter.as_ref())).copied().unwrap_or_default();
             if row.excused {
                 Line::styled("excused", ctx.theme.info)
+            } else if row.awaits_tests {
+                Line::styled("testing", ctx.theme.dim)
             } else if labels::needs_grading(row) {
                 // Grading has begun if some rubric criteria already have a score.
                 let is_begun = !row.marked.is_empty();

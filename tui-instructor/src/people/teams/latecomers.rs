@@ -1,9 +1,8 @@
 //! Finds members who have no work although a teammate has some. A submission counts only for those who were members at
 //! the time, so a latecomer gets neither the work nor its grade.
 
-use std::collections::BTreeMap;
-
 use lectern_features::coursework::assignment;
+use lectern_grading::doubts;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{OptionalRead as _, Result, Session};
@@ -44,37 +43,16 @@ impl Latecomer {
 
 /// Finds the latecomers in the students' work on any number of assignments.
 pub fn find(work: &[v1::SubmissionSummary]) -> Vec<Latecomer> {
-    let submitted = work.iter().filter(|row| row.attempts > 0);
-    let submitted: BTreeMap<_, _> =
-        submitted.filter_map(|row| Some(((&row.assignment_slug, &row.submitter.as_ref()?.user_id), row))).collect();
-
-    let mut found = Vec::new();
-    for row in work.iter().filter(|row| lacks_work(row)) {
-        // A row without a submission has the student's current team.
-        let (Some(student), Some(team)) = (&row.submitter, &row.team) else { continue };
-        let mut teammates =
-            team.members.iter().filter_map(|it| Some((it, *submitted.get(&(&row.assignment_slug, &it.user_id))?)));
-        if let Some((teammate, theirs)) = teammates.find(|(_, theirs)| !is_with_other_partners(theirs, team)) {
-            found.push(Latecomer {
-                username: student.username.clone(),
-                assignment: row.assignment_slug.clone(),
-                team: team.clone(),
-                teammate: teammate.username.clone(),
-                score: theirs.grade.as_ref().map(|grade| grade.entered_score),
-            });
-        }
-    }
-    found
-}
-
-/// A score for missing work settles nothing, unless a grader gave it to this member alone.
-fn lacks_work(row: &v1::SubmissionSummary) -> bool {
-    let is_settled = |grade: &v1::Grade| !grade.automatic && (grade.own || grade.entered_score > grade.curve_points);
-    row.attempts == 0 && !row.excused && !row.grade.as_ref().is_some_and(is_settled)
-}
-
-fn is_with_other_partners(row: &v1::SubmissionSummary, team: &v1::Team) -> bool {
-    row.team.as_ref().is_some_and(|authors| authors.team_id != team.team_id && authors.members.len() > 1)
+    let latecomer = |(row, theirs): (&v1::SubmissionSummary, &v1::SubmissionSummary)| {
+        Some(Latecomer {
+            username: row.submitter.as_ref()?.username.clone(),
+            assignment: row.assignment_slug.clone(),
+            team: row.team.clone()?,
+            teammate: theirs.submitter.as_ref()?.username.clone(),
+            score: theirs.grade.as_ref().map(|grade| grade.entered_score),
+        })
+    };
+    doubts::left_out(work).into_iter().filter_map(latecomer).collect()
 }
 
 /// Reads the latecomers of all assignments that use a team set.
@@ -83,13 +61,15 @@ pub(super) async fn read(teams: &Teams, session: &Session) -> Result<Vec<Latecom
     let mut found = Vec::new();
     for assignment in assignment::all(course, session).await? {
         let set_id = assignment.settings.as_ref().map_or("", |settings| &settings.team_set);
-        let is_partly_submitted =
-            assignment.counts.is_some_and(|counts| (1..counts.students).contains(&counts.submitted));
-        if is_partly_submitted && (assignment.team_set == *team_set || set_id == team_set) {
+        if is_partly_submitted(&assignment) && (assignment.team_set == *team_set || set_id == team_set) {
             found.extend(find(&summaries(&AssignmentRef::new(course, &assignment.slug), false, session).await?));
         }
     }
     Ok(found)
+}
+
+fn is_partly_submitted(assignment: &v1::Assignment) -> bool {
+    assignment.counts.is_some_and(|counts| (1..counts.students).contains(&counts.submitted))
 }
 
 /// Warns about the latecomers of the team that has changed, or else of all teams in the set.
@@ -103,11 +83,6 @@ pub(super) async fn warn_after_team_change(teams: &Teams, team: Option<&v1::Team
 
 /// Warns about the latecomers in the user's team. Call this after grading the user's work.
 pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Session) {
-    // A script that grades the whole class would read the whole class's work for each student.
-    if session.is_json() {
-        return;
-    }
-
     let is_user = |it: &v1::PersonRef| it.user_id == user || it.username.eq_ignore_ascii_case(user);
     for latecomer in of_assignment(hw, session).await.or_warn("the student's team").unwrap_or_default() {
         if latecomer.team.members.iter().any(is_user) {
@@ -117,7 +92,8 @@ pub async fn warn_after_grading(hw: &AssignmentRef, user: &str, session: &Sessio
 }
 
 async fn of_assignment(hw: &AssignmentRef, session: &Session) -> Result<Vec<Latecomer>> {
-    if assignment::get(hw, session).await?.team_set.is_empty() {
+    let assignment = assignment::get(hw, session).await?;
+    if assignment.team_set.is_empty() || !is_partly_submitted(&assignment) {
         return Ok(Vec::new());
     }
     Ok(find(&summaries(hw, false, session).await?))

@@ -70,7 +70,7 @@ pub struct FilterArgs {
     /// Only questions that students can practise.
     #[arg(long)]
     pub practice: bool,
-    /// List only the model's drafts, which are waiting for approval.
+    /// List only the drafts, which are waiting for approval.
     #[arg(long, conflicts_with = "archived")]
     pub drafted: bool,
 }
@@ -86,6 +86,35 @@ pub struct ReleaseArgs {
     /// Also include all questions on this topic.
     #[arg(long)]
     pub topic: Option<String>,
+}
+
+/// The arguments of `question generate`.
+#[derive(Args, Debug)]
+pub struct GenerateArgs {
+    /// The course, such as `cs101`.
+    pub course: CourseArg,
+    /// The materials' short names; by default all that students can read.
+    pub materials: Vec<String>,
+    /// Use only the Python examples, even if the tutor has a model.
+    #[arg(long)]
+    pub no_model: bool,
+    /// How many questions the model drafts for each material, at each of three difficulties.
+    #[arg(long, value_name = "N", default_value_t = super::generate::PER_DIFFICULTY, conflicts_with = "no_model")]
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=20))]
+    pub per_difficulty: u8,
+}
+
+/// The arguments of `question review`.
+#[derive(Args, Debug)]
+pub struct ReviewArgs {
+    /// The course, such as `cs101`.
+    pub course: CourseArg,
+    /// Decline these drafts, such as `3,7`. They aren't generated again.
+    #[arg(long, value_name = "NUMBERS", value_delimiter = ',')]
+    pub decline: Vec<u32>,
+    /// Approve all other practice drafts, and release them to students.
+    #[arg(long)]
+    pub approve: bool,
 }
 
 /// The `question` subcommands.
@@ -186,13 +215,21 @@ pub enum ItemCommand {
         /// How many questions to draft.
         #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=20))]
         count: u32,
-        /// A topic for all questions.
+        /// A topic for all questions; by default the material's title, which quizzes' pools ignore.
         #[arg(long, default_value = "")]
         topic: String,
-        /// The difficulty of all questions, from 1 to 5.
+        /// The difficulty of all questions, from 1 to 5: 1 and 2 ask students to recall, 3 to apply, and 4 and 5 to reason.
         #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=5))]
         difficulty: u32,
     },
+    /// Generate practice questions from the course's materials.
+    ///
+    /// Python examples become "What does this print?" questions. They run on this machine, in the sandbox of
+    /// `lectern-runner`. If the tutor has a model, it also drafts questions on the prose. Running the command again adds
+    /// only what is new. Students see nothing until you approve it with `question review`.
+    Generate(GenerateArgs),
+    /// Show the practice drafts with their answers, or approve and release them.
+    Review(ReviewArgs),
     /// Let students practise questions.
     ///
     /// If an open quiz can still ask a question, that question is held back until the quiz closes.

@@ -14,7 +14,7 @@ use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
 use super::args::{FilterArgs, FormatArg, ItemCommand, ReleaseArgs};
-use super::{Questions, Update, Updated, import, kind_label};
+use super::{Questions, Update, Updated, generate, import, kind_label};
 use crate::ui::editor;
 use crate::ui::labels::first_line;
 
@@ -44,8 +44,11 @@ pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
         }
         ItemCommand::Draft { course, material, count, topic, difficulty } => {
             let course = course.to_string();
-            draft(v1::DraftItemsRequest { course, material, count, topic, difficulty }, session).await
+            draft(v1::DraftItemsRequest { course, material, count, topic, difficulty, passage: String::new() }, session)
+                .await
         }
+        ItemCommand::Generate(args) => Box::pin(generate::command::generate(args, session)).await,
+        ItemCommand::Review(args) => generate::command::review(args, session).await,
         ItemCommand::Release(args) => release(args, false, session).await,
         ItemCommand::Withdraw(args) => release(args, true, session).await,
         ItemCommand::Edit { item, file, regrade, lower } => edit(&item, file.as_deref(), regrade, lower, session).await,
@@ -192,11 +195,12 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: bool, lower: boo
         return session.show(json!({ "version": before.version }), || format!("{item} is unchanged."));
     }
     let update = Update { regrade, lower, ..Update::new(&item.course, &before, content) };
-    let Updated { version, old_key_quizzes, is_regraded } = update.apply(session).await?;
+    let Updated { version, old_key_quizzes, is_regraded, assistant_note } = update.apply(session).await?;
     let value = json!({ "version": version, "old_key_quizzes": old_key_quizzes, "regraded": is_regraded });
     session.show(value, || {
         let regraded = if is_regraded { format!(" Regraded {}.", old_key_quizzes.join(", ")) } else { String::new() };
-        format!("Saved {item} as version {version}.{regraded}")
+        let note = assistant_note.map(|note| format!(" {note}.")).unwrap_or_default();
+        format!("Saved {item} as version {version}.{regraded}{note}")
     })
 }
 
@@ -205,8 +209,13 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: bool, lower: boo
 async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> {
     session.require_token()?;
     let mut drafting = session.client().draft_items(&request).await?;
+    let topic = automatic_topic(&request, session).await?;
     let mut numbers = Vec::new();
-    while let Some(item) = drafting.next().await? {
+    while let Some(v1::DraftedItem { item: Some(mut item), .. }) = drafting.next().await? {
+        if let Some(topic) = &topic {
+            item.topics = vec![topic.clone()];
+            item.set_pools(v1::ItemPools::WithoutTopic);
+        }
         let prompt = first_line(&item.prompt);
         let add = v1::CreateItemsRequest { drafted: true, ..super::add(&request.course, vec![item]).0 };
         let number = session.call(add).await?.first_number;
@@ -221,6 +230,15 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
              {course}/N` or `question archive {course}/N`."
         )
     })
+}
+
+/// Returns the topic for drafts that were given none. An older server couldn't keep it from enlarging a quiz's pool.
+async fn automatic_topic(request: &v1::DraftItemsRequest, session: &Session) -> Result<Option<String>> {
+    if !request.topic.is_empty() || !session.supports(lectern_proto::Release::V0_7).await? {
+        return Ok(None);
+    }
+    let get = v1::GetMaterialRequest { course: request.course.clone(), material: request.material.clone() };
+    Ok(session.call(get).await?.material.map(|material| super::topic_of(&material.title)))
 }
 
 async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result<()> {

@@ -28,6 +28,12 @@ const KINDS: [Choice<ItemKind>; 6] = [
     ("essay", "essay", ItemKind::Essay),
 ];
 
+const POOLS: [Choice<v1::ItemPools>; 3] = [
+    ("all", "all that match", v1::ItemPools::Unspecified),
+    ("without-topic", "those without a topic", v1::ItemPools::WithoutTopic),
+    ("none", "none", v1::ItemPools::None),
+];
+
 /// Returns the content that a new question starts with.
 pub fn blank() -> ItemContent {
     ItemContent { points: POINT, difficulty: 1, ..Default::default() }
@@ -77,7 +83,7 @@ pub(super) fn update_job(course: &str, item: &v1::Item, content: ItemContent) ->
         let attempts = match saved.old_key_quizzes.join(", ") {
             quizzes if quizzes.is_empty() => "Earlier attempts keep their version".into(),
             quizzes if saved.is_regraded => format!("Regraded {quizzes}"),
-            quizzes => format!("Not regraded: {quizzes}"),
+            quizzes => saved.assistant_note.unwrap_or_else(|| format!("Not regraded: {quizzes}")),
         };
         cx.toast(Tone::Good, format!("Saved as version {}. {attempts}.", saved.version));
     })
@@ -157,6 +163,8 @@ fn fields(before: &ItemContent) -> Form {
             .value(&before.difficulty.to_string()),
         toggle("wildcards", "* matches any text", before.wildcards).shown_if(|form| kind(form) == ItemKind::ShortText),
         toggle("case", "Case-sensitive", before.case_sensitive).shown_if(|form| kind(form) == ItemKind::ShortText),
+        toggle("spaces", "Ignore spaces", before.ignore_spaces).shown_if(|form| kind(form) == ItemKind::ShortText),
+        choice("pools", "Quiz pools", &POOLS, before.pools()),
         text_field("feedback", "Feedback", &before.feedback),
         text_field("right", "  if right", &before.right_feedback).continuing().shown_if(is_scored),
         text_field("wrong", "  if wrong", &before.wrong_feedback).continuing().shown_if(is_scored),
@@ -259,6 +267,9 @@ fn read(form: &Form, before: &ItemContent) -> ItemContent {
         wrong_feedback: if_scored("wrong"),
         wildcards: kind == ItemKind::ShortText && form.toggle("wildcards"),
         case_sensitive: kind == ItemKind::ShortText && form.toggle("case"),
+        ignore_spaces: kind == ItemKind::ShortText && form.toggle("spaces"),
+        pools: chosen(form, "pools", &POOLS).into(),
+        source: before.source.clone(),
     }
 }
 
@@ -296,7 +307,13 @@ mod tests {
         let mut order =
             ItemContent { kind: ItemKind::Ordering.into(), wrong_feedback: "No.\nAgain.".into(), ..items[0].clone() };
         order.options[0].right = false;
-        let exact = ItemContent { case_sensitive: true, ..items[2].clone() };
+        let exact = ItemContent {
+            case_sensitive: true,
+            ignore_spaces: true,
+            pools: v1::ItemPools::None.into(),
+            source: Some(v1::ItemSource::default()),
+            ..items[2].clone()
+        };
         items.extend([several, order, exact]);
         for item in items {
             assert_eq!(read(&fields(&item), &item), item);

@@ -12,7 +12,7 @@ pub const ARCHIVED: Action = Action::new("archived", &["A"], "archived", "Show a
 pub const RELEASE: Action =
     Action::new("release", &["p"], "practice", "Release the question for practice, or withdraw it.").in_bar();
 /// Toggles showing the questions drafted by the language model.
-pub const DRAFTS: Action = Action::new("drafts", &["D"], "drafts", "Show drafts by the language model, or the others.");
+pub const DRAFTS: Action = Action::new("drafts", &["D"], "drafts", "Show the drafts, or the other questions.");
 /// Approves a drafted question, so that quizzes can use it.
 pub const APPROVE: Action = Action::new("approve", &["y"], "approve", "Approve the draft, so that quizzes can use it.");
 /// Selects or unselects a question for a new quiz.
@@ -28,6 +28,9 @@ pub const IMPORT_ITEMS: Action = Action::new(
     "import",
     "Import questions from Canvas (QTI 1.2) or Moodle (GIFT). You see them first.",
 );
+/// Opens the practice drafts.
+pub const PRACTICE_DRAFTS: Action =
+    Action::new("practice-drafts", &["v"], "practice drafts", "Generate practice from the materials, and review it.");
 const BANK_ITEMS: Group = Group {
     name: "items",
     title: "Question bank",
@@ -41,6 +44,7 @@ const BANK_ITEMS: Group = Group {
         ARCHIVED,
         DRAFTS,
         APPROVE,
+        PRACTICE_DRAFTS,
         IMPORT_ITEMS,
         ADD_TOML,
         EDIT_TOML,

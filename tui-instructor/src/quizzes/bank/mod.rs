@@ -3,6 +3,7 @@
 pub mod args;
 pub mod command;
 pub mod form;
+pub mod generate;
 mod import;
 pub mod keys;
 pub mod screen;
@@ -35,7 +36,7 @@ pub enum Shelf {
     Active,
     /// The archived questions.
     Archive,
-    /// The questions that a language model drafted, and that nobody has approved yet.
+    /// The questions that were drafted, and that nobody has approved yet.
     Drafts,
 }
 
@@ -85,6 +86,10 @@ pub fn add(course: &str, items: Vec<v1::ItemContent>) -> Add {
 
 /// Fails if an older server would silently drop a setting of these questions.
 async fn check_server(items: &[v1::ItemContent], session: &Session) -> Result<()> {
+    if items.iter().any(lectern_grading::quiz::has_practice_settings) {
+        let requirement = Requirement::new(Release::V0_7, "a question's `ignore_spaces`, `pools` or `source`");
+        rule_change::require(&requirement, session).await?;
+    }
     if items.iter().any(|item| item.case_sensitive) {
         rule_change::require(&Requirement::new(Release::V0_6, "a case-sensitive question"), session).await?;
     }
@@ -98,7 +103,7 @@ fn archive(course: &str, number: u32, archived: bool) -> v1::ArchiveItemRequest 
 
 /// Builds the request that releases questions for practice, or withdraws them.
 fn release(course: &str, items: Vec<u32>, withdraw: bool) -> v1::ReleaseItemsRequest {
-    v1::ReleaseItemsRequest { course: course.into(), items, withdraw }
+    v1::ReleaseItemsRequest { course: course.into(), items, withdraw, approve: false }
 }
 
 /// Returns how many questions students can practise after a release. An older server only says how many are released.
@@ -141,6 +146,8 @@ pub struct Updated {
     /// The quizzes with attempts that were scored by the old answer key.
     old_key_quizzes: Vec<String>,
     is_regraded: bool,
+    /// What to tell a TA, who may correct an answer key but not regrade.
+    assistant_note: Option<String>,
 }
 
 impl Update {
@@ -158,12 +165,6 @@ impl Update {
     /// Returns true if the quizzes were regraded.
     async fn offer_regrade(&self, response: &v1::UpdateItemResponse, session: &Session) -> Result<bool> {
         let quizzes = &response.old_key_quizzes;
-        if !self.regrade && Box::pin(is_only_assistant(&self.request.course, session)).await? {
-            let names = quizzes.join(", ");
-            session.note(&format!("Attempts in {names} keep the old answer key. Ask an instructor to regrade them."));
-            return Ok(false);
-        }
-
         let consent = ConsentArgs { lower: self.lower, ..ConsentArgs::default() };
         if self.regrade || rule_change::user(consent, session).ask(Question::regrade(quizzes)).await? == Answer::Yes {
             return match rule_change::apply_all(regrades(&self.request, response), consent, false, session).await {
@@ -191,13 +192,26 @@ impl Change for Update {
     async fn apply(self, session: &Session) -> Result<Updated> {
         check_server(self.request.content.as_slice(), session).await?;
         let response = session.call(self.request.clone()).await?;
-        let is_regraded = !response.old_key_quizzes.is_empty() && self.offer_regrade(&response, session).await?;
+        let has_old_key = !response.old_key_quizzes.is_empty();
+
+        let mut assistant_note = None;
+        if has_old_key && !self.regrade && Box::pin(is_only_assistant(&self.request.course, session)).await? {
+            let names = response.old_key_quizzes.join(", ");
+            assistant_note = Some(format!("Ask an instructor to regrade {names} by the new answer key"));
+        }
+
+        let is_regraded = has_old_key && assistant_note.is_none() && self.offer_regrade(&response, session).await?;
         if is_regraded {
             for quiz in &response.old_key_quizzes {
                 score_notes::warn_about_typed(&AssignmentRef::new(&self.request.course, quiz), session).await;
             }
         }
-        Ok(Updated { version: response.version, old_key_quizzes: response.old_key_quizzes, is_regraded })
+        Ok(Updated {
+            version: response.version,
+            old_key_quizzes: response.old_key_quizzes,
+            is_regraded,
+            assistant_note,
+        })
     }
 }
 
@@ -221,4 +235,21 @@ fn regrades(update: &v1::UpdateItemRequest, response: &v1::UpdateItemResponse) -
 /// Names a question's kind, such as `short text`.
 fn kind_label(content: &v1::ItemContent) -> String {
     kind_name(content.kind()).replace('_', " ")
+}
+
+/// Turns a material's title into a topic, such as `loops` for `Lecture 3: Loops`.
+fn topic_of(title: &str) -> String {
+    const UNITS: [&str; 9] = ["lecture", "week", "chapter", "part", "notes", "lesson", "unit", "day", "module"];
+    let mut title = title.to_lowercase();
+    // A title without spaces is usually a file's name.
+    if !title.contains(' ') && title.contains(char::is_alphabetic) {
+        title = title.replace(['-', '_'], " ");
+    }
+
+    let words: Vec<&str> = title.split_whitespace().collect();
+    let is_numbering = |word: &str| !word.contains(char::is_alphabetic);
+
+    let has_unit = matches!(words[..], [unit, number, ..] if UNITS.contains(&unit) && is_numbering(number));
+    let name: Vec<&str> = words.into_iter().skip(has_unit.into()).skip_while(|word| is_numbering(word)).collect();
+    if name.is_empty() { title } else { name.join(" ") }
 }

@@ -64,7 +64,11 @@ impl BankScreen {
     pub fn new(course: &str) -> Self {
         let marked = SelectedQuestions::default();
         let columns = columns(SelectedQuestions::clone(&marked));
-        let table = Table::new(columns, |it: &v1::Item| it.number.to_string(), "No questions yet. Press a to add one.");
+        let table = Table::new(
+            columns,
+            |it: &v1::Item| it.number.to_string(),
+            "No questions yet. Press a to add one, or v to generate practice.",
+        );
         Self {
             course: course.to_owned(),
             shelf: Shelf::Active,
@@ -163,6 +167,9 @@ impl Screen<Instructor> for BankScreen {
                 Some("No question is selected.".into())
             }
             APPROVE if self.shelf != Shelf::Drafts => Some("Only drafts can be approved. Press D to show them.".into()),
+            APPROVE if self.list.selected().is_some_and(super::generate::is_for_practice) => {
+                Some("This draft is for practice. Press v to review and release it.".into())
+            }
             RELEASE if self.shelf != Shelf::Active => Some("Archived questions and drafts cannot be practised.".into()),
             SELECT_QUESTION if self.shelf != Shelf::Active => {
                 Some("Quizzes cannot use archived questions or drafts.".into())
@@ -242,7 +249,7 @@ impl Screen<Instructor> for BankScreen {
         let title = match self.shelf {
             Shelf::Active => "Question bank",
             Shelf::Archive => "Archived questions",
-            Shelf::Drafts => "AI drafts to approve",
+            Shelf::Drafts => "Drafts to approve",
         };
         let inner = canvas.pane(area, title, true);
         self.list.view(inner, canvas);

@@ -8,6 +8,7 @@ use crate::tests::{keys, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Questions| fake.if_busy(quizzes::items));
+    call.query(|_: &super::generate::PracticeDrafts| fake.if_busy(quizzes::items));
     call.query(|import: &PreviewImport| quizzes::preview(&import.course, &import.topics));
     call.change(|Add(request): &Add| v1::CreateItemsResponse {
         first_number: 4,
@@ -50,7 +51,12 @@ fn corrected_answer_key_says_whether_quizzes_were_regraded() {
     for (is_regraded, message) in [(true, "version 2. Regraded quiz1."), (false, "version 2. Not regraded: quiz1.")] {
         let (mut program, _) = start_and_press("enter b e");
         program.keys("! ctrl-s");
-        program.answer_change::<Update>(Ok(Updated { version: 2, old_key_quizzes: vec!["quiz1".into()], is_regraded }));
+        program.answer_change::<Update>(Ok(Updated {
+            version: 2,
+            old_key_quizzes: vec!["quiz1".into()],
+            is_regraded,
+            assistant_note: None,
+        }));
         program.assert_shows(message);
     }
 }
@@ -68,4 +74,10 @@ fn release_is_summarised_in_two_lines() {
     // An older server doesn't count the questions that were held back before.
     done.available = None;
     assert!(describe_release("ma101", &done).starts_with("Students can practise 17 questions"));
+}
+
+#[test]
+fn topic_drops_the_numbering_of_a_title() {
+    let titles = ["Lecture 3: Loops", "1.4 Strings", "Unit tests", "2D lists", "Week 2", "07-Control-Flow"];
+    assert_eq!(titles.map(super::topic_of), ["loops", "strings", "unit tests", "2d lists", "week 2", "control flow"]);
 }

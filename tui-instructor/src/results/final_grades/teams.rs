@@ -1,7 +1,6 @@
 //! Finds teams whose members have different scores, although nobody graded them individually.
 
-use std::collections::BTreeMap;
-
+use lectern_grading::doubts;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Result, Session};
@@ -24,27 +23,13 @@ pub(super) async fn read(
     Ok(work)
 }
 
-/// Lists such teams, as in `red (hw1: ada 8, bob 6)`. It compares raw scores, because each member has their own late
-/// days and curves.
+/// Lists such teams with their raw scores, as in `red (hw1: ada 8, bob 6)`.
 pub(super) fn unequal(work: &[v1::SubmissionSummary]) -> Vec<String> {
-    let mut teams: BTreeMap<_, Vec<(&str, i64)>> = BTreeMap::new();
-    for row in work {
-        let (Some(team), Some(student), Some(grade)) = (&row.team, &row.submitter, &row.grade) else { continue };
-        if !grade.own && !row.excused {
-            // Somebody who joined after the team had submitted doesn't share its score.
-            let has_submitted = row.attempts > 0;
-            let members = teams.entry((&row.assignment_slug, &team.name, &team.team_id, has_submitted)).or_default();
-            members.push((&student.username, grade.entered_score - grade.curve_points));
-        }
-    }
-
     let mut found = Vec::new();
-    for ((slug, team, ..), members) in teams {
-        if members.iter().any(|(_, score)| *score != members[0].1) {
-            let scores: Vec<_> =
-                members.iter().map(|(name, score)| format!("{name} {}", text::points(*score))).collect();
-            found.push(format!("{} ({slug}: {})", text::clean(team), scores.join(", ")));
-        }
+    for team in doubts::unequal_teams(work) {
+        let scores: Vec<_> =
+            team.members.iter().map(|(name, score)| format!("{name} {}", text::points(*score))).collect();
+        found.push(format!("{} ({}: {})", text::clean(team.name), team.assignment, scores.join(", ")));
     }
     found
 }

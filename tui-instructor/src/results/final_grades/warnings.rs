@@ -1,6 +1,7 @@
 //! Builds the end-of-term warnings, for example about ungraded work or undecided regrade requests.
 
 use lectern_features::grading::course_grade;
+use lectern_grading::doubts::{self, Doubt};
 use lectern_grading::{contract, formula};
 use lectern_proto::v1;
 use lectern_text as text;
@@ -28,6 +29,8 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         kind: "recalculating",
         message: "Grades are being recalculated after a change of rules.".into(),
     });
+    let of_cells = |doubt: Doubt, heading| (doubt.name(), heading, cells(sources.book, doubt));
+    let of_notes = |doubt: Doubt, heading| (doubt.name(), heading, notes(sources, doubt));
     let lists = [
         (
             "not_calculable",
@@ -42,37 +45,29 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
             "Changed sections, and got neither section's work",
             students(sources.book, |row| row.skipped_by_move.join(", ")),
         ),
+        of_cells(Doubt::Away, "Not enrolled at the time, and counted as 0"),
+        of_cells(Doubt::Excused, "Excused, so the score doesn't count"),
+        of_notes(Doubt::BelowCalculated, "Typed below what the autograder, quiz or rubric gives"),
+        of_notes(Doubt::NotCurved, "Not curved, unlike the class"),
         (
-            "away",
-            "Not enrolled at the time, and counted as 0",
-            cells(sources.book, |it| it.away && it.score.is_none() && !it.excused && !it.hidden),
-        ),
-        (
-            "excused_scores",
-            "Excused, so the score doesn't count",
-            cells(sources.book, |it| it.excused && it.score > Some(0)),
-        ),
-        ("below_calculated", "Typed below what the autograder, quiz or rubric gives", notes(sources, below_calculated)),
-        ("not_curved", "Not curved, unlike the class", notes(sources, not_curved)),
-        (
-            "left_out_of_team",
+            Doubt::LeftOutOfTeam.name(),
             "No work, although a teammate has submitted",
             latecomers::find(sources.team_work).iter().map(Latecomer::label).collect(),
         ),
-        ("curved_differently", "Curved differently from the class", notes(sources, curved_differently)),
-        ("unequal_teams", "Teammates have different raw scores", teams::unequal(sources.team_work)),
-        ("not_scaled", "More than twice the assignment's points", not_scaled(sources.book)),
+        of_notes(Doubt::CurvedDifferently, "Curved differently from the class"),
+        (Doubt::UnequalTeam.name(), "Teammates have different raw scores", teams::unequal(sources.team_work)),
+        of_cells(Doubt::NotScaled, "More than twice the assignment's points"),
         (
             "formula_lacks_work",
             "A formula uses a group in which these students have no work",
-            formula_lacks_work(sources.book),
+            students(sources.book, |row| doubts::groups_without_work(sources.book, row).join(", ")),
         ),
         ("open_extensions", "Open extensions", open_extensions(sources)),
         ("not_graded_or_posted", "Not graded or not posted yet", not_graded_or_posted(sources)),
         ("not_due", "Not due yet, and counted as 0", not_due(sources)),
         ("not_counted", "Not counted in the grade", not_counted(sources)),
-        ("frozen", "Frozen above what the rules give", frozen(sources.book)),
-        ("outdated", "Not what the late rules give now", notes(sources, outdated)),
+        (Doubt::Frozen.name(), "Frozen above what the rules give", frozen(sources.book)),
+        of_notes(Doubt::Outdated, "Not what the late rules give now"),
         ("undecided", "Not decided yet", undecided(sources)),
         (
             "differs",
@@ -102,75 +97,29 @@ fn students(book: &v1::GetGradebookResponse, detail: impl Fn(&v1::GradebookRow) 
     details.map(|(row, detail)| format!("{} ({})", username(row), text::clean(&detail))).collect()
 }
 
-/// Lists the students who have matching cells, with those assignments.
-fn cells(book: &v1::GetGradebookResponse, matches: fn(&v1::GradebookCell) -> bool) -> Vec<String> {
+/// Lists the students whose cells raise `doubt`, with those assignments.
+fn cells(book: &v1::GetGradebookResponse, doubt: Doubt) -> Vec<String> {
     students(book, |row| {
-        let matching = book.columns.iter().zip(&row.cells).filter(|(_, cell)| matches(cell));
+        let cells = book.columns.iter().zip(&row.cells);
+        let matching = cells.filter(|(column, cell)| Doubt::of_cell(column, cell).contains(&doubt));
         matching.map(|(column, _)| &*column.slug).collect::<Vec<_>>().join(", ")
     })
 }
 
-/// Lists the notes about which `detail` has something to say. It also gets the assignment's slug.
-fn notes(sources: &Sources<'_>, detail: fn(&str, &v1::ScoreNote) -> Option<String>) -> Vec<String> {
+/// Lists the notes that raise `doubt`.
+fn notes(sources: &Sources<'_>, doubt: Doubt) -> Vec<String> {
     let mut items = Vec::new();
     for (column, notes) in sources.book.columns.iter().zip(sources.notes) {
-        for note in notes {
-            if let Some(detail) = detail(&column.slug, note) {
-                items.push(format!("{} ({detail})", score_notes::username(note)));
-            }
+        for note in notes.iter().filter(|note| Doubt::of_note(note) == Some(doubt)) {
+            let detail = if doubt == Doubt::NotCurved { column.slug.clone() } else { both_scores(&column.slug, note) };
+            items.push(format!("{} ({detail})", score_notes::username(note)));
         }
     }
     items
 }
 
-fn below_calculated(slug: &str, note: &v1::ScoreNote) -> Option<String> {
-    let is_below = note.kind() == v1::ScoreNoteKind::Typed && note.score < note.calculated;
-    is_below.then(|| both_scores(slug, note))
-}
-
-fn curved_differently(slug: &str, note: &v1::ScoreNote) -> Option<String> {
-    (note.kind() == v1::ScoreNoteKind::CurvedDifferently).then(|| both_scores(slug, note))
-}
-
-fn outdated(slug: &str, note: &v1::ScoreNote) -> Option<String> {
-    (note.kind() == v1::ScoreNoteKind::Outdated).then(|| both_scores(slug, note))
-}
-
 fn both_scores(slug: &str, note: &v1::ScoreNote) -> String {
     format!("{slug}, {} instead of {}", text::points(note.score), text::points(note.calculated))
-}
-
-fn not_curved(slug: &str, note: &v1::ScoreNote) -> Option<String> {
-    matches!(note.kind(), v1::ScoreNoteKind::NotCurved | v1::ScoreNoteKind::CurveRemoved).then(|| slug.to_owned())
-}
-
-/// Lists scores that nobody could type today. They were given before the assignment's points were reduced.
-fn not_scaled(book: &v1::GetGradebookResponse) -> Vec<String> {
-    students(book, |row| {
-        let mut slugs = Vec::new();
-        for (column, cell) in book.columns.iter().zip(&row.cells) {
-            if column.points_possible > 0 && cell.score > Some(2 * column.points_possible) && !cell.excused {
-                slugs.push(&*column.slug);
-            }
-        }
-        slugs.join(", ")
-    })
-}
-
-/// Lists the students for whom a group in a formula is empty, because all of its work is for other sections. Work that
-/// the formula pairs with that group, such as a retake, may then not count.
-fn formula_lacks_work(book: &v1::GetGradebookResponse) -> Vec<String> {
-    students(book, |row| {
-        let mut slugs = Vec::new();
-        for group in &book.groups {
-            let cells = book.columns.iter().zip(&row.cells);
-            let work: Vec<_> = cells.filter(|(column, _)| column.group_id == group.group_id).collect();
-            if !work.is_empty() && work.iter().all(|(column, cell)| column.in_formula && cell.not_assigned) {
-                slugs.push(&*group.slug);
-            }
-        }
-        slugs.join(", ")
-    })
 }
 
 fn unmet_excuses(row: &v1::GradebookRow) -> String {
@@ -295,7 +244,7 @@ fn fills_gap(book: &v1::GetGradebookResponse, assignment: &v1::Assignment) -> bo
 fn frozen(book: &v1::GetGradebookResponse) -> Vec<String> {
     let describe = |(index, column): (usize, &v1::GradebookColumn)| {
         let cells = book.rows.iter().filter_map(|row| row.cells.get(index));
-        let count = cells.filter(|cell| cell.frozen && !cell.excused).count();
+        let count = cells.filter(|cell| Doubt::of_cell(column, cell).contains(&Doubt::Frozen)).count();
         (count > 0).then(|| format!("{} ({})", column.slug, text::count(count, "grade", "grades")))
     };
     book.columns.iter().enumerate().filter_map(describe).collect()

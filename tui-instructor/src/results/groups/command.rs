@@ -12,8 +12,10 @@ use serde_json::json;
 
 use super::args::GroupCommand;
 use super::{create, delete, format_drop_rules, update};
+use crate::results::final_grades::uncounted_slugs;
 use crate::results::policy::{Policy, format_weight, weight_scaling_note};
 use crate::rule_change::{self, ConsentArgs};
+use crate::ui::records;
 
 pub async fn run(command: GroupCommand, session: &Session) -> Result<()> {
     match command {
@@ -25,7 +27,12 @@ pub async fn run(command: GroupCommand, session: &Session) -> Result<()> {
             // Scripts of earlier releases run this at terminals too, so it warns instead of asking.
             let consent = ConsentArgs { dry_run, yes: true, lower: false };
             let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
-            show(&group, &response.group.unwrap_or_default(), session).await
+            let created = response.group.unwrap_or_default();
+            show(&group, &created, session).await?;
+            if created.settings.is_some_and(|settings| settings.weight > 0) {
+                warn_about_ungrouped(&group, session).await;
+            }
+            Ok(())
         }
         GroupCommand::Update { group, settings, reason, consent } => {
             let groups = Policy::of(&group.course).run(session).await?.groups;
@@ -42,6 +49,20 @@ pub async fn run(command: GroupCommand, session: &Session) -> Result<()> {
             session.call(delete(&group.course, &group.assignment, reason.reason)).await?;
             session.show(json!({ "removed": group.to_string() }), || format!("Deleted {group}."))
         }
+    }
+}
+
+/// Names the work that doesn't count now that `group` has a weight.
+async fn warn_about_ungrouped(group: &AssignmentRef, session: &Session) {
+    let book = records::gradebook(&group.course, session).await.or_warn("the course's assignments").unwrap_or_default();
+    let slugs = uncounted_slugs(&book);
+    if let Some(first) = slugs.first() {
+        session.note(&format!(
+            "warning: work in no group doesn't count once groups have weights: {}.\n  To count it: assignment edit \
+             {}/{first} --group GROUP\n  To undo this: group delete {group}",
+            slugs.join(", "),
+            group.course
+        ));
     }
 }
 

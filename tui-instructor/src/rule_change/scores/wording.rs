@@ -46,10 +46,16 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
     let unused = text::points(warning.unused_score());
     let state = if before.posted { "posted" } else { "unposted" };
 
-    match warning.kind() {
+    let typed = if before.score == raw_score(&before) {
+        format!("the typed {old}")
+    } else {
+        format!("{old} (typed as {})", text::points(raw_score(&before)))
+    };
+
+    let change = match warning.kind() {
         Kind::Excused => format!("the score of {unused} no longer counts"),
         _ if warning.after.is_none() => format!("the {state} {old} is removed"),
-        Kind::ReplacesTyped if warning.was_typed => format!("{new} replaces the typed {old}"),
+        Kind::ReplacesTyped if warning.was_typed => format!("{new} replaces {typed}"),
         Kind::ReplacesTyped => format!("{new} replaces the frozen {old}"),
         Kind::HidesCalculated => format!("the typed {new} overrides the calculated {old}"),
         Kind::MarksUnused if warning.was_typed => format!("the typed {new} stays, although these scores give {unused}"),
@@ -58,7 +64,13 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
         Kind::CurvedDifferently => format!("{old} becomes {new}, but the class's curves give equal work {unused}"),
         Kind::Lowered => format!("the {state} {old} falls to {new}"),
         Kind::Unspecified => format!("{old} becomes {new}"),
-    }
+    };
+    if ends_freeze(warning) { format!("{change}, and the freeze ends") } else { change }
+}
+
+fn ends_freeze(warning: &v1::ScoreWarning) -> bool {
+    let is_frozen = |grade: Option<&v1::Grade>| grade.is_some_and(|grade| grade.frozen);
+    is_frozen(warning.before.as_ref()) && !is_frozen(warning.after.as_ref())
 }
 
 /// Returns the name that a subcommand takes for the student.
@@ -87,17 +99,36 @@ fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
         }
         Kind::MarksUnused if warning.was_typed => Some(format!("To use them: grade clear {assignment} {user}")),
         Kind::MarksUnused => Some(format!("To see why: grade explain {assignment} {user}")),
+        Kind::Lowered if only_loses_late_days(warning) => {
+            Some(format!("Its late penalty has grown. To see why: grade explain {assignment} {user}"))
+        }
         _ => None,
     }
 }
 
-/// Returns the command that brings the earlier score back, or `None` if the score stays.
+/// Returns true if the score falls although neither the work nor its raw score or waiver changes.
+fn only_loses_late_days(warning: &v1::ScoreWarning) -> bool {
+    let (Some(before), Some(after)) = (&warning.before, &warning.after) else { return false };
+    let facts = |grade: &v1::Grade| (grade.entered_score, grade.attempt, grade.late_waived);
+    warning.former_attempt == 0 && facts(before) == facts(after)
+}
+
+/// Returns the command that brings the earlier score back, if there is one.
 fn undo(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
     let assignment = format!("{course}/{}", warning.assignment_slug);
     let user = username(warning);
     let work = format!("{assignment} {user}");
     match warning.kind() {
-        Kind::Excused | Kind::MarksUnused => return None,
+        Kind::Excused => return Some(format!("extend set {assignment} --student {user} --excused false")),
+        Kind::MarksUnused => return None,
+        // The rules no longer give the frozen score, so it returns only as a final one.
+        _ if ends_freeze(warning) => {
+            let before = warning.before.as_ref()?;
+            let score = text::points(before.score);
+            return Some(format!("grade set {work} {score}{} --waive-late true --only true", attempt_option(before)));
+        }
+        // Typing the same raw score again would not bring the late days back.
+        Kind::Lowered if only_loses_late_days(warning) => return None,
         Kind::HidesCalculated | Kind::CurveRemoved
             if warning.after.as_ref().is_some_and(is_by_person) && !warning.was_typed =>
         {

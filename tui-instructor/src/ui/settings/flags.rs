@@ -83,6 +83,29 @@ impl<T: Settings> Args for Flags<T> {
     }
 }
 
+/// Returns the flags that turn `current` into `wanted`, each with its value. Documents are left out.
+pub fn differences<T: Settings>(current: &T, wanted: &T) -> Vec<(String, String)> {
+    let mut flags = Vec::new();
+    for setting in T::ALL {
+        let is_document = matches!(setting.flag_style, FlagStyle::File | FlagStyle::TextOrFile);
+        let mut values = super::get(setting, wanted);
+        if setting.no_flag.is_some() || is_document || values == super::get(setting, current) {
+            continue;
+        }
+
+        if values.is_empty() {
+            values.push(match setting.value {
+                _ if has_empty_word(setting) => setting.empty_word.into(),
+                Value::Text(_) => String::new(),
+                Value::OneOf(..) | Value::SomeOf(..) => continue,
+                _ => "0".into(),
+            });
+        }
+        flags.extend(values.into_iter().map(|value| (setting.name.replace('_', "-"), value)));
+    }
+    flags
+}
+
 fn read<T>(setting: &Setting<T>, matches: &ArgMatches) -> Option<Given> {
     let file = |id: &str| matches.get_one(id).cloned().map(Given::File);
     let texts = || Some(Given::Texts(matches.get_many(setting.name)?.cloned().collect()));

@@ -48,6 +48,7 @@ pub fn lines(output: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>
         }
         (None, None) => output.trim_end().to_owned(),
     };
+    let rest = lectern_diagnosis::with_local_paths(&rest);
     let hint = hint.map(|hint| (format!("{HINT_PREFIX}{hint}"), ctx.theme.info));
     for (paragraph, style) in [(rest, ctx.theme.text)].into_iter().chain(hint).filter(|(text, _)| !text.is_empty()) {
         page.lines.extend((!page.lines.is_empty()).then(Line::default));

@@ -593,7 +593,7 @@ impl Screen<Student> for Workbench {
         }
         match self.paths_to_submit.take() {
             Some(Ok(paths)) => {
-                let review = SubmitScreen::new(self.assignment_ref.clone(), String::new(), paths);
+                let review = SubmitScreen::for_working_folder(self.assignment_ref.clone(), paths);
                 cx.push(review.with_test_warning(self.test_warning()));
             }
             Some(Err(failure)) => cx.toast(Tone::Bad, format!("Nothing was submitted: {}", failure_message(&failure))),
@@ -613,7 +613,7 @@ impl Screen<Student> for Workbench {
     }
 
     fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        if let KitAnswer::Edited(Err(failure)) = answer {
+        if let KitAnswer::Edited(Err(failure)) | KitAnswer::Opened(Err(failure)) = answer {
             cx.toast(Tone::Bad, failure.sentence());
         }
     }

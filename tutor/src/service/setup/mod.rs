@@ -16,6 +16,7 @@ use lectern_session::{input, output};
 use self::machine::{Machine, format_size};
 use super::config::{Config, ConfigError, OllamaConfig};
 use super::doctor::{self, Finding, passed};
+use super::question::describe_end;
 use crate::catalogue::Catalogue;
 use crate::choice::{Choice, NoModel};
 use crate::client::{Api, CallError, Client, Limits};
@@ -62,6 +63,8 @@ enum SetupError {
     Download { model: String, reason: String },
     #[error("the model is installed, but the tutor won't use it until it passes the test of facts")]
     FailedTest,
+    #[error("the tutor can't use the model ({0}). Check the server's log, and [ollama] in tutor.toml")]
+    Refused(String),
 }
 
 /// Runs the command, and prints its progress and any error.
@@ -100,7 +103,16 @@ async fn set_up(args: &SetupArgs) -> Result<(), SetupError> {
     output::note(&format!("Trying {}. Without a GPU, this can take a few minutes.", chosen.model.name));
     let timeouts = config.as_ref().map_or(Limits::COLD, Config::timeouts);
     let mut warn = |it: Finding| report(&Finding { ok: true, is_warning: it.is_warning || !it.ok, ..it });
-    doctor::try_model(&choice, timeouts, &client, &mut chosen, &mut warn).await;
+    if let Some(search) = doctor::check_embedding(&settings).await {
+        warn(search);
+    }
+
+    let tried = doctor::try_model(&choice, timeouts, &client, &mut chosen, &mut warn).await;
+    match &tried {
+        Ok(()) => {}
+        Err(end) if end.is_error() => return Err(SetupError::Refused(lectern_text::clean(&describe_end(end)))),
+        Err(end) => warn(doctor::no_answer(end)),
+    }
 
     if !chosen.is_admitted
         && let Some(config) = &config
@@ -112,7 +124,13 @@ async fn set_up(args: &SetupArgs) -> Result<(), SetupError> {
             return Err(SetupError::FailedTest);
         }
     }
-    output::note(&format!("A running tutor uses {} within a minute.", chosen.model.name));
+
+    let name = &chosen.model.name;
+    if tried.is_ok() {
+        output::note(&format!("A running tutor uses {name} within a minute."));
+    } else {
+        output::note(&format!("{name} didn't finish its trial. Run this again, or raise the timeouts in [limits]."));
+    }
     Ok(())
 }
 

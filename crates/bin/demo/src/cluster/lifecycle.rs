@@ -5,6 +5,8 @@ use std::io::{Read as _, Seek as _, SeekFrom};
 use std::net::TcpStream;
 use std::time::Duration;
 
+use lectern_client::cluster::{Cluster as ClusterView, Condition, Health};
+
 use super::Cluster;
 use crate::error::{At as _, Result, fail};
 use crate::output::say;
@@ -76,13 +78,25 @@ impl Cluster {
     pub fn restart(&self, node: u64) -> Result {
         self.require_node(node)?;
         self.stop_node(node)?;
-        self.start_node(node)?;
+        let has_settled = || Ok(self.leader()?.is_some() || self.health_without_majority()?.is_some());
+        self.start_until(&[node], |_, remedy| fail(remedy), has_settled)?;
         if self.former_members(MEMBERS_TIMEOUT)?.contains(&node) {
             self.stop_node(node)?;
             return fail(self.former_member_remedy(node));
         }
         say(format!("Node {node} is running."));
+        if let Some(health) = self.health_without_majority()? {
+            say(health.summary("node"));
+        }
         Ok(())
+    }
+
+    /// Returns the cluster's health if no leader can be elected.
+    fn health_without_majority(&self) -> Result<Option<Health>> {
+        let client = self.client()?;
+        let Ok(view) = wait::block_on(ClusterView::fetch(&client)) else { return Ok(None) };
+        let health = view.health();
+        Ok(matches!(health.condition, Condition::NoMajority | Condition::Partitioned).then_some(health))
     }
 
     pub fn kill(&self, node: u64) -> Result {
@@ -112,7 +126,16 @@ impl Cluster {
     }
 
     /// Starts nodes like [`Self::start_node`]. Calls `on_lost` with the remedy for each node that can never run again.
-    pub fn start_nodes(&self, nodes: &[u64], mut on_lost: impl FnMut(u64, String) -> Result) -> Result {
+    pub fn start_nodes(&self, nodes: &[u64], on_lost: impl FnMut(u64, String) -> Result) -> Result {
+        self.start_until(nodes, on_lost, || Ok(self.leader()?.is_some()))
+    }
+
+    fn start_until(
+        &self,
+        nodes: &[u64],
+        mut on_lost: impl FnMut(u64, String) -> Result,
+        has_settled: impl Fn() -> Result<bool>,
+    ) -> Result {
         self.network()?.require_addresses(nodes)?;
         self.start_relay()?;
         let mut running = nodes.iter().map(|node| self.spawn(*node)).collect::<Result<Vec<_>>>()?;
@@ -127,7 +150,7 @@ impl Cluster {
             if !self.is_running() {
                 return fail(format!("no node in {} can run", self.dir.display()));
             }
-            Ok((nodes.is_empty() || all_answer && self.leader()?.is_some()).then_some(()))
+            Ok((nodes.is_empty() || all_answer && has_settled()?).then_some(()))
         })
     }
 

@@ -30,6 +30,7 @@ impl<'s, 'a> Suspect<'s, 'a> {
     /// Puts the suspicious statement first among the lines that `diagnosis` points at, and appends the reason to its
     /// explanation.
     pub fn add_to(self, diagnosis: &mut Diagnosis) {
+        diagnosis.has_suspect = true;
         diagnosis.lines.insert(0, self.statement.to_line());
         diagnosis.explanation = format!("{} {}", diagnosis.explanation, self.reason).trim_start().into();
     }

@@ -3,10 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::{Kind, NoTrace, Step, Trace, shorten};
+use super::{Kind, NoTrace, Step, Trace, Variable, root, shorten};
 
 /// The maximum length of a step's output, arguments or error, in characters.
 const MAX_TEXT_CHARS: usize = 200;
+/// A fold shows a variable as a whole if more of its parts have changed.
+const MAX_CHANGES: usize = 6;
 
 /// Which steps stay.
 #[derive(Clone, Copy)]
@@ -164,11 +166,32 @@ impl Step {
             shorten(&mut self.output, MAX_TEXT_CHARS);
         }
 
-        for (name, value) in step.values.iter().filter(|_| step.depth == self.depth) {
-            match self.values.iter_mut().find(|(known, _)| known == name) {
-                Some(variable) => variable.1.clone_from(value),
-                None => self.values.push((name.clone(), value.clone())),
+        if step.depth == self.depth {
+            for variable in &step.values {
+                self.absorb_changes(step, &variable.0);
+                assign(&mut self.values, variable);
             }
         }
+    }
+
+    /// Adds a step's changes to the parts of a variable, as long as the fold can list all of them.
+    fn absorb_changes(&mut self, step: &Self, name: &str) {
+        let is_whole = |step: &Self| step.assignments().iter().any(|(path, _)| path == name);
+        let is_incomplete = is_whole(self) || is_whole(step);
+        for change in step.changes_of(name) {
+            // One path can contain another, so the order matters.
+            self.changes.retain(|(path, _)| *path != change.0);
+            self.changes.push(change.clone());
+        }
+        if is_incomplete || self.changes_of(name).count() > MAX_CHANGES {
+            self.changes.retain(|(path, _)| root(path) != name);
+        }
+    }
+}
+
+fn assign(variables: &mut Vec<Variable>, new: &Variable) {
+    match variables.iter_mut().find(|(name, _)| *name == new.0) {
+        Some(variable) => variable.clone_from(new),
+        None => variables.push(new.clone()),
     }
 }

@@ -90,6 +90,13 @@ pub struct Step {
     /// The variables that the step assigned or changed.
     #[serde(skip_serializing_if = "is_default")]
     pub values: Vec<Variable>,
+    /// The changed parts of those variables, such as `board[4][3]`. A variable has all of its changes here, or none.
+    #[serde(skip_serializing_if = "is_default")]
+    pub changes: Vec<Variable>,
+    /// The names of each shared object that the step changed, or gave another name. A method's call has those
+    /// that it shares with its class.
+    #[serde(skip_serializing_if = "is_default")]
+    pub shared: Vec<Vec<String>>,
     /// The calculations inside a `print`, and their results.
     #[serde(skip_serializing_if = "is_default")]
     pub parts: Vec<Variable>,
@@ -124,6 +131,8 @@ pub enum NoTrace {
     Script,
     /// None of the student's lines ran, or the run was killed.
     NothingRecorded,
+    /// The test didn't fail again, either alone or after the earlier visible tests.
+    Passes,
     /// Earlier tests have used up the run's traces.
     TooManyFailures,
     /// The runner or the server is from before traces.
@@ -139,6 +148,7 @@ impl fmt::Display for NoTrace {
             Self::OtherLanguage => f.write_str("only Python is traced"),
             Self::Script => f.write_str("your instructor's own script runs it"),
             Self::NothingRecorded => f.write_str("it recorded no line of your Python files"),
+            Self::Passes => f.write_str("it passed when it ran again on its own"),
             Self::TooManyFailures => write!(f, "only the first {MAX_TRACED_TESTS} failed tests get one"),
             Self::OldRunner => f.write_str("the runner or the server is older than version 0.6"),
             Self::Unreadable => f.write_str("this version can't read it"),
@@ -183,6 +193,9 @@ impl Trace {
 
     /// Reads the tracer's JSON, whose steps refer to `files`. The student's code could have written it.
     pub fn parse_recording(json: &[u8], files: &[String]) -> Result<Self, NoTrace> {
+        if let Ok(Missing { missing: NoTrace::Passes }) = serde_json::from_slice(json) {
+            return Err(NoTrace::Passes);
+        }
         let recorded: Self = serde_json::from_slice(json).map_err(|_| NoTrace::NothingRecorded)?;
         Self { files: files.into(), focus: 0, ..recorded }.validated().map_err(|_| NoTrace::NothingRecorded)
     }
@@ -228,7 +241,10 @@ impl Step {
         let mut effects = Vec::new();
         match self.kind {
             Kind::Call if self.name.is_empty() => return vec!["the file starts".into()],
-            Kind::Call => return vec![format!("called {}({})", self.name, self.text)],
+            Kind::Call => {
+                let call = format!("called {}({})", self.name, self.text);
+                return [call].into_iter().chain(self.sharing()).collect();
+            }
             Kind::Return => effects.push(format!("{} returned {}", self.name, self.text)),
             Kind::Error => effects.push(self.text.clone()),
             Kind::Fold if self.rounds > 0 => effects.push(format!("… {} folded", plural(self.rounds, "round"))),
@@ -243,13 +259,39 @@ impl Step {
             },
         }
 
-        effects.extend(self.values.iter().map(|(name, value)| format!("{name} = {value}")));
+        effects.extend(self.assignments().into_iter().map(|(name, value)| format!("{name} = {value}")));
+        effects.extend(self.sharing());
         effects.extend(self.parts.iter().map(|(code, value)| format!("{code} is {value}")));
         if !self.output.is_empty() {
             effects.push(format!("printed {}", quote_output(&self.output)));
         }
         effects
     }
+
+    /// Returns the changed parts of each variable, or else the whole variable.
+    fn assignments(&self) -> Vec<&Variable> {
+        let mut assignments = Vec::new();
+        for variable in &self.values {
+            let parts: Vec<&Variable> = self.changes_of(&variable.0).collect();
+            assignments.extend(if parts.is_empty() { vec![variable] } else { parts });
+        }
+        assignments
+    }
+
+    fn changes_of(&self, name: &str) -> impl Iterator<Item = &Variable> {
+        self.changes.iter().filter(move |(path, _)| root(path) == name)
+    }
+
+    /// Says which names refer to one object.
+    fn sharing(&self) -> impl Iterator<Item = String> {
+        let groups = self.shared.iter().filter_map(|names| names.split_last());
+        groups.map(|(last, others)| format!("{} and {last} are the same object", others.join(", ")))
+    }
+}
+
+/// Returns the variable that a path such as `board[4][3]` or `self.items` starts with.
+fn root(path: &str) -> &str {
+    path.split(['[', '.']).next().unwrap_or_default()
 }
 
 fn plural(count: u32, noun: &str) -> String {

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{End, Kind, Step, Trace, plural, quote_output, shorten};
+use super::{End, Kind, Step, Trace, plural, quote_output, root, shorten};
 use crate::SourceFile;
 use crate::syntax::is_name_char;
 
@@ -17,6 +17,8 @@ const MAX_VALUE_CHARS: usize = 48;
 const MAX_SENTENCE_CHARS: usize = 180;
 /// The size at which a list of values is cut to its first ones and its last, in characters.
 const MAX_SERIES_CHARS: usize = 40;
+/// The maximum number of one variable's parts in a sentence.
+const MAX_PARTS: usize = 3;
 
 /// All steps of one kind on one line.
 struct Fact<'a> {
@@ -27,11 +29,18 @@ struct Fact<'a> {
 }
 
 /// Returns the lines and values that matter in a trace, in about 100 tokens. It quotes only the student's own code.
-pub fn summary(trace: &Trace, files: &[SourceFile]) -> String {
+///
+/// `test_output` is the failed test's message.
+pub fn summary(trace: &Trace, files: &[SourceFile], test_output: &str) -> String {
+    // Many functions are meant to return nothing. A doctest calls `None` "nothing".
+    let is_about_none = test_output.contains("None") || test_output.contains("Got nothing");
     let facts = collect(trace, files);
     let mut chosen: Vec<(usize, String)> = Vec::new();
     let mut size = 0;
     for at in by_relevance(&facts, trace.focus) {
+        if facts[at].lacks_return() && !is_about_none {
+            continue;
+        }
         let Some(mut sentence) = facts[at].sentence(trace) else { continue };
         shorten(&mut sentence, MAX_SENTENCE_CHARS);
         if chosen.is_empty() || size + sentence.chars().count() <= MAX_CHARS {
@@ -83,6 +92,18 @@ fn by_relevance(facts: &[Fact<'_>], focus: usize) -> Vec<usize> {
     let mut order: Vec<usize> = facts.iter().position(|fact| fact.latest == focus).into_iter().collect();
     let mut latest_first: Vec<usize> = (0..facts.len()).collect();
     latest_first.sort_by_key(|at| std::cmp::Reverse(facts[*at].latest));
+
+    // A function without a result is tested for what it changes.
+    if order.first().is_some_and(|at| facts[*at].lacks_return()) {
+        let changes_part =
+            |at: &usize| facts[*at].steps.iter().any(|it| it.kind == Kind::Line && !it.changes.is_empty());
+        order.extend(latest_first.iter().copied().find(changes_part));
+    }
+
+    // A change to a shared object reaches variables that its line doesn't name.
+    let is_sharing = |at: &usize| facts[*at].steps.iter().any(|step| !step.shared.is_empty());
+    let sharing = latest_first.iter().copied().find(is_sharing).filter(|at| !order.contains(at));
+    order.extend(sharing);
 
     // Any condition may have decided the result, and the test's call has the input.
     let mut names: BTreeSet<&str> = BTreeSet::new();
@@ -141,6 +162,12 @@ impl Fact<'_> {
         self.steps.iter().any(|step| step.holds.is_some() || step.round > 0)
     }
 
+    /// Returns true if a function ended here without a `return` statement.
+    fn lacks_return(&self) -> bool {
+        let gives_none = self.steps.iter().all(|step| step.kind == Kind::Return && step.text == "None");
+        gives_none && !names_in(self.code).any(|word| word == "return")
+    }
+
     fn is_idle(&self) -> bool {
         self.steps.iter().all(|step| step.kind == Kind::Line && step.effects().is_empty())
     }
@@ -175,8 +202,13 @@ impl Fact<'_> {
         let code = clip(self.code.trim_end_matches(':'));
 
         Some(match first.kind {
-            Kind::Call => format!("called {}", self.series(|step| Some(format!("{}({})", step.name, step.text)))?),
-            Kind::Return if last.text == "None" && !names_in(self.code).any(|word| word == "return") => {
+            Kind::Call => {
+                let calls = self.series(|step| Some(format!("{}({})", step.name, step.text)))?;
+                let sharing = last.sharing().next().map(|it| format!("; {it}")).unwrap_or_default();
+                format!("called {calls}{sharing}")
+            }
+            Kind::Return if self.lacks_return() && first.name == "__init__" => return None,
+            Kind::Return if self.lacks_return() => {
                 format!("{} ended without `return`, so it gave None", first.name)
             }
             Kind::Return => format!("{place} returned {}", self.series(|step| Some(clip(&step.text)))?),
@@ -212,22 +244,13 @@ impl Fact<'_> {
             let is_endless = trace.end == End::Stopped && self.latest == trace.focus;
             let length = if is_endless { "kept running".into() } else { format!("ran {rounds}") };
             effects.push(format!("the loop {length}{ending}"));
-        } else if let Some(results) = self.series(|step| step.holds.map(|holds| holds.to_string())) {
+        } else if let Some(results) = self.outcomes() {
             let condition = code.split_once(' ').map_or(code, |(_, condition)| condition);
             let operands = if self.steps.len() == 1 { self.operands(trace) } else { String::new() };
             effects.push(format!("`{condition}` was {results}{operands}"));
         }
 
-        let mut names: Vec<&str> = Vec::new();
-        for (name, _) in self.steps.iter().filter(|step| step.kind == Kind::Line).flat_map(|step| &step.values) {
-            if !names.contains(&&**name) {
-                names.push(name);
-            }
-        }
-        for name in names {
-            let value = |step: &Step| step.values.iter().find(|(it, _)| it == name).map(|(_, value)| clip(value));
-            effects.extend(self.series(value).map(|values| format!("{name} = {values}")));
-        }
+        effects.extend(self.assignments());
 
         let parts = &trace.steps[self.latest].parts;
         effects.extend(parts.iter().map(|(code, value)| format!("`{}` is {}", clip(code), clip(value))));
@@ -236,6 +259,40 @@ impl Fact<'_> {
         if !self.code.contains("input(") || self.latest == trace.focus {
             let printed = self.series(|step| (!step.output.is_empty()).then(|| quote_output(&clip(&step.output))));
             effects.extend(printed.map(|texts| format!("printed {texts}")));
+        }
+        effects
+    }
+
+    /// Lists the results of a condition. A shortened list must not hide its only `true`, or its only `false`.
+    fn outcomes(&self) -> Option<String> {
+        let listed = self.series(|step| step.holds.map(|holds| holds.to_string()))?;
+        let hidden = self.steps.iter().filter_map(|step| step.holds).find(|it| !listed.contains(&it.to_string()));
+        Some(match hidden {
+            Some(rare) => format!("{} at first, and {rare} in at least one later round", !rare),
+            None => listed,
+        })
+    }
+
+    /// Lists the values of each variable that the line changed, and the objects that it shares.
+    fn assignments(&self) -> Vec<String> {
+        let steps = || self.steps.iter().filter(|step| step.kind == Kind::Line);
+        let mut paths: Vec<&str> = Vec::new();
+        for (path, _) in steps().flat_map(|step| step.assignments()) {
+            if !paths.contains(&path.as_str()) {
+                paths.push(path);
+            }
+        }
+
+        // Sharing comes first, because a long sentence loses its end.
+        let mut effects: Vec<String> = steps().rev().find_map(|step| step.sharing().next()).into_iter().collect();
+        for parts in paths.chunk_by(|one, next| root(one) == root(next)) {
+            for path in parts.iter().take(MAX_PARTS) {
+                let value = |step: &Step| step.assignments().iter().find(|it| it.0 == *path).map(|it| clip(&it.1));
+                effects.extend(self.series(value).map(|values| format!("{path} = {values}")));
+            }
+            if parts.len() > MAX_PARTS {
+                effects.push("…".into());
+            }
         }
         effects
     }

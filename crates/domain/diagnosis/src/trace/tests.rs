@@ -58,7 +58,7 @@ fn long_loop_keeps_its_ends_and_the_focus() {
 fn summary_counts_folded_rounds() {
     let file = SourceFile { name: "a.py".into(), text: "for i in range(1, 101):\n    print(i)".into() };
     let trace = Trace { focus: 200, ..counting() }.fold(1_500).unwrap();
-    let summary = summary(&trace, &[file]);
+    let summary = summary(&trace, &[file], "");
     assert!(summary.starts_with("line 1: the loop ran 100 times; i = 1, 2, 3, …, then 100\n"), "{summary}");
 }
 
@@ -70,6 +70,53 @@ fn question_has_no_values_of_unsent_files() {
     let question = TestQuestion::traced("", "t", "Wrong.", &[file("other.py"), file("a.py")], &trace);
     assert_eq!((question.files, &*question.trace), (vec![file("a.py")], "line 1: x = 7"));
     assert_eq!(TestQuestion::traced("", "t", "Wrong.", &[file("other.py")], &trace).trace, "");
+}
+
+#[test]
+fn fold_lists_all_changed_parts_or_none() {
+    let folded = |changing: &[u32]| {
+        let mut trace = counting();
+        for step in trace.steps.iter_mut().filter(|step| changing.contains(&step.round)) {
+            step.values.push(("row".into(), "[…]".into()));
+            step.changes.push((format!("row[{}]", step.round), "7".into()));
+        }
+        let trace = trace.fold(100_000).unwrap();
+        trace.steps.iter().find(|step| step.kind == Kind::Fold).unwrap().effects().join("; ")
+    };
+    assert!(folded(&[20, 30]).contains("; row[20] = 7; row[30] = 7; printed"));
+    assert!(folded(&[20, 21, 22, 23, 24, 25, 26, 27]).contains("; row = […]; printed"));
+}
+
+#[test]
+fn none_is_mentioned_only_if_the_failure_does() {
+    let files = [SourceFile { name: "a.py".into(), text: "x = 7".into() }];
+    let end = Step { kind: Kind::Return, name: "add".into(), text: "None".into(), ..line(1) };
+    let trace = Trace { focus: 2, ..program([assigns(1, "x", 7), end]) };
+    assert_eq!(summary(&trace, &files, "assert 7 == 8"), "line 1: x = 7");
+    assert!(summary(&trace, &files, "assert None == 8").ends_with("so it gave None"));
+}
+
+#[test]
+fn summary_keeps_a_rare_branch_and_its_change() {
+    let files = [SourceFile { name: "a.py".into(), text: "if x:\n    row[9] = 7".into() }];
+    let mut trace = program((0..20).map(|round| Step { holds: Some(round == 15), ..line(1) }));
+    trace.steps.push(Step { changes: vec![("row[9]".into(), "7".into())], ..assigns(2, "row", 0) });
+    trace.steps.push(Step { kind: Kind::Return, text: "None".into(), ..line(1) });
+    trace.focus = trace.steps.len() - 1;
+
+    let summary = summary(&trace, &files, "");
+    assert!(summary.contains("true") && summary.contains("row[9] = 7"), "{summary}");
+}
+
+#[test]
+fn values_replace_guessed_lines() {
+    let files = [SourceFile { name: "a.py".into(), text: "x = 3 + 4\nprint(x)".into() }];
+    let trace = Trace { focus: 2, ..program([assigns(1, "x", 7), prints(2, "7\n")]) };
+    let shown = |trace| crate::diagnose_run("Expected:\n8\nActual:\n7", &files, trace).to_string();
+    assert!(shown(None).contains("Look at"));
+
+    let traced = shown(Some(&trace));
+    assert!(traced.contains("line 1: x = 7") && !traced.contains("Look at"), "{traced}");
 }
 
 #[test]
@@ -116,6 +163,6 @@ proptest! {
 
         let trace = Trace::parse(&json).unwrap();
         let file = SourceFile { name: "a.py".into(), text: "while a:\n  b = a\nprint(b)".into() };
-        prop_assert!(summary(&trace, &[file]).chars().count() < 400);
+        prop_assert!(summary(&trace, &[file], "None").chars().count() < 400);
     }
 }

@@ -48,6 +48,8 @@ pub struct CourseRules {
     usage: Usage,
     /// The course's plan, if excuses have to be checked against formulas.
     plan: Option<Plan>,
+    /// Whether to check each of a student's excuses too. Release 0.6 checked them only together.
+    pub checks_each_excuse: bool,
 }
 
 #[derive(Debug)]
@@ -107,7 +109,16 @@ impl CourseRules {
         let score = program.column(SCORE);
         let scheme = contract::scheme(policy).unwrap_or_default();
         let usage = Usage::of(&program, &rows, score);
-        let mut rules = Self { program, scheme, rows, score, show_points: policy.show_points, usage, plan: None };
+        let mut rules = Self {
+            program,
+            scheme,
+            rows,
+            score,
+            show_points: policy.show_points,
+            usage,
+            plan: None,
+            checks_each_excuse: true,
+        };
         // If the table ignores the course percentage, that number says nothing about passing.
         if score.is_none() && !rules.uses_weights() && rules.rows.iter().any(|row| row.standing == Standing::Fails) {
             for row in rules.rows.iter_mut().filter(|row| row.standing == Standing::ByScore) {
@@ -137,7 +148,11 @@ impl CourseRules {
 
     /// Returns false if a formula reads the scores of the assignment's group, so that the group's drops have no effect.
     pub fn applies_drops(&self, assignment: usize) -> bool {
-        self.usage.groups[self.program.catalog.assignments[assignment].group] != GroupUse::Scores
+        self.usage_of(assignment) != GroupUse::Scores
+    }
+
+    fn usage_of(&self, assignment: usize) -> GroupUse {
+        self.usage.groups[self.program.catalog.assignments[assignment].group]
     }
 
     /// Returns true if a formula can't do without the assignment: it has its name, or gives it a place in a list.
@@ -229,14 +244,14 @@ impl CourseRules {
         let assignments = || marks.iter().zip(&self.program.catalog.assignments);
         let mut plan = plan.clone();
         // Only work that has at least the score `least(possible)` gets full marks.
-        let mut try_full_marks = |keeps_excuses: bool, least: fn(i64) -> Option<i64>| {
-            let full = assignments().map(|(mark, assignment)| Mark {
+        let mut try_full_marks = |excuses: &[usize], least: fn(i64) -> Option<i64>| {
+            let full = assignments().enumerate().map(|(at, (mark, assignment))| Mark {
                 score: Some(if mark.score < least(assignment.possible) && !mark.is_excused() {
                     0
                 } else {
                     assignment.possible
                 }),
-                excused: mark.not_assigned || (keeps_excuses && mark.excused),
+                excused: mark.not_assigned || excuses.contains(&at),
                 done: true,
                 late: false,
                 ..*mark
@@ -246,12 +261,22 @@ impl CourseRules {
             let score = self.score(&evaluator, &totals);
             (self.score.and(score.ok()), self.label(&evaluator, score).ok())
         };
-        let best = try_full_marks(false, |_| None);
+        let best = try_full_marks(&[], |_| None);
         // Optional work, such as retakes, must not be needed to make up for an excuse.
         let full_or_begun: [fn(i64) -> Option<i64>; 2] = [Some, |_| Some(1)];
-        let required = full_or_begun.into_iter().find(|least| try_full_marks(false, *least) == best);
-        let excused = try_full_marks(true, required.unwrap_or(|_| None));
-        let is_met = excused.0 >= best.0 && excused.1 == best.1;
+        let required = full_or_begun.into_iter().find(|least| try_full_marks(&[], *least) == best).unwrap_or(|_| None);
+
+        let excuses: Vec<usize> = (0..marks.len()).filter(|at| marks[*at].is_excused()).collect();
+        let excused = try_full_marks(&excuses, required);
+        // One excuse can cost the letter that another has gained.
+        let costs_letter = |one: &usize| {
+            let others: Vec<usize> = excuses.iter().copied().filter(|at| at != one).collect();
+            let without = try_full_marks(&others, required);
+            without.0 > excused.0 && without.1 != excused.1
+        };
+
+        let has_costly_one = self.checks_each_excuse && excuses.iter().any(costs_letter);
+        let is_met = excused.0 >= best.0 && excused.1 == best.1 && !has_costly_one;
         assignments().filter(|(mark, _)| !is_met && mark.is_excused()).map(|(_, it)| it.slug.clone()).collect()
     }
 

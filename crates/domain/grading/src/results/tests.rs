@@ -513,3 +513,9 @@ fn score_that_counts_is_not_called_dropped() {
         assert_eq!((labs.dropped.len(), labs.score), (dropped, points * POINT), "{formula}");
     }
 }
+
+#[test]
+fn open_work_that_does_not_count_is_not_listed() {
+    let course = Course::default().group("hw", 100, 10, "10 -").group("redo", 0, 10, "5 -");
+    assert_eq!(course.explain().open, ["hw2"]);
+}

@@ -17,6 +17,7 @@ const MAX_TIME_LIMIT_SECONDS: u32 = 7 * DAY_SECONDS;
 
 fn is_in_pool(pool: &ItemPool, number: u32, question: &ItemContent) -> bool {
     (pool.items.is_empty() || pool.items.contains(&number))
+        && lectern_grading::quiz::may_draw(pool, question.pools())
         && (pool.topic.is_empty() || question.topics.contains(&pool.topic))
         && (pool.difficulty == 0 || pool.difficulty == question.difficulty)
 }
@@ -70,6 +71,7 @@ impl Rules<'_> {
             ("accepted", !it.accepted.is_empty(), kind == ShortText),
             ("wildcards", it.wildcards, kind == ShortText),
             ("case_sensitive", it.case_sensitive, kind == ShortText),
+            ("ignore_spaces", it.ignore_spaces, kind == ShortText),
             ("partial_credit", it.partial_credit, matches!(kind, Choices | Ordering)),
             ("right_feedback", !it.right_feedback.is_empty(), kind != Essay),
             ("wrong_feedback", !it.wrong_feedback.is_empty(), kind != Essay),

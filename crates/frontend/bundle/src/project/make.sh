@@ -37,11 +37,11 @@ linked_programs() {
 }
 
 # Runs make, and then the test programs if make has only built them. Commands aren't echoed, because
-# `echo PASS: push` would read as a result.
+# `echo PASS: push` would read as a result. Parallel jobs would mix their results.
 make_and_run() {
   local status=0 folder=. previous='' word program
   [ -f "$planned" ] || make -k -n "$@" >"$planned" 2>/dev/null
-  make -k -s "$@" || status=$?
+  make -k -s "$@" -j1 || status=$?
 
   for word; do
     [ "$previous" != -C ] || folder=$word
@@ -61,5 +61,5 @@ make_and_run() {
 # Runs make past the commands that fail, unless it would then announce a test as passed by itself.
 make_past_failures() {
   ! grep -E '^\s*(\S*/)?(echo|printf)\s' "$planned" | grep -viE '\ball\b.*\b(tests|checks)\b' |
-    grep -qiE 'pass|(\b|[0-9]m)ok\b|✓|✔' && make -i -s "$@"
+    grep -qiE 'pass|(\b|[0-9]m)ok\b|✓|✔' && make -i -s "$@" -j1
 }

@@ -2,6 +2,7 @@
 
 mod command_line;
 pub mod inline_tests;
+mod make_rule;
 pub mod names;
 mod recipes;
 mod scripts;
@@ -52,12 +53,23 @@ impl Project {
         let top = top_manifests(manifests);
         let has_manifest = |recipe: &Recipe, path: &str| recipe.manifests.contains(&file_name(path));
         let candidates = RECIPES.iter().flat_map(|recipe| top.iter().map(move |path| (recipe, *path)));
-        let candidates: Vec<_> = candidates.filter(|(recipe, path)| has_manifest(recipe, path)).collect();
+        let mut candidates: Vec<_> = candidates.filter(|(recipe, path)| has_manifest(recipe, path)).collect();
+
+        let mut command = plan.run.as_deref();
+        if plan.edition >= Edition::V0_7 && plan.build.is_none() {
+            command = command.map(|run| without_cd(run, &candidates).unwrap_or(run));
+
+            // A makefile that starts cargo, Go or npm needs that tool's dependencies.
+            if candidates.first().is_some_and(|(recipe, path)| !path.contains('/') && is_behind_make(recipe, manifests))
+            {
+                candidates.retain(|(_, path)| !names::is_makefile(path) || command.is_none());
+            }
+        }
         let usable: Vec<_> = candidates.iter().filter(|(recipe, path)| (recipe.applies)(&manifests[*path])).collect();
 
         // The usual spelling of a recipe's command selects it, with its options for a report.
-        let named = plan.run.as_deref().and_then(|run| usable.iter().find(|it| it.0.commands.contains(&run)));
-        let run = plan.run.clone().filter(|_| named.is_none());
+        let named = command.and_then(|run| usable.iter().find(|it| it.0.commands.contains(&run)));
+        let run = if named.is_some() { None } else { command.map(str::to_owned) };
 
         // With arguments, it still runs beside its own manifest, unless they lead there themselves.
         let with_arguments = candidates.iter().copied().find(|(recipe, path)| {
@@ -94,8 +106,10 @@ impl Project {
         };
         project.restored = project.choose_restored(files, plan);
 
-        let package = manifests.get(&format!("{}package.json", project.folder));
-        *project.scripts = Scripts::of(&project, package.map_or("", String::as_str));
+        let text_of = |name: &str| manifests.get(&format!("{}{name}", project.folder)).map(String::as_str);
+        let package = text_of("package.json").unwrap_or_default();
+        let makefile = names::MAKEFILES.into_iter().find_map(text_of).unwrap_or_default();
+        *project.scripts = Scripts::of(&project, package, makefile);
         Ok(Some(project))
     }
 
@@ -155,6 +169,26 @@ impl Project {
         let place = if self.folder.is_empty() { String::new() } else { format!(" in {}", self.folder) };
         text::clean(&format!("Submissions are {build}tested with `{}`{place}.", self.short_command()))
     }
+}
+
+/// Returns the rest of a command such as `cd app && npm test`, if its recipe runs in that folder anyway.
+fn without_cd<'a>(command: &'a str, candidates: &[(&Recipe, &str)]) -> Option<&'a str> {
+    let (folder, rest) = command.strip_prefix("cd ")?.split_once("&&")?;
+    let folder = folder.trim().trim_start_matches("./").trim_end_matches('/');
+    let is_beside = |manifest: &str| manifest.rsplit_once('/').is_some_and(|(parent, _)| parent == folder);
+
+    let has_recipe = candidates.iter().any(|(recipe, manifest)| is_beside(manifest) && recipe.is_started_by(rest));
+    // A command that names the folder again would be taken to lead there itself.
+    let names_folder = rest.contains(folder.split('/').next()?);
+    (has_recipe && !names_folder).then_some(rest.trim())
+}
+
+/// Returns true if the makefile in the top folder starts the package manager of a recipe.
+fn is_behind_make(recipe: &Recipe, manifests: &BTreeMap<String, String>) -> bool {
+    let makefile = names::MAKEFILES.into_iter().find_map(|name| manifests.get(name)).map_or("", String::as_str);
+    let tools = makefile.split(|letter: char| !letter.is_alphanumeric());
+    let mut tools = tools.map(|word| if word == "npx" { "npm" } else { word });
+    tools.any(|tool| matches!(tool, "cargo" | "go" | "npm") && recipe.is_started_by(tool))
 }
 
 /// Returns true if the recipes need the text of a file.

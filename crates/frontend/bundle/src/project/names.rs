@@ -8,7 +8,7 @@ use super::Recipe;
 use crate::edition::Edition;
 use crate::test_files::{C_LIBRARIES, file_name};
 
-const MAKEFILES: [&str; 3] = ["GNUmakefile", "makefile", "Makefile"];
+pub(super) const MAKEFILES: [&str; 3] = ["GNUmakefile", "makefile", "Makefile"];
 /// The build files of the tools that have no recipe, and of those that projects combine with others.
 const BUILD_FILES: [&str; 28] = [
     "CMakeLists.txt",

@@ -5,9 +5,9 @@
 
 use serde_json::Value;
 
-use super::Project;
 use super::command_line::{CommandLine, quote, split};
 use super::recipes::parse_package;
+use super::{Project, make_rule};
 use crate::edition::Edition;
 use crate::test_files::file_name;
 
@@ -32,9 +32,10 @@ pub struct Scripts {
 }
 
 impl Scripts {
-    /// Returns a project's scripts. `package` is the text of its `package.json`, or empty.
-    pub(super) fn of(project: &Project, package: &str) -> Self {
-        let adapted = if project.edition >= Edition::V0_7 { adapt(project, &parse_package(package)) } else { None };
+    /// Returns a project's scripts. It takes the texts of its `package.json` and its makefile, which may be empty.
+    pub(super) fn of(project: &Project, package: &str, makefile: &str) -> Self {
+        let adapted =
+            if project.edition >= Edition::V0_7 { adapt(project, &parse_package(package), makefile) } else { None };
         let mut scripts = adapted.unwrap_or_else(|| match (&project.run, project.recipe) {
             (None, Some(recipe)) => Self::new(&recipe.test, &recipe.single),
             _ => Self::new(&project.short_command(), &""),
@@ -54,8 +55,13 @@ impl Scripts {
 }
 
 /// Returns `None` unless the command starts exactly one known tool.
-fn adapt(project: &Project, package: &Value) -> Option<Scripts> {
-    let mut words = split(project.short_command())?;
+fn adapt(project: &Project, package: &Value, makefile: &str) -> Option<Scripts> {
+    let words = split(project.short_command())?;
+    let behind_make = make_rule::only_command(&words, makefile).and_then(|inner| adapt_words(inner, project, package));
+    behind_make.or_else(|| adapt_words(words, project, package))
+}
+
+fn adapt_words(mut words: Vec<String>, project: &Project, package: &Value) -> Option<Scripts> {
     let mut needs_npm = false;
     for _ in 0..MAX_NESTED_SCRIPTS {
         let Some(expanded) = expand_npm_script(&words, package) else { break };
@@ -67,7 +73,7 @@ fn adapt(project: &Project, package: &Value) -> Option<Scripts> {
     }
 
     let mut found = (0..words.len()).filter_map(|index| for_tool(&CommandLine::at(&words, index), project));
-    let mut scripts = found.next()?;
+    let mut scripts = found.next().or_else(|| python_script(&words))?;
     if found.next().is_some() {
         return None;
     }
@@ -75,7 +81,13 @@ fn adapt(project: &Project, package: &Value) -> Option<Scripts> {
     if needs_npm {
         let all = [&mut scripts.build, &mut scripts.test, &mut scripts.single, &mut scripts.past_failures];
         for script in all.into_iter().filter(|script| !script.is_empty()) {
-            *script = format!("export REPORTS TEST SUITE PATTERN\nnpm exec --script-shell=bash -c {}", quote(script));
+            // npm is slow to start, and only its own variables need it.
+            let shell = if script.contains("npm_") {
+                "npm exec --script-shell=bash"
+            } else {
+                "PATH=$PWD/node_modules/.bin:$PATH bash"
+            };
+            *script = format!("export REPORTS TEST SUITE PATTERN\n{shell} -c {}", quote(script));
         }
     }
     Some(scripts)
@@ -134,6 +146,19 @@ fn for_tool(line: &CommandLine, project: &Project) -> Option<Scripts> {
         }
         _ => return None,
     })
+}
+
+/// Has a Python script name its tests if it leaves its arguments to unittest. Any other script runs unchanged.
+fn python_script(words: &[String]) -> Option<Scripts> {
+    let mut starts = (0..words.len()).filter(|index| matches!(file_name(&words[*index]), "python" | "python3"));
+    let line = CommandLine::at(words, starts.next()?);
+    let file = line.arguments.iter().find(|word| !word.starts_with('-'))?;
+    if starts.next().is_some() || !matches!(file.rsplit_once('.'), Some((_, "py"))) {
+        return None;
+    }
+
+    let options = format!(r"$(! grep -qsE 'unittest\.main\((verbosity *= *.)?\)' {file} || echo --verbose --buffer)");
+    Some(Scripts::new(&line.with(&options), &""))
 }
 
 fn cargo(line: &CommandLine) -> Scripts {

@@ -262,3 +262,18 @@ fn refusal_names_its_cause() {
         assert!(error.contains(cause), "{error}");
     }
 }
+
+#[test]
+fn cd_and_make_keep_the_recipe() {
+    let package = r#"{"scripts": {"test": "jest"}, "devDependencies": {"jest": "29"}}"#;
+    let nested: Files = &[("app/package.json", package), ("README.md", "")];
+    let wrapped: Files = &[("package.json", package), ("Makefile", "test:\n\tnpx jest --bail")];
+
+    for (files, command, folder) in [(nested, "cd app && npm test -- add", "app/"), (wrapped, "make test", "")] {
+        let bundle = open(files, &run(command));
+        let project = bundle.project().unwrap();
+
+        assert!(project.downloads && project.scripts.test.contains("--bail=0"), "{project:?}");
+        assert_eq!(project.folder, folder);
+    }
+}

@@ -73,7 +73,7 @@ pub struct NodeHealth {
 pub struct PeerLink {
     /// The nodes' ids, the lower one first.
     pub ends: [u64; 2],
-    /// True if either direction fails.
+    /// True if either direction fails, even if only for full-size packets.
     pub is_broken: bool,
 }
 

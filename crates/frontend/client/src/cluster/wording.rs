@@ -54,7 +54,7 @@ impl Health {
     pub fn broken_links_sentence(&self) -> Option<String> {
         let broken = self.links.iter().filter(|link| link.is_broken);
         let pairs: Vec<String> = broken.map(|link| format!("{} and {}", link.ends[0], link.ends[1])).collect();
-        (!pairs.is_empty()).then(|| format!("No link between {}.", pairs.join(", or ")))
+        (!pairs.is_empty()).then(|| format!("No working link between {}.", pairs.join(", or ")))
     }
 
     fn count(&self, noun: &str) -> String {

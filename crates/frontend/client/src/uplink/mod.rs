@@ -24,6 +24,10 @@ const MESSAGE_PREFIX_BYTES: usize = 5;
 /// A link may pause for this many times its longest pause so far, on top of a ping's timeout. Lost packets make a slow
 /// link deliver in bursts.
 const PAUSE_FACTOR: u32 = 3;
+/// A link counts as fast from 4 Mbit/s.
+const FAST_BYTES_PER_MS: u128 = 500;
+/// A rate is measured over at least this time, because a throttled link lets a short burst through.
+const MIN_MEASUREMENT: Duration = Duration::from_millis(250);
 
 /// The bytes of all requests on a connection.
 #[derive(Clone, Copy, Debug, Default)]
@@ -33,6 +37,8 @@ struct Traffic {
     /// Since when sent bytes have waited for the next confirmation.
     waiting_since: Option<Instant>,
     longest_pause: Duration,
+    /// The sum of all pauses, which is the time that the delivered bytes took.
+    time_in_transit: Duration,
 }
 
 /// What the relay shares with the calls.
@@ -45,6 +51,11 @@ struct Meter {
 }
 
 impl Meter {
+    fn is_fast(&self) -> bool {
+        let traffic = *self.traffic.borrow();
+        u128::from(traffic.delivered) >= FAST_BYTES_PER_MS * traffic.time_in_transit.max(MIN_MEASUREMENT).as_millis()
+    }
+
     /// Returns the new total.
     fn record_sent(&self, bytes: usize) -> u64 {
         if bytes > 0 {
@@ -65,6 +76,7 @@ impl Meter {
 
             traffic.delivered = total.min(traffic.sent);
             traffic.longest_pause = traffic.longest_pause.max(since.elapsed());
+            traffic.time_in_transit += since.elapsed();
             traffic.waiting_since = (total < traffic.sent).then(Instant::now);
             true
         });
@@ -136,7 +148,7 @@ impl Uplink {
         }
     }
 
-    /// Waits until the node has stopped answering pings.
+    /// Waits until the node has stopped answering pings. The silence before a ping counts towards its timeout.
     pub(crate) async fn fallen_silent(&self) {
         let mut heard = self.meter.heard.subscribe();
         loop {
@@ -145,7 +157,7 @@ impl Uplink {
             }
 
             self.meter.ping_wanted.notify_one();
-            if timeout(self.patience(), heard.changed()).await.is_err() {
+            if timeout(self.patience().saturating_sub(self.ping_times.silence), heard.changed()).await.is_err() {
                 return;
             }
         }

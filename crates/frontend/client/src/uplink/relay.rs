@@ -1,4 +1,5 @@
-//! Copies HTTP/2 frames between tonic and a node, and adds a PING after each DATA frame.
+//! Copies HTTP/2 frames between tonic and a node, and adds PINGs between the data: often, until the link has
+//! proved to be fast.
 //!
 //! The node echoes a PING's eight bytes (RFC 9113, section 6.7), which here count the bytes sent before it. tonic has no
 //! way to send one at a chosen place. It must send none of its own, because it doesn't get the answers.
@@ -7,11 +8,13 @@ use std::io;
 
 use tokio::io::{AsyncBufReadExt as _, AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, BufReader};
 
-use super::Meter;
+use super::{BUFFER_BYTES, Meter};
 
 /// The length of the greeting before a client's first frame.
 const PREFACE_BYTES: usize = 24;
 const HEADER_BYTES: usize = 9;
+/// The data between two pings on a slow link. At 16 kbit/s, it still arrives well within a ping's timeout.
+const PIECE_BYTES: usize = 4 << 10;
 const DATA: u8 = 0;
 const PING_HEADER: [u8; HEADER_BYTES] = [0, 0, 8, 6, 0, 0, 0, 0, 0];
 const PING_ACK_HEADER: [u8; HEADER_BYTES] = [0, 0, 8, 6, 1, 0, 0, 0, 0];
@@ -32,30 +35,79 @@ pub(super) async fn run(
 }
 
 async fn send(caller: impl AsyncRead + Unpin, mut node: impl AsyncWrite + Unpin, meter: &Meter) -> io::Result<()> {
-    let mut caller = BufReader::new(caller);
+    let mut caller = BufReader::with_capacity(BUFFER_BYTES, caller);
     let mut preface = [0; PREFACE_BYTES];
     caller.read_exact(&mut preface).await?;
 
     // The settings must be the first frame.
-    let mut bytes = [&preface[..], &read_frame(&mut caller).await?].concat();
+    let settings = read_frame(&mut caller).await?;
+    write(&mut node, &[&preface[..], &settings].concat()).await?;
     loop {
-        node.write_all(&bytes).await?;
-        node.flush().await?;
-
-        tokio::select! {
+        let is_ping_wanted = tokio::select! {
             biased;
-            _ = caller.fill_buf() => {}
-            () = meter.ping_wanted.notified() => {
-                bytes = ping(meter.record_sent(0));
-                continue;
-            }
-        }
-        bytes = read_frame(&mut caller).await?;
-        if bytes[3] == DATA {
-            let sent = meter.record_sent(bytes.len() - HEADER_BYTES);
-            bytes.extend(ping(sent));
+            _ = caller.fill_buf() => false,
+            () = meter.ping_wanted.notified() => true,
+        };
+
+        if is_ping_wanted {
+            write(&mut node, &ping(meter.record_sent(0))).await?;
+        } else if meter.is_fast() {
+            let batch = read_batch(&mut caller, meter).await?;
+            write(&mut node, &batch).await?;
+        } else {
+            let frame = read_frame(&mut caller).await?;
+            write_in_pieces(&mut node, &frame, meter).await?;
         }
     }
+}
+
+/// Returns the frames that are ready, followed by one ping.
+async fn read_batch(caller: &mut BufReader<impl AsyncRead + Unpin>, meter: &Meter) -> io::Result<Vec<u8>> {
+    let mut batch = Vec::with_capacity(BUFFER_BYTES);
+    let mut data_bytes = 0;
+    while batch.is_empty() || (batch.len() < BUFFER_BYTES && !caller.buffer().is_empty()) {
+        let frame = read_frame(caller).await?;
+        data_bytes += data(&frame).len();
+        batch.extend_from_slice(&frame);
+    }
+
+    if data_bytes > 0 {
+        batch.extend_from_slice(&ping(meter.record_sent(data_bytes)));
+    }
+    Ok(batch)
+}
+
+/// Splits a DATA frame, and adds a ping to each piece. Each is written alone, because the node can only read a TLS record
+/// once it is complete.
+async fn write_in_pieces(node: &mut (impl AsyncWrite + Unpin), frame: &[u8], meter: &Meter) -> io::Result<()> {
+    let mut rest = data(frame);
+    if rest.is_empty() {
+        return write(node, frame).await;
+    }
+
+    let stream = &frame[5..HEADER_BYTES];
+    while !rest.is_empty() {
+        let (piece, later) = rest.split_at(rest.len().min(PIECE_BYTES));
+        rest = later;
+
+        // tonic pads no frame, so the only flag is the one that ends the stream.
+        let flags = if rest.is_empty() { frame[4] } else { 0 };
+        let [.., high, low] = piece.len().to_be_bytes();
+        let sent = meter.record_sent(piece.len());
+        let bytes = [&[0, high, low, DATA, flags][..], stream, piece, &ping(sent)].concat();
+        write(node, &bytes).await?;
+    }
+    Ok(())
+}
+
+/// Returns the payload of a DATA frame, and nothing for other frames.
+fn data(frame: &[u8]) -> &[u8] {
+    if frame[3] == DATA { &frame[HEADER_BYTES..] } else { &[] }
+}
+
+async fn write(node: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> io::Result<()> {
+    node.write_all(bytes).await?;
+    node.flush().await
 }
 
 async fn receive(
@@ -111,6 +163,25 @@ mod tests {
         receive(&response[..], &mut received, &meter).await.unwrap_err();
         assert_eq!(received, ping(9), "the node's own pings get through");
         assert_eq!(meter.traffic.borrow().delivered, 3);
+    }
+
+    #[tokio::test]
+    async fn only_a_slow_link_gets_pieces() {
+        let frame =
+            |high: u8, flags: u8| [vec![0, high, 0, DATA, flags, 0, 0, 0, 1], vec![7; usize::from(high) << 8]].concat();
+        let start = [&[0; PREFACE_BYTES][..], &SETTINGS].concat();
+        let request = [&start[..], &frame(17, 1)].concat();
+        let meter = Meter::default();
+
+        let mut sent = Vec::new();
+        send(&request[..], &mut sent, &meter).await.unwrap_err();
+        assert_eq!(sent, [start, frame(16, 0), ping(4_096), frame(1, 1), ping(4_352)].concat());
+
+        let total = meter.record_sent(1 << 30);
+        meter.record_delivered(total);
+        sent.clear();
+        send(&request[..], &mut sent, &meter).await.unwrap_err();
+        assert_eq!(sent, [request, ping(total + 4_352)].concat());
     }
 
     #[tokio::test]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_diagnosis::{HINT_PREFIX, split_hint};
+use lectern_diagnosis::{HINT_PREFIX, split_hint, with_local_paths};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CheckState, TestVisibility};
 use lectern_session::args::AssignmentRef;
@@ -25,7 +25,7 @@ pub enum Part {
 
 /// Tells a student what to do about a submission whose results can't be read.
 pub const UNREADABLE_ADVICE: &str =
-    "Your instructor was notified. If your code prints debugging output, remove it and submit again.";
+    "Your instructor was notified. If your code prints debugging output or exits early, fix that and submit again.";
 
 /// Fetches the check for one of a user's attempts. An empty `user` means the caller, and an `attempt` of 0 means the
 /// latest attempt.
@@ -102,20 +102,21 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     // Strip the hints before comparing outputs, because tests with the same output may have different hints.
     let outputs = || report.tests.iter().map(|test| (test, split_hint(&test.output).1.trim()));
     let mut output_counts = BTreeMap::new();
-    for (_, output) in outputs().filter(|(test, _)| !test.passed) {
+    // Above the list, a sentence about "this test" would seem to be about the first one.
+    for (_, output) in outputs().filter(|(test, output)| !test.passed && !output.starts_with("This test ")) {
         *output_counts.entry(output).or_insert(0) += 1;
     }
     let shared = outputs().map(|(_, output)| output).filter(|output| output_counts.get(output) > Some(&1));
     for output in std::iter::once(report.output.trim()).chain(shared) {
         if !output.is_empty() && !shown.contains(&output) {
-            parts.push(Part::Output(output.to_owned()));
+            parts.push(Part::Output(with_local_paths(output)));
             shown.push(output);
         }
     }
     for (test, output) in outputs() {
         parts.push(Part::Test(title(test, is_staff), test.passed));
         if !output.is_empty() && !shown.contains(&output) {
-            parts.push(Part::Output(output.to_owned()));
+            parts.push(Part::Output(with_local_paths(output)));
         }
         parts.extend(split_hint(&test.output).0.map(|hint| Part::Output(format!("{HINT_PREFIX}{hint}"))));
     }
@@ -125,7 +126,7 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     }
     if !report.log.trim().is_empty() {
         parts.push(Part::Remark("The tests printed:".into()));
-        parts.push(Part::Output(report.log.trim().to_owned()));
+        parts.push(Part::Output(with_local_paths(report.log.trim())));
     }
     parts
 }
@@ -347,6 +348,13 @@ mod tests {
     }
 
     #[test]
+    fn sentence_about_one_test_stays_with_it() {
+        let reason = "This test did not run.";
+        let check = checked(vec![test("a", false, reason), test("b", false, reason)]);
+        assert_eq!(describe(&check, false), format!("✗ a  0 of 1\n    {reason}\n✗ b  0 of 1\n    {reason}"));
+    }
+
+    #[test]
     fn result_survives_json() {
         let traced = v1::TestResult { trace: r#"{"focus":1}"#.into(), ..test("b", false, "wrong") };
         let check = v1::Check { attempt: 0, ..checked(vec![test("a", true, ""), traced]) };
@@ -391,5 +399,15 @@ mod tests {
             ("✓ edge  1 of 1  (hidden)".into(), "✓ edge  1 of 1".into())
         );
         assert_eq!(to_json(&check)["tests"][0]["visibility"], "hidden");
+    }
+
+    #[test]
+    fn traceback_names_the_students_file() {
+        let output = "File \"/autograder/submission/src/a.py\", line 3".to_owned();
+        let report =
+            v1::CheckReport { tests: vec![v1::TestResult { output, ..Default::default() }], ..Default::default() };
+
+        let shown = describe(&v1::Check { report: Some(report), ..Default::default() }, false);
+        assert!(shown.contains("File \"src/a.py\", line 3"), "{shown}");
     }
 }

@@ -10,8 +10,11 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use lectern_client::{Ignored, LocalFile, Walk, walk_directory, walk_whole_directory};
 use lectern_files::zip_file;
+use lectern_proto::v1;
 use lectern_session::{Error, Result, Session, input, output};
 use lectern_text as text;
+
+use crate::coursework::assignment::accepts_file;
 
 /// Folders that tools generate. All files inside them count as junk.
 const GENERATED_DIRS: [&str; 12] = [
@@ -28,6 +31,8 @@ const GENERATED_DIRS: [&str; 12] = [
     ".vs",
     "__MACOSX",
 ];
+/// VS Code's settings. They are junk in a submission, but the staff may hand them out with the starter files.
+const SETTINGS_DIR: &str = ".vscode";
 /// A folder that contains one of these files is generated: it is a Python virtual environment or a cache directory.
 const GENERATED_DIR_MARKERS: [&str; 2] = ["pyvenv.cfg", "CACHEDIR.TAG"];
 /// Names of files that usually contain passwords or keys.
@@ -43,8 +48,8 @@ pub struct FolderArgs {
     /// Also send files that the folder's ignore rules exclude.
     #[arg(long)]
     pub no_ignore: bool,
-    /// Leave out files that are usually not your work: `node_modules`, `.venv`, caches, and files with passwords such
-    /// as .env.
+    /// Leave out files that are usually not your work: `node_modules`, `.venv`, caches, editors' settings, and files
+    /// with passwords such as .env. `submit` also leaves out file types that the assignment doesn't accept.
     #[arg(long)]
     pub skip_junk: bool,
 }
@@ -77,6 +82,12 @@ pub fn is_junk(junk: &[Junk], name: &str) -> bool {
     folders.chain([name]).any(|path| junk.binary_search_by(|junk| junk.name.as_str().cmp(path)).is_ok())
 }
 
+/// Returns gitignore patterns for the files that editors and other tools leave in a folder.
+pub fn ignore_patterns() -> Vec<String> {
+    let folders = GENERATED_DIRS.into_iter().chain([SETTINGS_DIR]).map(|folder| format!("{folder}/"));
+    folders.chain([".DS_Store", ".*.sw[pox]", "*~", "~$*", ".#*", "\\#*#"].map(str::to_owned)).collect()
+}
+
 /// Formats junk entries as a list, such as `node_modules/ (2 files), .env (may hold passwords)`.
 pub fn describe_junk(junk: &[Junk]) -> String {
     join_names(junk.iter().map(Junk::describe))
@@ -84,6 +95,10 @@ pub fn describe_junk(junk: &[Junk]) -> String {
 
 /// Finds the junk among the given relative file paths. The files in a generated folder are grouped into one entry.
 pub fn find_junk<'a>(names: impl Iterator<Item = &'a str> + Clone) -> Vec<Junk> {
+    find_junk_in(names, |dir| dir == SETTINGS_DIR || GENERATED_DIRS.contains(&dir))
+}
+
+fn find_junk_in<'a>(names: impl Iterator<Item = &'a str> + Clone, is_generated: fn(&str) -> bool) -> Vec<Junk> {
     let marked_dirs: BTreeSet<&str> = names
         .clone()
         .filter_map(|name| name.rsplit_once('/'))
@@ -93,9 +108,9 @@ pub fn find_junk<'a>(names: impl Iterator<Item = &'a str> + Clone) -> Vec<Junk> 
     let mut found = BTreeMap::new();
     for name in names {
         let folders = name.match_indices('/').map(|(at, _)| &name[..at]);
-        let generated_dir = folders.into_iter().find(|folder| {
-            marked_dirs.contains(folder) || folder.rsplit('/').next().is_some_and(|last| GENERATED_DIRS.contains(&last))
-        });
+        let generated_dir = folders
+            .into_iter()
+            .find(|folder| marked_dirs.contains(folder) || folder.rsplit('/').next().is_some_and(is_generated));
         let is_secret = generated_dir.is_none() && is_secret(name.rsplit('/').next().unwrap_or(name));
         let entry_name = generated_dir.map_or_else(|| name.to_owned(), |folder| format!("{folder}/"));
         if generated_dir.is_some() || is_secret || zip_file::is_os_metadata(name) {
@@ -180,8 +195,32 @@ fn should_skip_junk(junk: &[Junk], args: &FolderArgs, session: &Session) -> Resu
     Ok(false)
 }
 
+/// Leaves out a folder's files whose type the assignment doesn't accept, with `--skip-junk` or if the user agrees.
+/// If no file would be left, it keeps them all, so that the server explains the refusal.
+pub fn leave_out_unaccepted(
+    files: &mut Vec<LocalFile>,
+    settings: &v1::AssignmentSettings,
+    args: &FolderArgs,
+    may_prompt: bool,
+) -> Result<()> {
+    let (accepted, others): (Vec<_>, Vec<_>) =
+        files.iter().cloned().partition(|file| accepts_file(&file.name, settings));
+    if accepted.is_empty() || others.is_empty() {
+        return Ok(());
+    }
+
+    let names = join_names(others.into_iter().map(|file| file.name));
+    let rule = format!("accepts only {} files", settings.allowed_extensions.join(", "));
+    let question = format!("The assignment {rule}, not {names}.");
+    if args.skip_junk || (may_prompt && input::confirm_default_yes(&question, "Leave that out?")?) {
+        output::note(&format!("left out: {names} (the assignment {rule})"));
+        *files = accepted;
+    }
+    Ok(())
+}
+
 /// Joins names with commas, shortening a long list: `a, b and 3 more`.
-pub(super) fn join_names(names: impl ExactSizeIterator<Item = String>) -> String {
+pub fn join_names(names: impl ExactSizeIterator<Item = String>) -> String {
     let more = names.len().saturating_sub(MAX_LISTED_NAMES);
     let shown = names.take(MAX_LISTED_NAMES).collect::<Vec<_>>().join(", ");
     if more == 0 { shown } else { format!("{shown} and {more} more") }
@@ -231,7 +270,7 @@ pub fn collect_attachments(starter: Option<&Path>, paths: &[PathBuf]) -> Result<
             .filter(|_| keeps_name)
             .map(|name| format!("{}/", name.to_string_lossy()));
         let walk = walk_directory(path)?;
-        let junk = find_junk(walk.files.iter().map(|file| &*file.name));
+        let junk = find_junk_in(walk.files.iter().map(|file| &*file.name), |dir| GENERATED_DIRS.contains(&dir));
         let skipped = walk.skipped.iter().map(|skipped| format!("{}: {}", skipped.path.display(), skipped.reason));
         let left_out =
             skipped.chain(walk.ignored.iter().map(Ignored::to_string)).chain(junk.iter().map(Junk::describe));
@@ -315,12 +354,15 @@ mod tests {
     fn starter_files_are_attached_at_top_level() {
         let root = tempfile::tempdir().unwrap();
         let path = |name: &str| root.path().join(name);
-        for name in ["starter/main.py", "starter/lib/a.py", "data/a.txt"] {
+        for name in ["starter/.vscode/launch.json", "starter/main.py", "starter/lib/a.py", "data/a.txt"] {
             fs::create_dir_all(path(name).parent().unwrap()).unwrap();
             fs::write(path(name), name).unwrap();
         }
         let (files, _) = collect_attachments(Some(&path("starter/")), &[path("data")]).unwrap();
-        assert_eq!(files.iter().map(|file| &*file.name).collect::<Vec<_>>(), ["lib/a.py", "main.py", "data/a.txt"]);
+        assert_eq!(
+            files.iter().map(|file| &*file.name).collect::<Vec<_>>(),
+            [".vscode/launch.json", "lib/a.py", "main.py", "data/a.txt"]
+        );
         assert!(
             collect_attachments(Some(&path("data/a.txt")), &[]).unwrap_err().to_string().contains("is not a folder")
         );

@@ -217,6 +217,22 @@ pub async fn find_passage(session: &Session, course: &str, query: &str, topic: &
     Some(v1::Excerpt { citation: Some(citation), section: String::new(), text })
 }
 
+/// Returns a link to the section that a question was generated from, unless its material is hidden or deleted by now.
+pub async fn source_passage(session: &Session, course: &str, source: &v1::ItemSource) -> Result<Option<v1::Excerpt>> {
+    let materials = session.list(v1::ListMaterialsRequest { course: course.into(), ..Default::default() }).await?;
+    let Some(material) = materials.into_iter().find(|it| it.slug == source.material) else { return Ok(None) };
+
+    let citation = v1::Citation {
+        material_id: material.material_id,
+        material_slug: material.slug,
+        material_title: material.title,
+        pages: vec![source.page.max(1)],
+        heading: source.section.clone(),
+        ..Default::default()
+    };
+    Ok(Some(v1::Excerpt { citation: Some(citation), section: source.section.clone(), text: source.section.clone() }))
+}
+
 /// Says where a passage is, such as `Notes 2, page 3`.
 pub fn passage_location(excerpt: &v1::Excerpt) -> String {
     let citation = excerpt.citation.clone().unwrap_or_default();

@@ -25,13 +25,21 @@ pub fn content(content: &v1::ItemContent) -> Value {
         json!({"text": option.text, "right": option.right, "feedback": option.feedback, "weight": weight})
     });
     let numbers = content.numbers.iter().map(|number| json!({"value": number.value, "tolerance": number.tolerance}));
+    let pools = match content.pools() {
+        v1::ItemPools::Unspecified => "all",
+        v1::ItemPools::WithoutTopic => "without_topic",
+        v1::ItemPools::None => "none",
+    };
+    let source =
+        content.source.as_ref().map(|it| json!({"material": it.material, "page": it.page, "section": it.section}));
     json!({
         "kind": kind_name(content.kind()), "prompt": content.prompt, "options": options.collect::<Value>(),
         "numbers": numbers.collect::<Value>(), "accepted": content.accepted, "topics": content.topics,
         "difficulty": content.difficulty, "points": points(content.points), "feedback": content.feedback,
         "partial_credit": content.partial_credit, "right_feedback": content.right_feedback,
         "wrong_feedback": content.wrong_feedback, "wildcards": content.wildcards,
-        "case_sensitive": content.case_sensitive,
+        "case_sensitive": content.case_sensitive, "ignore_spaces": content.ignore_spaces, "pools": pools,
+        "source": source,
     })
 }
 

@@ -55,7 +55,11 @@ pub fn shift(ms: i64, span: Span, zone: &TimeZone) -> Option<i64> {
 }
 
 fn parse_as(text: &str, zone: &TimeZone, now_ms: i64, direction: Direction, is_start: bool) -> Result<i64, String> {
-    let invalid = |why: &str| format!("`{text}` is not a date{why}; write fri, Jan 19 17:00, 2026-10-01 23:59 or +3d");
+    let examples = match direction {
+        Direction::Future => "fri, Jan 19 17:00, 2026-10-01 23:59 or +3d",
+        Direction::Past => "yesterday 22:00, fri or 2026-10-01 23:59",
+    };
+    let invalid = |why: &str| format!("`{text}` is not a date{why}; write {examples}");
     let distance = if text.eq_ignore_ascii_case("now") { Some("0m") } else { text.strip_prefix('+') };
     if let Some(distance) = distance {
         let date = (parse_relative(distance, now_ms).ok_or_else(|| invalid(""))?, blake3::hash(text.as_bytes()));

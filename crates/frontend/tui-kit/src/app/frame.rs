@@ -114,7 +114,7 @@ impl<P: Program> App<P> {
 
     fn view_title(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let headline = text::clean(&P::headline(&self.model));
+        let headline = text::clean(&self.ctx.key_hint(&P::headline(&self.model)));
         let headline_width = u16::try_from(text::width(&headline)).unwrap_or(u16::MAX).min(area.width / 2);
         let title = |layer: &Layer<P>| text::clean(&layer.screen.title(&self.model));
         let mut titles: Vec<String> = self.layers.iter().map(title).collect();

@@ -99,7 +99,7 @@ impl History {
             .map_or_else(|| before.clone().unwrap_or_default().offline(), |sample| health_of(sample, before.as_ref()));
         match (before.as_ref().map(Health::is_offline), health.is_offline()) {
             (Some(false), true) => self.log(now_ms, Tone::Bad, "No server is responding.".into()),
-            (Some(true), false) => self.log(now_ms, Tone::Good, "The servers are back.".into()),
+            (Some(true), false) => self.log(now_ms, Tone::Good, "A server is responding again.".into()),
             _ => {}
         }
         if let Some(sample) = sample {

@@ -121,7 +121,7 @@ fn partition_is_neither_a_crash_nor_an_election() {
     for (size, plain, links) in [
         ((80, 21), false, "Links  1─×─2  2─×─3  1───3"),
         ((120, 37), false, "Links  1─×─2  2─×─3  1───3"),
-        ((120, 21), true, "No link between 1 and 2, or 2 and 3."),
+        ((120, 21), true, "No working link between 1 and 2, or 2 and 3."),
     ] {
         let panel = drawn(&history, size, plain);
         assert!(panel.contains(links) && !panel.contains("10.0.0.9"), "{panel}");
@@ -187,7 +187,7 @@ fn failed_poll_does_not_mark_servers_as_down() {
     history.record(None, 14_000);
     assert_eq!(history.roles[&2].last(), None);
     history.record(Some(&during_failover(16)), 16_000);
-    assert_eq!(messages(&history), ["No server is responding.", "The servers are back."]);
+    assert_eq!(messages(&history), ["No server is responding.", "A server is responding again."]);
 }
 
 #[test]

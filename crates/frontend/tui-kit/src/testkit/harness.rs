@@ -13,6 +13,7 @@ use crate::action::{Action, Scope};
 use crate::app::{App, Input};
 use crate::chord::Chord;
 use crate::demo::{DemoApp, DemoEvent};
+use crate::host::Host;
 use crate::keymap::Keymap;
 use crate::operation::{Answer, Change, Operation, Query};
 use crate::program::{Incoming, KitAnswer, Program};
@@ -338,7 +339,9 @@ fn operation<P: Program>(issued: &Issued<P>) -> Option<&Operation<P>> {
 /// that add, edit, delete, search and back have their usual keys.
 #[track_caller]
 pub fn check_scopes(scopes: &'static [Scope]) {
-    let keymap = Keymap::new(scopes, "").unwrap_or_else(|error| panic!("{error}"));
+    for host in Host::ALL {
+        check_keys_arrive(scopes, host);
+    }
     let violations: Vec<_> = scopes.iter().flat_map(key_rules::violations).collect();
     assert!(violations.is_empty(), "{}", violations.join("\n"));
     for scope in scopes {
@@ -348,10 +351,22 @@ pub fn check_scopes(scopes: &'static [Scope]) {
                 let before = names.insert(action.name, group.name);
                 assert!(before.is_none(), "{}: `{}` is in {before:?} and {}", scope.name, action.name, group.name);
                 assert!(action.help.ends_with('.'), "{}.{}: help must end with a full stop", group.name, action.name);
-                let keys = keymap.keys(scope, action);
-                let is_reachable = keys.is_empty() || !keys.iter().copied().all(crate::multiplexer::is_taken);
-                assert!(is_reachable, "{}: Zellij or tmux takes every key of `{}`", scope.name, action.name);
                 assert!(works_without_alt(action), "{}.{}: it needs a key without Alt", group.name, action.name);
+            }
+        }
+    }
+}
+
+/// Asserts that the key that each action shows reaches the app, also while the user types.
+#[track_caller]
+fn check_keys_arrive(scopes: &'static [Scope], host: Host) {
+    let mut keymap = Keymap::new(scopes, "").unwrap_or_else(|error| panic!("{error}"));
+    keymap.avoid_keys_of(host);
+
+    for scope in scopes {
+        for action in scope.all_groups().flat_map(|group| group.actions) {
+            for key in [keymap.display_key(scope, action), keymap.display_key_in_text(scope, action)] {
+                assert!(!host.takes(&key), "{}: `{}` shows {key}, which {host:?} takes", scope.name, action.name);
             }
         }
     }

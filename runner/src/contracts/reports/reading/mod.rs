@@ -36,6 +36,8 @@ pub enum Damage {
     Garbled,
     /// The command printed more than is kept.
     Truncated,
+    /// The command succeeded, but without the tests' last line.
+    Unfinished,
 }
 
 /// The results in one format.
@@ -79,7 +81,10 @@ impl Reading {
         for test in expected.iter().flat_map(|list| &list.0) {
             *names.entry(&test.name).or_default() += 1;
         }
-        let verdicts = verdicts::read(run.output, &names, run.failure.is_none());
+        let words: BTreeSet<&str> = expected.iter().flat_map(|list| &list.0).map(|test| &*test.prints).collect();
+        let knows_words = !words.is_empty() && !words.contains("");
+        let cleaned = knows_words.then(|| noise::without_other_pass_words(run.output, &words));
+        let verdicts = verdicts::read(cleaned.as_deref().unwrap_or(run.output), &names, run.failure.is_none());
         let by_exit_code = read_exit_code(run, &verdicts);
 
         let printed_xml = run.output.find("<testsuite").map(|start| read_xml(&run.output[start..]));

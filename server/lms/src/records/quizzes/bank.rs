@@ -1,5 +1,6 @@
 //! A course's question bank, and the versions of its questions.
 
+use lectern_grading::quiz::may_draw;
 use lectern_proto::internal::v1::ItemRecord;
 use lectern_proto::v1::{ItemContent, ItemPool};
 
@@ -17,7 +18,9 @@ pub(crate) fn matches_filter(item: &ItemRecord, topic: &str, difficulty: u32) ->
 
 /// Returns true if a question passes all of a pool's filters, even if it is archived.
 pub(crate) fn is_in_pool(item: &ItemRecord, pool: &ItemPool) -> bool {
-    matches_filter(item, &pool.topic, pool.difficulty) && (pool.items.is_empty() || pool.items.contains(&item.number))
+    may_draw(pool, item.pools())
+        && matches_filter(item, &pool.topic, pool.difficulty)
+        && (pool.items.is_empty() || pool.items.contains(&item.number))
 }
 
 /// Returns the topics of a question that count for mastery. An import gives both `loops` and `python/loops`. They are one
@@ -46,4 +49,26 @@ pub(crate) fn open(store: &dyn Store, access: &CourseAccess, number: u32) -> Res
         let course = &access.course.slug;
         because::no_question(&course, &number).into()
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_proto::v1::ItemPools;
+
+    use super::*;
+
+    #[test]
+    fn generated_questions_join_pools_only_on_request() {
+        let by_topic = ItemPool { topic: "loops".into(), ..ItemPool::default() };
+        let by_number = ItemPool { items: vec![1], ..by_topic.clone() };
+        let membership = |pools: ItemPools| {
+            let item =
+                ItemRecord { number: 1, topics: vec!["loops".into()], pools: pools.into(), ..ItemRecord::default() };
+            [&by_topic, &ItemPool::default(), &by_number].map(|pool| is_in_pool(&item, pool))
+        };
+
+        assert_eq!(membership(ItemPools::Unspecified), [true, true, true]);
+        assert_eq!(membership(ItemPools::WithoutTopic), [false, true, true]);
+        assert_eq!(membership(ItemPools::None), [false, false, true]);
+    }
 }

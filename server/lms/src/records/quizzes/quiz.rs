@@ -107,7 +107,7 @@ impl<'a> Bank<'a> {
 }
 
 fn matches_pool(pool: &ItemPool, item: &ItemRecord) -> bool {
-    !item.archived && bank::matches_filter(item, &pool.topic, pool.difficulty)
+    !item.archived && bank::is_in_pool(item, pool)
 }
 
 /// Returns whether the quiz is closed for every student.

@@ -43,6 +43,7 @@ pub(crate) fn is_other_key(old: &ItemContent, new: &ItemContent) -> bool {
         && (old.options.iter().zip(1..).any(is_changed)
             || (&old.numbers, &old.accepted) != (&new.numbers, &new.accepted)
             || old.case_sensitive != new.case_sensitive
+            || old.ignore_spaces != new.ignore_spaces
             || (old.wildcards, old.partial_credit) != (new.wildcards, new.partial_credit))
 }
 

@@ -40,6 +40,11 @@ pub(crate) fn check(content: &ItemContent, feature_level: u32) -> Result<ItemCon
         return refuse(because::bad_difficulty(&MAX_DIFFICULTY));
     }
     content.topics = check_topics(&content.topics)?;
+    if let Some(source) = &content.source {
+        for text in [&source.material, &source.section, &source.key] {
+            validate::body("source", text, MAX_TEXT_BYTES)?;
+        }
+    }
     check_kind(&content)?;
     check_options(&mut content)?;
     check_weights(&content)?;
@@ -95,6 +100,7 @@ fn check_kind(content: &ItemContent) -> Result<()> {
         }
         _ if content.wildcards && kind != ItemKind::ShortText => because::only_text_has_wildcards(),
         _ if content.case_sensitive && kind != ItemKind::ShortText => because::only_text_is_case_sensitive(),
+        _ if content.ignore_spaces && kind != ItemKind::ShortText => because::only_text_ignores_spaces(),
         _ if content.partial_credit && !matches!(kind, ItemKind::Choices | ItemKind::Ordering) => {
             because::no_partial_credit()
         }

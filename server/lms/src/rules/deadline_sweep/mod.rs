@@ -17,9 +17,9 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::CourseState;
 
 use crate::access::context::Tx;
-use crate::records::{assignment, assignment_counts, policy, team};
+use crate::records::{assignment, assignment_counts, dates, policy, team};
 use crate::rules::settle::{self, batches};
-use crate::rules::{level9, schedule};
+use crate::rules::{level9, missing, schedule};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Store as _, StoreExt, StoreResult, levels, tables};
@@ -153,6 +153,16 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, sweep: &ScheduledRecheck)
     let Some(course) = tx.store.get(tables::Courses, sweep.course_id())? else { return Ok(0) };
     if !may_run(&course, due_at_ms, sweep) || assignment.deleted || !assignment::is_published(&assignment) {
         return Ok(0);
+    }
+
+    // An outage may have moved the due date. Even if everybody has submitted, a student can still join before it.
+    if tx.is_at_least(levels::V0_7)
+        && let Some(due_ms) = assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
+    {
+        let moved_ms = dates::after_outages(&*tx.store, due_ms)?;
+        if moved_ms > due_ms.max(tx.now_ms()) {
+            missing::schedule_sweep(tx, &assignment, Some(moved_ms))?;
+        }
     }
 
     let size = tx.store.batch_size(BATCH);

@@ -57,6 +57,19 @@ pub(crate) fn schedule_check(
     Ok(())
 }
 
+/// Checks a student and their team at once, because an upload has ended without giving them an attempt.
+pub(crate) fn upload_ended(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId) -> Result<()> {
+    if tx.is_below(levels::V0_7) {
+        return Ok(());
+    }
+
+    let ended_ms = tx.now_ms() - 1;
+    for member in team::member_ids(&*tx.store, assignment.id(), user_id)? {
+        schedule_check(tx, assignment, &member, ended_ms)?;
+    }
+    Ok(())
+}
+
 /// Schedules a sweep for every published assignment in a course. Called when the policy changes.
 pub(crate) fn schedule_all_sweeps(tx: &mut Tx<'_, '_>, course_id: &CourseId) -> Result<()> {
     for assignment in assignment::published_assignments(&*tx.store, course_id)? {

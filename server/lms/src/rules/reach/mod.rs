@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{AssignmentRecord, CommandRules, GradingPolicyRecord, ItemRecord, QuizRecord};
+use lectern_proto::v1::ItemPools;
 use lectern_proto::v1::method_rules::{Reach, Role};
 use prost::Message as _;
 
@@ -318,7 +319,15 @@ fn rules_in(table: Table, row: Option<&[u8]>) -> StoreResult<Vec<u8>> {
             AssignmentRecord { settings, attachment_file_ids, deleted, ..AssignmentRecord::default() }.encode_to_vec()
         }
         Table::Quizzes => QuizRecord { asked: Vec::new(), ..decode(table, row)? }.encode_to_vec(),
-        Table::Items => ItemRecord { practice: false, ..decode(table, row)? }.encode_to_vec(),
+        Table::Items => {
+            let mut item = ItemRecord { practice: false, ..decode(table, row)? };
+            // Approving a practice draft changes no quiz.
+            if item.drafted && item.pools() == ItemPools::None {
+                item.drafted = false;
+                item.archived = false;
+            }
+            item.encode_to_vec()
+        }
         Table::GradingPolicies => decode::<GradingPolicyRecord>(table, row)?.policy.unwrap_or_default().encode_to_vec(),
         _ => row.to_vec(),
     })

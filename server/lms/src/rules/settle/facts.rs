@@ -207,7 +207,13 @@ impl<'a> Facts<'a> {
             facts.add_quiz(store, rules, user_id, replace_person, &mut work)?;
         } else {
             work.selection = facts.selection(&work, best_counts);
-            let reads_results = checker.is_some_and(|checker| !checker.stopped) && facts.may_switch_result(trigger);
+            // A deadline's sweep can overtake the job that ends the counting of the best attempt.
+            let overtakes_rule = matches!(trigger, Trigger::Refresh)
+                && !best_counts
+                && facts.counted.is_some_and(|counted| counted.kept)
+                && store.is_at_least(levels::V0_7)?;
+            let may_switch = overtakes_rule || facts.may_switch_result(trigger);
+            let reads_results = checker.is_some_and(|checker| !checker.stopped) && may_switch;
             if reads_results && work.given.is_some_and(|given| matches!(given.raw, Raw::Share(..))) {
                 work.results = Some(Source::Tests);
             }

@@ -46,6 +46,7 @@ phrases! {
     stated_outage(from, to): "stated outage from {from} to {to}";
     dates_moved(count): "{count assignment or extension} moved";
     version(number): "version {number}";
+    drafted_for_practice(): "drafted for practice";
     drafted_by_a_model(): "drafted by a model";
     draft_declined(version): "version {version} declined";
     draft_approved(version): "version {version} approved";

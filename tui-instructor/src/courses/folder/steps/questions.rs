@@ -88,7 +88,7 @@ impl Planner<'_> {
         }
         for (items, withdraw) in [(released, false), (withdrawn, true)] {
             if !items.is_empty() {
-                let request = v1::ReleaseItemsRequest { course: self.course.clone(), items, withdraw };
+                let request = v1::ReleaseItemsRequest { course: self.course.clone(), items, withdraw, approve: false };
                 self.push(&PartId::single(Kind::Course), Write::ReleaseItems(request));
             }
         }

@@ -37,8 +37,8 @@ use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Choice, Confirm, KitWork, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::{self, material};
-use lectern_tui_kit::widgets::Outcome;
 use lectern_tui_kit::widgets::editor::Editor;
+use lectern_tui_kit::widgets::{Outcome, Part as _};
 use ratatui::layout::Rect;
 
 use crate::app::effects::{Effect, Message};
@@ -113,7 +113,7 @@ pub struct GradingScreen {
     comment_to_insert: ChosenComment,
     /// Has no query until the cached list is missing or out of date.
     submissions: Live<Submissions>,
-    download_request: Option<RequestId>,
+    saver: material::Saver,
     revert_request: RequestId,
     /// The open dialog that asks to confirm a score above the maximum, and the action to perform once the user
     /// confirms.
@@ -150,7 +150,7 @@ impl GradingScreen {
             line_comment_edit: None,
             comment_to_insert: ChosenComment::default(),
             submissions: Live::default(),
-            download_request: None,
+            saver: material::Saver::default(),
             revert_request: RequestId::default(),
             extra_credit_question: None,
             curve_question: None,
@@ -315,10 +315,8 @@ impl GradingScreen {
     }
 
     fn open_in_viewer(&mut self, cx: &mut Cx<'_>) {
-        if let Some(file) = self.current_file(cx.model) {
-            let save = material::Effect::Save { file, to: material::Destination::Viewer };
-            self.download_request = Some(cx.request_shared(shared::Effect::Material(save)));
-        }
+        let file = self.current_file(cx.model);
+        self.saver.act_on_file(&material::VIEW, file.as_ref(), cx);
     }
 
     fn load_submissions(&mut self) {
@@ -413,7 +411,7 @@ impl Screen<Instructor> for GradingScreen {
         if *action == NEXT && self.is_choosing_line && self.selected_line.is_some() {
             return self.act(&COMMENT, cx);
         }
-        if self.ask_about_extra_credit(action, cx) || self.ask_about_curve(action, cx) {
+        if self.saver.act(action) || self.ask_about_extra_credit(action, cx) || self.ask_about_curve(action, cx) {
             return true;
         }
         match *action {
@@ -510,11 +508,16 @@ impl Screen<Instructor> for GradingScreen {
     }
 
     fn text_focus(&self) -> bool {
-        self.writing
+        self.writing || self.saver.text_focus()
     }
 
     fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
         self.renew_hold(cx);
+        if self.saver.text_focus() {
+            let outcome = self.saver.key(key);
+            self.saver.on_outcome(outcome, cx);
+            return;
+        }
         if !self.writing {
             match key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) {
                 true => {}
@@ -533,7 +536,9 @@ impl Screen<Instructor> for GradingScreen {
     }
 
     fn paste(&mut self, text: &str, cx: &mut Cx<'_>) {
-        if self.writing {
+        if self.saver.text_focus() {
+            self.saver.paste(text);
+        } else if self.writing {
             self.feedback.paste(text);
             self.sync_feedback(cx);
         }
@@ -564,17 +569,13 @@ impl Screen<Instructor> for GradingScreen {
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        if let Message::Shared(shared::Message::Material(material::Message::Saved(result))) = message
-            && self.download_request.take_if(|asked| *asked == request).is_some()
-        {
-            match result {
-                Ok(path) => drop(cx.kit(KitWork::Open(path))),
-                Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-            }
+        if let Message::Shared(shared::Message::Material(message)) = message {
+            self.saver.received(request, message, cx);
         }
     }
 
-    fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+        self.saver.on_kit_answer(request, &answer, cx);
         match answer {
             KitAnswer::Edited(Ok(edited)) => {
                 self.feedback.replace(edited.trim_end());
@@ -585,7 +586,7 @@ impl Screen<Instructor> for GradingScreen {
                 self.feedback.replace(partial.trim_end());
                 self.sync_feedback(cx);
             }
-            KitAnswer::Edited(Err(failure)) | KitAnswer::Opened(Err(failure)) => {
+            KitAnswer::Edited(Err(failure)) => {
                 cx.toast(Tone::Bad, failure.sentence());
             }
             _ => {}
@@ -619,6 +620,7 @@ impl Screen<Instructor> for GradingScreen {
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.saver.confirmed(request, cx);
         if let Some((_, action)) = self.extra_credit_question.take_if(|(asked, _)| *asked == request) {
             self.save_confirmed(&action, cx);
         }
@@ -648,6 +650,7 @@ impl Screen<Instructor> for GradingScreen {
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         self.targets.borrow_mut().clear();
+        let area = self.saver.view(area, canvas);
         self.view_all(model, area, canvas);
     }
 }

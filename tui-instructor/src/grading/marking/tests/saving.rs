@@ -174,7 +174,9 @@ fn draft_survives_failure_to_open_file() {
     let opening = program.take_kit().expect("the file is fetched and opened");
     program.finish_kit(&opening, KitAnswer::Opened(Err(Failure::local("no program opens it"))));
     program.assert_shows("no program opens it");
-    program.keys("8 f");
+    program.keys("end");
+    program.assert_shows("Save as: proof.pdf");
+    program.keys("esc 8 f");
     program.type_text(", ended afterwards.");
     keys(&mut program, &mut fake, "ctrl-s");
     let (_, request) = fake.grades.last().expect("a grade was sent");

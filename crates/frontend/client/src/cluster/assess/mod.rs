@@ -34,6 +34,7 @@ pub(super) fn health(cluster: &Cluster, witness: Witness) -> Health {
 
     let assess = |&number: &u64| {
         let state = match leader {
+            _ if cluster.reachable() == 0 => NodeState::NoAnswer,
             _ if !facts.running.contains(&number) => NodeState::Down,
             _ if witness == Witness::Itself && facts.own(number).is_none() => NodeState::NoAnswer,
             _ if facts.has_hung_disk(number) => NodeState::Stalled,
@@ -57,9 +58,12 @@ fn usable_voters(nodes: &[NodeHealth], links: &[PeerLink]) -> usize {
     let mut usable: BTreeSet<u64> = usable.map(|node| node.number).collect();
 
     // Two voters that can't connect can't elect each other, so only one of them counts.
-    for [one, other] in links.iter().filter(|link| link.is_broken).map(|link| link.ends) {
-        if usable.contains(&one) {
-            usable.remove(&other);
+    let broken = || links.iter().filter(|link| link.is_broken).map(|link| link.ends);
+    let faults = |node: u64| broken().filter(|ends| ends.contains(&node)).count();
+    for [one, other] in broken() {
+        if usable.contains(&one) && usable.contains(&other) {
+            let worse = if faults(one) > faults(other) { one } else { other };
+            usable.remove(&worse);
         }
     }
     usable.len()
@@ -142,7 +146,8 @@ impl Facts<'_> {
         let mut links = Vec::new();
         for (at, &one) in settled.iter().enumerate() {
             for &other in &settled[at + 1..] {
-                links.push(PeerLink { ends: [one, other], is_broken: !self.are_linked(one, other) });
+                let is_lossy = self.loses_large_packets(one, other) || self.loses_large_packets(other, one);
+                links.push(PeerLink { ends: [one, other], is_broken: is_lossy || !self.are_linked(one, other) });
             }
         }
 
@@ -216,6 +221,10 @@ impl Facts<'_> {
             return !is_heard || !self.accepts(node, observer);
         }
         !seen.reachable && self.own(node).is_none()
+    }
+
+    fn loses_large_packets(&self, from: u64, to: u64) -> bool {
+        self.seen(from, to).is_some_and(|seen| seen.large_packets_lost)
     }
 
     fn is_silent(&self, leader: u64, node: u64) -> bool {

@@ -68,7 +68,20 @@ fn tells_crashes_from_partitions() {
 fn broken_link_between_followers_costs_the_tolerance() {
     let health = Cluster::from_views(&views(3, 1, &[], &[[2, 3]])).health();
     assert_eq!(health.summary("node"), "All 3 nodes are up. One failure stops submissions.");
-    assert_eq!(health.broken_links_sentence().unwrap(), "No link between 2 and 3.");
+    assert_eq!(health.broken_links_sentence().unwrap(), "No working link between 2 and 3.");
+}
+
+/// A leader with such a link steps down, and then follows without any trouble.
+#[test]
+fn follower_that_loses_large_packets_costs_one_voter() {
+    let mut views = views(5, 2, &[], &[]);
+    for peer in &mut views[0].nodes[1..] {
+        peer.large_packets_lost = true;
+    }
+
+    let health = Cluster::from_views(&views).health();
+    assert!(health.can_submit() && health.has_broken_link());
+    assert_eq!(health.failure_tolerance, 1);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use ratatui::text::Line;
 use super::{Destination, Effect, Message};
 use crate::action::{Action, BACK, Group};
 use crate::program::KitAnswer;
-use crate::remote::RequestId;
+use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Confirm, Cx, KitWork, Tone};
 use crate::shared::SharedScreens;
@@ -163,8 +163,16 @@ impl Saver {
         if let Some(download) = self.download.take_if(|download| download.request == request) {
             match opened {
                 Ok(()) => cx.toast(Tone::Good, format!("{} is open in your viewer.", download.name)),
-                Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
+                Err(failure) => self.offer_to_save(failure, cx),
             }
+        }
+    }
+
+    /// Without a desktop, as in a browser or on a login server, a saved file is the way to the user's viewer.
+    fn offer_to_save<P: SharedScreens>(&mut self, failure: &Failure, cx: &mut Cx<'_, P>) {
+        cx.toast(Tone::Bad, format!("{}. Press enter to save it instead.", failure.message));
+        if let Some(file) = self.last_file.clone() {
+            self.ask(&file, cx);
         }
     }
 

@@ -178,6 +178,7 @@ pub(crate) fn result(item: &ItemContent, question: &AttemptQuestionRecord, show_
     if !show_answers {
         return result;
     }
+    result.source.clone_from(&item.source);
     let numbered: Vec<(u32, u32)> = (1..).zip(displayed_positions(question)).collect();
     match item.kind() {
         ItemKind::Ordering => {

@@ -28,7 +28,7 @@ use crate::records::{admission, assignment, attempt_lock, late_terms, submission
 use crate::requests::coursework::uploads::{self, NewSession};
 use crate::requests::deadlines::late_work;
 use crate::rules::new_attempt::Work;
-use crate::rules::{late_cost, pushes, reused_files, stored_files, team_work, usage};
+use crate::rules::{late_cost, missing, pushes, reused_files, stored_files, team_work, usage};
 use crate::store::phrases::{because, names};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -135,6 +135,9 @@ fn accept_work(
     usage::charge_text(tx, &target.access.course, Some(&user_id), work.text.len() + work.comment.len())?;
     if needs_consent(tx, target, work.at_ms)? {
         let late_request = late_work::create_request(tx, &target.assignment, work)?;
+        if pledge.is_some() {
+            missing::upload_ended(tx, &target.assignment, &user_id)?;
+        }
         let extension_request = Some(late_work::to_proto(&tx.view(), &target.access, late_request)?);
         return Ok(v1::SubmitResponse { extension_request, ..v1::SubmitResponse::default() });
     }

@@ -1,8 +1,10 @@
-//! Takes back typed or imported scores. This is a bulk change, so it has a preview and can be undone.
+//! Takes back typed, imported or regraded scores. This is a bulk change, so it has a preview and can be undone.
 
 use std::collections::BTreeMap;
 
-use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, CourseRecord, GradeRecord, MarkingRecord};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, BulkChangeRecord, CourseRecord, GradeRecord, GrantedPointsRecord, MarkingRecord,
+};
 use lectern_proto::v1::ClearScores;
 
 use crate::access::actor::CourseAccess;
@@ -11,6 +13,7 @@ use crate::records::origin::Origin;
 use crate::records::{anonymous, curves, effective_attempt, grade, marking, team};
 use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment};
 use crate::rules::checks::scores;
+use crate::rules::quizzes::adjustment;
 use crate::rules::rubrics::{self, score};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{calculated_score, counts, saved_grades};
@@ -30,12 +33,19 @@ pub(super) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, requ
 
     let typed = typed_grades(view, &access, &assignment, request)?;
     let mut changes = Vec::new();
+    let mut granted = BTreeMap::new();
     for (user_id, before) in &typed {
+        if adjustment::is_regraded(view.store, &assignment, before)? {
+            granted.insert(user_id.clone(), GrantedPointsRecord { attempt: before.attempt, points: 0 });
+        }
+
         let after = match team_grade(view.store, before)? {
             Some(shared) if !typed.contains_key(shared.user_id()) => {
                 share(view, &access.course, &assignment, shared, user_id)?
             }
-            _ => calculated_score::beneath(view, &access.course, &assignment, before)?,
+            _ => adjustment::with_granted(view, &assignment, user_id, granted.get(user_id).copied(), |view| {
+                calculated_score::beneath(view, &access.course, &assignment, before)
+            })?,
         };
 
         let student = anonymous::person(view, &assignment, user_id)?;
@@ -58,7 +68,7 @@ pub(super) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, requ
     changes.sort_by(|a, b| a.student.username.cmp(&b.student.username));
 
     let description = audit_messages::scores_cleared(&assignment.slug);
-    Ok(Plan { changes, ..Plan::new(access, vec![assignment], "grade.clear", description) })
+    Ok(Plan { changes, granted, ..Plan::new(access, vec![assignment], "grade.clear", description) })
 }
 
 /// Returns the grades to clear: those of the named students, and of the teammates who share them.
@@ -101,9 +111,11 @@ fn typed_grades(
     Ok(grades)
 }
 
-/// Returns true for a typed score or total, and for the total of a rubric that was removed since.
+/// Returns true for a typed score or total, for a regraded quiz, and for the total of a rubric that was removed since.
 fn is_typed(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> StoreResult<bool> {
-    Ok(Origin::of(grade) == Origin::Typed || grade::is_typed(store, assignment, grade)?)
+    Ok(Origin::of(grade) == Origin::Typed
+        || grade::is_typed(store, assignment, grade)?
+        || adjustment::is_regraded(store, assignment, grade)?)
 }
 
 /// If `individual` is for one team member only, returns the grade that a person gave the rest of the team.

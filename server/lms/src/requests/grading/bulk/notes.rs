@@ -107,13 +107,14 @@ impl NoteList<'_> {
         Ok(false)
     }
 
-    /// Notes a posted score that keeps late days which other work has taken since, without being marked as frozen.
+    /// Notes a score whose late days a recalculation would change, although it isn't marked as frozen.
     fn check_late_days(&mut self, grade: &GradeRecord) -> Result<()> {
-        if !grade.posted || grade.attempt == 0 || !grade::follows_rules(grade) {
+        if grade.attempt == 0 || !grade::follows_rules(grade) {
             return Ok(());
         }
         let course = &self.access.course;
-        if Row::read(self.view.store, course.id(), grade.user_id())?.cell(self.assignment.number).late_days == 0 {
+        let cell = Row::read(self.view.store, course.id(), grade.user_id())?.cell(self.assignment.number);
+        if cell.late_days == 0 && !cell.wants_late_days {
             return Ok(());
         }
 

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, CurveRecord, GradeRecord, Words};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, BulkChangeRecord, CurveRecord, GradeRecord, GrantedPointsRecord, Words,
+};
 use lectern_proto::v1::PersonRef;
 
 use super::{excuses, kept_curves};
@@ -73,6 +75,8 @@ pub(crate) struct Plan {
     pub(super) already_curved: usize,
     /// For a curve, the curve that it replaces on each student's grade.
     pub(super) replaced_curves: BTreeMap<UserIdBuf, CurveRecord>,
+    /// For clearing a quiz's scores and undoing that, the points from regrades that each student has afterwards.
+    pub(super) granted: BTreeMap<UserIdBuf, GrantedPointsRecord>,
     /// For an import, the curved grades whose raw scores it repeats. Each has an index into `assignments`.
     pub(super) reentered: Vec<(usize, UserIdBuf)>,
     /// The action name for the audit trail, such as `grade.import`.
@@ -103,6 +107,7 @@ impl Plan {
             missing_work: 0,
             already_curved: 0,
             replaced_curves: BTreeMap::new(),
+            granted: BTreeMap::new(),
             reentered: Vec::new(),
             action,
             description,

@@ -13,6 +13,7 @@ use crate::access::context::View;
 use crate::records::{anonymous, grade, lateness, team};
 use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, excuses, kept_curves};
 use crate::rules::level9::quiz_grade;
+use crate::rules::quizzes::adjustment;
 use crate::rules::settle::Cause;
 use crate::rules::{saved_grades, settle};
 use crate::store::phrases::{Value, audit_messages, because, rows};
@@ -135,10 +136,16 @@ fn plan_restore(
         // mean that the staff want the new rules applied.
         Some(before) if before.frozen.is_none() => match current.as_ref().and_then(|now| now.frozen) {
             Some(mark) => Some(GradeRecord { frozen: Some(FrozenRecord { rubric_score: None, ..mark }), ..before }),
-            None => refresh(view, course, assignment, before, current.as_ref())?,
+            None => adjustment::with_granted(view, assignment, user_id, saved.granted, |view| {
+                refresh(view, course, assignment, before, current.as_ref())
+            })?,
         },
         other => other,
     };
+
+    if let Some(granted) = saved.granted {
+        plan.granted.insert(user_id.to_owned(), granted);
+    }
 
     let after = restored.map_or(NewGrade::Removed, |before| NewGrade::Restored {
         grade: Box::new(with_details(before, current.as_ref(), cleared_feedback)),

@@ -12,6 +12,7 @@ use crate::access::context::{Audience, Tx};
 use crate::records::gradebook_rows::Row;
 use crate::records::{assignment, effective_attempt, grade, team};
 use crate::rules::checks::scores;
+use crate::rules::quizzes::adjustment;
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{Cause, batches};
 use crate::rules::{anonymity, audit, counts, deadline_sweep, saved_grades, settle, team_files, usage};
@@ -98,6 +99,10 @@ fn apply_change(
     let before = change.before.as_ref();
 
     let mut saved = saved_grades::save(tx, before)?;
+    if let Some(&granted) = plan.granted.get(&change.user_id) {
+        saved.granted = adjustment::replace_granted(tx, assignment, &change.user_id, granted)?;
+    }
+
     let after = write_grade(tx, plan, change, change_id)?;
     saved.revision = after.as_ref().map_or(0, |grade| grade.revision);
     saved.added_curve = matches!(change.after, NewGrade::Curved(_)) && plan.undoes.is_none();

@@ -171,6 +171,19 @@ fn apply_change(tx: &mut Tx<'_, '_>, change: &v1::RuleChange) -> Result<Consent>
     Ok(Consent::of(lower))
 }
 
+/// Runs what follows from a previewed score write, such as the test result of an attempt that now counts.
+pub(super) fn finish_score_write(tx: &mut Tx<'_, '_>) -> Result<()> {
+    // Only the jobs of rule changes go by pages.
+    let page = Page { after: UserId::EMPTY, last: UserId::EMPTY };
+
+    // The second round covers what the first one's jobs have queued.
+    for _ in 0..2 {
+        preview::recalculate(tx)?;
+        run_jobs(tx, page)?;
+    }
+    Ok(())
+}
+
 /// Runs the jobs that the previewed changes have scheduled, and those that they schedule in turn.
 fn run_jobs(tx: &mut Tx<'_, '_>, page: Page<'_>) -> Result<()> {
     loop {

@@ -8,6 +8,7 @@ use crate::records::origin::Origin;
 use crate::records::quizzes::{quiz, written};
 use crate::records::{curves, effective_attempt, grade, marking, rubric};
 use crate::rules::class_curves::ClassCurves;
+use crate::rules::quizzes::adjustment;
 use crate::rules::rubrics::score;
 use crate::rules::settle;
 use crate::store::Store;
@@ -55,13 +56,17 @@ impl Inspector<'_> {
         };
         let Some((kind, unused_score)) = finding else { return Ok(None) };
 
+        // Clearing the new score would remove the regrade too, so only typing the old score brings that back.
+        let hides_regrade = new.as_ref().is_some_and(|new| Origin::of(new) == Origin::Typed)
+            && adjustment::is_regraded(self.before.store, self.assignment, &old)?;
+
         let mut warning = v1::ScoreWarning {
             kind: kind.into(),
             assignment_slug: self.assignment.slug.clone(),
             before: Some(self.to_proto(self.before.store, &old)?),
             after: new.as_ref().map(|new| self.to_proto(self.after.store, new)).transpose()?,
             unused_score,
-            was_typed: Origin::of(&old) == Origin::Typed,
+            was_typed: Origin::of(&old) == Origin::Typed || hides_regrade,
             ..v1::ScoreWarning::default()
         };
 

@@ -12,6 +12,7 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::score_write::Request;
 
 use super::catch_up;
+use super::preview::finish_score_write;
 use super::score_warnings::{Inspector, Purpose};
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
@@ -44,7 +45,7 @@ pub fn preview_score_write(
     let mut warnings = catch_up::before_preview(view, &request.course, |before| {
         preview::run(before, |tx| {
             play(tx, write)?;
-            preview::recalculate(tx)?;
+            finish_score_write(tx)?;
             compare(before, tx, &access, &Subject::of(before, &access, write)?)
         })
     })?;

@@ -112,23 +112,31 @@ pub(crate) fn archive_item(tx: &mut Tx<'_, '_>, request: &v1::ArchiveItemRequest
     if item.drafted || item.archived != request.archived {
         item.archived = request.archived;
         if item.drafted {
-            item.drafted = false;
-            let decided =
-                if request.archived { audit_messages::draft_declined } else { audit_messages::draft_approved };
-            let entry = audit::Entry {
-                course_id: access.course.id(),
-                action: "item.decide",
-                subject: &audit_messages::question(&access.course.slug, &item.number),
-                before: &audit_messages::drafted_by_a_model(),
-                after: &decided(&item.version),
-                reason: &"",
-            };
-            audit::write(tx, entry);
+            end_draft(tx, &access.course, &mut item);
         }
         tx.put(tables::Items, (item.course_id(), item.number), &item);
         tx.event(EventKind::Quiz, item.course_id(), &item.item_id, Audience::Staff);
     }
     Ok(v1::ArchiveItemResponse {})
+}
+
+/// Records that a draft was approved, or declined if it stays archived. The caller stores the question.
+pub(super) fn end_draft(tx: &mut Tx<'_, '_>, course: &CourseRecord, item: &mut ItemRecord) {
+    item.drafted = false;
+
+    let is_for_practice = item.pools() == v1::ItemPools::None;
+    let drafted =
+        if is_for_practice { audit_messages::drafted_for_practice } else { audit_messages::drafted_by_a_model };
+    let decided = if item.archived { audit_messages::draft_declined } else { audit_messages::draft_approved };
+    let entry = audit::Entry {
+        course_id: course.id(),
+        action: "item.decide",
+        subject: &audit_messages::question(&course.slug, &item.number),
+        before: &drafted(),
+        after: &decided(&item.version),
+        reason: &"",
+    };
+    audit::write(tx, entry);
 }
 
 /// Returns the requested version of a question, or the latest if the version is 0.
@@ -201,6 +209,7 @@ fn put_version(tx: &mut Tx<'_, '_>, mut item: ItemRecord, content: ItemContent) 
     item.kind = content.kind;
     item.topics.clone_from(&content.topics);
     item.difficulty = content.difficulty;
+    item.pools = content.pools;
     tx.put(tables::Items, (item.course_id(), item.number), &item);
     let record = ItemVersionRecord { content: Some(content), made_at_ms: tx.now_ms() };
     tx.put(tables::ItemVersions, (&item.item_id, item.version), &record);

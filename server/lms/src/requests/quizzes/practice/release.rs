@@ -6,6 +6,7 @@ use crate::access::actor::Role;
 use crate::access::context::{Audience, Tx};
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
+use crate::requests::quizzes::bank::end_draft;
 use crate::store::phrases::because;
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
@@ -27,6 +28,11 @@ pub(crate) fn release_items(
     let mut held_back = Vec::new();
     for number in &request.items {
         let mut item = bank::open(&*tx.store, &access, *number)?;
+        // Approving any other draft could change a quiz, which this request must not do.
+        if request.approve && !request.withdraw && item.drafted && item.pools() == v1::ItemPools::None {
+            item.archived = false;
+            end_draft(tx, &access.course, &mut item);
+        }
         if !request.withdraw && item.archived {
             return refuse(because::question_archived(&number));
         }

@@ -489,3 +489,37 @@ fn wrong_answers_add_up_across_topics() {
     assert_eq!(mastery.overall_style(), v1::ExplanationStyle::WorkedExample);
     assert_eq!(mastery.topics.iter().map(|topic| topic.percent).collect::<Vec<_>>(), [Some(33); 3]);
 }
+
+#[test]
+fn practice_drafts_are_approved_and_released_together() {
+    let mut class = Class::new();
+    let source = Some(v1::ItemSource { material: "lists".into(), page: 2, ..Default::default() });
+    let draft = ItemContent {
+        accepted: vec!["[1, 2] 3 45".into()],
+        ignore_spaces: true,
+        pools: v1::ItemPools::None.into(),
+        source: source.clone(),
+        ..item(ItemKind::ShortText)
+    };
+    let items = vec![draft, item(ItemKind::Choice)];
+    class.send("tom", v1::CreateItemsRequest { items, drafted: true, ..cs101() }).unwrap();
+    let approve = |items| v1::ReleaseItemsRequest { items, approve: true, ..cs101() };
+    let next = || v1::PractiseRequest { topic: String::new(), ..cs101() };
+
+    // The second draft is for quizzes, so nothing is approved.
+    assert!(class.send("tom", approve(vec![1, 2])).is_err());
+    assert!(class.send("ada", next()).is_err());
+    assert!(first_page(&class, "ada", 1).no_practice);
+
+    assert_eq!(class.send("tom", approve(vec![1])).unwrap().available, Some(1));
+    assert!(!first_page(&class, "ada", 1).no_practice);
+    for (text, is_right) in
+        [("[1,2]3 45", true), ("[ 1 , 2 ] 3  45", true), ("[1, 2] 34 5", false), ("[1, 2] 345", false)]
+    {
+        let number = class.send("ada", next()).unwrap().question.unwrap().number;
+        let answer = Some(v1::Answer { text: text.into(), ..Default::default() });
+        let result =
+            class.send("ada", v1::AnswerPracticeRequest { number, answer, ..cs101() }).unwrap().result.unwrap();
+        assert_eq!((result.right, &result.source), (is_right, &source), "{text}");
+    }
+}

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_proto::internal::v1::{LearnerRecord, SkillRecord, TopicRecord};
+use lectern_proto::internal::v1::{CourseRecord, LearnerRecord, SkillRecord, TopicRecord};
 use lectern_proto::v1::{self, ExplanationStyle, TopicMastery, TopicStanding};
 
 use crate::access::actor::CourseAccess;
@@ -10,13 +10,15 @@ use crate::access::context::View;
 use crate::records::coursework::Coursework;
 use crate::records::former_students::FormerStudents;
 use crate::records::mastery::Style;
+use crate::records::quizzes::bank;
+use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::section_view::SectionView;
 use crate::records::submission::resolve_user;
 use crate::rules::quizzes::learning::{adjust_topic_stats, percent, style};
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, tables};
+use crate::store::{Order, Store, StoreExt, limits, tables};
 
 /// The maximum number of a course's topics to scan.
 const MAX_TOPICS_SCANNED: usize = 5_000;
@@ -43,12 +45,39 @@ pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result
     let last_key = rows.next().and(topics.last()).map(|last| key(&last.topic));
     let learner: LearnerRecord = view.store.get(tables::Learners, (course_id, user_id))?.unwrap_or_default();
     let overall = coursework.overall_level(skills.values());
+
+    let mut topics_without_practice: Vec<String> = topics.iter().map(|it| it.topic.clone()).collect();
+    let has_practice = find_practice(view, &access.course, &mut topics_without_practice)?;
     Ok(v1::ListMasteryResponse {
+        no_practice: !has_practice,
+        topics_without_practice,
         next_page_token: page.next_token(topics.len(), last_key.as_deref()),
         topics,
         overall_style: overall.map_or(ExplanationStyle::Unspecified, |level| style_to_proto(Some(level))).into(),
         chosen_style: learner.chosen_style,
     })
+}
+
+/// Returns true if students can practise any question now, and removes the `topics` that they can practise.
+fn find_practice(view: &View<'_>, course: &CourseRecord, topics: &mut Vec<String>) -> Result<bool> {
+    let released =
+        view.store.prefix(tables::PracticeItems, course.id(), None, Order::Ascending, limits::PRACTICE_ITEMS)?;
+    if released.is_empty() {
+        return Ok(false);
+    }
+
+    let held = ReservedItems::read(view, course)?;
+    let mut has_practice = false;
+    for (key, _) in &released {
+        let item = bank::read(view.store, course.id(), tables::PracticeItems.parts(key).1)?;
+        let Some(item) = item.filter(|item| held.allows_practice(item)) else { continue };
+        has_practice = true;
+        topics.retain(|topic| !item.topics.contains(topic));
+        if topics.is_empty() {
+            break;
+        }
+    }
+    Ok(has_practice)
 }
 
 /// Returns a student's mastery of the given topics.

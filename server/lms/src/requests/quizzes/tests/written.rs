@@ -177,26 +177,51 @@ fn curve_stays_when_essay_is_scored_again() {
     assert_eq!((cleared.grade.unwrap().score, needs_grading(&exam)), (7 * POINT, true));
 }
 
+/// Returns an exam in which a regrade request has raised Ada's 2 points to 3.
+fn regraded_exam(keep: KeepScore) -> Exam {
+    let mut exam = exam(keep);
+    exam.take("ada", &[chosen(&[1]), typed("Because.")]);
+    let grade_revision = mark(&mut exam, 1, &[essay(2, 0)]).unwrap().grade.unwrap().revision;
+
+    exam.class.send("ada", v1::RequestRegradeRequest { body: "Nearly right.".into(), ..on("q1") }).unwrap();
+    let grant = v1::DecideRegradeRequest {
+        course: "cs101".into(),
+        number: 1,
+        grant: true,
+        body: "Half credit.".into(),
+        entered_score: Some(3 * POINT),
+        grade_revision,
+        ..Default::default()
+    };
+    exam.class.send("ines", grant).unwrap();
+    exam
+}
+
 #[test]
 fn granted_regrade_survives_a_later_essay_score() {
     for (keep, expected) in [(KeepScore::Highest, 2), (KeepScore::Latest, 2), (KeepScore::Average, 1)] {
-        let mut exam = exam(keep);
-        exam.take("ada", &[chosen(&[1]), typed("Because.")]);
-        let grade_revision = mark(&mut exam, 1, &[essay(2, 0)]).unwrap().grade.unwrap().revision;
+        let grade = mark(&mut regraded_exam(keep), 1, &[essay(1, 1)]).unwrap().grade.unwrap();
+        assert_eq!(grade.score, expected * POINT, "{keep:?}");
+    }
+}
 
-        exam.class.send("ada", v1::RequestRegradeRequest { body: "Nearly right.".into(), ..on("q1") }).unwrap();
-        let grant = v1::DecideRegradeRequest {
-            course: "cs101".into(),
-            number: 1,
-            grant: true,
-            body: "Half credit.".into(),
-            entered_score: Some(3 * POINT),
-            grade_revision,
-            ..Default::default()
-        };
-        exam.class.send("ines", grant).unwrap();
+#[test]
+fn clearing_removes_a_granted_regrade() {
+    use v1::change_grades_request::What;
+
+    for undos in 0..3 {
+        let mut exam = regraded_exam(KeepScore::Highest);
+        let mut what = What::Clear(v1::ClearScores { users: vec!["ada".into()], base_revision: None });
+        for _ in 0..=undos {
+            let change = v1::ChangeGradesRequest { what: Some(what), reason: "a mistake".into(), ..on("q1") };
+            what = What::Undo(exam.class.send("ines", change).unwrap().change_id);
+        }
+
+        let granted = undos % 2;
+        let ada = exam.class.ada.clone();
+        assert_eq!(exam.grade(&ada).unwrap().entered_score, (2 + granted) * POINT, "{undos}");
 
         let grade = mark(&mut exam, 1, &[essay(1, 1)]).unwrap().grade.unwrap();
-        assert_eq!(grade.score, expected * POINT, "{keep:?}");
+        assert_eq!(grade.score, (1 + granted) * POINT, "{undos}");
     }
 }

@@ -110,6 +110,7 @@ refusals! {
     no_written_answers(slug) WrongState: "this attempt at `{slug}` has no written answers to grade",
         "set its grade as a whole";
     only_text_has_wildcards() InvalidArgument: "only questions with a short text have wildcards";
+    only_text_ignores_spaces() InvalidArgument: "only questions with a short text can ignore spaces";
     only_text_is_case_sensitive() InvalidArgument: "only questions with a short text can be case-sensitive";
     only_choices_have_weights() InvalidArgument: "only the options of choice questions have weights";
     bad_option_weight(option, allowed) InvalidArgument: "the weight of the option `{option}` must be {allowed} percent", "change the weight, or whether the option is right";

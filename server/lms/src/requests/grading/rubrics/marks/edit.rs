@@ -56,6 +56,10 @@ pub(super) fn mark_one(
     if let Some(overall) = &request.overall {
         check_overall(&marking, overall)?;
         marking.overall_revision += 1;
+        if marking.adjustment != overall.adjustment {
+            // The adjustment is now the grader's own, and clearing the score leaves it.
+            marking.granted_points = 0;
+        }
         marking.adjustment = overall.adjustment;
         marking.waive_late = overall.waive_late;
         feedback.clone_from(&overall.feedback);

@@ -1,0 +1,66 @@
+//! Checks the results of hand-written tests against the rest of their output, which they share with the submission.
+
+use std::collections::BTreeSet;
+
+use lectern_bundle::expected_tests::ExpectedTests;
+use lectern_text::languages::is_code;
+
+use super::command::{Commands, Ended};
+use super::reruns;
+use crate::contracts::c::reports_failure;
+use crate::contracts::read_text;
+use crate::contracts::reports::{Damage, Format, Reading};
+use crate::safe_folder::Folder;
+use crate::{Status, Test};
+
+/// Marks the `reading` as damaged if its score would be a guess.
+pub(super) fn weigh(commands: Commands, ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {
+    match reading.format {
+        Format::Verdicts => weigh_other_verdicts(ended, reading, expected),
+        Format::ExitCode => weigh_exit_code(commands, ended, reading, expected),
+        _ => {}
+    }
+}
+
+/// Leaves only the `expected` tests if they have all passed, so that a failure of the command counts.
+///
+/// Hand-written tests may print some checks only if they fail. If the command succeeds all the same, such a line can't
+/// be told from the submission's own output.
+fn weigh_other_verdicts(ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {
+    let names: BTreeSet<&str> = expected.0.iter().map(|test| test.name.as_str()).collect();
+    let (own, others): (Vec<Test>, Vec<Test>) =
+        reading.tests.iter().cloned().partition(|test| names.contains(test.name.as_str()));
+    if !reruns::missing(&own, expected).is_empty() || own.iter().any(|test| test.status != Status::Passed) {
+        return;
+    }
+
+    if ended.failure.is_none() && others.iter().any(|test| reports_failure(&test.output)) {
+        reading.damage = Some(Damage::Garbled);
+    }
+    reading.tests = own;
+}
+
+/// Withholds the result of a command that is one test, if its output casts doubt on an exit code of 0.
+fn weigh_exit_code(commands: Commands, ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {
+    let ([result], [test], None) = (&reading.tests[..], &expected.0[..], &ended.failure) else { return };
+
+    let doubt = if result.status == Status::Passed {
+        (!ended.output.contains(&test.prints)).then_some(Damage::Unfinished)
+    } else {
+        may_print_failure(commands).then_some(Damage::Garbled)
+    };
+    if doubt.is_some() {
+        reading.damage = doubt;
+        reading.tests.clear();
+    }
+}
+
+/// Returns true if the student's own code has a word such as `FAIL` in a string.
+fn may_print_failure(commands: Commands) -> bool {
+    let Ok(folder) = Folder::open(&commands.workspace.submitted) else { return false };
+    let mut paths = folder.file_paths().unwrap_or_default();
+    paths.retain(|path| is_code(path) && !commands.project.restored.contains(path));
+
+    let has_word = |line: &str| line.contains(['"', '\'']) && reports_failure(line);
+    paths.iter().filter_map(|path| read_text(&folder, path).ok().flatten()).any(|code| code.lines().any(has_word))
+}

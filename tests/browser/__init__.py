@@ -1,0 +1,1 @@
+"""The browser drill, which scripts/browser-drill starts."""

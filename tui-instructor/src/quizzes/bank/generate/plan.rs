@@ -1,0 +1,167 @@
+//! Reads the materials as students see them, and lists the steps that make questions from them.
+
+use std::collections::BTreeSet;
+
+use lectern_client::{Code, Reason};
+use lectern_course_folder::settings::Requirement;
+use lectern_features::courses::material::{Library, Materials, is_page, page_markdown, path_of};
+use lectern_markdown::{Section, sections, without_comments};
+use lectern_proto::Release;
+use lectern_proto::v1::{self, EventKind, MaterialKind};
+use lectern_session::{Error, Query, Result, Session};
+
+use super::examples::{Example, is_python};
+use super::progress::Progress;
+use super::{Input, Origin, Step, prose};
+use crate::quizzes::bank::{Questions, Shelf};
+use crate::rule_change;
+
+const PAGES_PER_CALL: u32 = 100;
+const MAX_HEADING_CHARS: usize = 120;
+
+/// Finds out what there is to generate.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Plan {
+    pub course: String,
+    /// The materials' slugs, or none for all that students can read.
+    pub materials: Vec<String>,
+    /// How many questions a model drafts for each material and difficulty.
+    pub per_difficulty: u8,
+}
+
+impl Query for Plan {
+    type Output = Progress;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Progress> {
+        rule_change::require(&Requirement::new(Release::V0_7, "generating practice questions"), session).await?;
+        let known = known_keys(&self.course, session).await?;
+
+        let mut steps = Vec::new();
+        let mut notes = Vec::new();
+        for material in self.materials(&mut notes, session).await? {
+            let sections = match read_pages(&self.course, &material, session).await {
+                Err(error) if error.has_reason(Reason::UnreadableFile) => {
+                    notes.push(format!("Left out {}: {error}.", material.slug));
+                    continue;
+                }
+                pages => split(&material, &pages?),
+            };
+            let step = |input| Step {
+                course: self.course.clone(),
+                title: material.title.clone(),
+                input,
+                known: BTreeSet::new(),
+            };
+
+            let examples = examples(&sections);
+            if !examples.is_empty() {
+                steps.push(step(Input::Examples(examples)));
+            }
+            let passages = prose::choose(&sections, self.per_difficulty.into(), &known);
+            steps.extend(passages.into_iter().map(Input::Prose).map(step));
+        }
+
+        // The examples take seconds, and a model may take an hour.
+        steps.sort_by_key(|step| matches!(step.input, Input::Prose(_)));
+        Ok(Progress::new(steps, known, notes))
+    }
+}
+
+impl Plan {
+    /// Returns the chosen materials that have text and are released.
+    async fn materials(&self, notes: &mut Vec<String>, session: &Session) -> Result<Vec<v1::Material>> {
+        let Library { modules, mut materials } = Materials::of(&self.course).run(session).await?;
+        let now_ms = session.status().await?.now_ms;
+
+        materials.retain(|it| is_page(it) || matches!(it.kind(), MaterialKind::Pdf | MaterialKind::Text));
+        materials.retain(|it| self.materials.is_empty() || self.materials.contains(&it.slug));
+        let (released, hidden): (Vec<_>, Vec<_>) = materials.into_iter().partition(|material| {
+            let module = modules.iter().find(|it| it.module_id == material.module_id);
+            material.release_at_ms.max(module.and_then(|it| it.release_at_ms)).is_none_or(|at| at <= now_ms)
+        });
+
+        let missing = self.materials.iter().find(|slug| released.iter().all(|it| it.slug != **slug));
+        if missing.is_some() || released.is_empty() {
+            let name = missing.map(|slug| format!(" `{slug}`")).unwrap_or_default();
+            let message = format!("{} has no material{name} with text that students can read", self.course);
+            return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
+        }
+        if !hidden.is_empty() {
+            let count = lectern_text::count(hidden.len(), "material", "materials");
+            notes.push(format!("Left out {count} that students can't read yet."));
+        }
+        Ok(released)
+    }
+}
+
+/// Returns the keys of all generated questions, including those that were declined or edited.
+async fn known_keys(course: &str, session: &Session) -> Result<BTreeSet<String>> {
+    let mut keys = BTreeSet::new();
+    // Drafts come first, because a review may move them to the other shelves meanwhile.
+    for shelf in [Shelf::Drafts, Shelf::Active, Shelf::Archive] {
+        let items = Questions::on(shelf, course).run(session).await?;
+        keys.extend(items.into_iter().filter_map(|item| Some(item.content?.source?.key)));
+    }
+    Ok(keys)
+}
+
+async fn read_pages(course: &str, material: &v1::Material, session: &Session) -> Result<Vec<v1::Page>> {
+    let mut request = v1::ReadPagesRequest {
+        course: course.into(),
+        material: material.slug.clone(),
+        first_page: 1,
+        page_count: PAGES_PER_CALL,
+    };
+    let mut pages = Vec::new();
+    loop {
+        let read = session.call(request.clone()).await?;
+        let last = read.pages.last().map_or(read.total_pages, |page| page.number);
+        pages.extend(read.pages);
+        if last >= read.total_pages {
+            return Ok(pages);
+        }
+        request.first_page = last + 1;
+    }
+}
+
+/// Splits a material into sections, without the comments that only the staff may read.
+pub(super) fn split(material: &v1::Material, pages: &[v1::Page]) -> Vec<(Origin, Section)> {
+    let locate = |page: u32, section: Section| {
+        let heading = section.heading.trim().chars().take(MAX_HEADING_CHARS).collect();
+        let source = v1::ItemSource { material: material.slug.clone(), page, section: heading, key: String::new() };
+        (Origin { title: material.title.clone(), source }, section)
+    };
+    if material.kind() == MaterialKind::Pdf {
+        let whole = |page: &v1::Page| {
+            let prose_words = page.text.split_whitespace().count();
+            locate(page.number, Section { text: page.text.clone(), prose_words, ..Section::default() })
+        };
+        return pages.iter().map(whole).collect();
+    }
+
+    let text: String = pages.iter().map(|page| page.text.as_str()).collect();
+    let text = page_markdown(material, &text).unwrap_or(text);
+    let text = without_comments(&text);
+    let page_at = |offset: usize| {
+        if lectern_extract::is_notebook(path_of(material)) {
+            // A notebook's pages have other lines than its Markdown.
+            let heading = text[offset..].lines().next();
+            return pages
+                .iter()
+                .find(|page| page.text.lines().any(|line| Some(line) == heading))
+                .map_or(1, |it| it.number);
+        }
+        u32::try_from(text[..offset].matches('\n').count() / lectern_extract::LINES_PER_PAGE + 1).unwrap_or(1)
+    };
+    sections(&text).into_iter().map(|section| locate(page_at(section.offset), section)).collect()
+}
+
+pub(super) fn examples(sections: &[(Origin, Section)]) -> Vec<Example> {
+    let mut examples = Vec::new();
+    for (origin, section) in sections {
+        let blocks = section.code.iter().filter(|block| is_python(block));
+        examples.extend(blocks.map(|block| Example { origin: origin.clone(), code: block.text.clone() }));
+    }
+    examples
+}

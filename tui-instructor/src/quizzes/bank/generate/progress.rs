@@ -1,0 +1,92 @@
+//! Keeps track of one run: the steps that are left, what was saved, and what went wrong.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::mem::discriminant;
+
+use lectern_client::Reason;
+use lectern_text::{clean, count};
+
+use super::{Input, Outcome, Skip, Step};
+
+/// After this many failures in a row, the cause is the machine and not a material.
+const MAX_FAILURES_IN_A_ROW: usize = 2;
+
+#[derive(Debug, Default)]
+pub(super) struct Progress {
+    steps: VecDeque<Step>,
+    known: BTreeSet<String>,
+    example_steps: usize,
+    prose_steps: usize,
+    has_model: bool,
+    failures_in_a_row: usize,
+    pub drafted: Vec<u32>,
+    pub skipped: BTreeMap<Skip, usize>,
+    pub notes: Vec<String>,
+    /// Why the run is incomplete, if it is.
+    pub problem: Option<String>,
+}
+
+impl Progress {
+    pub fn new(steps: Vec<Step>, known: BTreeSet<String>, notes: Vec<String>) -> Self {
+        let prose_steps = steps.iter().filter(|step| matches!(step.input, Input::Prose(_))).count();
+        let example_steps = steps.len() - prose_steps;
+        Self { steps: steps.into(), known, example_steps, prose_steps, notes, ..Self::default() }
+    }
+
+    /// Returns the step to do now.
+    pub fn step(&self) -> Option<Step> {
+        self.steps.front().map(|step| Step { known: self.known.clone(), ..step.clone() })
+    }
+
+    /// Records the result of the current step.
+    pub fn finish(&mut self, outcome: Outcome) {
+        self.has_model |= self.steps.pop_front().is_some_and(|step| matches!(step.input, Input::Prose(_)));
+        self.failures_in_a_row = 0;
+        self.known = outcome.known;
+        self.drafted.extend(outcome.drafted);
+        for reason in outcome.skipped {
+            *self.skipped.entry(reason).or_default() += 1;
+        }
+    }
+
+    /// Records that the current step failed. Examples don't need a model, nor prose a runner, so the other kind goes on.
+    pub fn fail(&mut self, reason: &str, message: &str) {
+        let Some(step) = self.steps.pop_front() else { return };
+        let message = message.trim_end_matches('.');
+        self.failures_in_a_row += 1;
+
+        let lacks_model = !self.has_model && [Reason::NoTutor.as_str(), "NO_MODEL"].contains(&reason);
+        if lacks_model {
+            self.notes.push("No questions on prose: no tutor with a language model answers.".into());
+        } else if self.problem.is_none() {
+            self.problem = Some(format!("{}: {message}", clean(&step.title)));
+        }
+
+        if lacks_model || self.failures_in_a_row >= MAX_FAILURES_IN_A_ROW {
+            self.steps.retain(|other| discriminant(&other.input) != discriminant(&step.input));
+            self.failures_in_a_row = 0;
+        }
+    }
+
+    /// Says what is being done, or at the end how many drafts were saved.
+    pub fn status(&self) -> String {
+        let Some(step) = self.steps.front() else {
+            return match self.drafted.len() {
+                0 => "No new drafts.".into(),
+                drafts => format!("Drafted {}.", count(drafts, "question", "questions")),
+            };
+        };
+
+        // The two kinds are counted apart, because there may be no model.
+        let (total, work) = match &step.input {
+            Input::Examples(examples) => {
+                (self.example_steps, format!("running {}", count(examples.len(), "example", "examples")))
+            }
+            Input::Prose(passage) => {
+                (self.prose_steps, format!("asking the model for difficulty {}", passage.difficulty))
+            }
+        };
+        let left = self.steps.iter().filter(|other| discriminant(&other.input) == discriminant(&step.input)).count();
+        format!("[{}/{total}] {}: {work}", total + 1 - left, clean(&step.title))
+    }
+}

@@ -1,0 +1,214 @@
+//! The screen that generates practice drafts, and shows each with its answer for review.
+
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::operation::{LiveData, Ticket};
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::preview::{Preview, content_width};
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::{Part, markdown};
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::Line;
+
+use super::keys::{APPROVE_ALL, DECLINE, GENERATE, PRACTICE_DRAFTS_SCOPE};
+use super::progress::Progress;
+use super::{Outcome, PER_DIFFICULTY, Plan, PracticeDrafts, with_answer};
+use crate::app::{Cx, Instructor, Job, Model};
+use crate::quizzes::bank::{self, Shelf, form};
+use crate::ui::keys::EDIT;
+
+const EMPTY: &str = "No practice drafts. Press a to generate some from the materials.";
+
+/// The review of a course's practice drafts. Closing it stops generating after the current step.
+pub struct PracticeDraftsScreen {
+    course: String,
+    list: LiveTable<PracticeDrafts, v1::Item>,
+    generates_on_opening: bool,
+    planning: Ticket<Progress>,
+    progress: Option<Progress>,
+    step: Ticket<Outcome>,
+    change: Ticket<()>,
+}
+
+impl PracticeDraftsScreen {
+    /// Creates the screen for the course with the given slug.
+    pub fn new(course: &str) -> Self {
+        let table = Table::new(columns(), |it: &v1::Item| it.number.to_string(), EMPTY);
+        Self {
+            course: course.to_owned(),
+            list: LiveTable::new(PracticeDrafts(course.to_owned()), table, "the drafts"),
+            generates_on_opening: false,
+            planning: Ticket::default(),
+            progress: None,
+            step: Ticket::default(),
+            change: Ticket::default(),
+        }
+    }
+
+    /// Creates a screen that starts generating as it opens.
+    pub fn generating(course: &str) -> Self {
+        Self { generates_on_opening: true, ..Self::new(course) }
+    }
+
+    fn generate(&mut self, cx: &mut Cx<'_>) {
+        self.progress = None;
+        self.planning =
+            cx.fetch(Plan { course: self.course.clone(), materials: Vec::new(), per_difficulty: PER_DIFFICULTY });
+    }
+
+    fn confirm_approve(&mut self, cx: &mut Cx<'_>) {
+        let numbers: Vec<u32> = self.list.table().shown().map(|item| item.number).collect();
+        let contents = self.list.table().shown().filter_map(|item| item.content.as_ref());
+        let warning = match contents.filter(|content| super::is_by_model(content)).count() {
+            0 => String::new(),
+            count => format!("A model wrote {count} of them, and its answers may be wrong. "),
+        };
+        let question = Confirm {
+            question: format!("Approve and release {}?", lectern_text::count(numbers.len(), "draft", "drafts")),
+            consequence: format!("{warning}Students can practise them at once. Quizzes' pools stay as they are."),
+            yes: "release".into(),
+        };
+
+        let course = self.course.clone();
+        let job = Job::change(super::approve(&self.course, numbers), move |released, cx| {
+            cx.toast(Tone::Good, bank::describe_release(&course, &released));
+        });
+        self.change = cx.start(job.confirm(question));
+    }
+
+    fn confirm_decline(&mut self, number: u32, cx: &mut Cx<'_>) {
+        let question = Confirm {
+            question: format!("Decline draft {number}?"),
+            consequence: "It goes to the archived questions, and isn't generated again.".into(),
+            yes: "decline".into(),
+        };
+        let job = Job::save(bank::archive(&self.course, number, true));
+        self.change = cx.start(job.confirm(question).saying(format!("Declined draft {number}.")));
+    }
+
+    fn status_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let (status, style) = match &self.progress {
+            None if self.planning.is_running() => ("Reading the materials.".into(), ctx.theme.info),
+            None => return Vec::new(),
+            Some(progress) if self.step.is_running() => {
+                (format!("{}. Leaving stops it.", progress.status()), ctx.theme.info)
+            }
+            Some(progress) => match &progress.problem {
+                Some(problem) => (format!("Not finished. {problem}. {}", progress.status()), ctx.theme.warn),
+                None => (format!("{} {}", progress.status(), progress.notes.join(" ")), ctx.theme.text),
+            },
+        };
+        text::wrapped(&text::clean(&status), width, style).collect()
+    }
+}
+
+impl Screen<Instructor> for PracticeDraftsScreen {
+    fn scope(&self) -> &'static Scope {
+        &PRACTICE_DRAFTS_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "practice drafts".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        let reason = match *action {
+            OPEN | EDIT | DECLINE | APPROVE_ALL if self.list.selected().is_none() => "No draft is listed.",
+            DECLINE | APPROVE_ALL if self.change.is_running() => "The last change is still being saved.",
+            GENERATE if self.planning.is_running() || self.step.is_running() => "Drafts are being generated.",
+            _ => return None,
+        };
+        Some(reason.into())
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.list]
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        if self.generates_on_opening {
+            self.generate(cx);
+        }
+    }
+
+    fn resumed(&mut self, _cx: &mut Cx<'_>) {
+        self.list.live().reload();
+    }
+
+    fn saved(&mut self) {
+        self.list.live().reload();
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        match self.planning.take() {
+            Some(Ok(progress)) => self.progress = Some(progress),
+            Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            None => {}
+        }
+
+        let Some(progress) = &mut self.progress else { return };
+        match self.step.take() {
+            Some(Ok(outcome)) => progress.finish(outcome),
+            Some(Err(failure)) => progress.fail(&failure.reason, &failure.sentence()),
+            None => {}
+        }
+
+        if !self.step.is_running()
+            && let Some(step) = progress.step()
+        {
+            self.step = cx.apply(step);
+        }
+        self.list.table_mut().set_empty_message(if self.step.is_running() { "No drafts yet." } else { EMPTY });
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match (*action, self.list.selected().cloned()) {
+            (GENERATE, _) => self.generate(cx),
+            (APPROVE_ALL, Some(_)) => self.confirm_approve(cx),
+            (DECLINE, Some(item)) => self.confirm_decline(item.number, cx),
+            (EDIT | OPEN, Some(item)) => cx.push(form::edit(&self.course, item, Shelf::Drafts)),
+            _ => return self.list.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.list)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.list)
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let mut area = canvas.header(area, self.status_lines(area.width, ctx));
+
+        // Unlike other previews, the draft is shown at every size, because reading it is the screen's purpose.
+        if let Some(v1::Item { number, content: Some(content), .. }) = self.list.selected() {
+            let [list, pane] = Layout::horizontal([Constraint::Percentage(36), Constraint::Fill(1)]).areas(area);
+            let lines = markdown::lines(&with_answer(content), content_width(pane), ctx);
+            Preview { title: format!("Draft {number}"), lines }.view(pane, canvas);
+            area = list;
+        }
+
+        let inner = canvas.pane(area, "Practice drafts", true);
+        self.list.view(inner, canvas);
+    }
+}
+
+fn columns() -> Vec<Column<v1::Item>> {
+    let difficulty = |item: &v1::Item| item.content.as_ref().map_or(0, |it| it.difficulty);
+    vec![
+        Column::new("no.", Width::Fixed(4), |it: &v1::Item, _| Line::raw(it.number.to_string()))
+            .right()
+            .sorted_by(|a, b| a.number.cmp(&b.number)),
+        Column::new("topic", Width::Fill(1), |it: &v1::Item, _| {
+            Line::raw(it.content.as_ref().map(|content| text::clean(&content.topics.join(", "))).unwrap_or_default())
+        }),
+        Column::new("level", Width::Fixed(5), move |it: &v1::Item, _| Line::raw(difficulty(it).to_string())).right(),
+    ]
+}

@@ -1,0 +1,150 @@
+use lectern_client::cluster::NodeState;
+use lectern_proto::v1::LeadershipChange;
+
+use super::*;
+use crate::events::EventKind;
+use crate::testing::{answer, healthy_model, no_answer, without};
+
+#[test]
+fn discovers_each_member_address_once() {
+    let mut model = Model::new(vec!["127.0.0.1:7600".into()]);
+    let first = model.record_answer(answer(1, 1, 7, 10), 1_000);
+    assert_eq!(first, ["127.0.0.2:7600", "127.0.0.3:7600"]);
+    assert!(model.record_answer(answer(2, 1, 7, 10), 1_000).is_empty());
+}
+
+#[test]
+fn unreachable_node_keeps_last_status() {
+    let mut model = healthy_model();
+    model.record_answer(no_answer(1, "connection refused"), 5_000);
+    let row = model.shown().row("1").unwrap();
+    assert_eq!((row.role, row.reachable, row.is_leader), ("unreachable", false, false));
+    assert_eq!(row.status.unwrap().commit_index, 1_204);
+    assert_eq!((row.answered_at_ms, row.problem.as_deref()), (Some(1_000), Some("connection refused")));
+}
+
+/// Its peers notice the crash before the monitor's next poll does.
+#[test]
+fn crashed_node_is_never_cut_off() {
+    let mut model = healthy_model();
+    model.record_answer(without(answer(1, 1, 7, 1_204), &[3]), 1_400);
+    model.record_answer(no_answer(3, "connection refused"), 1_500);
+    model.record_answer(without(answer(2, 1, 7, 1_204), &[3]), 1_600);
+
+    assert_eq!(model.shown().health.state(3), Some(NodeState::Down));
+    assert!(model.shown().log.newest_first().all(|event| event.kind != EventKind::CutOff));
+}
+
+#[test]
+fn no_events_are_logged_until_all_nodes_are_polled() {
+    let mut model = Model::new((1..=3).map(crate::testing::address).collect());
+    model.record_answer(answer(3, 1, 7, 10), 1_000);
+    model.record_answer(no_answer(2, "connection refused"), 1_100);
+    assert_eq!(model.shown().log.newest_first().count(), 0);
+    model.record_answer(answer(1, 1, 7, 10), 1_200);
+    let messages: Vec<String> = model.shown().log.newest_first().map(events::Event::description).collect();
+    assert_eq!(messages, ["Connected. Node 1 is the leader in term 7, with 2 of 3 nodes up"]);
+}
+
+#[test]
+fn failover_keeps_pings_and_times_election() {
+    let mut model = healthy_model();
+    model.record_answer(answer(1, 1, 7, 1_204), 1_500);
+    model.record_answer(no_answer(1, "connection refused"), 5_000);
+    let mut winner = answer(2, 2, 8, 1_204);
+    let change = |(at_ms, term, leader_id)| LeadershipChange { at_ms, term, leader_id, ..Default::default() };
+    winner.result.as_mut().unwrap().leadership_changes = [(0, 7, 1), (4_900, 8, 0), (4_968, 8, 2)].map(change).into();
+    model.record_answer(winner, 5_000);
+    model.record_answer(answer(3, 2, 8, 1_204), 5_000);
+    let newest = model.shown().log.newest_first().next().unwrap().description();
+    assert_eq!(newest, "Node 2: elected in term 8 in 68 ms, replacing node 1");
+    assert_eq!(model.shown().leader_round_trips.latest(9).next(), Some(Some(400)));
+}
+
+/// Polls time out on a busy machine, although the leader never changes.
+#[test]
+fn election_is_logged_once() {
+    let mut model = healthy_model();
+    for at_ms in [5_000, 10_000, 15_000] {
+        for node in 1..=3 {
+            model.record_answer(no_answer(node, "no answer within 2 seconds"), at_ms);
+        }
+        for node in 1..=3 {
+            model.record_answer(answer(node, 2, 8, 1_204), at_ms + 1_000);
+        }
+    }
+
+    let count = |text: &str| model.shown().log.newest_first().filter(|it| it.description().contains(text)).count();
+    assert_eq!(count("elected"), 1);
+    assert_eq!(count("Node 2: still the leader in term 8"), 2);
+}
+
+#[test]
+fn demo_keeps_the_events_of_the_previous_app() {
+    let mut earlier = Handover::default();
+    let tone = lectern_tui_kit::screen::Tone::Bad;
+    let message = "Server 1 (leader) went down.".into();
+    earlier.events.push(lectern_tui_kit::cluster::Event { at_ms: 500, tone, message });
+
+    let model = Model::new(Vec::new()).with_history(earlier);
+    let event = model.live().log.newest_first().next().unwrap();
+    assert_eq!((&*event.description(), event.severity()), ("Node 1 (leader) went down", events::Severity::Bad));
+}
+
+#[test]
+fn only_the_demo_needs_no_backup() {
+    for (is_demo, level) in [(true, Level::Ok), (false, Level::Problem)] {
+        let mut model = healthy_model().with_demo(is_demo);
+        let missing =
+            Finding { check: "backups", level: Level::Problem, message: String::new(), remedy: String::new() };
+        model.record_findings(Ok(Checkup { findings: vec![missing], ..Checkup::default() }));
+        assert_eq!(model.shown().findings.clone().unwrap().unwrap()[0].level, level);
+    }
+}
+
+#[test]
+fn keeps_members_when_all_are_unreachable() {
+    let mut model = healthy_model();
+    for node in 1..=3 {
+        model.record_answer(no_answer(node, "connection refused"), 5_000);
+    }
+    let live = model.shown();
+    assert_eq!((live.cluster.leader, live.cluster.term, live.cluster.reachable()), (None, 7, 0));
+    assert_eq!(live.rows().len(), 3);
+}
+
+#[test]
+fn node_with_two_addresses_has_one_row() {
+    let mut model = healthy_model();
+    let mut via_alias = answer(2, 1, 7, 1_204);
+    via_alias.address = "localhost:7600".into();
+    model.record_answer(via_alias, 2_000);
+    model.record_answer(no_answer(2, "connection refused"), 2_500);
+    let rows = model.shown().rows();
+    assert_eq!(rows.len(), 3);
+    assert!(rows[1].reachable, "one of its addresses answers");
+}
+
+#[test]
+fn hides_stale_address_once_leader_reports_members() {
+    let mut model = Model::new([1, 9].map(crate::testing::address).into());
+    model.record_answer(no_answer(9, "connection refused"), 1_000);
+    assert_eq!(model.shown().rows().len(), 2, "all addresses are shown until members are known");
+    model.record_answer(answer(1, 1, 7, 10), 1_000);
+    let numbers = |model: &Model| model.shown().rows().iter().map(|row| row.number).collect::<Vec<_>>();
+    assert_eq!(numbers(&model), [Some(1), Some(2), Some(3)]);
+    model.record_answer(no_answer(1, "connection refused"), 2_000);
+    assert_eq!(numbers(&model), [Some(1), Some(2), Some(3)], "the stale address stays hidden when no node responds");
+}
+
+#[test]
+fn pausing_freezes_the_view_but_events_are_still_logged() {
+    let mut model = healthy_model();
+    model.toggle_pause(3_000);
+    model.record_answer(no_answer(1, "connection refused"), 5_000);
+    assert!(model.shown().row("1").unwrap().reachable);
+    assert_eq!(model.shown_at(9_000), 3_000);
+    model.toggle_pause(9_000);
+    assert!(!model.shown().row("1").unwrap().reachable);
+    assert_eq!(model.shown().log.newest_first().next().unwrap().at_ms, 5_000);
+}
