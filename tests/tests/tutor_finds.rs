@@ -89,7 +89,7 @@ fn chosen_section_becomes_the_source() {
     let tutored = TutoredClass::new(1, answer("Try it."));
     let class = &tutored.class;
     let section = |name| format!("## {name}\n\nYou can put text in a file. Then ask the <b>{name}</b>.\n\n");
-    let notes = class.file("files.md", &["Walrus", "Heron", "Badger"].map(section).concat());
+    let notes = class.file("files.md", ["Walrus", "Heron", "Badger"].map(section).concat());
     class.instructor.run(&["material", "add", "cs101", &notes, "--slug", "week", "--title", "Week"]).ok();
 
     let offer = ask(&class.student, "how do I put text in a file");
