@@ -19,7 +19,9 @@ const SETUP: &str = r#"
 
 fn bash(folder: &Path, commands: &str) -> RunResult {
     let mut bash = Command::new("bash");
-    bash.arg("-c").arg(format!("{SETUP}{commands}")).arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../scripts/lib.sh"));
+    bash.arg("-c")
+        .arg(format!("{SETUP}{commands}"))
+        .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../scripts/lib/common.sh"));
     bash.current_dir(folder).stdin(Stdio::null()).env("LECTERN_INSTALL", "no");
     bash.env_remove("ROCKSDB_COMPILE").env_remove("ROCKSDB_LIB_DIR").env_remove("BUILD_PROFILE");
     RunResult::new(commands.into(), bash.output().expect("bash starts")).ok()

@@ -249,7 +249,7 @@ fn help_and_usage_errors_need_no_build() {
 fn nothing_is_installed_without_consent() {
     let mut bash = Command::new("bash");
     bash.args(["-c", r#". "$0"; . "$1"; install_packages /nowhere=slapd"#]);
-    bash.args(["lib.sh", "test-tools.sh"].map(script_path))
+    bash.args(["lib/common.sh", "lib/test-tools.sh"].map(script_path))
         .env_remove("LECTERN_INSTALL")
         .stdin(std::process::Stdio::null());
     bash.envs(["apt-get", "sudo", "env"].map(|name| (format!("BASH_FUNC_{name}%%"), "() { echo INSTALLING; }")));
@@ -570,7 +570,7 @@ fn scripts_reject_invalid_arguments() {
 
 #[test]
 fn make_is_installed_if_missing() {
-    let library = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/lib.sh");
+    let library = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/lib/common.sh");
     let snippet = r#". "$0"; install_command; printf '\n'; PATH=/nowhere; missing_tools"#;
     let mut command = Command::new("bash");
     // Simulate Debian, where installing a compiler doesn't install make.

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Shared by the scripts of this folder, which source it: where things are, building, checks of this machine, messages.
+# Shared by the scripts, which source it: where things are, building, checks of this machine, messages.
 #
 # Packages install some scripts beside the programs. There nothing is built, and what runs is kept in the user's state folder.
 
 set -euo pipefail
 
-ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
+ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 # Cargo's own default, so that `cargo build` and the scripts share a build.
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$ROOT/target}
 [[ $CARGO_TARGET_DIR = /* ]] || CARGO_TARGET_DIR=$PWD/$CARGO_TARGET_DIR
@@ -20,10 +20,10 @@ if [ -f "$ROOT/Cargo.toml" ]; then
   RUN=$ROOT/data/run
   # How messages name this script.
   SCRIPT=scripts/${0##*/}
-  # shellcheck source=scripts/rocksdb.sh
-  . "$ROOT/scripts/rocksdb.sh"
-  # shellcheck source=scripts/progress.sh
-  . "$ROOT/scripts/progress.sh"
+  # shellcheck source=scripts/lib/rocksdb.sh
+  . "$ROOT/scripts/lib/rocksdb.sh"
+  # shellcheck source=scripts/lib/progress.sh
+  . "$ROOT/scripts/lib/progress.sh"
   note_cluster_folder "$@"
 else
   BIN=$(cd "$ROOT/../../bin" && pwd -P)

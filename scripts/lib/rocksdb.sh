@@ -83,7 +83,7 @@ use_system_rocksdb() {
   ! grep -qsF "\"$file\"" "$SYSTEM_ROCKSDB_CONFIG" || return 0
 
   cat >"$SYSTEM_ROCKSDB_CONFIG" <<EOF
-# Written by scripts/rocksdb.sh. Run a script with ROCKSDB_COMPILE=1 to use the bundled RocksDB instead.
+# Written by scripts/lib/rocksdb.sh. Run a script with ROCKSDB_COMPILE=1 to use the bundled RocksDB instead.
 [env]
 ROCKSDB_LIB_DIR = "${file%/*}"
 # The server is built again when an upgrade of the system changes this name.

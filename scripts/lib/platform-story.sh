@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# One assignment from sign-in to grade, with the programs of another system and a real node. To be sourced after lib.sh.
+# One assignment from sign-in to grade, with the programs of another system and a real node. To be sourced after common.sh.
 #
 # The caller sets WORK to an empty folder. The story stops at the first check that fails.
 
@@ -80,9 +80,9 @@ wrap_programs() {
 # install_git_shim EMULATOR…: puts a `git` into shim/, through which the emulated programs use this machine's git.
 install_git_shim() {
   SHIM_GIT=$(command -v git)
-  export SHIM_GIT SHIM_EMULATOR=$* SHIM_SCRIPT=$ROOT/scripts/git-shim/git.sh WINEPATH=Z:$PWD/shim
+  export SHIM_GIT SHIM_EMULATOR=$* SHIM_SCRIPT=$ROOT/scripts/lib/git-shim/git.sh WINEPATH=Z:$PWD/shim
   if [ "$COURSE" = windows ]; then
-    x86_64-w64-mingw32-gcc -Wall -Werror -o shim/git.exe "$ROOT/scripts/git-shim/git.c" -lws2_32 -lshlwapi
+    x86_64-w64-mingw32-gcc -Wall -Werror -o shim/git.exe "$ROOT/scripts/lib/git-shim/git.c" -lws2_32 -lshlwapi
   else
     ln -s "$SHIM_SCRIPT" shim/git
   fi

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs the tools that `scripts/test --all` and scripts/lint need, with consent. To be sourced after lib.sh.
+# Installs the tools that `scripts/test --all` and scripts/lint need, with consent. To be sourced after common.sh.
 #
 # Tools from PyPI and npm go into Lectern's cache folder. No service is started, because the tests start their own.
 
