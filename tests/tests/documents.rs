@@ -38,7 +38,8 @@ fn is_valid_link(page: &Path, link: &str) -> bool {
 #[test]
 fn docs_have_no_broken_links() {
     let mut broken = Vec::new();
-    for page in ["", "tutor", "server/raft/tests"].into_iter().flat_map(pages_in).chain(pages_below("docs")) {
+    for page in ["", "scripts", "tutor", "server/raft/tests"].into_iter().flat_map(pages_in).chain(pages_below("docs"))
+    {
         let text = fs::read_to_string(&page).expect("pages are text");
         // A link in a code block is only an example.
         let prose: String = text.split("\n```").step_by(2).collect();
@@ -62,6 +63,17 @@ fn every_decision_is_in_the_index() {
     for page in pages_in("docs/decisions") {
         let name = page.file_name().expect("the page has a file name").to_string_lossy();
         assert!(name == "README.md" || index.contains(&*name), "{name} has no line in docs/decisions/README.md");
+    }
+}
+
+#[test]
+fn every_script_is_in_the_index() {
+    let index = fs::read_to_string(root().join("scripts/README.md")).expect("the index is readable");
+    for entry in fs::read_dir(root().join("scripts")).expect("the folder is readable").flatten() {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        // Editors and Python leave files such as `.demo.swp` and `__pycache__`.
+        let is_script = !name.contains(['.', '_', '~']);
+        assert!(!is_script || index.contains(&format!("]({name})")), "{name} has no line in scripts/README.md");
     }
 }
 
