@@ -1,6 +1,7 @@
 //! Turns the `--help` of a program and all its subcommands into Markdown.
 
-use std::collections::HashMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashMap};
 use std::fmt::Write as _;
 use std::process::Command;
 
@@ -10,8 +11,11 @@ use lectern_tests::program::bin;
 /// clap indents the name of an option by at most this much, and its description by more.
 const NAME_INDENT: usize = 6;
 
+/// An argument that this many commands share is explained once, at the top of the page.
+const COMMON_USES: usize = 8;
+
 /// A subcommand, argument or option.
-#[derive(PartialEq)]
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Entry {
     name: String,
     meaning: String,
@@ -116,11 +120,42 @@ pub(super) fn code_block(text: &str) -> String {
 pub(super) fn commands(program: &str, settings: &[String]) -> String {
     let root = Help::of(program, &[]);
     let all_texts = output_of(program, &["man", "--help-texts"]);
-    let help_texts = all_texts.split('\x0c').filter_map(|text| text.split_once('\n')).collect();
+    let help_texts: HashMap<_, _> = all_texts.split('\x0c').filter_map(|text| text.split_once('\n')).collect();
+    let common = common_arguments(help_texts.values().copied(), &root);
 
-    let mut page = Page { program, help_texts, root: &root, settings, text: String::new() };
+    let mut page = Page { program, help_texts, root: &root, common: &common, settings, text: String::new() };
     page.add(&[], &root);
     page.text
+}
+
+/// Returns the arguments that many commands describe in the same words, without the global options.
+fn common_arguments<'a>(help_texts: impl Iterator<Item = &'a str>, root: &Help) -> Vec<Entry> {
+    let mut uses = BTreeMap::<Entry, usize>::new();
+    for option in help_texts.flat_map(|text| Help::parse(text).options) {
+        *uses.entry(option).or_default() += 1;
+    }
+    uses.retain(|option, count| *count >= COMMON_USES && !root.options.contains(option));
+
+    // A name can have only one common meaning, so the most frequent one wins.
+    let mut common: Vec<_> = uses.into_iter().collect();
+    common.sort_by_key(|(option, count)| (option.name.clone(), Reverse(*count)));
+    common.dedup_by_key(|(option, _)| option.name.clone());
+    common.into_iter().map(|(option, _)| option).collect()
+}
+
+fn argument_table<'a>(arguments: impl IntoIterator<Item = &'a Entry>) -> String {
+    let row = |entry: &Entry| [format!("`{}`", entry.name), entry.meaning.replace(" [default: \"\"]", "")];
+    table(["argument", "meaning"], arguments.into_iter().map(row))
+}
+
+/// Names a command's common options. Its usage line already shows the positional arguments.
+fn common_options_line(arguments: &[&Entry]) -> String {
+    let options = arguments.iter().filter(|entry| entry.name.starts_with('-'));
+    let names: Vec<_> = options.map(|entry| format!("`{}`", entry.name)).collect();
+    if names.is_empty() {
+        return String::new();
+    }
+    format!("\n[Common options](#common-arguments): {}\n", names.join(", "))
 }
 
 struct Page<'a> {
@@ -128,6 +163,7 @@ struct Page<'a> {
     /// The `--help` of each command line.
     help_texts: HashMap<&'a str, &'a str>,
     root: &'a Help,
+    common: &'a [Entry],
     settings: &'a [String],
     text: String,
 }
@@ -147,12 +183,17 @@ impl Page<'_> {
         self.text += &table(["command", "purpose"], links);
         // Global options are listed once, at the top.
         let options = help.options.iter().filter(|option| path.is_empty() || !self.root.options.contains(option));
-        let rows = options.map(|option| [format!("`{}`", option.name), option.meaning.replace(" [default: \"\"]", "")]);
-        self.text += &table(["argument", "meaning"], rows);
+        let (common, own): (Vec<&Entry>, Vec<&Entry>) = options.partition(|option| self.common.contains(option));
+        self.text += &argument_table(own);
+        self.text += &common_options_line(&common);
         if self.settings.contains(&help.notes) {
             self.text += "\n[Settings](../settings.md) lists the keys of the configuration file.\n";
         } else if !help.notes.is_empty() {
             self.text += &code_block(&help.notes);
+        }
+        if path.is_empty() && !self.common.is_empty() {
+            self.text += "\n## Common arguments\n\nThese meanings apply unless a command gives its own.\n";
+            self.text += &argument_table(self.common);
         }
         for command in &help.commands {
             let path = [path, &[command.name.as_str()]].concat();
