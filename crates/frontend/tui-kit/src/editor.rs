@@ -57,7 +57,7 @@ impl Editor {
 
     /// Opens a file, at `line` if the editor supports that. An editor with a window may return at once.
     pub(crate) async fn open(&self, path: &Path, line: Option<u32>) -> Result<(), Failure> {
-        self.run(self.arguments(path, line), path).await
+        self.run(&self.arguments(path, line), path).await
     }
 
     /// Opens a file, and waits until the user has closed it.
@@ -66,7 +66,7 @@ impl Editor {
             return self.open(path, None).await;
         }
         output::prompt("Your text is open in VS Code. Save it and close its tab to continue.\n");
-        self.run(vec!["--wait".into(), path.into()], path).await
+        self.run(&["--wait".into(), path.into()], path).await
     }
 
     fn arguments(&self, path: &Path, line: Option<u32>) -> Vec<OsString> {
@@ -81,7 +81,7 @@ impl Editor {
         }
     }
 
-    async fn run(&self, arguments: Vec<OsString>, path: &Path) -> Result<(), Failure> {
+    async fn run(&self, arguments: &[OsString], path: &Path) -> Result<(), Failure> {
         let editor = &self.command;
         let search_path = std::env::var_os("PATH").unwrap_or_default();
         let mut command = Command::from(shell::command(System::CURRENT, editor, &search_path));
@@ -95,6 +95,10 @@ impl Editor {
             // The shell exits with 127 if it can't find the program.
             Ok(status) if status.code() == Some(127) => missing(),
             Err(error) if error.kind() == ErrorKind::NotFound => missing(),
+            // A terminal that has outlived its window can't reach the new one.
+            Ok(status) if self.has_window() && !arguments.iter().any(|argument| argument == "--wait") => {
+                format!("`{editor}` failed ({status}); try a new terminal, or open {} yourself", path.display())
+            }
             Ok(status) => format!("`{editor}` failed ({status}); its text is in {}", path.display()),
             Err(error) => format!("`{editor}` cannot be started: {error}; set EDITOR"),
         };
