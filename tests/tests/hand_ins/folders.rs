@@ -42,6 +42,19 @@ fn course_and_assignment_can_be_left_out() {
 }
 
 #[test]
+fn question_can_name_only_its_assignment() {
+    let class = Class::shared();
+    class.assignment("asked", &[]);
+    let student = class.another_student("asker");
+
+    let sent = student.run_line("ask asked Why?").json();
+    let shown = student.run_line(&format!("thread show {}", sent["number"])).json();
+    assert_eq!(shown["thread"]["assignment"], "asked");
+    student.run_line("extend list asked").ok();
+    student.run_line("ask unheard-of Why?").refused(1, "NOT_FOUND");
+}
+
+#[test]
 #[ignore = "slow"]
 fn one_of_two_courses_is_never_guessed() {
     let class = Class::with_nodes(1);
@@ -56,7 +69,9 @@ fn one_of_two_courses_is_never_guessed() {
         Some(class.student.run_without_json(&["grade", "list"])).filter(|ran| ran.code == 2)
     });
     assert!(refused.stderr.contains("you are in cs10"), "{}", refused.stderr);
+    class.student.run_line("ask hw1 Why?").refused(1, "NOT_FOUND");
     class.student.inside("hw1").run_line("grade list").ok();
+    class.student.inside("hw1").run_line("ask hw1 Why?").ok();
 }
 
 #[test]

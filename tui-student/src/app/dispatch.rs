@@ -10,6 +10,7 @@ use lectern_tui_kit::guide;
 
 use crate::app::cli::{Cli, Command, ThreadCommand};
 use crate::app::keys::SCOPES;
+use crate::app::shorthand::complete_scope;
 use crate::extensions::args::ExtensionCommand;
 use crate::grades::regrade_command;
 use crate::practice::args::MasteryCommand;
@@ -30,7 +31,9 @@ pub async fn run(command: Command, session: &Session) -> Result<()> {
     result
 }
 
-async fn dispatch(command: Command, session: &Session) -> Result<()> {
+async fn dispatch(mut command: Command, session: &Session) -> Result<()> {
+    Box::pin(complete_scope(&mut command, session)).await?;
+
     match command {
         Command::Shared(command) => account::run(command, session).await,
         Command::Guide(command) => guide::run::<Cli>(&command, SCOPES),

@@ -1,9 +1,12 @@
 //! Completes a command line that leaves out its course or assignment, such as `submit hw2` or `grade list`.
 //!
-//! The name comes from the working folder, or else from the student's only course. Only an invalid command line gets
-//! here, so a valid one never changes its meaning.
+//! The name comes from the working folder, or else from the student's only course. Only a command that would fail is
+//! completed, so a working one never changes its meaning.
 
+mod scope;
 mod slot;
+
+pub use scope::complete_scope;
 
 use std::ffi::OsString;
 use std::path::Path;
