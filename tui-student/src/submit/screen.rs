@@ -52,12 +52,12 @@ enum Stage {
 }
 
 /// Where the files come from.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(PartialEq, Eq)]
 enum Source {
     /// The student chose them.
     Picker,
-    /// They are whatever the working folder holds.
-    WorkingFolder,
+    /// They are whatever the working folder holds, except for the names in `left_out`.
+    WorkingFolder { left_out: Vec<String> },
 }
 
 /// The files of a folder that are left out because of their type.
@@ -131,8 +131,8 @@ impl SubmitScreen {
     }
 
     /// Creates the screen for the files of a working folder.
-    pub fn for_working_folder(assignment_ref: AssignmentRef, paths: Vec<PathBuf>) -> Self {
-        Self { source: Source::WorkingFolder, ..Self::new(assignment_ref, String::new(), paths) }
+    pub fn for_working_folder(assignment_ref: AssignmentRef, paths: Vec<PathBuf>, left_out: Vec<String>) -> Self {
+        Self { source: Source::WorkingFolder { left_out }, ..Self::new(assignment_ref, String::new(), paths) }
     }
 
     /// Leaves out a folder's unaccepted files. A file that the student chose by name is refused instead.
@@ -328,6 +328,12 @@ impl SubmitScreen {
             let first = text::first_line(&self.text);
             let size = text::pad_left(&text::size(self.text.len() as u64), 10, "");
             lines.push(Line::from(vec![label("text"), Span::raw(size), Span::styled(format!("  {first}"), theme.dim)]));
+        }
+        if let Source::WorkingFolder { left_out } = &self.source
+            && !left_out.is_empty()
+        {
+            let names = text::clean(&join_names(left_out.iter().cloned()));
+            lines.push(Line::styled(format!("left out: {names}"), theme.warn));
         }
         if let Some(found) = self.scan.value() {
             if let Some(folder) = self.paths.first().filter(|_| found.directory) {

@@ -118,7 +118,10 @@ fn local_answers(call: &mut Call<'_>) {
     call.query(|_: &SavedAssignment| None);
     call.query(|_: &WorkingFolder| None);
     call.query(|_: &FolderChange| workbench::tests::files(0));
-    call.query(|FolderPaths(_, folder): &FolderPaths| vec![folder.join("sort.py")]);
+    call.query(|FolderPaths(_, folder): &FolderPaths| workbench::FolderWork {
+        paths: vec![folder.join("sort.py")],
+        left_out: vec![".vscode/".into()],
+    });
     if let Some(Document::Local(_, _, comments)) = call.operation.get() {
         call.query(|_: &Document| workbench::tests::source(&super::fixtures::file("sort.py", 212), comments));
     }

@@ -37,6 +37,15 @@ pub struct WorkFile {
     pub modified: SystemTime,
 }
 
+/// What to submit from a working folder.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FolderWork {
+    /// The folder itself, or its separate files.
+    pub paths: Vec<PathBuf>,
+    /// The names of the junk and the ignored files that `paths` doesn't cover.
+    pub left_out: Vec<String>,
+}
+
 /// Creates a working folder in the current directory.
 pub async fn start(assignment_ref: &AssignmentRef, session: &Session) -> Result<PathBuf> {
     let details = assignment::get(assignment_ref, session).await?;
@@ -102,9 +111,28 @@ async fn work_files(path: &Path, assignment_ref: &AssignmentRef) -> Result<(Vec<
 }
 
 /// Returns the paths to submit for a working folder.
-pub async fn paths_to_submit(path: PathBuf, assignment_ref: &AssignmentRef) -> Result<Vec<PathBuf>> {
+pub async fn paths_to_submit(path: PathBuf, assignment_ref: &AssignmentRef) -> Result<FolderWork> {
     let (files, is_directory) = work_files(&path, assignment_ref).await?;
-    Ok(if is_directory { vec![path] } else { files.into_iter().map(|file| file.path).collect() })
+    if is_directory {
+        return Ok(FolderWork { paths: vec![path], left_out: Vec::new() });
+    }
+
+    let paths = files.into_iter().map(|file| file.path).collect();
+    let left_out = in_background(move || left_out_names(&path)).await?;
+    Ok(FolderWork { paths, left_out })
+}
+
+/// Names what a folder holds beside the work. Ignored and skipped files come first, because they may be work after all.
+fn left_out_names(path: &Path) -> Result<Vec<String>> {
+    let walk = walk_directory(path)?;
+    let mut names: Vec<String> = walk.ignored.iter().map(ToString::to_string).collect();
+    for skipped in &walk.skipped {
+        names.push(skipped.path.strip_prefix(path).unwrap_or(&skipped.path).display().to_string());
+    }
+
+    let junk = folder::find_junk(walk.files.iter().map(|file| &*file.name));
+    names.extend(junk.into_iter().map(|junk| junk.name));
+    Ok(names)
 }
 
 /// Returns the names and digests of the files that would be submitted from a working folder.
@@ -139,6 +167,22 @@ pub async fn test_remotely(path: &Path, assignment_ref: &AssignmentRef, session:
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn separate_files_come_with_the_names_of_the_rest() {
+        let dir = tempfile::tempdir().unwrap();
+        let write = |name: &str, text: &str| std::fs::write(dir.path().join(name), text).unwrap();
+        std::fs::create_dir(dir.path().join(".vscode")).unwrap();
+        write(".lectern.toml", "assignment = 'cs101/hw2'\nfiles_alone = true\nnot_taken = ['.gitignore']");
+        write(".gitignore", "data.txt");
+        for name in ["main.py", "data.txt", ".vscode/settings.json"] {
+            write(name, "1");
+        }
+
+        let work = paths_to_submit(dir.path().to_owned(), &AssignmentRef::new("cs101", "hw2")).await.unwrap();
+        assert_eq!(work.paths, [dir.path().join("main.py")]);
+        assert_eq!(work.left_out, ["data.txt", ".vscode/"]);
+    }
 
     #[tokio::test]
     async fn folder_watcher_ignores_temporary_editor_files() {

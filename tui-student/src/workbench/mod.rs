@@ -9,7 +9,7 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-pub use folder::WorkFile;
+pub use folder::{FolderWork, WorkFile};
 
 use std::path::PathBuf;
 
@@ -100,7 +100,7 @@ impl Query for FolderChange {
 pub struct FolderPaths(pub AssignmentRef, pub PathBuf);
 
 impl Query for FolderPaths {
-    type Output = Vec<PathBuf>;
+    type Output = FolderWork;
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, _session: &Session) -> Result<Self::Output> {

@@ -225,6 +225,7 @@ fn working_folder_can_be_submitted_from_workbench() {
     serve(&mut harness);
     harness.assert_shows("Your submission to cs101/hw2");
     harness.assert_shows("2 of 4 public tests failed.");
+    harness.assert_shows("left out: .vscode/");
 }
 
 #[test]

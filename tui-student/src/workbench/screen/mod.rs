@@ -49,7 +49,9 @@ use crate::ui::keys::{NEXT_PANEL, START};
 use crate::ui::labels;
 use crate::ui::source::{Document, SourceView};
 use crate::workbench::keys::{EDIT_FILE, NEW_FILE, RUN_ON_SERVER, SUBMIT_FOLDER, SWITCH_RESULTS, WHY, WORKBENCH_SCOPE};
-use crate::workbench::{FolderChange, FolderPaths, LocalTests, RemoteTests, StartFolder, WorkFile, WorkingFolder};
+use crate::workbench::{
+    FolderChange, FolderPaths, FolderWork, LocalTests, RemoteTests, StartFolder, WorkFile, WorkingFolder,
+};
 use exam::ExamWork;
 use results::Row;
 use starter::StarterUpdates;
@@ -97,7 +99,7 @@ pub struct Workbench {
     locating: Ticket<Option<PathBuf>>,
     /// Set when the folder has been created.
     created: Rc<Cell<Option<PathBuf>>>,
-    paths_to_submit: Ticket<Vec<PathBuf>>,
+    paths_to_submit: Ticket<FolderWork>,
     allow_setup: bool,
     setup_prompt: Option<RequestId>,
     tests: Table<Row>,
@@ -592,8 +594,8 @@ impl Screen<Student> for Workbench {
             self.server_ran(result, cx);
         }
         match self.paths_to_submit.take() {
-            Some(Ok(paths)) => {
-                let review = SubmitScreen::for_working_folder(self.assignment_ref.clone(), paths);
+            Some(Ok(work)) => {
+                let review = SubmitScreen::for_working_folder(self.assignment_ref.clone(), work.paths, work.left_out);
                 cx.push(review.with_test_warning(self.test_warning()));
             }
             Some(Err(failure)) => cx.toast(Tone::Bad, format!("Nothing was submitted: {}", failure_message(&failure))),
