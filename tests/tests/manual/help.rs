@@ -143,6 +143,21 @@ fn common_arguments<'a>(help_texts: impl Iterator<Item = &'a str>, root: &Help) 
     common.into_iter().map(|(option, _)| option).collect()
 }
 
+/// Links to the subcommands of `path`. Below the top level, their descriptions follow directly, so names are enough.
+fn command_index(path: &[&str], commands: &[Entry]) -> String {
+    let link = |command: &Entry| {
+        let anchor = [path, &[command.name.as_str()]].concat().join("-");
+        format!("[`{}`](#{anchor})", command.name)
+    };
+    if commands.is_empty() {
+        return String::new();
+    }
+    if path.is_empty() {
+        return table(["command", "purpose"], commands.iter().map(|command| [link(command), command.meaning.clone()]));
+    }
+    format!("\nCommands: {}\n", commands.iter().map(link).collect::<Vec<_>>().join(", "))
+}
+
 fn argument_table<'a>(arguments: impl IntoIterator<Item = &'a Entry>) -> String {
     let row = |entry: &Entry| [format!("`{}`", entry.name), entry.meaning.replace(" [default: \"\"]", "")];
     table(["argument", "meaning"], arguments.into_iter().map(row))
@@ -176,11 +191,7 @@ impl Page<'_> {
             self.text += &block;
         }
         self.text += &code_block(&help.usage);
-        let links = help.commands.iter().map(|Entry { name, meaning }| {
-            let anchor = [path, &[name.as_str()]].concat().join("-");
-            [format!("[`{name}`](#{anchor})"), meaning.clone()]
-        });
-        self.text += &table(["command", "purpose"], links);
+        self.text += &command_index(path, &help.commands);
         // Global options are listed once, at the top.
         let options = help.options.iter().filter(|option| path.is_empty() || !self.root.options.contains(option));
         let (common, own): (Vec<&Entry>, Vec<&Entry>) = options.partition(|option| self.common.contains(option));
