@@ -122,8 +122,6 @@ const MAX_DOWNLOADS_PER_ACCOUNT: usize = 8;
 /// The maximum number of pending password and code checks per address. This is half of the queue, so that other
 /// addresses can still sign in.
 const MAX_GUESSES_PER_ADDRESS: usize = passwords::MAX_QUEUED / 2;
-/// The maximum number of watchers. Excess watchers are refused rather than queued. See also [`max_watch_connections`].
-const MAX_WATCHERS: usize = 4_096;
 const MAX_WATCHERS_PER_ACCOUNT: usize = 32;
 
 /// The maximum number of watchers of the cluster status. These watchers don't have to sign in, so a separate limit
@@ -220,7 +218,7 @@ impl Api {
             searches: ConcurrencyLimit::new("searches", MAX_CONCURRENT_SEARCHES, MAX_SEARCHES_QUEUED),
             downloads: ConcurrencyLimit::new("downloads", MAX_CONCURRENT_DOWNLOADS, MAX_DOWNLOADS_QUEUED),
             downloads_per_account: KeyedQuota::new("of your downloads", MAX_DOWNLOADS_PER_ACCOUNT),
-            watchers: ConcurrencyLimit::new("watchers", MAX_WATCHERS.min(max_watch_connections(connections.total)), 0),
+            watchers: ConcurrencyLimit::new("watchers", max_watch_connections(connections.total), 0),
             watchers_per_account: KeyedQuota::new("of your watchers", MAX_WATCHERS_PER_ACCOUNT),
             watchers_per_address: KeyedQuota::new(
                 "watchers from your address",
@@ -238,7 +236,7 @@ impl Api {
     }
 }
 
-/// Returns how many of the given connections may be used for watches.
+/// Returns how many of the given connections may be used for watches. Further watchers are refused, not queued.
 ///
 /// A watch lasts as long as the client program runs, and a watch's connection is never evicted. So a quarter of the
 /// connections are reserved for ordinary and forwarded calls.
