@@ -71,6 +71,8 @@ pub struct StateDb {
     caches: Caches,
     /// The index of the last applied entry.
     pub(super) applied: AtomicU64,
+    /// The value last written to `HIGHEST_APPLIED`, so that no batch has to read it back. It is 0 until the first write.
+    saved_highest: AtomicU64,
     pub(super) record_cache: RecordCache,
     memos: Memos,
     /// The fraction of blob files that each compaction garbage-collects, in millionths.
@@ -116,12 +118,18 @@ impl StateDb {
     }
 
     fn from_db(db: DB, path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
-        let (path, caches) = (path.to_path_buf(), caches.clone());
-        let (applied, record_cache, blob_gc_cutoff) = (AtomicU64::new(0), RecordCache::new(), AtomicU64::new(0));
-        let (damaged_reads, chunk_writes) = (AtomicU64::new(0), Mutex::default());
-        let memos = Memos::default();
-        let mut state =
-            Self { db, path, caches, applied, record_cache, memos, blob_gc_cutoff, damaged_reads, chunk_writes };
+        let mut state = Self {
+            db,
+            path: path.to_path_buf(),
+            caches: caches.clone(),
+            applied: AtomicU64::new(0),
+            saved_highest: AtomicU64::new(0),
+            record_cache: RecordCache::new(),
+            memos: Memos::default(),
+            blob_gc_cutoff: AtomicU64::new(0),
+            damaged_reads: AtomicU64::new(0),
+            chunk_writes: Mutex::default(),
+        };
         *state.applied.get_mut() = state.meta()?.index;
         Ok(state)
     }
@@ -234,14 +242,19 @@ impl StateDb {
     /// Records the applied index in RocksDB's write-ahead log, so that the index survives a crash that loses the
     /// unflushed state. Replaying the log after a crash doesn't lower it.
     pub fn save_highest_applied(&self) -> Result<(), StoreProblem> {
-        // An unreadable value is overwritten.
-        let saved = self.highest_applied().unwrap_or_default();
+        let saved = match self.saved_highest.load(Ordering::SeqCst) {
+            // An unreadable value is overwritten.
+            0 => self.highest_applied().unwrap_or_default(),
+            saved => saved,
+        };
         self.set_highest_applied(saved.max(self.applied.load(Ordering::SeqCst)))
     }
 
     /// Overwrites the highest applied index, even with a lower one.
     pub(crate) fn set_highest_applied(&self, index: u64) -> Result<(), StoreProblem> {
-        self.db.put(HIGHEST_APPLIED, index.to_be_bytes()).map_err(self.wrap_error("cannot write the state"))
+        self.db.put(HIGHEST_APPLIED, index.to_be_bytes()).map_err(self.wrap_error("cannot write the state"))?;
+        self.saved_highest.store(index, Ordering::SeqCst);
+        Ok(())
     }
 
     /// Returns the highest index applied on this node, even if a crash has since lost that entry's changes. A Raft log
@@ -560,8 +573,12 @@ mod tests {
         let temp = tempfile::tempdir().unwrap();
         let state = sample(temp.path());
         state.set_highest_applied(20).unwrap();
+        let path = state.path().to_owned();
+        let caches = state.caches().clone();
+        drop(state);
+        let state = StateDb::open(&path, &caches).unwrap();
 
-        for (applied, highest) in [(13, 20), (21, 21)] {
+        for (applied, highest) in [(13, 20), (14, 20), (21, 21)] {
             state.write(&StateWrite { changes: Vec::new(), meta: meta(applied), members: None }).unwrap();
             state.save_highest_applied().unwrap();
             assert_eq!(state.highest_applied().unwrap(), highest);
