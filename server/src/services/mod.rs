@@ -38,6 +38,7 @@ pub(crate) mod errors;
 mod files;
 mod forward;
 mod grades;
+mod hash_pool;
 mod health;
 mod heartbeats;
 mod hold;
@@ -186,7 +187,7 @@ impl Api {
         providers: Providers,
         stopping: Receiver<bool>,
     ) -> Result<Self, ServeError> {
-        let passwords = Passwords::new()?;
+        let passwords = Passwords::default();
         let authenticator = Box::new(PasswordAuthenticator { node: node.clone(), passwords: passwords.clone() });
         let forwarding_key = ForwardingKey::new(node.keys().forwarding_key());
         // Queue only as many chunks as the node accepts in one second. A client that has to wait for two seconds

@@ -1,25 +1,30 @@
-//! Password strength checks, and argon2id hashing with limited concurrency.
+//! Password strength checks, and argon2id hashes as PHC strings.
 
+use std::fmt::Display;
 use std::sync::Arc;
+use std::time::Duration;
 
-use argon2::password_hash::{PasswordHasher as _, PasswordVerifier as _};
-use argon2::{Algorithm, Argon2, Params, Version};
+use argon2::password_hash::phc::{Output, ParamsString, Salt};
+use argon2::{Algorithm, Argon2, Params, PasswordHash, Version, password_hash};
 use lectern_lms::Reason;
+use subtle::ConstantTimeEq as _;
 use tonic::Status;
 use unicode_normalization::UnicodeNormalization as _;
 
 use super::errors;
-use crate::limits::ConcurrencyLimit;
+use super::hash_pool::{HashPool, Input};
 
 /// The minimum password length in characters.
 const MIN_CHARS: usize = 10;
 /// The maximum password length in bytes. It is limited because argon2 hashes its entire input.
 const MAX_BYTES: usize = 1024;
+const ALGORITHM: Algorithm = Algorithm::Argon2id;
+const VERSION: Version = Version::V0x13;
 /// The argon2id memory cost. OWASP's preferred parameters are 19 MiB, two passes and one lane.
 const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
 const LANES: u32 = 1;
-/// The maximum number of queued sign-ins. Enough for a large class whose students all sign in at once.
+/// The maximum number of sign-ins that wait for an identity provider.
 pub const MAX_QUEUED: usize = 512;
 
 /// Common passwords that attackers try first. The comparison ignores case. It also ignores trailing digits and symbols,
@@ -110,58 +115,78 @@ fn is_trivial_pattern(password: &str) -> bool {
         || chars.windows(2).all(|pair| follows(pair[1], pair[0]))
 }
 
-/// Hashes and verifies passwords, running at most one job per CPU core.
+/// Hashes and verifies passwords, running at most one job per CPU core. Callers first get a turn in the sign-in queue.
 #[derive(Clone)]
 pub struct Passwords {
-    limit: ConcurrencyLimit,
-    /// When the user doesn't exist, the password is checked against this hash, so that timing doesn't reveal which
-    /// users exist.
-    dummy_hash: Arc<str>,
+    pool: Arc<HashPool>,
+}
+
+impl Default for Passwords {
+    fn default() -> Self {
+        let cores = std::thread::available_parallelism().map_or(2, usize::from);
+        Self { pool: HashPool::new(u32::try_from(cores).unwrap_or(u32::MAX)) }
+    }
 }
 
 impl Passwords {
-    /// Creates the hasher. This computes the dummy hash, which takes tens of milliseconds.
-    pub fn new() -> Result<Self, argon2::password_hash::Error> {
-        let cores = std::thread::available_parallelism().map_or(2, usize::from);
-        let dummy_hash = hash_blocking("nobody's password")?;
-        Ok(Self { limit: ConcurrencyLimit::new("sign-ins", cores, MAX_QUEUED), dummy_hash: dummy_hash.into() })
+    /// Returns the time that each waiting password adds to the wait of the next one.
+    pub fn pace(&self) -> Duration {
+        self.pool.pace()
     }
 
     /// Hashes `password`, and returns the hash as a PHC string.
     pub async fn hash(&self, password: String) -> Result<String, Status> {
-        let hashed = self.run(move || hash_blocking(&password)).await?;
-        hashed.map_err(|error| errors::internal(&error.to_string()))
+        let salt = password_hash::try_generate_salt().map_err(internal)?;
+        let argon2 = Argon2::new(ALGORITHM, VERSION, params());
+        let input = Input { argon2, password: normalize(&password), salt: salt.to_vec() };
+        let output = self.pool.hash(input).await.map_err(internal)?;
+        encode(&salt, &output).map_err(internal)
     }
 
-    /// Returns true if `password` matches `hash`, which is a PHC string. If `hash` is `None`, returns false after
-    /// taking as long as a real check.
+    /// Returns true if `password` matches `hash`, which is a PHC string. If `hash` is `None` or invalid, returns false
+    /// after taking as long as a real check, so that timing doesn't reveal which users exist.
     pub async fn verify(&self, password: String, hash: Option<String>) -> Result<bool, Status> {
         if password.len() > MAX_BYTES {
             return Ok(false);
         }
-        let dummy_hash = Arc::clone(&self.dummy_hash);
-        self.run(move || {
-            let matches = verify_blocking(&password, hash.as_deref().unwrap_or(&dummy_hash));
-            matches && hash.is_some()
-        })
-        .await
-    }
+        let Some((input, expected)) = hash.and_then(|hash| decode(&hash, &password)) else {
+            return self.hash(password).await.map(|_| false);
+        };
 
-    async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Status> {
-        let permit = self.limit.enter().await?;
-        // The task holds the permit, so that cancelling the call doesn't release the permit while hashing is still
-        // running.
-        let done = tokio::task::spawn_blocking(move || {
-            let _permit = permit;
-            work()
-        });
-        done.await.map_err(|error| errors::internal(&error.to_string()))
+        let output = self.pool.hash(input).await.map_err(internal)?;
+        Ok(output.as_slice().ct_eq(expected.as_bytes()).into())
     }
 }
 
-fn argon2() -> Argon2<'static> {
-    let params = Params::new(MEMORY_KIB, PASSES, LANES, None).expect("the parameters are within argon2's bounds");
-    Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
+fn params() -> Params {
+    Params::new(MEMORY_KIB, PASSES, LANES, None).expect("the parameters are within argon2's bounds")
+}
+
+/// Returns the PHC string of a new hash.
+fn encode(salt: &[u8], output: &[u8]) -> password_hash::Result<String> {
+    let hash = PasswordHash {
+        algorithm: ALGORITHM.ident(),
+        version: Some(VERSION.into()),
+        params: ParamsString::try_from(params())?,
+        salt: Some(Salt::new(salt)?),
+        hash: Some(Output::new(output)?),
+    };
+    Ok(hash.to_string())
+}
+
+/// Reads a PHC string. Returns how to hash `password` in the same way, and the output if that password is right.
+fn decode(hash: &str, password: &str) -> Option<(Input, Output)> {
+    let hash = PasswordHash::new(hash).ok()?;
+    let algorithm = Algorithm::try_from(hash.algorithm.as_str()).ok()?;
+    let version = hash.version.map_or(Ok(VERSION), Version::try_from).ok()?;
+    let argon2 = Argon2::new(algorithm, version, Params::try_from(&hash).ok()?);
+
+    let input = Input { argon2, password: normalize(password), salt: hash.salt?.to_vec() };
+    Some((input, hash.hash?))
+}
+
+fn internal(error: impl Display) -> Status {
+    errors::internal(&error.to_string())
 }
 
 /// Normalizes a password to Unicode NFC. Accented characters may arrive composed or decomposed, depending on the user's
@@ -170,16 +195,10 @@ fn normalize(password: &str) -> String {
     password.nfc().collect()
 }
 
-fn hash_blocking(password: &str) -> Result<String, argon2::password_hash::Error> {
-    Ok(argon2().hash_password(normalize(password).as_bytes())?.to_string())
-}
-
-fn verify_blocking(password: &str, hash: &str) -> bool {
-    argon2().verify_password(normalize(password).as_bytes(), hash).is_ok()
-}
-
 #[cfg(test)]
 mod tests {
+    use argon2::{PasswordHasher as _, PasswordVerifier as _};
+
     use super::*;
 
     #[test]
@@ -216,9 +235,29 @@ mod tests {
         }
     }
 
+    /// Earlier releases hash and verify with the library's own functions.
+    #[tokio::test]
+    async fn hashes_are_interchangeable_with_the_library() {
+        let passwords = Passwords::default();
+        let ours = passwords.hash("right".into()).await.unwrap();
+        assert_eq!(Argon2::default().verify_password(b"right", ours.as_str()), Ok(()));
+
+        let unusual = Argon2::new(Algorithm::Argon2i, Version::V0x10, Params::new(64, 3, 2, Some(16)).unwrap());
+        for argon2 in [Argon2::from(params()), unusual] {
+            let theirs = argon2.hash_password(b"right").unwrap().to_string();
+            assert!(passwords.verify("right".into(), Some(theirs.clone())).await.unwrap());
+            assert!(!passwords.verify("wrong".into(), Some(theirs)).await.unwrap());
+        }
+
+        let (without_output, _) = ours.rsplit_once('$').unwrap();
+        for invalid in ["", without_output] {
+            assert!(!passwords.verify("right".into(), Some(invalid.into())).await.unwrap());
+        }
+    }
+
     #[tokio::test]
     async fn unicode_accents_are_normalized_before_verification() {
-        let passwords = Passwords::new().unwrap();
+        let passwords = Passwords::default();
         let hash = passwords.hash("caf\u{e9} au lait".into()).await.unwrap();
         assert!(hash.starts_with("$argon2id$v=19$m=19456,t=2,p=1$"), "{hash}");
         assert!(passwords.verify("cafe\u{301} au lait".into(), Some(hash.clone())).await.unwrap());

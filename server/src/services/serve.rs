@@ -60,9 +60,6 @@ pub enum ServeError {
     /// The listener failed.
     #[error("the client listener failed: {0}")]
     Transport(#[from] tonic::transport::Error),
-    /// Password hashing could not be initialized.
-    #[error("argon2 cannot be set up: {0}; is there memory left?")]
-    Passwords(#[from] argon2::password_hash::Error),
     /// The scratch directory could not be created.
     #[error("the directory for extraction cannot be created: {0}")]
     Scratch(#[from] std::io::Error),
