@@ -101,6 +101,7 @@ pub const METRICS: &[Metric] = &[
     Metric::histogram("lectern_rpc_duration_seconds", "Time to answer a call, by method").labelled(),
     Metric::counter("lectern_held_calls_total", "Writes that this node held during an election, and then passed on"),
     Metric::counter("lectern_shed_calls_total", "Reloads and autosaves that were put off because of overload"),
+    Metric::counter("lectern_queued_sign_ins_total", "Times that a sign-in was told to wait for its turn"),
     Metric::counter("lectern_guesses_total", "Passwords and codes that were checked"),
     Metric::counter("lectern_http2_warnings_total", "Warnings about HTTP/2 connections"),
     Metric::gauge("lectern_autograder_queue_length", "Test runs that wait for a runner, up to 10,000"),

@@ -97,7 +97,7 @@ async fn concurrent_sign_ins_are_limited_per_address() {
     let answers = guesses.join_all().await;
     let refused: Vec<&Status> = answers.iter().filter(|answer| answer.code() != Code::Unauthenticated).collect();
     assert!(!refused.is_empty(), "no sign-in was rejected for overload");
-    assert!(refused.iter().all(|answer| answer.message().contains("from your address")), "{:?}", refused[0]);
+    assert!(refused.iter().all(|answer| answer.message().contains("signing in at once")), "{:?}", refused[0]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

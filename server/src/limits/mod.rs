@@ -8,6 +8,7 @@ mod keyed_quota;
 mod preauth_limit;
 mod request_limit;
 mod response_body;
+mod sign_in_queue;
 
 pub(crate) use admission::{Admission, Priority, Ticket};
 pub(crate) use autosave_rate::AutosaveRate;
@@ -18,3 +19,4 @@ pub(crate) use keyed_quota::{KeyedQuota, QuotaExceeded, QuotaSlots};
 pub(crate) use preauth_limit::{PreauthBody, UnknownCaller};
 pub(crate) use request_limit::RequestLoad;
 pub(crate) use response_body::{HeldSlots, ResponseBody};
+pub(crate) use sign_in_queue::{SignInQueue, Turn};

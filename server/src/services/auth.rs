@@ -6,6 +6,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::PoisonError;
+use std::time::Instant;
 
 use lectern_lms::{Actor, Reason, auth, validate};
 use lectern_proto::internal::v1::{ActivateAccount, IssueToken, SetPassword, UserRecord, command::Body};
@@ -18,7 +19,7 @@ use super::authenticator::Identity;
 use super::metadata::Caller;
 use super::secrets::{self, Secret};
 use super::{Api, errors, passwords};
-use crate::limits::{QuotaSlots, network};
+use crate::limits::{KeyedQuota, QuotaSlots, Turn, network};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// The lifetime of the token that a device gets when signing in.
@@ -66,8 +67,11 @@ impl Api {
         request: v1::SignInRequest,
     ) -> Result<v1::SignInResponse, Status> {
         let label = device_label(&request.device_label)?;
-        let guess = self.begin_guess(caller, &request.username)?;
+        let (turn, guess) = self.begin_guess(caller, &request.username)?;
         let result = self.authenticator.authenticate(&request.username, request.password.clone()).await;
+        // A slow directory must not hold up the queue.
+        drop(turn);
+
         if let (Ok(None), Some(directory)) = (&result, &self.directory) {
             let credentials = (&*request.username, &*request.password);
             return self.sign_in_by_directory(directory, guess, caller, credentials, label).await;
@@ -116,7 +120,7 @@ impl Api {
         let label = device_label(&request.device_label)?;
         passwords::check(&request.username, &request.new_password)?;
         let code_hash = secrets::code_hash(&request.code);
-        let guess = self.begin_guess(caller, &request.username)?;
+        let (_turn, guess) = self.begin_guess(caller, &request.username)?;
         let username = request.username.clone();
         let checked = self
             .read_unauthenticated(move |store, now_ms| {
@@ -160,7 +164,7 @@ impl Api {
             return Err(errors::refused(Reason::WrongState, message));
         }
         passwords::check(&user.username, &request.new_password)?;
-        let guess = self.begin_guess(caller, &user.username)?;
+        let (_turn, guess) = self.begin_guess(caller, &user.username)?;
         let wrong_password =
             || errors::refused(Reason::BadCredentials, "the old password is wrong; nothing was changed");
         let result = self.authenticator.authenticate(&user.username, request.old_password).await;
@@ -217,11 +221,20 @@ impl Api {
         self.propose(caller, String::new(), Vec::new(), body).await
     }
 
-    /// Counts a guess for `username`, which is untrusted input. Fails if the caller is being throttled.
-    fn begin_guess(&self, caller: &Caller, username: &str) -> Result<Guess<'_>, Status> {
+    /// Gets a turn to hash passwords, and counts a guess for `username`, which is untrusted input. Fails if the caller is
+    /// being throttled or must wait in the queue. Waiting doesn't count as a guess.
+    fn begin_guess(&self, caller: &Caller, username: &str) -> Result<(Turn<'_>, Guess<'_>), Status> {
+        let address = network(address_of(caller));
+        let turn =
+            self.sign_in_queue.enter(address, username, self.passwords.pace(), Instant::now()).map_err(|wait| {
+                metrics::counter!("lectern_queued_sign_ins_total").increment(1);
+                errors::sign_in_queued(wait)
+            })?;
+
         // Strip whitespace, because throttle keys that contain a space are reserved for code guesses. If spaces were
         // kept, an attacker could use a crafted username to block a classmate from entering codes.
-        self.count_guess(caller, username.split_whitespace().collect())
+        let guess = self.count_guess(caller, username.split_whitespace().collect(), &self.sign_ins_per_address)?;
+        Ok((turn, guess))
     }
 
     /// Counts a signed-in user's guess of a join code or quiz access code. Fails if the user is being throttled.
@@ -231,12 +244,12 @@ impl Api {
         code_kind: &str,
         user_id: &str,
     ) -> Result<Guess<'_>, Status> {
-        self.count_guess(caller, format!("{code_kind} {user_id}"))
+        self.count_guess(caller, format!("{code_kind} {user_id}"), &self.codes_per_address)
     }
 
-    fn count_guess(&self, caller: &Caller, account: String) -> Result<Guess<'_>, Status> {
-        let address = caller.address.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
-        let share = self.guesses_per_address.take(&network(address))?;
+    fn count_guess(&self, caller: &Caller, account: String, quota: &KeyedQuota<IpAddr>) -> Result<Guess<'_>, Status> {
+        let address = address_of(caller);
+        let share = quota.take(&network(address))?;
         let now_ms = self.node.clock_ms();
         let mut login_throttle = self.login_throttle.lock().unwrap_or_else(PoisonError::into_inner);
         login_throttle.begin(&account, address, now_ms).map_err(errors::too_many_attempts)?;
@@ -272,6 +285,10 @@ impl Guess<'_> {
         let mut login_throttle = self.api.login_throttle.lock().unwrap_or_else(PoisonError::into_inner);
         login_throttle.refund(&self.account, self.address);
     }
+}
+
+fn address_of(caller: &Caller) -> IpAddr {
+    caller.address.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED))
 }
 
 fn wrong_code() -> Status {

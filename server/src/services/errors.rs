@@ -100,10 +100,19 @@ pub fn busy(message: impl Into<String>) -> Status {
 
 /// Returns the status for a call that must wait for more important ones.
 pub fn shed(retry_after: Duration) -> Status {
+    retry_later("the server is busy, and takes submissions first", retry_after)
+}
+
+/// Returns the status for a password check whose turn comes after about `wait`.
+pub fn sign_in_queued(wait: Duration) -> Status {
+    retry_later("too many people are signing in at once, so nothing was changed", wait)
+}
+
+fn retry_later(message: &str, retry_after: Duration) -> Status {
     let info_metadata = HashMap::from([(lectern_rpc::SHED_KEY.to_owned(), "true".to_owned())]);
     let mut details = ErrorDetails::with_error_info(reasons::BUSY, DOMAIN, info_metadata);
     details.set_retry_info(Some(retry_after));
-    with_details(Code::ResourceExhausted, "the server is busy, and takes submissions first".into(), details)
+    with_details(Code::ResourceExhausted, message.into(), details)
 }
 
 impl From<QuotaExceeded> for Status {

@@ -85,7 +85,7 @@ use lectern_rpc::proof::Prover;
 use lectern_search_index::SearchIndex;
 use tokio::sync::watch::Receiver;
 
-use crate::limits::{Admission, AutosaveRate, ConcurrencyLimit, ConnectionCapacity, KeyedQuota};
+use crate::limits::{Admission, AutosaveRate, ConcurrencyLimit, ConnectionCapacity, KeyedQuota, SignInQueue};
 use crate::node::Node;
 use accesses::Accesses;
 use authenticator::{Authenticator, PasswordAuthenticator};
@@ -120,8 +120,8 @@ const MAX_CONCURRENT_DOWNLOADS: usize = 64;
 const MAX_DOWNLOADS_QUEUED: usize = 1_024;
 /// The maximum number of running and queued downloads per account.
 const MAX_DOWNLOADS_PER_ACCOUNT: usize = 8;
-/// The maximum number of pending password and code checks per address. This is half of the queue, so that other
-/// addresses can still sign in.
+/// The maximum number of pending password checks per address, and of pending code checks. This is half of the queue
+/// for an identity provider, so that other addresses can still sign in.
 const MAX_GUESSES_PER_ADDRESS: usize = passwords::MAX_QUEUED / 2;
 const MAX_WATCHERS_PER_ACCOUNT: usize = 32;
 
@@ -149,8 +149,10 @@ pub(crate) struct Inner {
     single_sign_on: Option<SingleSignOn>,
     passwords: Passwords,
     login_throttle: Mutex<LoginThrottle>,
-    /// Limits pending password and code checks per client address.
-    guesses_per_address: KeyedQuota<IpAddr>,
+    sign_in_queue: SignInQueue,
+    sign_ins_per_address: KeyedQuota<IpAddr>,
+    /// Apart from sign-ins, so that latecomers don't keep the rest of the hall from starting an exam.
+    codes_per_address: KeyedQuota<IpAddr>,
     pub(crate) last_used: TokensLastUsed,
     accesses: Accesses,
     pages: Pages,
@@ -207,7 +209,9 @@ impl Api {
             directory: providers.directory.map(ThrottledDirectory::new),
             passwords,
             login_throttle: Mutex::default(),
-            guesses_per_address: KeyedQuota::new("sign-ins and codes from your address", MAX_GUESSES_PER_ADDRESS),
+            sign_in_queue: SignInQueue::default(),
+            sign_ins_per_address: KeyedQuota::new("sign-ins from your address", MAX_GUESSES_PER_ADDRESS),
+            codes_per_address: KeyedQuota::new("codes from your address", MAX_GUESSES_PER_ADDRESS),
             last_used: TokensLastUsed::default(),
             accesses: Accesses::default(),
             pages: Pages::new(extracts)?,
