@@ -2,9 +2,10 @@
 //!
 //! Each failed attempt is classified as a `FailureKind`. A write that may have been applied is retried with the same
 //! idempotency key. A write that creates a secret has no key, so it is only retried if it definitely wasn't applied.
+//! The exception is an app's sign-in, where a repeat only leaves a token that nobody has.
 //!
 //! An overloaded node sheds calls, and says when to repeat them. That is no failure: the call keeps its node and its
-//! connection.
+//! connection. A sign-in waits in the leader's queue in the same way.
 
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -32,9 +33,18 @@ const MIN_ATTEMPT_TIME: Duration = Duration::from_millis(50);
 const MAX_FAILURES: u32 = 4;
 /// The longest wait of a shed call, without its jitter.
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(10);
+/// How long an app's sign-in waits if a busy node names no time, without its jitter.
+const DEFAULT_QUEUE_WAIT: Duration = Duration::from_secs(4);
+/// How long the leader may need for a sign-in that it has admitted during a rush.
+const SIGN_IN_TIME: Duration = Duration::from_secs(7);
+
+/// Gets the estimated wait, if there is one, whenever an app's sign-in is told to wait.
+type OnWait<'a> = &'a (dyn Fn(Option<Duration>) + Sync);
 
 /// The state that a call keeps between attempts.
-struct RetryState {
+struct RetryState<'a> {
+    /// Set for an app's sign-in, which waits for as long as the server is busy, and is repeated if its answer is lost.
+    on_wait: Option<OnWait<'a>>,
     deadline: Instant,
     backoff: Backoff,
     /// The addresses of the nodes that failed in the current round of attempts.
@@ -49,9 +59,14 @@ struct RetryState {
     was_kept_waiting: bool,
 }
 
-pub(crate) async fn call(client: &Client, call: &EncodedCall, key: Option<String>) -> Result<AnyResponse, ClientError> {
+pub(crate) async fn call(
+    client: &Client,
+    call: &EncodedCall,
+    key: Option<String>,
+    on_wait: Option<OnWait<'_>>,
+) -> Result<AnyResponse, ClientError> {
     let raw = RawRequest { path: call.method.path, kind: call.method.kind, request: call.request.clone(), key };
-    let response = Box::pin(send_with_retries(client, &raw)).await?;
+    let response = Box::pin(send_with_retries(client, &raw, on_wait)).await?;
     (call.decode)(response).map_err(|error| decode_error(&raw, &error))
 }
 
@@ -65,7 +80,11 @@ fn decode_error(raw: &RawRequest, error: &DecodeError) -> ClientError {
 }
 
 /// Sends the request, retrying until it succeeds, fails permanently or reaches its deadline.
-async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, ClientError> {
+async fn send_with_retries(
+    client: &Client,
+    raw: &RawRequest,
+    on_wait: Option<OnWait<'_>>,
+) -> Result<Bytes, ClientError> {
     let bytes = raw.request.len();
     if bytes > MAX_REQUEST_BYTES {
         let (size, limit) = (bytes.div_ceil(1 << 20), MAX_REQUEST_BYTES >> 20);
@@ -81,6 +100,7 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
     let key_value = raw.key.as_deref().map(metadata_value).transpose()?;
     let started = Instant::now();
     let mut state = RetryState {
+        on_wait,
         deadline: started + options.call_deadline,
         backoff: Backoff::new(options.max_backoff),
         avoid: Vec::new(),
@@ -102,6 +122,13 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
             Err(failure) => failure,
         };
         tracing::debug!(method = raw.path, node = node.address, message = failure.message, "an attempt failed");
+
+        if is_queued_sign_in(raw, &failure, &state) {
+            if wait_in_queue(client, failure.retry_after(), &mut state).await {
+                continue;
+            }
+            return Err(deadline_error(client, &state, &failure, raw).await);
+        }
 
         // A shed call returns to the same node.
         if let Some(retry_after) = failure.retry_after()
@@ -136,8 +163,42 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
     }
 }
 
+fn is_queued_sign_in(raw: &RawRequest, failure: &AttemptError, state: &RetryState<'_>) -> bool {
+    // An app also waits for a node that has no queue, or is at another limit.
+    if state.on_wait.is_some() {
+        return failure.reason == Reason::Busy.as_str();
+    }
+    raw.kind == Kind::Secret && failure.retry_after().is_some()
+}
+
+/// Waits for a sign-in's turn. Returns false at once if the call has no time for another attempt.
+async fn wait_in_queue(client: &Client, estimate: Option<Duration>, state: &mut RetryState<'_>) -> bool {
+    // The leader gives each client a time of its own, and lets others pass a client that is late.
+    let wait = estimate.unwrap_or_else(|| DEFAULT_QUEUE_WAIT + jitter(DEFAULT_QUEUE_WAIT));
+    let mut turn = Instant::now() + wait.min(MAX_RETRY_AFTER);
+    let call_deadline = client.options().call_deadline;
+
+    if state.on_wait.is_some() || client.stays_open() {
+        state.deadline = turn + call_deadline;
+    } else {
+        // If the deadline cut an attempt short, its outcome would be unknown.
+        let last_chance = state.deadline - SIGN_IN_TIME.min(call_deadline / 2);
+        if Instant::now() >= last_chance {
+            return false;
+        }
+        turn = turn.min(last_chance);
+    }
+
+    if let Some(on_wait) = state.on_wait {
+        on_wait(estimate);
+    }
+    client.update_link(|link| link.busy(std::time::Instant::now()));
+    tokio::time::sleep_until(turn).await;
+    true
+}
+
 /// Waits until a shed call may be repeated. Returns false at once if its deadline comes first.
-async fn wait_for_turn(client: &Client, retry_after: Duration, state: &mut RetryState) -> bool {
+async fn wait_for_turn(client: &Client, retry_after: Duration, state: &mut RetryState<'_>) -> bool {
     // Shedding a call costs much of what answering it would, so a call that is shed again stays away for longer.
     let wait = (retry_after.min(MAX_RETRY_AFTER) * doubled(state.sheds)).min(MAX_RETRY_AFTER);
     state.sheds += 1;
@@ -156,9 +217,10 @@ async fn wait_for_turn(client: &Client, retry_after: Duration, state: &mut Retry
 }
 
 /// Returns true if every address has been tried and no node has ever responded, which suggests a wrong address.
-fn addresses_may_be_wrong(client: &Client, state: &RetryState) -> bool {
+fn addresses_may_be_wrong(client: &Client, state: &RetryState<'_>) -> bool {
     // When a class opens the app at once, a node accepts connections long before it gets to their handshakes.
-    if client.stays_open() && state.was_kept_waiting && client.nodes().has_found_listener() {
+    let is_app = client.stays_open() || state.on_wait.is_some();
+    if is_app && state.was_kept_waiting && client.nodes().has_found_listener() {
         return false;
     }
 
@@ -171,13 +233,21 @@ fn first_contact_timeout(client: &Client) -> Duration {
 
 /// Counts a failed attempt. Returns the error that ends the call, or `None` if the call should be retried.
 fn fatal_error(
-    state: &mut RetryState,
+    state: &mut RetryState<'_>,
     failure: &AttemptError,
     RawRequest { kind, key, .. }: &RawRequest,
 ) -> Option<ClientError> {
     state.attempt += 1;
     match failure.kind {
         FailureKind::NotApplied => None,
+        // Repeats are limited, because each may count as a wrong guess.
+        FailureKind::MaybeApplied | FailureKind::NodeFailed
+            if state.on_wait.is_some() && state.failures + 1 < MAX_FAILURES =>
+        {
+            state.failures += 1;
+            state.maybe_applied = true;
+            None
+        }
         FailureKind::MaybeApplied if *kind == Kind::Secret => {
             Some(ClientError::outcome_unknown(None, &*failure.message))
         }
@@ -215,7 +285,7 @@ fn fatal_error(
 
 /// Records a failed attempt, so that the next attempt goes to another node. If the node was merely busy, it may be
 /// tried again.
-fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &mut RetryState) {
+fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &mut RetryState<'_>) {
     if failure.reason == Reason::Busy.as_str() {
         client.update_link(|link| link.busy(std::time::Instant::now()));
         return;
@@ -241,8 +311,13 @@ fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &
     }
 }
 
-async fn deadline_error(client: &Client, state: &RetryState, failure: &AttemptError, raw: &RawRequest) -> ClientError {
-    if state.maybe_applied && raw.kind == Kind::Keyed {
+async fn deadline_error(
+    client: &Client,
+    state: &RetryState<'_>,
+    failure: &AttemptError,
+    raw: &RawRequest,
+) -> ClientError {
+    if state.maybe_applied && matches!(raw.kind, Kind::Keyed | Kind::Secret) {
         return outcome_unknown_error(failure, raw.key.clone());
     }
     let node_reason = failure.has_server_reason().then(|| failure.reason.clone());

@@ -119,7 +119,19 @@ impl Client {
     pub async fn call_encoded(&self, key: Option<&str>, call: &EncodedCall) -> Result<AnyResponse, ClientError> {
         let takes_key = call.method.kind == Kind::Keyed;
         let key = takes_key.then(|| key.map_or_else(new_key, str::to_owned));
-        call::call(self, call, key).await
+        call::call(self, call, key, None).await
+    }
+
+    /// Sends an app's `SignInRequest` or `ActivateRequest`. The caller sets the token.
+    ///
+    /// Unlike [`Client::call`], this waits for as long as the server is busy, and repeats the request if its answer is
+    /// lost. Before each wait, `on_wait` gets the estimated time until the user's turn, if the server names one.
+    pub async fn sign_in<Q: Call<Response = v1::SignInResponse>>(
+        &self,
+        request: Q,
+        on_wait: impl Fn(Option<Duration>) + Send + Sync,
+    ) -> Result<v1::SignInResponse, ClientError> {
+        Ok(call::call(self, &EncodedCall::new(&request), None, Some(&on_wait)).await?.into_message::<Q>())
     }
 
     /// Subscribes to changes in the connection state.

@@ -122,6 +122,46 @@ async fn sign_in_is_not_retried_if_outcome_is_unknown() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn app_waits_to_sign_in_beyond_deadline() {
+    let cluster = Cluster::start(1);
+    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
+    let wait = Duration::from_secs(1);
+    cluster.fail::<v1::SignInRequest>([Fault::Refuse(Code::ResourceExhausted, "BUSY"), Fault::Shed(wait)]);
+
+    let began = std::time::Instant::now();
+    let estimates = std::sync::Mutex::new(Vec::new());
+    client.sign_in(sign_in(), |estimate| estimates.lock().unwrap().push(estimate)).await.unwrap();
+
+    assert!(began.elapsed() >= client.options().call_deadline);
+    assert_eq!(estimates.into_inner().unwrap(), [None, Some(wait)]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn app_repeats_lost_sign_in_a_few_times() {
+    let cluster = Cluster::start(1);
+    cluster.fail::<v1::SignInRequest>(std::iter::repeat_n(Fault::LoseReply, 5));
+
+    let error = cluster.client(&[0]).sign_in(sign_in(), |_| {}).await.unwrap_err();
+    assert!(matches!(error, ClientError::OutcomeUnknown { .. }), "{error:?}");
+    assert_eq!(cluster.received::<v1::SignInRequest>().len(), 4);
+
+    cluster.client(&[0]).sign_in(sign_in(), |_| {}).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn subcommand_gives_up_queued_sign_in_without_polling() {
+    let cluster = Cluster::start(1);
+    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
+    // A third attempt would succeed.
+    cluster.fail::<v1::SignInRequest>(std::iter::repeat_n(Fault::Shed(Duration::from_mins(1)), 2));
+
+    let error = client.call(sign_in()).await.unwrap_err();
+
+    assert_eq!((error.reason(), error.exit_code()), ("BUSY", 4));
+    assert!(error.advice().starts_with("the server is busy"), "{error:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn sign_in_skips_dead_node() {
     let cluster = Cluster::start(2);
     cluster.kill(0);
