@@ -1,5 +1,7 @@
 //! Tests for connecting, signing in, and changing the password or time zone.
 
+use std::time::Duration;
+
 use lectern_client::Secret;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::remote::{Failure, RequestId};
@@ -26,6 +28,24 @@ fn sign_in_opens_home_screen() {
     settle(&mut harness);
     harness.assert_shows("To do");
     assert_eq!(harness.app().model().account.username, "zoe");
+}
+
+#[test]
+fn queued_sign_in_and_activation_show_the_wait() {
+    for (is_activation, typed) in [(false, "zoe\nsecret-words\n"), (true, "zoe\ncode\nsecret-words\nsecret-words\n")] {
+        let mut harness = Harness::new(Model::new(account::State::signed_out("")), Home::default(), NOW_MS);
+        if is_activation {
+            harness.keys("ctrl-t");
+        }
+        harness.type_text(typed);
+
+        let queued = |seconds| {
+            Message::Shared(shared::Message::Account(account::Message::Queued(Some(Duration::from_secs(seconds)))))
+        };
+        harness.settle(|_| Some(vec![queued(34), queued(24)]));
+
+        harness.assert_shows("Waiting for your turn (about 30 seconds)");
+    }
 }
 
 #[test]

@@ -269,6 +269,13 @@ impl<P: Program> Reply<P> {
         }
     }
 
+    /// Returns soon after the screen that requested a write has closed.
+    pub(crate) async fn until_screen_closed(&self) {
+        while !self.screen_closed.load(Ordering::Relaxed) {
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
+    }
+
     /// Sends a message; an effect may send several.
     pub async fn send(&self, message: P::Message) {
         self.feed.send(Incoming::Message { to: self.to, request: self.request, message }).await;

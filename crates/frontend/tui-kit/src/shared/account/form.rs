@@ -1,5 +1,7 @@
 //! The form that the account screens share, and a trait for screens that consist only of that form.
 
+use std::time::Duration;
+
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
@@ -17,16 +19,19 @@ use crate::{placeholders, text};
 
 /// The maximum width of the form in columns, to keep its text readable.
 const MAX_WIDTH: u16 = 64;
+const QUEUE_ADVICE: &str = "Many people are signing in. Keep this screen open.";
 
 /// A form's fields and the state of the request that sends them.
 pub(super) struct AccountForm {
     pub(super) fields: Fields,
     pub(super) sending: Mutation<()>,
+    /// Replaces the progress text once the request has had to wait for its turn.
+    queue_notice: Option<String>,
 }
 
 impl AccountForm {
     pub(super) fn new(fields: Vec<(&'static str, LineInput)>) -> Self {
-        Self { fields: Fields::new(fields), sending: Mutation::default() }
+        Self { fields: Fields::new(fields), sending: Mutation::default(), queue_notice: None }
     }
 
     /// Returns a reason to disable `SEND` while a request is in flight. Empty fields don't disable `SEND`.
@@ -50,6 +55,19 @@ impl AccountForm {
     pub(super) fn send<P: SharedScreens>(&mut self, effect: Effect, cx: &mut Cx<'_, P>) {
         let request = cx.request_shared(shared::Effect::Account(effect));
         self.sending.start(request);
+        self.queue_notice = None;
+    }
+
+    /// Records that `request` waits in the server's queue.
+    pub(super) fn queued(&mut self, request: RequestId, estimate: Option<Duration>) {
+        if !self.sending.awaits(request) {
+            return;
+        }
+
+        // A new estimate arrives every ten seconds.
+        let seconds = estimate.map(|wait| (wait.as_secs() / 10 + 1).saturating_mul(10));
+        let wait = seconds.map(|seconds| format!(" (about {})", text::span(seconds))).unwrap_or_default();
+        self.queue_notice = Some(format!("Waiting for your turn{wait} …"));
     }
 
     /// Draws the introduction, the fields and the request's status. The first item of `intro` is the title.
@@ -59,10 +77,20 @@ impl AccountForm {
         let top = if area.height > 14 { area.height / 5 } else { 0 };
         let area = Rect { x: area.x + left, y: area.y + top, width, height: area.height.saturating_sub(top) };
         let theme = canvas.ctx.theme;
+        let status_rows = self.status_lines(progress_text, width, canvas.ctx).len();
+        let intro_rows = usize::from(area.height.saturating_sub(self.fields.height() + 2)).saturating_sub(status_rows);
+
         let mut lines: Vec<Line<'_>> = Vec::new();
         for (at, sentence) in intro.iter().enumerate() {
             let style = if at == 0 { theme.title } else { theme.dim };
+            let before = lines.len();
             lines.extend(text::wrapped(&canvas.ctx.key_hint(sentence), width, style));
+
+            // On a small screen, the hints make room for the status.
+            if at > 0 && status_rows > 0 && lines.len() > intro_rows {
+                lines.truncate(before);
+                break;
+            }
         }
         let used = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(1);
         canvas.lines(area, lines);
@@ -78,7 +106,11 @@ impl AccountForm {
 
     fn status_lines(&self, progress_text: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         if self.sending.is_under_way() {
-            return vec![Line::styled(progress_text.to_owned(), ctx.theme.info)];
+            let Some(notice) = &self.queue_notice else {
+                return vec![Line::styled(progress_text.to_owned(), ctx.theme.info)];
+            };
+            let advice = text::wrapped(QUEUE_ADVICE, width, ctx.theme.dim);
+            return text::wrapped(notice, width, ctx.theme.info).chain(advice).collect();
         }
         let Some(failure) = self.sending.failure() else { return Vec::new() };
         let message = format!("{} {}", ctx.glyphs.failed, text::clean_body(&placeholders::failure_message(failure)));
@@ -159,8 +191,10 @@ impl<P: SharedScreens, S: AccountFormScreen> Screen<P> for S {
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        if let Some(shared::Message::Account(message)) = P::into_shared(message) {
-            self.finish(request, message, cx);
+        match P::into_shared(message) {
+            Some(shared::Message::Account(Message::Queued(estimate))) => self.form_mut().queued(request, estimate),
+            Some(shared::Message::Account(message)) => self.finish(request, message, cx),
+            _ => {}
         }
     }
 

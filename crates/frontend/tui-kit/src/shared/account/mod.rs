@@ -13,11 +13,14 @@ mod screens;
 mod tokens;
 mod zone;
 
-use lectern_client::{ClientError, ClusterAddress, Reason, Secret};
+use std::time::Duration;
+
+use lectern_client::{Call, ClientError, ClusterAddress, Reason, Secret};
 use lectern_features::account::single_sign_on::PendingSignIn;
 use lectern_features::account::{set_time_zone, single_sign_on};
 use lectern_proto::v1;
 use lectern_session::{Connected, Session};
+use tokio::sync::Notify;
 
 use super::SharedScreens;
 use crate::action::{Action, FORM, Group, ROWS, Scope};
@@ -169,6 +172,8 @@ pub enum Message {
     Connected(Result<(), Failure>),
     /// A browser sign-in has started and is waiting for the user to open the sign-in page.
     BrowserSignInStarted(v1::BeginSingleSignOnResponse),
+    /// A sign-in or activation waits for its turn. Holds the server's estimate of the wait, if it gave one.
+    Queued(Option<Duration>),
     /// The result of signing in.
     SignedIn(Result<SignedIn, Failure>),
     /// A call was refused because the session has ended.
@@ -291,7 +296,7 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
         Effect::SignIn { username, password } => {
             let device_label = session.device_label();
             let request = v1::SignInRequest { username, password: password.expose().into(), device_label };
-            let answer = session.call(request).await.map_err(unknown_as_unreachable);
+            let answer = sign_in(session, request, reply).await.map_err(unknown_as_unreachable);
             Message::SignedIn(complete_sign_in(session, answer).await)
         }
         Effect::BeginInBrowser => {
@@ -308,7 +313,7 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
                 new_password: password.expose().into(),
                 device_label: session.device_label(),
             };
-            Message::SignedIn(complete_sign_in(session, session.call(request).await).await)
+            Message::SignedIn(complete_sign_in(session, sign_in(session, request, reply).await).await)
         }
         Effect::ChangePassword { old, new } => {
             let (old_password, new_password) = (old.expose().into(), new.expose().into());
@@ -338,6 +343,29 @@ async fn connect(session: &Session, address: &str) -> Result<(), ClientError> {
     let Connected { endpoints, trust, .. } = session.connect(&address).await?;
     session.client().redirect(&endpoints, trust)?;
     Ok(())
+}
+
+/// Sends a sign-in or an activation, and tells the screen while it waits for its turn.
+async fn sign_in<P: SharedScreens>(
+    session: &Session,
+    request: impl Call<Response = v1::SignInResponse>,
+    reply: &Reply<P>,
+) -> Result<v1::SignInResponse, ClientError> {
+    let queued = Notify::new();
+    let on_wait = |estimate| {
+        queued.notify_one();
+        reply.send_lossy(P::message(super::Message::Account(Message::Queued(estimate))));
+    };
+
+    // A write outlives its screen. But when its turn comes, the app may have another user or another server.
+    let abandoned = async {
+        queued.notified().await;
+        reply.until_screen_closed().await;
+    };
+    tokio::select! {
+        answer = session.client().sign_in(request, on_wait) => answer,
+        () = abandoned => Err(ClientError::interrupted("you left the queue; enter the same code and password again")),
+    }
 }
 
 /// Starts a browser sign-in, shows the sign-in page and waits for the result. If this machine has no browser, requests

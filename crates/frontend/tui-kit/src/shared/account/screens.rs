@@ -190,7 +190,12 @@ impl<P: SharedScreens> Screen<P> for SignIn {
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        let Some(shared::Message::Account(Message::SignedIn(answer))) = P::into_shared(message) else { return };
+        let answer = match P::into_shared(message) {
+            Some(shared::Message::Account(Message::SignedIn(answer))) => answer,
+            Some(shared::Message::Account(Message::Queued(estimate))) => return self.form.queued(request, estimate),
+            _ => return,
+        };
+
         let bad_credentials = answer.as_ref().is_err_and(|failure| failure.has_reason(Reason::BadCredentials));
         match self.form.sending.finish(request, answer) {
             Some(signed_in) => on_signed_in(signed_in, self.is_reauth, cx),
