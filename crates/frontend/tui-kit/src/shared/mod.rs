@@ -137,6 +137,7 @@ pub fn received<P: SharedScreens>(message: &Message, cx: &mut Cx<'_, P>) {
 fn failed_write(message: &Message) -> Option<(&'static str, &Failure)> {
     Some(match message {
         Message::Discussion(discussion::Message::Changed(Err(failure))) => ("Your text was not sent", failure),
+        Message::Account(account::Message::SignedIn(Err(failure))) => ("Signing in did not finish", failure),
         Message::Account(account::Message::PasswordChanged(Err(failure))) => ("Your password was not changed", failure),
         Message::Account(account::Message::TimeZoneChosen(Err(failure))) => ("Your time zone was not changed", failure),
         Message::Account(account::Message::Joined(Err(failure))) => ("You did not join the course", failure),
