@@ -155,7 +155,13 @@ fn command_index(path: &[&str], commands: &[Entry]) -> String {
     if path.is_empty() {
         return table(["command", "purpose"], commands.iter().map(|command| [link(command), command.meaning.clone()]));
     }
-    format!("\nCommands: {}\n", commands.iter().map(link).collect::<Vec<_>>().join(", "))
+
+    // A subcommand's own help doesn't name its aliases.
+    let with_aliases = |command: &Entry| match command.meaning.find(" [alias") {
+        Some(start) => link(command) + &command.meaning[start..],
+        None => link(command),
+    };
+    format!("\nCommands: {}\n", commands.iter().map(with_aliases).collect::<Vec<_>>().join(", "))
 }
 
 fn argument_table<'a>(arguments: impl IntoIterator<Item = &'a Entry>) -> String {
