@@ -91,6 +91,21 @@ fn digits_focus_panels() {
 }
 
 #[test]
+fn new_grade_is_selected_first() {
+    let mut harness = open(Home::default());
+    let cache = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("the cached home is requested");
+    harness.finish(&cache, vec![Message::LastHome(Some(Box::new(home())))]);
+
+    let mut response = home();
+    let grade = v1::HomeGrade { assignment_slug: "new".into(), title: "Newest".into(), ..response.grades[0].clone() };
+    response.grades.insert(0, grade);
+    harness.answer_query::<HomeData>(Ok(response));
+
+    harness.keys("4");
+    harness.assert_shows("▸ Newest");
+}
+
+#[test]
 fn finder_opens_unread_thread_by_its_title() {
     let mut harness = open_home(&home());
     harness.keys(":");

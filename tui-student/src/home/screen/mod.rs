@@ -124,6 +124,15 @@ impl Default for Home {
     }
 }
 
+/// Replaces the rows of a list that grows at the top. Without the focus, a selection at the top stays there.
+fn set_newest_first<R>(table: &mut Table<R>, rows: Vec<R>, has_focus: bool) {
+    if !has_focus && table.position() == 0 {
+        // An empty table has no selection to keep.
+        table.set_rows(Vec::new());
+    }
+    table.set_rows(rows);
+}
+
 impl Home {
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
         cx.model.stale_home.is_stale = false;
@@ -138,9 +147,10 @@ impl Home {
         self.due.set_rows(task::tasks(&home, cx.model, &self.running_attempts, cx.now_ms));
         let mut unread = home.unread;
         unread.sort_by_key(|item| item.announcement_id.is_empty());
-        self.unread.set_rows(unread);
+        set_newest_first(&mut self.unread, unread, self.focus == Section::Unread);
         // A meeting that doesn't count has the score 0 of 0.
-        self.grades.set_rows(home.grades.into_iter().filter(|it| it.points_possible != 0 || it.score != 0).collect());
+        let grades = home.grades.into_iter().filter(|it| it.points_possible != 0 || it.score != 0).collect();
+        set_newest_first(&mut self.grades, grades, self.focus == Section::Grades);
         if !self.is_shown(self.focus) {
             self.move_focus(1);
         }
