@@ -4,6 +4,7 @@
 use lectern_features::coursework::source::Source;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::files;
 use lectern_tui_kit::operation::Job;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
@@ -134,7 +135,7 @@ impl Screen<Student> for Attempt {
             }
             SAVE_RECEIPT => {
                 let job = Job::query(SaveReceipt(self.assignment_ref.clone(), self.submission.attempt), |path, cx| {
-                    cx.toast(Tone::Good, format!("The receipt is saved as {}.", path.display()));
+                    cx.toast(Tone::Good, format!("The receipt is saved as {}.", files::display(&path)));
                 });
                 cx.start(job.failing("No receipt"));
             }

@@ -13,7 +13,7 @@ use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::{Outcome, Part as _, progress as transfer};
-use lectern_tui_kit::{placeholders, text};
+use lectern_tui_kit::{files, placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
@@ -337,7 +337,7 @@ impl SubmitScreen {
         }
         if let Some(found) = self.scan.value() {
             if let Some(folder) = self.paths.first().filter(|_| found.directory) {
-                lines.push(Line::from(vec![label("folder"), Span::raw(text::clean(&folder.display().to_string()))]));
+                lines.push(Line::from(vec![label("folder"), Span::raw(text::clean(&files::display(folder)))]));
             }
             lines
                 .extend(self.unaccepted.describe().map(|names| Line::styled(format!("left out: {names}"), theme.warn)));
@@ -522,7 +522,7 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
             let assignment_ref = AssignmentRef::new(&submission.course_slug, &submission.assignment_slug);
             (format!("To print the signed receipt: ssh me@HOST receipt show {assignment_ref}"), theme.text)
         }
-        Ok(path) => (format!("The signed receipt is saved as {}", path.display()), theme.text),
+        Ok(path) => (format!("The signed receipt is saved as {}", files::display(path)), theme.text),
         Err(failure) => {
             let why = placeholders::failure_message(failure);
             (

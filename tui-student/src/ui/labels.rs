@@ -7,7 +7,7 @@ use lectern_features::coursework::timed;
 use lectern_features::deadlines::lateness;
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::text;
+use lectern_tui_kit::{files, text};
 use ratatui::style::Style;
 use ratatui::text::Span;
 
@@ -116,7 +116,7 @@ pub fn saved_by(draft: &v1::DraftRevision) -> String {
 
 /// Reports a new working folder.
 pub fn folder_created(folder: &Path) -> String {
-    format!("Your folder is {}.", folder.display())
+    format!("Your folder is {}.", files::display(folder))
 }
 
 /// Returns the style for a due date. Overdue work and work due soon are highlighted, unless `done` is true.

@@ -1,4 +1,4 @@
-//! Lists local directories for the file picker, and expands `~` in paths that the user types.
+//! Lists local directories for the file picker, and converts between `~` and the home directory.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -52,6 +52,16 @@ pub fn expand_tilde(path: &Path) -> PathBuf {
     }
 }
 
+/// Returns a path for the screen, with `~` for the home directory. Windows gets the whole path, because its file
+/// dialogs don't know `~`.
+pub fn display(path: &Path) -> String {
+    let home = lectern_platform::fs::home_dir();
+    match path.strip_prefix(&home) {
+        Ok(relative) if cfg!(unix) && home.parent().is_some() => format!("~/{}", relative.display()),
+        _ => path.display().to_string(),
+    }
+}
+
 /// Returns the start that two names share.
 pub(crate) fn common_prefix<'a>(a: &'a str, b: &str) -> &'a str {
     let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(letter, _)| letter.len_utf8()).sum();
@@ -67,6 +77,15 @@ mod tests {
         let home = lectern_platform::fs::home_dir();
         assert_eq!(expand_tilde(Path::new("~/notes.md")), home.join("notes.md"));
         assert_eq!(expand_tilde(Path::new("~notes.md")), Path::new("~notes.md"));
+    }
+
+    #[test]
+    #[cfg(unix)]
+    fn abbreviates_only_the_home_directory() {
+        let home = lectern_platform::fs::home_dir();
+        let neighbour = format!("{}2/hw1", home.display());
+        assert_eq!(display(&home.join("hw1")), if home.parent().is_some() { "~/hw1" } else { "/hw1" });
+        assert_eq!(display(Path::new(&neighbour)), neighbour);
     }
 
     #[test]

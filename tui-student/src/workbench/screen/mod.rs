@@ -197,7 +197,7 @@ impl Workbench {
     fn start_disabled_reason(&self, model: &Model) -> Option<String> {
         match &self.folder {
             Some(_) if self.lacks_exam_files() => None,
-            Some(folder) => Some(format!("Your folder is {}.", folder.display())),
+            Some(folder) => Some(labels::folder_created(folder)),
             None if guest::is_on() => Some("Folders can't be created over ssh.".into()),
             None => model.assignment(&self.assignment_ref).and_then(labels::no_folder_message),
         }
