@@ -68,6 +68,17 @@ fn leave_out_classmates(demo: &Path) {
     File::create(demo.join("accounts/class/complete")).expect("the folder is writable");
 }
 
+/// The demo's `env` file gives each app its account, even in a shell that was set up for another server.
+fn assert_shell_is_signed_in(demo: &Path) {
+    let line = "source ~/env; lectern-student whoami; lectern-instructor whoami; act admin lectern-instructor whoami";
+    let bash = Launch::new(Path::new("bash"), demo).arg("-ec").arg(line).env("LECTERN_TOKEN", "for another server");
+    let said = RunResult::new(line.into(), bash.command().output().expect("bash starts")).ok().stdout;
+
+    for username in ["(zoe.adelwart)", "(marguerite.lindqvistosei)", "(admin)"] {
+        assert!(said.contains(username), "{said}");
+    }
+}
+
 /// Starting the demo twice gives the same result. The demo survives a killed leader, and stopping it leaves no process
 /// behind.
 #[test]
@@ -86,6 +97,7 @@ fn demo_starts_restarts_and_stops_cleanly() {
     // Simulate a run that was interrupted just after it used the administrator's one-time code.
     std::fs::remove_file(path.join("accounts/admin/active")).expect("the administrator was activated");
     assert_eq!(last_json_line(script("demo", &demo)), first, "a second run prints the same output");
+    assert_shell_is_signed_in(&path);
 
     let pids = || [1, 2, 3].map(|node| std::fs::read(path.join(format!("node{node}/pid"))).expect("the node runs"));
     let before = pids();

@@ -10,7 +10,7 @@ use etcetera::BaseStrategy as _;
 use crate::error::{At as _, Result, fail};
 
 /// Settings that the user may have exported for another cluster.
-const FOREIGN_VARIABLES: [&str; 8] = [
+pub const FOREIGN_VARIABLES: [&str; 8] = [
     "LECTERN_CA",
     "LECTERN_CERT",
     "LECTERN_ENDPOINTS",

@@ -7,6 +7,7 @@ mod account;
 mod class;
 mod live;
 pub mod sample;
+mod shell;
 mod steps;
 mod term;
 mod workers;
@@ -50,6 +51,7 @@ impl<'a> Demo<'a> {
         }
         cluster.start(3, tls)?;
         let demo = Self::new(cluster)?;
+        demo.write_shell_file()?;
         demo.activate_admin()?;
         let sample = Sample::unpack()?;
         if !demo.mark("loaded").exists() {
@@ -130,22 +132,19 @@ impl<'a> Demo<'a> {
         };
         say(format!(
             "
-Try:
-  export LECTERN_ENDPOINTS='{endpoints}' PATH={bin}:$PATH
-  lectern-student sign-in {STUDENT}
+Try this in bash or zsh. The first line signs the apps in, for that shell only:
+  {source}
   lectern-student next
   lectern-student {show_result}
   lectern-student ask {COURSE} 'What is this course about?' --tutor
+  lectern-instructor submission list {COURSE}/hw1
   lectern-monitor watch
-If you also use another server, keep its sign-in: give the demo a profile before you sign in.
-  lectern-student --profile demo connect {first}
 
 In the demo's apps, K kills the leader, and < and > switch between student, instructor and monitor.
 To open them: {open}
 To give the tutor a language model: {tutor}
 To stop the demo: {stop}",
-            bin = shell_words::quote(&installation.bin.to_string_lossy()),
-            first = self.endpoints[0],
+            source = self.source_line(),
             tutor = hint("--tutor"),
             open = hint(""),
             stop = hint("--stop"),
