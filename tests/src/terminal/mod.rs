@@ -4,6 +4,7 @@
 
 mod keys;
 mod modes;
+mod picture;
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;

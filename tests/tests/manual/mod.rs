@@ -3,6 +3,7 @@
 mod advertised;
 mod help;
 mod reference;
+mod tour;
 mod transcript;
 mod tutorials;
 

@@ -3,23 +3,23 @@
 use std::fs;
 use std::net::{SocketAddr, TcpListener};
 use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
 use std::process::{Command, Stdio};
 
-use lectern_tests::program::{bin, bin_dir, script};
+use lectern_tests::program::{bin, script};
 use lectern_tests::wait::{self, TIMEOUT};
-use lectern_tests::{RunResult, skip};
+use lectern_tests::{Launch, RunResult, skip};
 use tempfile::TempDir;
 
 use super::transcript::{Example, Step, steps};
-use super::{advertised, read, repository};
+use super::{advertised, read, repository, tour};
 
-/// Runs the command in `$1` with the variables, functions, aliases and folder that the previous command left.
+/// Runs the command in `$1` with the variables, functions and folder that the previous command left.
 const SHELL: &str = r#"
 exec 2>&1
-shopt -s expand_aliases
 . ~/.session
 eval "$1" || exit
-{ export -p; declare -f; alias; printf 'cd %q\n' "$PWD"; } > ~/.session
+{ export -p; declare -f; printf 'cd %q\n' "$PWD"; } > ~/.session
 "#;
 
 /// The demo's runner has a low priority, and would starve beside other tests. This restarts it with the normal one.
@@ -42,31 +42,32 @@ impl Reader {
         let home = tempfile::tempdir().expect("a temporary folder");
         fs::write(home.path().join(".session"), "cd\n").expect("the home is writable");
         fs::create_dir(home.path().join("scripts")).expect("the home is writable");
-        for (name, options) in [("demo", "--dir ~/data/run/demo"), ("cluster", "")] {
-            let path = home.path().join("scripts").join(name);
-            let wrapper = format!("#!/bin/sh\nexec \"$SCRIPTS/{name}\" \"$@\" {options}\n");
-            fs::write(&path, wrapper).expect("the home is writable");
-            fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("the script exists");
-        }
+        let path = home.path().join("scripts/demo");
+        let wrapper = "#!/bin/sh\nexec \"$SCRIPTS/demo\" \"$@\" --dir ~/data/run/demo\n";
+        fs::write(&path, wrapper).expect("the home is writable");
+        fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("the script exists");
+
         let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
         let ollama = listener.local_addr().expect("the listener has an address");
         std::thread::spawn(move || listener.incoming().for_each(drop));
         Self { home, ollama }
     }
 
-    fn run(&self, line: &str, arguments: &[&str]) -> RunResult {
-        let programs = bin_dir();
-        let mut bash = Command::new("bash");
-        bash.args(["-c", SHELL, "bash", line])
-            .args(arguments)
-            .env_clear()
-            .env("HOME", self.home.path())
-            .env("PATH", format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default()))
+    /// Prepares to run bash with the reader's environment.
+    fn bash(&self) -> Launch {
+        let mut launch = Launch::new(Path::new("bash"), self.home.path())
             .env("OLLAMA_HOST", self.ollama.to_string())
             .env("SCRIPTS", repository("scripts"))
-            .envs(script("demo").get_envs().filter_map(|(name, value)| Some((name, value?))))
-            .envs([("TZ", "Europe/Berlin"), ("LANG", "C.UTF-8")])
-            .stdin(Stdio::null());
+            .env("TZ", "Europe/Berlin");
+        for (name, value) in script("demo").get_envs() {
+            launch = launch.env(&name.to_string_lossy(), value.unwrap_or_default());
+        }
+        launch
+    }
+
+    fn run(&self, line: &str, arguments: &[&str]) -> RunResult {
+        let mut bash = self.bash().command();
+        bash.args(["-c", SHELL, "bash", line]).args(arguments).stdin(Stdio::null());
         RunResult::new(line.to_owned(), bash.output().expect("bash starts"))
     }
 
@@ -104,7 +105,7 @@ fn tutorials_show_real_output() {
     }
     let reader = Reader::new();
     let mut differences = 0;
-    for page in ["demo", "tour", "first-course", "first-tests", "break-the-cluster"] {
+    for page in ["demo", "first-course", "first-tests", "break-the-cluster"] {
         let steps = steps(&read(&format!("docs/start/{page}.md")));
         assert!(!steps.is_empty(), "{page}.md has no commands");
         for step in steps {
@@ -123,8 +124,8 @@ fn tutorials_show_real_output() {
         }
         if page == "demo" {
             reader.run(RESTART_RUNNER, &[]).ok();
-        }
-        if page == "tour" {
+            // Without `--switch`, the demo would start its runner again.
+            tour::follow(&read("docs/start/tour.md"), reader.bash().arg("scripts/demo").arg("--switch"));
             reader.assert_tutor_answers();
         }
     }
