@@ -42,7 +42,7 @@ fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
     class.assignment("unpublished", &["--due", "+5h", "--published", "false"]);
     class.assignment(
         "final",
-        &["--exam", "--time-limit", "1h", "--opens", "+8h", "--closes", "+10h", "--published", "false"],
+        &["--exam", "--time-limit", "1h", "--opens", "+30h", "--closes", "+32h", "--published", "false"],
     );
     let calendar = class.cluster.path("mine.ics");
     let file = calendar.to_str().expect("UTF-8");
@@ -61,8 +61,10 @@ fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
 
     // Select the outage by its start time, because a second outage may have been recorded by now.
     let extend = format!("outage extend cs101 --began {began} --extra 2h --reach 24h --reason 'the leader died'");
+    let wider = class.instructor.run_line(&format!("outage extend cs101 --began {began} --reach 48h --dry-run"));
+    assert!(wider.stderr.contains("open after the outage: final."), "{}", wider.stderr);
     let preview = class.instructor.run_line(&format!("{extend} --dry-run"));
-    assert!(preview.stderr.contains("keep their dates: final."), "{}", preview.stderr);
+    assert!(!preview.stderr.contains("open after the outage"), "{}", preview.stderr);
     let planned = preview.json();
     assert_eq!((&planned["changed"], planned["moved"].as_array().map(Vec::len)), (&false.into(), Some(2)), "{planned}");
     let done = class.instructor.run_line(&format!("{extend} --yes")).json();

@@ -36,8 +36,7 @@ pub enum OutageCommand {
     List,
     /// Extend the course dates that an outage affected, for all students.
     ///
-    /// Running the command twice doesn't move the dates again. An exam or a sitting that opens after the outage keeps
-    /// its dates.
+    /// Running the command twice doesn't move the dates again.
     Extend {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -62,8 +62,8 @@ async fn extend(
         extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
     };
     let plan = Plan(extension.clone()).run(session).await?;
-    if let Some(note) = &plan.kept_exams {
-        output::note(note);
+    if let Some(warning) = &plan.exam_warning {
+        output::note(&format!("warning: {warning}"));
     }
     let request = super::extend(&extension, &plan, reason);
     if !plan.moved.is_empty() {

@@ -1,31 +1,34 @@
-//! Names the exams that an extension leaves alone, because they open only after the outage.
+//! Warns about exams that open only after the outage. Nobody has lost any of their time, and a longer sitting lets
+//! questions spread.
 
 use lectern_features::quizzes::quiz::is_quiz;
-use lectern_proto::{Release, v1};
+use lectern_proto::v1;
 use lectern_session::{Result, Session};
 
-/// Returns a sentence about the exams whose dates are within the extension's reach, but stay.
-pub(super) async fn note(
-    extension: &v1::OutageExtension,
-    ended_at_ms: i64,
+/// Names the later exams that a plan would keep open for longer.
+pub(super) async fn warning(
+    course: &str,
+    plan: &v1::PlanOutageExtensionResponse,
     session: &Session,
 ) -> Result<Option<String>> {
-    if !session.supports(Release::V0_7).await? {
-        return Ok(None);
-    }
-    let reach_ends_ms = ended_at_ms + i64::from(extension.reach_seconds) * 1000;
-    let request = v1::ListAssignmentsRequest { course: extension.course.clone(), ..Default::default() };
+    let ended_at_ms = plan.outage.unwrap_or_default().ended_at_ms;
+    let request = v1::ListAssignmentsRequest { course: course.into(), ..Default::default() };
 
     let mut slugs = Vec::new();
     for assignment in session.list(request).await? {
         let Some(settings) = &assignment.settings else { continue };
         let opens_later = settings.unlock_at_ms.is_some_and(|at_ms| at_ms > ended_at_ms);
-        let is_in_reach = settings.due_at_ms.or(settings.lock_at_ms).is_some_and(|at_ms| at_ms <= reach_ends_ms);
-        if opens_later && is_in_reach && (settings.exam || is_exam_quiz(&assignment, session).await?) {
+        let moves = plan.moved.iter().any(|dates| dates.assignment_slug == assignment.slug);
+        if opens_later && moves && (settings.exam || is_exam_quiz(&assignment, session).await?) {
             slugs.push(assignment.slug);
         }
     }
-    Ok((!slugs.is_empty()).then(|| format!("Exams that open after the outage keep their dates: {}.", slugs.join(", "))))
+
+    if slugs.is_empty() {
+        return Ok(None);
+    }
+    let exams = slugs.join(", ");
+    Ok(Some(format!("This also extends exams that open after the outage: {exams}. A shorter reach leaves them out.")))
 }
 
 async fn is_exam_quiz(assignment: &v1::Assignment, session: &Session) -> Result<bool> {

@@ -94,8 +94,8 @@ pub struct Plan(pub v1::OutageExtension);
 pub struct PlannedMoves {
     moved: Vec<v1::MovedDates>,
     digest: String,
-    /// A sentence about the exams that don't move.
-    kept_exams: Option<String>,
+    /// Names the exams that would move although they hadn't opened.
+    exam_warning: Option<String>,
 }
 
 impl Query for Plan {
@@ -113,8 +113,8 @@ impl Query for Plan {
 
         let request = v1::PlanOutageExtensionRequest { extension: Some(self.0.clone()), skip_brief: false };
         let plan = session.call(request).await?;
-        let kept_exams = later_exams::note(&self.0, plan.outage.unwrap_or_default().ended_at_ms, session).await?;
-        Ok(PlannedMoves { moved: plan.moved, digest: plan.digest, kept_exams })
+        let exam_warning = later_exams::warning(&self.0.course, &plan, session).await?;
+        Ok(PlannedMoves { moved: plan.moved, digest: plan.digest, exam_warning })
     }
 }
 

@@ -253,7 +253,7 @@ impl Screen<Instructor> for ExtendScreen {
         let more = format!("{} more for {reach}", span(self.extension.extra_seconds));
         let more = text::wrapped(&more, inner.width, theme.title);
         let mut lines: Vec<_> = more.chain(text::wrapped(&times, inner.width, theme.dim)).collect();
-        if let Some(note) = self.list.value().and_then(|plan| plan.kept_exams.as_deref()) {
+        if let Some(note) = self.list.value().and_then(|plan| plan.exam_warning.as_deref()) {
             lines.extend(text::wrapped(note, inner.width, theme.warn));
         }
         let below = canvas.header(inner, lines);

@@ -21,7 +21,6 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::assignment;
-use crate::records::quizzes::quiz;
 use crate::requests::coursework::assignments;
 use crate::requests::deadlines::extensions;
 use crate::rules::audit;
@@ -32,7 +31,7 @@ use crate::store::phrases::{audit_messages, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
 use period::Period;
 
 /// The maximum extra time for one outage (four weeks).
@@ -193,10 +192,6 @@ impl Plan {
     }
 
     fn add_assignment(&mut self, store: &dyn Store, window: &Window, assignment: &AssignmentRecord) -> Result<()> {
-        if window.precedes_exam(store, assignment, None)? {
-            return Ok(());
-        }
-
         let own = Dates::of_assignment(assignment);
         let history = self.load_history(store, assignment, NO_ID)?;
         if let Some((history, summary)) = window.move_dates(store, history, own, own, false)? {
@@ -221,9 +216,6 @@ impl Plan {
         paging::each(store, tables::Overrides, prefix, override_count, |it| {
             let settings = it.settings.unwrap_or_default();
             if settings.excused || !is_still_applicable(store, &it)? {
-                return Ok(());
-            }
-            if window.precedes_exam(store, assignment, settings.unlock)? {
                 return Ok(());
             }
             let target_id = if it.user_id.is_empty() { &it.section_id } else { &it.user_id };
@@ -271,23 +263,6 @@ impl Plan {
 }
 
 impl Window {
-    /// Returns true if the assignment is an exam that opens only after the outage. Nobody has lost any of its time, and
-    /// a longer sitting would let questions spread. `own_opening` is that of a student or section.
-    fn precedes_exam(
-        &self,
-        store: &dyn Store,
-        assignment: &AssignmentRecord,
-        own_opening: Option<OverriddenDate>,
-    ) -> StoreResult<bool> {
-        let Some(settings) = &assignment.settings else { return Ok(false) };
-        let opens_at_ms = own_opening.map_or(settings.unlock_at_ms, |date| date.at_ms);
-        if opens_at_ms.is_none_or(|at_ms| at_ms <= self.period.outage.ended_at_ms) || store.is_below(levels::V0_7)? {
-            return Ok(false);
-        }
-
-        Ok(settings.exam || quiz::read(store, assignment)?.and_then(|it| it.settings).is_some_and(|it| it.exam))
-    }
-
     /// Computes the new values of the `own` dates, and the history record to store. Returns `None` if neither date
     /// moves.
     ///

@@ -251,28 +251,3 @@ fn rejects_invalid_periods() {
     }
     assert_eq!(extend(&mut class, "tom", stated(noon, 0, 1), "").unwrap_err(), "WRONG_ROLE");
 }
-
-#[test]
-fn exam_that_opens_later_keeps_its_dates() {
-    let (mut class, noon) = class();
-    let at = |hours: i64| Some(noon + hours * HOUR_MS);
-    for (slug, opens, is_exam) in [("running", 1, true), ("tomorrow", 20, true), ("lab", 20, false)] {
-        class.assignment(slug, 10, |it| {
-            it.unlock_at_ms = at(opens);
-            it.due_at_ms = at(21);
-            it.lock_at_ms = at(21);
-            it.time_limit_seconds = HOUR;
-            it.exam = is_exam;
-            it.submission_types = vec![v1::SubmissionType::Files.into()];
-        });
-    }
-    let date = |hours| Some(OverriddenDate { at_ms: at(hours) });
-    let early = OverrideSettings { unlock: date(1), due: date(3), lock: date(3), ..OverrideSettings::default() };
-    class.set_override("tomorrow", "ada", early);
-
-    let done = extend(&mut class, "ines", extension(noon, 24, 1), "").unwrap();
-
-    let mut slugs: Vec<_> = done.iter().map(|it| (it.assignment_slug.as_str(), it.student.is_some())).collect();
-    slugs.sort_unstable();
-    assert_eq!(slugs, [("hw1", false), ("hw2", false), ("lab", false), ("running", false), ("tomorrow", true)]);
-}
