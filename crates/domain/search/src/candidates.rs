@@ -1,6 +1,7 @@
 //! Ranks the passages that match a question, either by keyword score alone or combined with semantic similarity.
 
 use crate::fit::Fit;
+use crate::lookup::Lookup;
 use crate::passage::Passage;
 use crate::rank;
 use crate::sentences::sentences;
@@ -99,10 +100,17 @@ impl Candidates {
     /// Returns true if the words of a candidate show that it very likely answers the question.
     fn is_answer(&self, passage: &Passage) -> bool {
         let rated = || self.passages.iter().zip(&self.fits);
-        let rivals = rated().filter(|(it, _)| it.material != passage.material || it.section != passage.section);
-        let runner_up = rivals.map(|(_, fit)| fit.score).fold(0.0, f32::max);
+        let rivals = || rated().filter(|(it, _)| it.material != passage.material || it.section != passage.section);
+        let runner_up = rivals().map(|(_, fit)| fit.score).fold(0.0, f32::max);
         let own = rated().find(|(it, _)| it.material == passage.material && it.ordinal == passage.ordinal);
-        own.is_some_and(|(_, fit)| fit.is_answer(fit.score - runner_up))
+        let Some((_, fit)) = own else { return false };
+        if fit.is_answer(fit.score - runner_up) {
+            return true;
+        }
+
+        // The only section that talks about a term needs no lead.
+        let Some(term) = Lookup::parse(&self.question) else { return false };
+        !fit.is_unrelated() && term.is_explained_in(passage) && !rivals().any(|(it, _)| term.is_mentioned_in(it))
     }
 
     /// Returns true if the first passage of [`Candidates::rank_with_similarity`] very likely answers the question.
@@ -218,6 +226,21 @@ mod tests {
         };
         assert!(is_sure("We have labs.", 1.0));
         assert!(!is_sure("We like seminars.", 7.0));
+    }
+
+    #[test]
+    fn only_explanation_of_a_term_needs_no_lead() {
+        let is_sure = |question: &str, text: &str, rival: &str| {
+            let passages = vec![passage(0, 9.0, text), passage(1, 9.0, rival)];
+            Candidates::new(question, passages, Subject::of(question)).is_sure_by_keywords()
+        };
+        let code = "```\nx\n\nif a:\n  b\nelif c:\n  d\n```";
+        assert!(is_sure("what does elif mean?", "`elif` adds a case.", code));
+        assert!(!is_sure("what does elif mean?", "`elif` adds a case.", "Put `elif` after `if`."));
+        assert!(!is_sure("what does elif mean?", "Next week we will finally meet `elif`.", code));
+
+        let row = "| a fence-post error |";
+        assert!(is_sure("What is a fence-post error?", "Hence the name *fence-post error*.", row));
     }
 
     #[test]

@@ -37,6 +37,8 @@ const SUBJECT_LEAD: f32 = 0.1;
 const NAMING_FOCUS: f32 = 0.5;
 /// In a question with at most this many terms, each of them is part of the subject. A longer one has background too.
 const SHORT_QUESTION_TERMS: usize = 3;
+/// The stems that come before a term where it is introduced.
+pub(crate) const NAMING: [&str; 6] = [" is call", " are call", " this is", " known as", " the name", " the term"];
 
 /// How well one passage fits a question.
 #[derive(Clone, Copy, Debug, Default)]
@@ -181,7 +183,6 @@ fn focus(subject: &Subject, title: &str) -> f32 {
 /// Returns 1 if a sentence defines the term, less if one makes a statement about it, and otherwise 0.
 fn definition(word: &SubjectWord, units: &[Unit]) -> f32 {
     // All of these are stems.
-    const NAMING: [&str; 6] = [" is call", " are call", " this is", " known as", " the name", " the term"];
     const KINDS: [&str; 6] = ["function", "statement", "oper", "keyword", "method", "sign"];
     const COPULAS: [&str; 5] = ["is a ", "is an ", "is the ", "mean ", "refer "];
 

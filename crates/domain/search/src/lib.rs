@@ -26,6 +26,7 @@ mod fence;
 mod files;
 mod fit;
 mod index;
+mod lookup;
 mod material;
 mod merging;
 mod passage;
