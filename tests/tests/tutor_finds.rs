@@ -95,11 +95,15 @@ fn chosen_section_becomes_the_source() {
     let offer = ask(&class.student, "how do I put text in a file");
     let second = offer["body"].as_str().and_then(|it| it.split_once("\n2. **")?.1.split('*').next());
     let sentence = format!("Then ask the {}.", second.expect("a numbered list"));
+    let is_unanswered =
+        || class.instructor.run(&["tutor", "stuck", "cs101"]).ok().stdout.contains("put text in a file");
+    assert!(is_unanswered());
 
     let reply = class.student.run(&["ask", "cs101", "the second one", "--tutor", "--thread", "1"]).ok();
     let done = events(&reply).pop().expect("an answer");
     assert!(done["body"].to_string().contains(&sentence), "{done}");
     assert!(tutored.fake().requests()[1].to_string().contains(&sentence));
+    assert!(!is_unanswered());
 }
 
 /// Even without a language model, the tutor adapts the length of its answers to the student's posted grades. It also

@@ -84,6 +84,7 @@ fn read_chats(view: &View<'_>, access: &CourseAccess, since_ms: i64) -> Result<C
         let needs_staff = thread.asked_of() == AskedOf::Tutor && thread.state() != ThreadState::Resolved;
         let messages =
             view.store.records(tables::ThreadMessages, &*thread.thread_id, None, Order::Descending, MAX_MESSAGES)?;
+        let mut quoted_later = BTreeSet::<String>::new();
         for ((_, answer), (_, question)) in messages.iter().zip(messages.iter().skip(1)) {
             if answer.created_at_ms < since_ms {
                 break;
@@ -91,7 +92,13 @@ fn read_chats(view: &View<'_>, access: &CourseAccess, since_ms: i64) -> Result<C
             if let Some(tutor) = answer.tutor.as_ref().filter(|it| !it.topic.is_empty()) {
                 chats.askers.entry(tutor.topic.clone()).or_default().insert(thread.author_user_id.clone());
             }
-            if needs_staff && lacks_source(answer) && chats.unanswered.len() < MAX_ENTRIES {
+
+            // A student who went on to one of the offered sections has an answer.
+            let citations = || answer.tutor.iter().flat_map(|it| &it.citations);
+            let was_chosen = citations().any(|it| quoted_later.contains(&it.hash));
+            quoted_later.extend(citations().filter(|it| it.verified).map(|it| it.hash.clone()));
+
+            if needs_staff && lacks_source(answer) && !was_chosen && chats.unanswered.len() < MAX_ENTRIES {
                 let line = question.body.trim().lines().next().unwrap_or_default();
                 let text = line[..line.floor_char_boundary(MAX_QUESTION_BYTES)].into();
                 chats.unanswered.push(v1::UnansweredQuestion { thread: Some(to_proto(view, access, &thread)?), text });
