@@ -133,6 +133,9 @@ impl Outline {
         let is_prose = |it: &&Unit| !it.is_code && !it.text.starts_with(['|', '<', '#', ':', '{', '!']);
         let best = self.units.iter().filter(is_prose).rev().max_by(|a, b| score(&a.text).total_cmp(&score(&b.text)));
         let sentence = best.map_or("", |it| it.text.trim_start_matches(['-', '>', ' ']));
+        // A list item's number would look like that of an offered section.
+        let item = sentence.split_once(". ").filter(|(number, _)| number.parse::<u8>().is_ok());
+        let sentence = item.map_or(sentence, |(_, text)| text);
 
         let (start, is_whole) = truncate(sentence, max_bytes);
         let start = if is_whole { start } else { start.rsplit_once(' ').map_or(start, |(words, _)| words) };

@@ -6,9 +6,9 @@ use lectern_client::v1;
 
 const LEAD: &str = "These sections come closest:";
 const INVITATION: &str = "Reply with a number to read one. If none fits, rephrase or ask a person.";
-const ORDINALS: [[&str; 2]; 3] = [["first", "1st"], ["second", "2nd"], ["third", "3rd"]];
+const ORDINALS: [[&str; 3]; 3] = [["first", "1st", "one"], ["second", "2nd", "two"], ["third", "3rd", "three"]];
 /// The words that may surround the number.
-const FILLERS: &str = "and explain me no now number ok one open option please read section show the";
+const FILLERS: &str = "and explain me no now number ok open option please read section show the";
 
 /// A student's reply to an offer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,8 +64,10 @@ fn parse_number(message: &str, last: usize) -> Option<usize> {
     let words = message.split_whitespace().map(|word| word.trim_matches(['#', '(', ')', '.', ',', '!', '?']));
     let words: Vec<&str> = words.filter(|word| !FILLERS.split(' ').any(|filler| filler == *word)).collect();
     match words[..] {
-        ["last"] => Some(last),
-        [word] => word.parse().ok().or_else(|| ORDINALS.iter().position(|it| it.contains(&word)).map(|at| at + 1)),
+        ["last"] | ["last", "one"] => Some(last),
+        [word] | [word, "one"] => {
+            word.parse().ok().or_else(|| ORDINALS.iter().position(|it| it.contains(&word)).map(|at| at + 1))
+        }
         _ => None,
     }
 }
@@ -89,12 +91,13 @@ mod tests {
 
     #[test]
     fn number_chooses_a_section() {
-        for reply in ["2", "#2.", "The second one, please", "last"] {
+        for reply in ["2", "#2.", "The second one, please", "last", "number two"] {
             assert_eq!(pick(&[reply]), Some(Pick::Section("b".into())), "{reply}");
         }
         for reply in ["0", "3"] {
             assert_eq!(pick(&[reply]), Some(Pick::OutOfRange(2)));
         }
+        assert_eq!(pick(&["one"]), Some(Pick::Section("a".into())));
         assert_eq!(pick(&["is 2 a float"]), None);
     }
 
