@@ -104,6 +104,9 @@ fn by_relevance(facts: &[Fact<'_>], focus: usize) -> Vec<usize> {
     let is_sharing = |at: &usize| facts[*at].steps.iter().any(|step| !step.shared.is_empty());
     let sharing = latest_first.iter().copied().find(is_sharing).filter(|at| !order.contains(at));
     order.extend(sharing);
+    // The mistake is usually where the sharing began.
+    let origin = (0..facts.len()).find(is_sharing).filter(|at| !order.contains(at));
+    order.extend(origin);
 
     // Any condition may have decided the result, and the test's call has the input.
     let mut names: BTreeSet<&str> = BTreeSet::new();

@@ -109,6 +109,19 @@ fn summary_keeps_a_rare_branch_and_its_change() {
 }
 
 #[test]
+fn summary_names_the_line_where_sharing_began() {
+    let files = [SourceFile { name: "a.py".into(), text: "rows = [[0]] * 2\ngrid[0][0] = 7\nprint(grid)".into() }];
+    let shares = |number, name: &str| Step {
+        shared: vec![vec![format!("{name}[0]"), format!("{name}[1]")]],
+        ..assigns(number, name, 7)
+    };
+    let trace = Trace { focus: 3, ..program([shares(1, "rows"), shares(2, "grid"), prints(3, "7\n")]) };
+
+    let summary = summary(&trace, &files, "");
+    assert!(summary.contains("line 1: rows[0] and rows[1] are the same object"), "{summary}");
+}
+
+#[test]
 fn values_replace_guessed_lines() {
     let files = [SourceFile { name: "a.py".into(), text: "x = 3 + 4\nprint(x)".into() }];
     let trace = Trace { focus: 2, ..program([assigns(1, "x", 7), prints(2, "7\n")]) };
