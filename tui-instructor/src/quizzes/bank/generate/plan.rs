@@ -62,6 +62,10 @@ impl Query for Plan {
             steps.extend(passages.into_iter().map(Input::Prose).map(step));
         }
 
+        if !steps.iter().any(|step| matches!(step.input, Input::Examples(_))) {
+            notes.push("Found no Python examples. Code in PDFs isn't read.".into());
+        }
+
         // The examples take seconds, and a model may take an hour.
         steps.sort_by_key(|step| matches!(step.input, Input::Prose(_)));
         Ok(Progress::new(steps, known, notes))

@@ -68,6 +68,18 @@ impl Progress {
         }
     }
 
+    /// Says how many drafts a finished run saved, and why it saved no more.
+    pub fn summary(&self) -> String {
+        let mut sentences = vec![self.status()];
+        let skipped: Vec<String> =
+            self.skipped.iter().map(|(reason, times)| format!("{} ({times})", reason.label())).collect();
+        if !skipped.is_empty() {
+            sentences.push(format!("Skipped: {}.", skipped.join("; ")));
+        }
+        sentences.extend(self.notes.iter().cloned());
+        sentences.join(" ")
+    }
+
     /// Says what is being done, or at the end how many drafts were saved.
     pub fn status(&self) -> String {
         let Some(step) = self.steps.front() else {

@@ -68,7 +68,10 @@ impl PracticeDraftsScreen {
         };
         let question = Confirm {
             question: format!("Approve and release {}?", lectern_text::count(numbers.len(), "draft", "drafts")),
-            consequence: format!("{warning}Students can practise them at once. Quizzes' pools stay as they are."),
+            consequence: format!(
+                "{warning}Students of {} can practise them at once. Quizzes' pools stay as they are.",
+                self.course
+            ),
             yes: "release".into(),
         };
 
@@ -98,7 +101,7 @@ impl PracticeDraftsScreen {
             }
             Some(progress) => match &progress.problem {
                 Some(problem) => (format!("Not finished. {problem}. {}", progress.status()), ctx.theme.warn),
-                None => (format!("{} {}", progress.status(), progress.notes.join(" ")), ctx.theme.text),
+                None => (progress.summary(), ctx.theme.text),
             },
         };
         text::wrapped(&text::clean(&status), width, style).collect()

@@ -5,7 +5,7 @@ use lectern_proto::v1;
 use proptest::prelude::*;
 
 use super::progress::Progress;
-use super::{Input, Origin, Outcome, Step, plan, prose};
+use super::{Input, Origin, Outcome, Skip, Step, plan, prose};
 
 fn split(text: &str) -> Vec<(Origin, Section)> {
     let material = v1::Material { kind: v1::MaterialKind::Markdown.into(), ..Default::default() };
@@ -54,6 +54,13 @@ fn only_losing_the_model_is_a_problem() {
     assert_eq!(lost.status(), "[2/3] Loops: asking the model for difficulty 3");
     lost.fail("NO_MODEL", "no answer");
     assert_eq!(lost.problem.as_deref(), Some("Loops: no answer"));
+}
+
+#[test]
+fn summary_says_why_nothing_was_drafted() {
+    let mut progress = Progress::default();
+    progress.finish(Outcome { skipped: vec![Skip::Silent, Skip::Known, Skip::Known], ..Outcome::default() });
+    assert_eq!(progress.summary(), "No new drafts. Skipped: already drafted (2); prints nothing (1).");
 }
 
 proptest! {
