@@ -34,6 +34,21 @@ fn run_gives_the_key_difficulty_and_steps() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
+fn common_styles_of_notes_are_read() {
+    let made = questions(&[
+        "sum = 4",
+        "print(sum + 3)",
+        "print(sum([4, 5]))",
+        "# A session\n>>> 7 // 2\n3",
+        "%matplotlib inline\nprint(3 * 'ab')",
+        "'a b'.split()\n'a'.upper()",
+    ]);
+    let outputs: Vec<&str> = made.iter().filter_map(|it| it["output"].as_str()).collect();
+    assert_eq!(outputs, ["7", "9", "3", "ababab", "['a', 'b']\nA"]);
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
 fn unsuitable_examples_are_skipped() {
     let cases = [
         ("print(input())", "outside"),

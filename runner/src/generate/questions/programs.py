@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import builtins
 import io
+import re
 import symtable
 import textwrap
 import tokenize
@@ -14,6 +15,8 @@ DEFINITIONS = (ast.FunctionDef, ast.ClassDef)
 # Calls that are made for their effect, so a notebook shows no value for them.
 PROCEDURES = {"print", "pprint", "append", "extend", "insert", "remove", "sort", "reverse", "clear", "update", "add"}
 MAX_HISTORY = 200
+# The comments and notebook settings before an example's code.
+PREAMBLE = re.compile(r"\A(?:(?:#|%matplotlib|%load_ext|%autoreload|%config).*\n+)+")
 
 
 class Statement:
@@ -31,6 +34,10 @@ class Statement:
             self.reads -= self.binds
         if isinstance(self.node, DEFINITIONS):
             return
+
+        # Notes often use a built-in's name, such as `sum`, for a variable.
+        called = set(map(called_name, ast.walk(self.node)))
+        self.reads |= (names(self.node) & set(dir(builtins))) - called - self.binds
 
         for node in ast.walk(self.node):
             if isinstance(node, ast.AugAssign):
@@ -61,6 +68,13 @@ def called_name(node: ast.AST) -> str:
     return str(getattr(function, "id", getattr(function, "attr", "")))
 
 
+def is_literal_method(node: ast.AST) -> bool:
+    """A call like `"a b".split()` has no effect, so it is there for its value."""
+    if not isinstance(node, ast.Call) or not isinstance(node.func, ast.Attribute):
+        return False
+    return isinstance(node.func.value, ast.Constant)
+
+
 def without_comments(code: str) -> str:
     """Comments often state the output."""
     lines = code.split("\n")
@@ -85,7 +99,7 @@ def split(code: str, shows_value: bool) -> list[Statement]:
             if isinstance(node.value, ast.Constant):
                 continue
             is_shown = not isinstance(node.value, ast.Call) or (shows_value and node is body[-1])
-            if is_shown and called_name(node.value) not in PROCEDURES:
+            if (is_shown or is_literal_method(node.value)) and called_name(node.value) not in PROCEDURES:
                 text = f"print({text})"
         statements.append(Statement(text))
     return statements
@@ -93,7 +107,7 @@ def split(code: str, shows_value: bool) -> list[Statement]:
 
 def parse(example: str, shows_value: bool) -> list[Statement]:
     """Reads a script or an interactive session. Returns nothing if it isn't Python."""
-    example = textwrap.dedent(example).strip()
+    example = PREAMBLE.sub("", textwrap.dedent(example).strip())
     try:
         if not example.startswith(">>>"):
             return split(example, shows_value)
