@@ -139,7 +139,7 @@ pub struct Diagnosis {
     pub explanation: String,
     /// The lines to look at, the most likely first.
     pub lines: Vec<CodeLine>,
-    /// Whether a rule has recognised a typical mistake in the first of those lines.
+    /// Whether a rule has recognised a typical mistake in the first of those lines, or the trace confirms that line.
     pub has_suspect: bool,
     /// The lines and values that led to the result, from [`trace::summary()`]. Empty without a trace.
     pub trace: String,
@@ -166,8 +166,19 @@ impl Diagnosis {
 
 /// Explains why a test failed, with the values of its trace if it has one.
 pub fn diagnose_run(output: &str, files: &[SourceFile], trace: Option<&Trace>) -> Diagnosis {
-    let trace = trace.map(|trace| trace::summary(trace, files, output)).unwrap_or_default();
-    Diagnosis { trace, ..diagnose(output, files) }
+    let mut diagnosis = diagnose(output, files);
+    if let Some(trace) = trace {
+        diagnosis.trace = trace::summary(trace, files, output);
+        diagnosis.has_suspect |=
+            diagnosis.cause == Cause::Value && diagnosis.lines.first().is_some_and(|it| calculates_output(it, trace));
+    }
+    diagnosis
+}
+
+/// Returns true if the trace shows that this line both calculated and printed the wrong output.
+fn calculates_output(line: &CodeLine, trace: &Trace) -> bool {
+    let Some(step) = trace.steps.get(trace.focus) else { return false };
+    !step.parts.is_empty() && step.line == line.number && trace.files.get(step.file) == Some(&line.file)
 }
 
 /// Explains why a test with this output failed.

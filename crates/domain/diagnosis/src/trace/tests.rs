@@ -133,6 +133,16 @@ fn values_replace_guessed_lines() {
 }
 
 #[test]
+fn line_that_the_trace_confirms_is_shown() {
+    let files = [SourceFile { name: "a.py".into(), text: "n = int(input())\nprint(n * 2)".into() }];
+    let doubles = Step { parts: vec![("n * 2".into(), "24".into())], ..prints(2, "24\n") };
+    let trace = Trace { focus: 2, ..program([assigns(1, "n", 12), doubles]) };
+
+    let shown = crate::diagnose_run("Expected:\n144\nActual:\n24", &files, Some(&trace)).to_string();
+    assert!(shown.contains("a.py:2  print(n * 2)") && !shown.contains("a.py:1"), "{shown}");
+}
+
+#[test]
 fn bad_json_names_its_reason() {
     assert_eq!(Trace::parse(""), Err(NoTrace::OldRunner));
     assert_eq!(Trace::parse(&NoTrace::Script.to_json()), Err(NoTrace::Script));
