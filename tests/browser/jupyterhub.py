@@ -1,17 +1,26 @@
 """JupyterHub with the shipped configuration."""
 
+import shutil
+from pathlib import Path
+
 from .course import STARTER
-from .machine import Machine, is_listening, require, wait_until
+from .machine import Machine, is_listening, require, run, wait_until
 from .options import REPOSITORY
 from .tab import Tab
 
 PORT = 8000
+EXAMPLES = REPOSITORY / "data/ops/examples"
+SERVER_SETTINGS = Path("/usr/local/etc/jupyter")
 # How many pieces of output JupyterLab replays after a reload.
 REPLAYED_PIECES = 1000
 
 
 def start(machine: Machine) -> None:
-    configuration = REPOSITORY / "data/ops/examples/jupyterhub_config.py"
+    run("mount", "--types", "tmpfs", "tmpfs", SERVER_SETTINGS.parent)
+    SERVER_SETTINGS.mkdir()
+    shutil.copy(EXAMPLES / "jupyter_server_config.py", SERVER_SETTINGS)
+
+    configuration = EXAMPLES / "jupyterhub_config.py"
     machine.start("jupyterhub", "jupyterhub", "--config", configuration, cwd=machine.folder)
     log = machine.output / "jupyterhub.log"
     wait_until("JupyterHub", lambda: is_listening(PORT) and "is now running" in log.read_text())
@@ -23,8 +32,12 @@ class JupyterTab(Tab):
     def count_piece(self, message: str | bytes) -> None:
         self.pieces += str(message).startswith('["stdout"')
 
+    @property
+    def editor(self) -> str:
+        return "nano" if self.student == self.machine.students[-1] else "vim"
+
     def open_terminal(self) -> None:
-        (self.student.home / ".profile").write_text(". ~/.bashrc\nexport EDITOR=vim\n")
+        (self.student.home / ".profile").write_text(f". ~/.bashrc\nexport EDITOR={self.editor}\n")
         page = self.page
         page.on("websocket", lambda socket: socket.on("framereceived", self.count_piece))
         page.goto(f"http://127.0.0.1:{PORT}")
@@ -50,10 +63,9 @@ class JupyterTab(Tab):
         page.locator(".cm-line").nth(2).click()
 
     def reload(self) -> None:
+        self.reload_in_editor()
         if self.student == self.machine.students[-1]:
             self.outlast_replay()
-        else:
-            self.use_vim()
         self.page.reload()
 
     def outlast_replay(self) -> None:
@@ -67,11 +79,27 @@ class JupyterTab(Tab):
 
         wait_until("enough output", has_outlasted)
 
-    def use_vim(self) -> None:
-        """Leaves vim's queries in the output, which the reloaded terminal answers again."""
+    def reload_in_editor(self) -> None:
+        """Reloads in the middle of a line. Answers to replayed queries would end up in the file."""
+        path = self.student.home / "hw1/hours.py"
+        before = path.read_text()
+        is_vim = self.editor == "vim"
         self.press("e")
-        self.wait_for(r"hours\.py. .*\d+B")
-        self.type(":q\n")
+        self.wait_for(r"hours\.py. .*\d+B" if is_vim else "GNU nano")
+        self.type("i# before" if is_vim else "# before")
+        self.wait_for("# before")
+
+        self.page.reload()
+        self.wait_for("# before")
+        self.page.locator("#jupyterlab-splash").wait_for(state="detached")
+        self.focus_terminal()
+        self.type(" and after\n")
+        self.screenshot("editor-reloaded")
+        self.press("Escape Z Z" if is_vim else "ctrl+s ctrl+x")
+
+        wait_until("the saved file", lambda: path.exists() and path.read_text() not in ("", before))
+        after = path.read_text()
+        require(after.replace("# before and after\n", "") == before, f"the reload typed into the file: {after!r}")
         self.wait_for("2 of 2")
 
     def check_host(self) -> str:
