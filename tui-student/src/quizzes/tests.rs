@@ -423,6 +423,27 @@ fn conflicting_answer_is_reported_and_attempt_reloaded() {
     assert!(!pending::<QuizAttempt>(&harness).is_empty(), "the attempt is reloaded after a conflict");
 }
 
+/// The event about added time can overtake the response to an earlier save, which still has the old end.
+#[test]
+fn event_during_a_save_reloads_unless_it_is_the_echo() {
+    let reloads_after = |delays_ms: &[i64]| {
+        let (mut harness, save) = answer_first_question();
+        let saved = save_response(1);
+        for delay_ms in delays_ms {
+            let at_ms = saved.saved_at_ms + delay_ms;
+            let event = v1::WatchEvent { kind: v1::EventKind::Quiz.into(), at_ms, ..Default::default() };
+            harness.change(lectern_client::WatchItem::Event(event));
+        }
+
+        harness.finish(&save, vec![Message::AnswerSaved(Ok(saved))]);
+        !pending::<QuizAttempt>(&harness).is_empty()
+    };
+
+    assert!(!reloads_after(&[0]));
+    assert!(reloads_after(&[0, 1]));
+    assert!(reloads_after(&[0, 0]));
+}
+
 #[test]
 fn stale_reload_does_not_revert_saved_answer() {
     let mut harness = open_attempt();

@@ -65,6 +65,8 @@ pub struct QuizAttemptScreen {
     clear_prompt: Option<RequestId>,
     finish_request: Mutation<()>,
     echoes: Echoes,
+    /// The quiz events that arrived during a save. Only its response tells which of them is its echo.
+    held_events: Vec<WatchItem>,
 }
 
 impl QuizAttemptScreen {
@@ -72,6 +74,7 @@ impl QuizAttemptScreen {
     pub fn new(assignment_ref: AssignmentRef, number: u32) -> Self {
         Self {
             echoes: Echoes::default(),
+            held_events: Vec::new(),
             loaded: Live::new(QuizAttempt(assignment_ref.clone(), number)),
             assignment_ref,
             number,
@@ -261,6 +264,17 @@ impl QuizAttemptScreen {
         self.finish_prompt = Some(cx.confirm(question));
     }
 
+    /// Once no save is awaited, reloads the attempt if an event was no echo. The staff may have added time, for example.
+    fn release_held_events(&mut self) {
+        self.held_events.retain(|event| !self.echoes.take(event));
+
+        let is_saving = !self.sheet.all_saved() && self.first_refused().is_none();
+        if !is_saving && !self.held_events.is_empty() {
+            self.held_events.clear();
+            self.loaded.reload();
+        }
+    }
+
     fn handle_save_response(
         &mut self,
         request: RequestId,
@@ -447,7 +461,10 @@ impl Screen<Student> for QuizAttemptScreen {
                     self.store_locally(number, cx);
                 }
             }
-            Message::AnswerSaved(result) => self.handle_save_response(request, result, cx),
+            Message::AnswerSaved(result) => {
+                self.handle_save_response(request, result, cx);
+                self.release_held_events();
+            }
             Message::AnswerWaits(failure) => self.save_error = Some(failure),
             Message::Paused if self.autosave_timer == Some(request) => {
                 self.autosave_timer = None;
@@ -488,12 +505,11 @@ impl Screen<Student> for QuizAttemptScreen {
 
     fn changed(&mut self, change: &WatchItem, _cx: &mut Cx<'_, Student>) {
         use v1::EventKind::{Assignment, Grade, Quiz};
-        // Ignore quiz events while saving. Our own save triggers such an event, and the save's response already has the
-        // new data.
-        let kinds: &[_] = if self.sheet.all_saved() { &[Assignment, Grade, Quiz] } else { &[Assignment, Grade] };
-
-        if !self.echoes.take(change) && program::concerns(change, None, kinds) {
+        if program::concerns(change, None, &[Assignment, Grade]) {
             self.loaded.reload();
+        } else if program::concerns(change, None, &[Quiz]) {
+            self.held_events.push(change.clone());
+            self.release_held_events();
         }
     }
 
