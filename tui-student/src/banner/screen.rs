@@ -184,7 +184,14 @@ impl Screen<Student> for ExamBanner {
 
         // The student may have started an exam in another window. The home lists it, and reloads itself while shown.
         let is_known = is_followed || self.is_above(&HOME_SCOPE) || self.is_above(&TAKE_QUIZ_SCOPE);
-        if event.kind() == EventKind::Quiz && !is_known {
+        if event.kind() != EventKind::Quiz || is_known {
+            return;
+        }
+
+        // The student's own start also gets here. A whole hall starts at once, and the home is the costliest read.
+        if let Some((name, _)) = cx.model.opened.iter().find(|(_, it)| it.assignment_id == event.id) {
+            self.followers.entry(name.clone()).or_insert_with(|| Follower::new(name.clone(), false));
+        } else {
             cx.model.stale_home.is_stale = true;
             stale_home::refresh(cx);
         }

@@ -199,6 +199,31 @@ fn quiz_ignores_only_its_own_echo() {
     assert_eq!(reads(&mut harness).len(), 1);
 }
 
+#[test]
+fn started_quiz_is_read_once() {
+    let start = v1::StartQuizAttemptResponse { attempt: 2, now_ms: NOW_MS, ..Default::default() };
+    let mut harness = open(QuizAttemptScreen::started(quizzes::tests::place(), start));
+    settle(&mut harness);
+    send(&mut harness, EventKind::Quiz, NOW_MS);
+    assert_eq!(reads(&mut harness), NONE);
+}
+
+#[test]
+fn start_of_an_opened_exam_does_not_reload_the_home() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    let exam = v1::Assignment { assignment_id: "opened".into(), ..Default::default() };
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &AssignmentDetails| (exam.clone(), NOW_MS)));
+    let mut reads_after_start = |id: &str| {
+        let event = v1::WatchEvent { kind: EventKind::Quiz.into(), id: id.into(), ..Default::default() };
+        harness.change(WatchItem::Event(event));
+        reads(&mut harness)
+    };
+
+    assert!(reads_after_start("another").contains(&name(&HomeData)));
+    let queries = reads_after_start("opened");
+    assert!(queries.contains(&name(&SittingStatus(sample_assignment()))) && !queries.contains(&name(&HomeData)));
+}
+
 fn announce(harness: &mut Harness<Student>, body: &str) {
     send(harness, EventKind::Announcement, 0);
     harness.advance_time(4_000);

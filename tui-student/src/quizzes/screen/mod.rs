@@ -252,7 +252,7 @@ impl Screen<Student> for QuizScreen {
         if let Some(begun) = self.start_request.finish(request, answer) {
             self.code_input = None;
             cx.set_cluster_time(begun.now_ms);
-            cx.push(QuizAttemptScreen::new(self.assignment_ref.clone(), begun.attempt));
+            cx.push(QuizAttemptScreen::started(self.assignment_ref.clone(), begun));
         } else if let Some(failure) = self.start_request.failure() {
             cx.toast(Tone::Bad, format!("Not started: {}", placeholders::failure_message(failure)));
         }

@@ -93,6 +93,13 @@ impl QuizAttemptScreen {
         }
     }
 
+    /// Creates the screen for an attempt that has just started. Its first read already covers the event about that.
+    pub fn started(assignment_ref: AssignmentRef, start: v1::StartQuizAttemptResponse) -> Self {
+        let mut screen = Self::new(assignment_ref, start.attempt);
+        screen.echoes.expect(v1::EventKind::Quiz, start.now_ms);
+        screen
+    }
+
     pub(super) fn question(&self) -> Option<&v1::Question> {
         self.attempt.as_ref()?.questions.get(self.question_index)
     }
