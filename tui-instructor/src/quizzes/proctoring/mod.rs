@@ -24,6 +24,8 @@ use self::reopening::{LeaveOut, Reopen, describe_reopening};
 use crate::rule_change;
 
 /// The students of a quiz by name, with the state of their attempts.
+///
+/// It doesn't name quiz events, because each student's start and end causes one.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Examinees {
     /// The assignment.
@@ -34,7 +36,7 @@ pub struct Examinees {
 
 impl Query for Examinees {
     type Output = v1::ListExamineesResponse;
-    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Quiz];
+    const EVENTS: &[EventKind] = &[EventKind::Assignment];
 
     fn course(&self) -> Option<&str> {
         Some(&self.hw.course)

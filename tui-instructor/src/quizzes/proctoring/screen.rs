@@ -1,9 +1,11 @@
 //! The live view of a quiz or exam: who has started, and their time left. Staff add time, and end or reopen attempts.
 
-use lectern_proto::v1::{self, ExamineeSelection, ExamineeState};
+use lectern_client::WatchItem;
+use lectern_proto::v1::{self, EventKind, ExamineeSelection, ExamineeState};
 use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::operation::LiveData;
+use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
@@ -29,6 +31,8 @@ use crate::ui::section_filter::{next_name, with_section};
 
 /// A student's remaining time is highlighted once it drops below this many milliseconds.
 const LITTLE_TIME_MS: i64 = 5 * 60 * 1000;
+/// A larger class is only polled. Otherwise, while it starts or ends, the server would list it again without a pause.
+pub(super) const MAX_FOLLOWED_STUDENTS: usize = 200;
 
 /// Lists the students of a quiz with the state of their attempts.
 pub struct LiveQuizScreen {
@@ -178,6 +182,13 @@ impl Screen<Instructor> for LiveQuizScreen {
         if matches!(message, Message::Paused) {
             self.list.live().reload();
             cx.request(Effect::Poll);
+        }
+    }
+
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
+        let is_small = self.list.table().rows().len() <= MAX_FOLLOWED_STUDENTS;
+        if is_small && concerns(change, cx.model.course_id(&self.hw.course), &[EventKind::Quiz]) {
+            self.list.live().reload();
         }
     }
 

@@ -3,7 +3,7 @@ use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::testkit::Harness;
 
-use super::screen::LiveQuizScreen;
+use super::screen::{LiveQuizScreen, MAX_FOLLOWED_STUDENTS};
 use super::{End, Examinees, Reopen, parse_minutes};
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
@@ -41,6 +41,27 @@ fn live_quiz_screen_counts_down_and_reloads() {
     let poll = program.take(|effect| *effect == Effect::Poll).unwrap();
     program.finish(&poll, vec![Message::Paused]);
     assert_eq!((program.effects().count(), program.pending().count()), (1, 1));
+}
+
+#[test]
+fn only_a_small_class_is_reloaded_for_each_start() {
+    let reloads = |students: usize| {
+        let examinee = |number: usize| {
+            let username = format!("student{number}");
+            let student = v1::PersonRef { user_id: username.clone(), username, ..Default::default() };
+            v1::Examinee { student: Some(student), ..Default::default() }
+        };
+        let examinees = (0..students).map(examinee).collect();
+        let mut program = Harness::new(signed_in(), LiveQuizScreen::new(AssignmentRef::new("cs101", "lab3")), NOW);
+        program.answer_query::<Examinees>(Ok(v1::ListExamineesResponse { examinees, ..Default::default() }));
+
+        let started = v1::WatchEvent { kind: v1::EventKind::Quiz.into(), ..Default::default() };
+        program.change(lectern_client::WatchItem::Event(started));
+        program.pending().any(|operation| operation.get::<Examinees>().is_some())
+    };
+
+    assert!(reloads(MAX_FOLLOWED_STUDENTS));
+    assert!(!reloads(MAX_FOLLOWED_STUDENTS + 1));
 }
 
 #[test]
