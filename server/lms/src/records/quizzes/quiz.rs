@@ -122,12 +122,16 @@ pub(crate) fn is_closed_for_all(view: &View<'_>, course: &CourseRecord, assignme
     if !default_dates.is_past_lock(view.now_ms) {
         return Ok(false);
     }
+    // Each attempt that ends asks this, so only the last one should read all extensions.
+    if !attempt::has_no_open_attempts(view.store, assignment.id())? {
+        return Ok(false);
+    }
     for overrides in extension::of_assignment(view.store, assignment)?.values() {
         if !dates::with_override(view.store, course, assignment, overrides)?.is_past_lock(view.now_ms) {
             return Ok(false);
         }
     }
-    attempt::has_no_open_attempts(view.store, assignment.id())
+    Ok(true)
 }
 
 /// Returns the active regrades for the given question number.

@@ -83,10 +83,13 @@ pub(crate) fn with_questions(
         let marking = written::marking(view.store, attempt)?;
         for (question, number) in attempt.questions.iter().zip(1..) {
             let item = bank::version(view.store, &question.item_id, question.version)?;
-            let (key, keyed) = regrade::answer_key(view.store, &quiz, question)?;
-            let comment = || written::mark_of(&marking, question).map(|mark| mark.comment.clone()).unwrap_or_default();
-            let result =
-                visible.scores.then(|| QuestionResult { comment: comment(), ..result(&key, &keyed, visible.answers) });
+            let result = if visible.scores {
+                let (key, keyed) = regrade::answer_key(view.store, &quiz, question)?;
+                let comment = written::mark_of(&marking, question).map(|mark| mark.comment.clone()).unwrap_or_default();
+                Some(QuestionResult { comment, ..result(&key, &keyed, visible.answers) })
+            } else {
+                None
+            };
             response.questions.push(v1::Question {
                 number,
                 kind: item.kind,
