@@ -46,11 +46,10 @@ pub struct FolderWork {
     pub left_out: Vec<String>,
 }
 
-/// Creates a working folder in the current directory.
-pub async fn start(assignment_ref: &AssignmentRef, session: &Session) -> Result<PathBuf> {
+/// Creates a working folder in `parent`.
+pub async fn start(parent: &Path, assignment_ref: &AssignmentRef, session: &Session) -> Result<PathBuf> {
     let details = assignment::get(assignment_ref, session).await?;
-    let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
-    let path = here.join(transfer::local_name(&details.slug));
+    let path = parent.join(transfer::local_name(&details.slug));
     starter_update::update(&path, assignment_ref, &details, Missing::FromSubmission, session).await?;
     Ok(path)
 }

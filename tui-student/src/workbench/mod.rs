@@ -17,7 +17,7 @@ use lectern_features::coursework::starter;
 use lectern_features::coursework::starter_update::{self, Report};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_session::{Change, Query, Result, Session};
+use lectern_session::{Change, Error, Query, Result, Session};
 
 use crate::app::model::AssignmentRef;
 
@@ -34,15 +34,21 @@ impl Query for WorkingFolder {
     }
 }
 
-/// Creates the assignment's working folder in the current directory, and returns its path.
+/// Creates the assignment's working folder, and returns its path.
 #[derive(Clone, Debug, PartialEq)]
-pub struct StartFolder(pub AssignmentRef);
+pub struct StartFolder {
+    /// The assignment.
+    pub assignment_ref: AssignmentRef,
+    /// Where to create the folder, or `None` for the current directory.
+    pub parent: Option<PathBuf>,
+}
 
 impl Change for StartFolder {
     type Output = PathBuf;
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
-        folder::start(&self.0, session).await
+        let parent = self.parent.map_or_else(std::env::current_dir, Ok).map_err(|error| Error::io(".", error))?;
+        folder::start(&parent, &self.assignment_ref, session).await
     }
 }
 

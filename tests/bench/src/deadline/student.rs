@@ -285,7 +285,10 @@ impl Student {
             Observation::Unread(unread) if self.depth == 0 => {
                 self.posts_seen = record.see_posts(&unread, self.posts_seen, self.shown_at);
             }
-            Observation::Unread(_) => {}
+            Observation::Unread(_)
+            | Observation::Attempt(_)
+            | Observation::AnswerSaved { .. }
+            | Observation::Folder(_) => {}
             Observation::DraftSaved { text, sent_at } => {
                 if let Some(typed_at) = self.typed_at.take() {
                     record.autosaves.record_latency(typed_at.elapsed());

@@ -236,7 +236,8 @@ impl Workbench {
 
     fn start_folder(&self, cx: &mut Cx<'_, Student>) {
         let created = Rc::clone(&self.created);
-        let job = Job::change(StartFolder(self.assignment_ref.clone()), move |folder, cx| {
+        let change = StartFolder { assignment_ref: self.assignment_ref.clone(), parent: None };
+        let job = Job::change(change, move |folder, cx| {
             cx.toast(Tone::Good, labels::folder_created(&folder));
             created.set(Some(folder));
         });

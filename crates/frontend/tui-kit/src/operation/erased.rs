@@ -68,7 +68,8 @@ impl<P: SharedScreens> Operation<P> {
         Self { erased: Rc::new(Reading(query)), is_change: false, memory: RetryMemory::default(), session: P::session }
     }
 
-    pub(crate) fn change(change: impl Change) -> Self {
+    /// Wraps a change.
+    pub fn change(change: impl Change) -> Self {
         Self { erased: Rc::new(Writing(change)), is_change: true, memory: RetryMemory::default(), session: P::session }
     }
 }
