@@ -19,7 +19,7 @@ use crate::{BenchResult, machine, print_line};
 /// Measure what watchers, a long term, many small files, a distant server and a large class cost.
 #[derive(Args)]
 pub struct Costs {
-    /// Also measure release 0.5.0, whose server, student program and instructor program are in this folder.
+    /// Also measure an earlier release, whose server, student program and instructor program are in this folder.
     #[arg(long, value_name = "DIR")]
     old: Option<PathBuf>,
     /// Print the results as JSON on the last line.
