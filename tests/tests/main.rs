@@ -16,6 +16,7 @@ mod crowds;
 mod disks;
 mod documents;
 mod exam_guide;
+mod exam_hall;
 mod exams;
 mod failover;
 mod failpoints;

@@ -5,7 +5,7 @@ use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 
 use crate::BenchResult;
-use crate::seeder::{Actor, Person, Seeder, actor};
+use crate::seeder::{Actor, Person, Seeder, actor, username};
 
 const COURSES: u32 = 5;
 pub const HOUR_MS: i64 = 60 * 60 * 1000;
@@ -34,6 +34,11 @@ impl Term {
     /// Returns the course and the assignment that is due first.
     pub fn due_next(self) -> (String, String) {
         (self.course(0), slug(self.week))
+    }
+
+    /// Returns the username of one of its students.
+    pub fn username(self, student: u32) -> String {
+        username(self.name, student as usize)
     }
 
     fn course(self, number: u32) -> String {

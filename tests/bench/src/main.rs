@@ -8,11 +8,11 @@
 //! Exits with 0 if everything was measured, whether or not the targets were met. Exits with 2 if a measurement failed
 //! or etcd is missing.
 //!
-//! The subcommands measure only Lectern. [`deadline`] plays a class whose programs are open, and [`storm`] sends bare
-//! submissions; both exit with 1 if a guarantee is violated. [`costs`] measures what must not grow with use,
-//! [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules, [`grading`] the autograder,
-//! [`programs`] measures the full-screen programs, [`pushes`] measures `git push` with a long history, [`folder`]
-//! measures `course plan`, and [`sandbox`] measures the cost of a check in an image.
+//! The subcommands measure only Lectern. [`deadline`] and [`exam`] play a class whose programs are open, and [`storm`]
+//! sends bare submissions; they exit with 1 if a guarantee is violated. [`costs`] measures what must not grow with
+//! use, [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules, [`grading`] the
+//! autograder, [`programs`] measures the full-screen programs, [`pushes`] measures `git push` with a long history,
+//! [`folder`] measures `course plan`, and [`sandbox`] measures the cost of a check in an image.
 //!
 //! Start reading at `run`, which schedules the comparison. `system` defines the interface that `lectern` and `etcd`
 //! implement, `load` drives the clients, and `report` holds the targets and formats the results.
@@ -20,10 +20,12 @@
 mod busy_loops;
 mod caller;
 mod costs;
+mod crowd;
 mod deadline;
 mod empty;
 mod etcd;
 mod etcd_api;
+mod exam;
 mod folder;
 mod grades;
 mod grading;
@@ -75,7 +77,7 @@ struct Args {
     /// with a large state.
     #[arg(long, value_name = "NAME")]
     only: Option<String>,
-    /// Compare only writes and storing, also with the lectern-server of release 0.5.0, which is in this folder.
+    /// Compare only writes and storing, also with the lectern-server of an earlier release, which is in this folder.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["only", "json"])]
     old: Option<PathBuf>,
     /// Path to the etcd executable.
@@ -90,6 +92,7 @@ struct Args {
 #[derive(Subcommand)]
 enum LecternBenchmark {
     Deadline(deadline::Deadline),
+    Exam(exam::Exam),
     Costs(costs::Costs),
     Storm(storm::Storm),
     Growth(growth::Growth),
@@ -119,6 +122,9 @@ fn measure(args: &Args) -> BenchResult<ExitCode> {
     match &args.alone {
         Some(LecternBenchmark::Deadline(deadline)) => {
             Ok(if deadline.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+        }
+        Some(LecternBenchmark::Exam(exam)) => {
+            Ok(if exam.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
         }
         Some(LecternBenchmark::Costs(costs)) => costs.run(&runtime).map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Storm(storm)) => {

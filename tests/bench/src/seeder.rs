@@ -27,7 +27,7 @@ const WRITE_BUFFER_BYTES: usize = 64 << 20;
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// The number of students per roster import.
 const IMPORT_SIZE: usize = 5_000;
-/// A hash that matches no password. Seeded users can only authenticate with their tokens.
+/// A hash that matches no password. Users who have it can only authenticate with their tokens.
 const NO_PASSWORD: &str = "*";
 
 /// The user on whose behalf a command runs, identified by their token id.
@@ -40,6 +40,8 @@ pub struct Seeder {
     applied: AppliedMeta,
     /// An index that grows with each batch of commands. The store uses this index to tell newer writes from older ones.
     write_index: u64,
+    /// The password hash of new students.
+    password_hash: String,
 }
 
 /// Returns the actor that `token` belongs to.
@@ -77,7 +79,14 @@ impl Seeder {
             copy_state_dir(&from, &into)?;
         }
         let state = StateDb::open(&into, &Caches::new(CACHE_BYTES, WRITE_BUFFER_BYTES))?;
-        Ok(Self { state, write_index: applied.index, applied })
+        Ok(Self { state, write_index: applied.index, applied, password_hash: NO_PASSWORD.into() })
+    }
+
+    /// Gives later students the password of an existing account. Checking it costs as much as checking their own.
+    pub fn share_password_of(&mut self, username: &str) -> BenchResult<()> {
+        let account = auth::credentials(&self.state.newest(), username)?.ok_or("there is no such account")?;
+        self.password_hash = account.password_hash;
+        Ok(())
     }
 
     /// Applies the commands in order. Returns an error if one is refused.
@@ -116,7 +125,7 @@ impl Seeder {
         prefix: &str,
         count: usize,
     ) -> BenchResult<Vec<Person>> {
-        let names: Vec<String> = (0..count).map(|number| format!("{prefix}{number:05}")).collect();
+        let names: Vec<String> = (0..count).map(|number| username(prefix, number)).collect();
         for (course, names) in
             courses.iter().flat_map(|course| names.chunks(IMPORT_SIZE).map(move |chunk| (course, chunk)))
         {
@@ -141,7 +150,7 @@ impl Seeder {
             let activation = ActivateAccount {
                 user_id,
                 code_hash,
-                password_hash: NO_PASSWORD.into(),
+                password_hash: self.password_hash.clone(),
                 new_token_id: token.id,
                 token_name: "bench".into(),
                 token_lifetime_ms: DAY_MS,
@@ -173,6 +182,11 @@ pub struct Person {
     pub username: String,
     /// The student's session token.
     pub token: Secret,
+}
+
+/// Returns the username of a seeded student.
+pub fn username(prefix: &str, number: usize) -> String {
+    format!("{prefix}{number:05}")
 }
 
 /// Returns the import that creates these accounts and enrols them as students.

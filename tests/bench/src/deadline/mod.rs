@@ -7,19 +7,18 @@
 //! `rush` runs one class on a `site`, and `student` is what each student does. `record` collects what they saw,
 //! `waits` when they saw it, and `timeline` what happened in each second. `report` and `plot` present it.
 
-mod crowd;
-mod failure;
+pub mod failure;
 mod plot;
-mod read_back;
+pub mod read_back;
 mod record;
 mod report;
-mod rush;
-mod site;
+pub mod rush;
+pub mod site;
 mod squeeze;
 mod step;
 mod student;
 mod timeline;
-mod waits;
+pub mod waits;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
@@ -33,6 +32,7 @@ use tokio::runtime::Runtime;
 use self::failure::Failure;
 use self::report::Outcome;
 use self::site::Site;
+use crate::history::Term;
 use crate::release::Release;
 use crate::{BenchResult, machine, print_line};
 
@@ -42,7 +42,7 @@ pub struct Deadline {
     /// The sizes of the classes. After a class whose receipts take a second or whose screens take three,
     /// the larger ones are skipped.
     #[arg(long, value_name = "N,M", value_delimiter = ',', default_value = "250,1000,2500")]
-    #[arg(value_parser = clap::value_parser!(u32).range(30..=6_000))]
+    #[arg(value_parser = clap::value_parser!(u32).range(30..=10_000))]
     classes: Vec<u32>,
     #[command(flatten)]
     scenario: Scenario,
@@ -51,9 +51,12 @@ pub struct Deadline {
     #[arg(long, value_name = "N", default_value_t = 1, conflicts_with = "endpoint")]
     #[arg(value_parser = clap::value_parser!(u32).range(1..=5))]
     runs: u32,
-    /// Also measure the lectern-server of release 0.5.0, which is in this folder. The clients stay those of this build.
+    /// Also measure the lectern-server of an earlier release in this folder. The clients stay those of this build.
     #[arg(long, value_name = "DIR")]
     old: Option<PathBuf>,
+    /// Raise each node's limit on connections. A class of more than 6,000 needs this.
+    #[arg(long, value_name = "N", conflicts_with = "endpoint", value_parser = clap::value_parser!(u32).range(100..))]
+    max_connections: Option<u32>,
     /// Use your own test cluster. Each class adds a course and its accounts, which stay there.
     #[arg(long, value_name = "ADDRESS", requires = "token_file", conflicts_with = "old")]
     endpoint: Option<String>,
@@ -202,7 +205,7 @@ impl Deadline {
 
     fn site(&self, runtime: &Runtime, release: &Release, students: u32) -> BenchResult<Site> {
         let (Some(endpoint), Some(token_file)) = (&self.endpoint, &self.token_file) else {
-            return Site::local(release, students);
+            return Site::local(release, Term::WEEK_12, students, self.max_connections);
         };
         let token =
             std::fs::read_to_string(token_file).map_err(|error| format!("{}: {error}", token_file.display()))?;

@@ -13,9 +13,9 @@ use super::student::{FILES, Plan};
 use crate::BenchResult;
 use crate::history::Term;
 
-const CONCURRENT_STUDENTS: usize = 16;
+pub const CONCURRENT_STUDENTS: usize = 16;
 /// Reads that fail after this long have timed out, and so would all the others.
-const SILENCE: Duration = Duration::from_secs(20);
+pub const SILENCE: Duration = Duration::from_secs(20);
 
 /// Returns a message for each student whose work is missing or differs. Files are downloaded below `scratch`.
 pub async fn read_back(site: &Site, plans: &[Plan], record: &Record, scratch: &Path) -> Vec<String> {
@@ -31,7 +31,7 @@ pub async fn read_back(site: &Site, plans: &[Plan], record: &Record, scratch: &P
             let (work, copy) = (plan.work(), scratch.join(number.to_string()));
             checks.spawn(async move {
                 let checked = tokio::try_join!(
-                    check_submission(&student, term, submission, work, copy),
+                    check_submission(&student, submission, FILES, work, copy),
                     check_draft(&student, term, draft)
                 );
                 checked.err().map(|problem| format!("student {number}: {problem}"))
@@ -47,18 +47,22 @@ pub async fn read_back(site: &Site, plans: &[Plan], record: &Record, scratch: &P
     lost
 }
 
-async fn check_submission(
+/// Checks that the student's only submission is the acknowledged one, and has `file_count` files as they are in `work`.
+pub async fn check_submission(
     student: &Client,
-    term: Term,
     acknowledged: Option<v1::Submission>,
+    file_count: usize,
     work: PathBuf,
     copy: PathBuf,
 ) -> BenchResult<()> {
     let Some(acknowledged) = acknowledged else { return Ok(()) };
-    let (course, assignment) = term.due_next();
+    let course = acknowledged.course_slug;
+    let assignment = acknowledged.assignment_slug;
     let stored = student.call(v1::GetSubmissionRequest { course, assignment, ..Default::default() }).await?;
     let submission = stored.submission.unwrap_or_default();
-    if submission.submission_id != acknowledged.submission_id || stored.attempts != 1 || submission.files.len() != FILES
+    if submission.submission_id != acknowledged.submission_id
+        || stored.attempts != 1
+        || submission.files.len() != file_count
     {
         return Err(format!("{} attempts are stored, with {} files", stored.attempts, submission.files.len()).into());
     }

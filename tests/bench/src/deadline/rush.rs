@@ -9,15 +9,15 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use super::Scenario;
-use super::crowd::Crowd;
-use super::failure::{Failure, Frozen};
+use super::failure::Failure;
 use super::read_back::read_back;
 use super::record::{Record, SharedRecord};
 use super::report::{Load, MAX_SLOW_SCREEN_MS, Outcome};
 use super::site::Site;
 use super::squeeze::Squeeze;
-use super::student::{Plan, Setting};
+use super::student::{Plan, Setting, play};
 use super::timeline::Sampler;
+use crate::crowd::Crowd;
 use crate::history::{Term, question};
 use crate::release::client;
 use crate::system::NODES;
@@ -43,7 +43,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// A node never sheds so few reads.
 const CONCURRENT_READS: usize = 16;
 /// The students' files are in memory, so that they don't compete for the nodes' disk.
-const STUDENTS_DISK: &str = "/dev/shm";
+pub const STUDENTS_DISK: &str = "/dev/shm";
 /// If the class has more than this, its files go to the temporary folder instead.
 const MAX_KIB_IN_MEMORY: u32 = 200 << 10;
 
@@ -73,7 +73,7 @@ pub(super) fn run(runtime: &Runtime, site: &mut Site, scenario: Scenario) -> Ben
     print_line("    The students arrive.");
     let memory_before = memory(site);
     let sampler = Sampler::start(site.processes(), record.clone());
-    let crowd = Crowd::open(&plans, &setting)?;
+    let crowd = open_programs(&plans, &setting)?;
     let opening_limit = setting.arrival_interval * students + OPENING_GRACE;
     let are_open = wait_for(&record, opening_limit, |record| record.opened == students);
     std::thread::sleep(SETTLING_TIME);
@@ -130,27 +130,41 @@ pub(super) fn run(runtime: &Runtime, site: &mut Site, scenario: Scenario) -> Ben
     })
 }
 
+/// Opens the programs one after the other.
+fn open_programs(plans: &[Plan], setting: &Setting) -> BenchResult<Crowd> {
+    let record = setting.record.clone();
+    let on_lag = move |lag: Duration| {
+        let mut record = record.lock();
+        record.slowest.lag = record.slowest.lag.max(lag);
+    };
+
+    let began = Instant::now();
+    let setting = setting.clone();
+    let arrive = move |plan: Plan| {
+        let setting = setting.clone();
+        async move {
+            tokio::time::sleep_until((began + setting.arrival_interval * plan.number).into()).await;
+            play(plan, setting).await;
+        }
+    };
+    Crowd::open(plans, &arrive, &on_lag)
+}
+
 /// Kills or freezes the leader. Returns false if no node names a leader.
 fn fail_leader(runtime: &Runtime, site: &mut Site, record: &SharedRecord, failure: Failure) -> BenchResult<bool> {
-    let Some(cluster) = &mut site.cluster else {
+    if site.cluster.is_none() {
         print_line("    Halfway. To include a failover, kill the leader now.");
         return Ok(true);
-    };
+    }
     let Some(leader) = runtime.block_on(find_leader(&site.admin)) else { return Ok(false) };
 
     record.lock().failed_at = Some(Instant::now());
-    match failure {
-        Failure::Kill => cluster.kill(leader),
-        Failure::Freeze => {
-            let process = cluster.pid(leader).ok_or("the leader isn't running")?;
-            site.frozen = Some(Frozen::freeze(process)?);
-        }
-    }
+    site.fail(leader, failure)?;
     Ok(true)
 }
 
 /// Asks the nodes for their leader, and gives up after `GRACE`.
-async fn find_leader(admin: &Client) -> Option<u32> {
+pub async fn find_leader(admin: &Client) -> Option<u32> {
     let began = Instant::now();
     while began.elapsed() < GRACE {
         if let Ok(status) = admin.status().await
@@ -180,7 +194,7 @@ async fn warm_caches(endpoints: &[String], plans: &[Plan]) -> BenchResult<()> {
 }
 
 /// Waits until the nodes have indexed and compacted the seeded term, or gives up after `GRACE`.
-fn await_idle(site: &Site) {
+pub fn await_idle(site: &Site) {
     let began = Instant::now();
     while began.elapsed() < GRACE {
         let before = Usage::read(site);

@@ -9,7 +9,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_tests::{Class, Cluster};
 use tokio::task::JoinSet;
 
-use super::failure::Frozen;
+use super::failure::{Failure, Frozen};
 use crate::history::{HOUR_MS, Term};
 use crate::release::{Release, client};
 use crate::seeder::{Seeder, actor, roster_request};
@@ -36,14 +36,18 @@ pub struct Site {
 }
 
 impl Site {
-    /// Starts a cluster with TLS in week 12.
-    pub fn local(release: &Release, students: u32) -> BenchResult<Self> {
+    /// Starts a cluster with TLS. The students have the test harness's password.
+    pub fn local(release: &Release, term: Term, students: u32, max_connections: Option<u32>) -> BenchResult<Self> {
         print_line(&format!("{}, {students} students", release.name));
-        let Class { mut cluster, admin, .. } = release.start(release.cluster(true));
+        let mut cluster = release.cluster(true);
+        if let Some(limit) = max_connections {
+            cluster.extra_config = format!("[limits]\nmax_connections = {limit}\n");
+        }
+        let Class { mut cluster, admin, .. } = release.start(cluster);
         let token = Secret::new(admin.token("bench"));
 
-        let term = Term::WEEK_12;
         let mut seeder = Seeder::open(&mut cluster)?;
+        seeder.share_password_of("admin")?;
         let people = term.write(&mut seeder, &actor(&token)?, students as usize)?;
         seeder.close(&cluster)?;
         for node in 1..=NODES {
@@ -108,6 +112,19 @@ impl Site {
 
         cluster.start_all();
         cluster.await_caught_up();
+        Ok(())
+    }
+
+    /// Kills or freezes a node.
+    pub fn fail(&mut self, node: u32, failure: Failure) -> BenchResult<()> {
+        let cluster = self.cluster.as_mut().ok_or("only a local node can be made to fail")?;
+        match failure {
+            Failure::Kill => cluster.kill(node),
+            Failure::Freeze => {
+                let process = cluster.pid(node).ok_or("the node isn't running")?;
+                self.frozen = Some(Frozen::freeze(process)?);
+            }
+        }
         Ok(())
     }
 

@@ -23,7 +23,7 @@ impl Wait {
         Self { began: ended.saturating_sub(took), took }
     }
 
-    fn ended(self) -> Duration {
+    pub fn ended(self) -> Duration {
         self.began.saturating_add(self.took)
     }
 }

@@ -7,8 +7,6 @@ use std::time::{Duration, Instant};
 use tokio::sync::watch;
 use tokio::task::LocalSet;
 
-use super::record::SharedRecord;
-use super::student::{Plan, Setting, play};
 use crate::BenchResult;
 
 const LAG_PROBE_INTERVAL: Duration = Duration::from_millis(20);
@@ -20,26 +18,32 @@ pub struct Crowd {
 }
 
 impl Crowd {
-    /// Opens the programs one after the other, in the background.
-    pub fn open(plans: &[Plan], setting: &Setting) -> BenchResult<Self> {
+    /// Runs `run_app` for each plan, in the background. `on_lag` regularly learns how late a timer fired on these threads.
+    pub fn open<Plan, Playing>(
+        plans: &[Plan],
+        run_app: &(impl Fn(Plan) -> Playing + Clone + Send + 'static),
+        on_lag: &(impl Fn(Duration) + Clone + Send + 'static),
+    ) -> BenchResult<Self>
+    where
+        Plan: Clone + Send + 'static,
+        Playing: Future<Output = ()> + 'static,
+    {
         let mut crowd = Self { stop: watch::Sender::new(false), threads: Vec::new() };
         let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
-        let began = Instant::now();
         for first in 0..threads {
             let plans: Vec<Plan> = plans.iter().skip(first).step_by(threads).cloned().collect();
-            let (setting, mut stop) = (setting.clone(), crowd.stop.subscribe());
+            let run_app = run_app.clone();
+            let on_lag = on_lag.clone();
+            let mut stop = crowd.stop.subscribe();
+
             // Screens can't move between threads, so each thread has a runtime of its own.
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
             crowd.threads.push(std::thread::spawn(move || {
                 let students = LocalSet::new();
                 // The connections' tasks wait in the runtime's queue, which is much longer than that of the screens.
-                runtime.spawn(measure_lag(setting.record.clone()));
+                runtime.spawn(measure_lag(on_lag));
                 for plan in plans {
-                    let setting = setting.clone();
-                    students.spawn_local(async move {
-                        tokio::time::sleep_until((began + setting.arrival_interval * plan.number).into()).await;
-                        play(plan, setting).await;
-                    });
+                    students.spawn_local(run_app(plan));
                 }
                 let _ = students.block_on(&runtime, stop.changed());
             }));
@@ -48,13 +52,11 @@ impl Crowd {
     }
 }
 
-async fn measure_lag(record: SharedRecord) {
+async fn measure_lag(on_lag: impl Fn(Duration)) {
     loop {
         let due = Instant::now() + LAG_PROBE_INTERVAL;
         tokio::time::sleep_until(due.into()).await;
-
-        let mut record = record.lock();
-        record.slowest.lag = record.slowest.lag.max(due.elapsed());
+        on_lag(due.elapsed());
     }
 }
 
