@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use lectern_proto::v1::{
     Admission, ConditionState, ExplainCourseGradeResponse, ExplainedColumn, ExplainedCondition, ExplainedGroup,
-    ExplainedRow, GradeRange, GroupUse,
+    ExplainedRow, GradeRange,
 };
 
 use super::{CourseRules, Label, Row, SCORE, Standing, notes};
@@ -92,7 +92,6 @@ impl CourseRules {
     /// The caller sets the response's `student`, `total` and `completed`.
     pub fn explain(&self, plan: &mut Plan, marks: &[Mark], open: &[OpenWork]) -> ExplainCourseGradeResponse {
         let totals = plan.totals(marks);
-        let counts = |work: &&OpenWork| self.usage_of(work.index) != GroupUse::Nothing;
         let others: Vec<Totals> = self.outcomes(marks, open).iter().map(|marks| plan.totals(marks)).collect();
         let evaluate = |totals| Evaluator::new(&self.program, totals, Mode::Final);
         let others = others.iter().map(|totals| (totals, evaluate(totals))).collect();
@@ -109,8 +108,8 @@ impl CourseRules {
             outlook: if reached.is_some() { self.outlook(&outcomes) } else { Vec::new() },
             reached,
             next: next.flatten(),
-            open: open.iter().filter(counts).map(slug).collect(),
-            late: open.iter().filter(counts).filter(is_deducted).map(slug).collect(),
+            open: open.iter().map(slug).collect(),
+            late: open.iter().filter(is_deducted).map(slug).collect(),
             ..ExplainCourseGradeResponse::default()
         }
     }

@@ -148,11 +148,7 @@ impl CourseRules {
 
     /// Returns false if a formula reads the scores of the assignment's group, so that the group's drops have no effect.
     pub fn applies_drops(&self, assignment: usize) -> bool {
-        self.usage_of(assignment) != GroupUse::Scores
-    }
-
-    fn usage_of(&self, assignment: usize) -> GroupUse {
-        self.usage.groups[self.program.catalog.assignments[assignment].group]
+        self.usage.groups[self.program.catalog.assignments[assignment].group] != GroupUse::Scores
     }
 
     /// Returns true if a formula can't do without the assignment: it has its name, or gives it a place in a list.

@@ -514,8 +514,9 @@ fn score_that_counts_is_not_called_dropped() {
     }
 }
 
+/// Scripts read this list to find all work without a score.
 #[test]
-fn open_work_that_does_not_count_is_not_listed() {
+fn open_work_is_listed_even_if_it_does_not_count() {
     let course = Course::default().group("hw", 100, 10, "10 -").group("redo", 0, 10, "5 -");
-    assert_eq!(course.explain().open, ["hw2"]);
+    assert_eq!(course.explain().open, ["hw2", "redo2"]);
 }

@@ -191,6 +191,11 @@ impl Lines {
         let (listed, rest) = explanation.open.split_at(explanation.open.len().min(MAX_LISTED));
         let more = if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) };
         self.push(2, LineKind::Plain, format!("{}{more}", text::clean(&listed.join(", "))));
+        for group in explanation.groups.iter().filter(|group| group.usage() == GroupUse::Nothing) {
+            let name = if group.name.is_empty() { "no group".into() } else { text::clean(&group.name) };
+            self.push(2, LineKind::Plain, format!("Work in {name} doesn't count."));
+        }
+
         let Some(outlook) = outlook else { return };
         self.push(2, LineKind::Plain, outlook);
         if !explanation.late.is_empty() {
@@ -391,6 +396,13 @@ pub fn explanation_json(explanation: &v1::ExplainCourseGradeResponse) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn open_work_says_what_does_not_count() {
+        let groups = vec![v1::ExplainedGroup { usage: GroupUse::Nothing.into(), ..Default::default() }];
+        let explanation = v1::ExplainCourseGradeResponse { groups, open: vec!["hw1".into()], ..Default::default() };
+        assert!(explain_as_text(&explanation).contains("Open work\n  hw1\n  Work in no group doesn't count.\n"));
+    }
 
     #[test]
     fn group_shows_only_what_the_grade_uses() {
