@@ -42,10 +42,10 @@ refusals! {
     no_attempts_to_reopen(slug) WrongState: "none of these students has an attempt at `{slug}` that has ended";
     only_finished_attempts(slug, students) WrongState:
         "nobody in this sitting of `{slug}` has run out of time, and {students} finished",
-        "add time for those who are still working, or include those who finished";
+        "add time for those who are still working, or include those who finished (`--include-finished`)";
     only_earlier_sittings(slug, students) WrongState:
         "no attempt has ended in this sitting of `{slug}`, and {students} took it earlier",
-        "add time for those who are still working, or include earlier sittings";
+        "add time for those who are still working, or include earlier sittings (`--include-earlier`)";
     no_time_was_left(student) InvalidArgument: "{student} had no time left", "say how much time to give";
     too_many_attempts_to_reopen(student, limit) TooMany: "{student} has {limit} attempts, which is the limit";
     staff_submission_needs_reason() InvalidArgument: "the reason is missing", "say why you submit for the student";

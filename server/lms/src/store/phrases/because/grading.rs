@@ -142,7 +142,7 @@ refusals! {
         "choose another short name";
     too_many_groups(course, limit) TooMany: "{course} has {limit} assignment groups, which is the limit";
     group_in_use(slug, members) WrongState: "the group `{slug}` has assignments: {members}",
-        "move them to another group first";
+        "take them out of the group first";
     no_group_in(name, course) NotFound: "{course} has no assignment group `{name}`", "list the groups for their names";
     group_weight() InvalidArgument: "a group's weight can be at most 100%";
     too_many_dropped(most) InvalidArgument: "a course has at most {most} assignments to drop or to keep";

@@ -39,7 +39,7 @@ refusals! {
     cannot_delete_assignment(slug) WrongState: "`{slug}` has students' work or grades, so it can't be deleted";
     kind_is_fixed(slug) WrongState: "students have worked on `{slug}`, so it can't become a quiz or stop being one";
     points_of_questions(possible) InvalidArgument: "a quiz gives the points of its questions, which are {possible}",
-        "leave the points as they are";
+        "change the points of its questions instead";
     quiz_chooses_itself(assignment) WrongType: "`{assignment}` is a quiz, so its settings decide which attempt counts";
     nothing_submitted(slug) NotFound: "nothing was submitted for `{slug}`";
     no_such_attempt(attempt, slug, attempts) NotFound: "`{slug}` has no attempt {attempt}",
