@@ -61,7 +61,7 @@ fn separate_files(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let apart = rows.iter().try_fold(term.clone(), |term, row| import(&term, row))?;
     for user in members {
         let [one, several] = [&together, &apart].map(|term| term.grade(Cell { assignment, user }).map(|it| it.own));
-        judge.equal("individual", (assignment, user), &one, &several);
+        judge.expect_of([&together, &apart], one == several, "individual", (assignment, user, one, several));
     }
     Some(())
 }

@@ -278,6 +278,17 @@ impl Judge<'_> {
         self.expect(holds, kind, detail);
     }
 
+    /// Requires equal scores for all students but the `excepted`.
+    pub fn same_scores_of_others(&mut self, kind: &str, [left, right]: [&Term; 2], excepted: &[Name]) {
+        let others: Vec<Name> = STUDENTS.into_iter().filter(|user| !excepted.contains(user)).collect();
+        let changed =
+            left.differences(right).into_iter().find(|it| it.changes_score() && others.contains(&it.cell.user));
+        if changed.is_some() {
+            self.about_differences([left, right], &others);
+        }
+        self.expect(changed.is_none(), &format!("{kind}, another student"), changed);
+    }
+
     /// Reports a violation unless `holds` is true. `kind` tells different faults apart.
     pub fn expect(&mut self, holds: bool, kind: &str, detail: impl Debug) {
         *self.report.comparisons.entry((self.law, self.claim)).or_default() += 1;

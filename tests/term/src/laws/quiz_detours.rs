@@ -39,6 +39,7 @@ fn left_open(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let finished = event.after.after(user, command!(FinishQuizAttempt { assignment }))?.later(30 * DAY_MS);
     let ended = event.after.later(30 * DAY_MS);
     (ended.attempts(cell).len() == finished.attempts(cell).len()).then_some(())?;
+    judge.about(cell, [&finished, &ended]);
     let [finished, ended] = [finished, ended].map(|term| term.grade(cell).map(|it| it.score));
     judge.equal("score", cell, &finished, &ended);
     Some(())

@@ -89,8 +89,7 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let excepted: Vec<Name> =
         changes.iter().filter(|it| is_beyond_undo(event, judge, &restored, it)).map(|it| it.cell.user).collect();
     if !excepted.is_empty() {
-        let other = changes.iter().find(|it| it.changes_score() && !excepted.contains(&it.cell.user));
-        judge.expect(other.is_none(), &format!("{}, another student", event.step.name()), other);
+        judge.same_scores_of_others(event.step.name(), [&event.before, &restored], &excepted);
         return None;
     }
     judge.same_scores(event.step.name(), &event.before, &restored);
@@ -234,9 +233,7 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     if judge
         .except(!released.is_empty(), "an attempt that an extension let replace a posted one keeps counting without it")
     {
-        let changes = before.thawed()?.differences(&restored);
-        let other = changes.iter().find(|it| it.changes_score() && !released.contains(&it.cell.user));
-        judge.expect(other.is_none(), &format!("{}, another student", step.name()), other);
+        judge.same_scores_of_others(step.name(), [&before.thawed()?, &restored], &released);
         return None;
     }
     judge.same_scores(step.name(), &before.thawed()?, &restored);

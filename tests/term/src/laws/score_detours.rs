@@ -172,12 +172,12 @@ fn typed_and_cleared(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
     let typed = term.scored(change.cell, 35, calculated.waived)?;
     let what = What::Clear(message!(ClearScores { users: [user.to_owned()] }));
-    let cleared = typed.with(command!(ChangeGrades { assignment, what }))?.grade(change.cell);
-    judge.equal(
+    let cleared = typed.with(command!(ChangeGrades { assignment, what }))?;
+    judge.about(change.cell, [term, &cleared]).equal(
         "score",
         change,
         &Some((calculated.score, calculated.origin)),
-        &cleared.map(|it| (it.score, it.origin)),
+        &cleared.grade(change.cell).map(|it| (it.score, it.origin)),
     );
     Some(())
 }
@@ -235,14 +235,13 @@ fn missing_bonus(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 fn excused_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let cell = event.cell().filter(|_| matches!(event.step.body, Body::RequestTime(_)))?;
     let Cell { assignment, user } = cell;
-    let left = |term: &Term| {
+    let excused = |term: &Term| {
         let mut settings = client::extension(term, assignment, user, "").and_then(|it| it.settings).unwrap_or_default();
         settings.excused = true;
-        units_left(&term.with(command!(SetOverride { assignment, user, settings, reason: "ill" }))?, user)
+        term.with(command!(SetOverride { assignment, user, settings, reason: "ill" }))
     };
     (!event.after.is_team_work(assignment)).then_some(())?;
-    judge.equal("balance", cell, &left(&event.before)?, &left(&event.after)?);
-    Some(())
+    same_units(judge, cell, [&excused(&event.before)?, &excused(&event.after)?])
 }
 
 /// After an assignment is deleted, it makes no difference whether the student had paid for an extension.
@@ -250,7 +249,12 @@ fn deleted_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     matches!(event.step.body, Body::RequestTime(_)).then_some(())?;
     let assignment = event.step.assignment()?;
     let [unpaid, paid] = [&event.before, &event.after].map(|term| term.with(command!(DeleteAssignment { assignment })));
-    let user = event.step.who;
-    judge.equal("balance", (assignment, user), &units_left(&unpaid?, user)?, &units_left(&paid?, user)?);
+    same_units(judge, Cell { assignment, user: event.step.who }, [&unpaid?, &paid?])
+}
+
+fn same_units(judge: &mut Judge<'_>, cell: Cell, terms: [&Term; 2]) -> Option<()> {
+    let unpaid = units_left(terms[0], cell.user)?;
+    let paid = units_left(terms[1], cell.user)?;
+    judge.expect_of(terms, unpaid == paid, "balance", (cell, &unpaid, &paid));
     Some(())
 }

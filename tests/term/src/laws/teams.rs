@@ -75,7 +75,7 @@ fn keeps_earlier_work(judge: &mut Judge<'_>, kind: &str, before: &Term, after: &
             if !before.attempts(cell).is_empty() {
                 let [old, new] =
                     [before, after].map(|term| (lateness(term, cell), term.grade(cell).map(|it| it.score)));
-                judge.equal(&format!("{kind}, submitted"), cell, &old, &new);
+                judge.about(cell, [before, after]).equal(&format!("{kind}, submitted"), cell, &old, &new);
             } else if before.takes(assignment, SubmissionType::Text)
                 && let Some((old_ms, new_ms)) = due_ms(before, cell).zip(due_ms(after, cell))
                 && old_ms > after.now_ms
