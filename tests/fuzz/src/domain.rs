@@ -12,7 +12,9 @@ use lectern_proto::v1::{
     ImportRosterResponse, ImportTeamsRequest, ImportTeamsResponse, ImportUsersRequest, ImportUsersResponse,
     SubmissionType,
 };
-use lectern_sis::{Assignment, Course, File, Roster, Student, read_grades, read_people, read_roster, read_teams};
+use lectern_sis::{
+    Assignment, Course, EmptyTeam, File, Roster, Student, read_grades, read_people, read_roster, read_teams,
+};
 use prost::Message as _;
 
 /// Creates a world with an administrator and one course. The course has an instructor, two students, an assignment and
@@ -172,8 +174,10 @@ pub(crate) fn teams(bytes: &[u8]) {
     let file = File { name: "teams.csv".into(), bytes: bytes.to_vec() };
     let ada = Student { username: "ada".into(), name: "Ada Lovelace".into(), ..Student::default() };
     let course = Course { slug: "cs101".into(), students: vec![ada], ..Course::default() };
-    if let Ok(read) = read_teams(&file, &course) {
-        assert_teams_match_preview(&read.csv, true);
+    for empty in [EmptyTeam::NoTeam, EmptyTeam::SameAsAbove] {
+        if let Ok(read) = read_teams(&file, &course, empty) {
+            assert_teams_match_preview(&read.csv, true);
+        }
     }
 }
 

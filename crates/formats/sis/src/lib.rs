@@ -26,5 +26,5 @@ pub use grades::{
 };
 pub use people::{People, Person, read_people};
 pub use roster::{Enrollment, Role, Roster, read_roster};
-pub use teams::{Teams, read_teams};
+pub use teams::{EmptyTeam, Teams, read_teams};
 pub use unread::{describe_unread, unread_columns};

@@ -79,6 +79,9 @@ pub enum TeamCommand {
         team_set: String,
         /// The file.
         file: PathBuf,
+        /// Put a row without a team into the team above it, as for merged cells.
+        #[arg(long)]
+        fill_down: bool,
         /// Import nothing if a row has an error.
         #[arg(long)]
         all_or_nothing: bool,

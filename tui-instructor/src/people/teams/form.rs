@@ -139,10 +139,17 @@ fn usernames(team: &v1::Team) -> Vec<String> {
 /// Builds the form that imports teams from a CSV file into a team set.
 pub(super) fn import(teams: &Teams) -> FormScreen {
     let hint = "CSV or workbook with a team column, and emails, usernames or names";
-    let form = Form::new([Field::paths("teams", "Teams").required().hint(hint)]);
+    let form = Form::new([
+        Field::paths("teams", "Teams").required().hint(hint),
+        Field::toggle("fill", "Fill down").hint("a row without a team continues the team above it"),
+    ]);
     let teams = teams.clone();
     FormScreen::new(format!("Import teams into {}", teams.team_set), "this", form, move |form| {
-        Ok(preview(PreviewImport { teams: teams.clone(), file: one_path(form, "teams")? }))
+        Ok(preview(PreviewImport {
+            teams: teams.clone(),
+            file: one_path(form, "teams")?,
+            fill_down: form.toggle("fill"),
+        }))
     })
     .file_fields(&["teams"])
     .note("Students who are not in the file keep their team.")

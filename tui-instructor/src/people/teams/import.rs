@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Query, Result, Session};
-use lectern_sis::{Course, Note, Student, read_teams};
+use lectern_sis::{Course, EmptyTeam, Note, Student, read_teams};
 
 use super::Teams;
 use crate::app::Cx;
@@ -22,7 +22,13 @@ pub struct TeamFile {
 
 impl TeamFile {
     /// Reads a file, and matches the names and email addresses in it against the course's students.
-    pub async fn read(teams: &Teams, file: &Path, all_or_nothing: bool, session: &Session) -> Result<Self> {
+    pub async fn read(
+        teams: &Teams,
+        file: &Path,
+        fill_down: bool,
+        all_or_nothing: bool,
+        session: &Session,
+    ) -> Result<Self> {
         let file = read_file(file)?;
         let Teams { course, team_set } = teams.clone();
         let roster = Roster::of(&course).run(session).await?;
@@ -33,7 +39,8 @@ impl TeamFile {
             .collect();
 
         let class = Course { slug: course.clone(), students, assignments: Vec::new() };
-        let contents = read_teams(&file, &class).map_err(bad_file)?;
+        let empty = if fill_down { EmptyTeam::SameAsAbove } else { EmptyTeam::NoTeam };
+        let contents = read_teams(&file, &class, empty).map_err(bad_file)?;
         let partial = require_all(&contents.notes, all_or_nothing)?;
 
         let request =
@@ -77,6 +84,8 @@ pub struct PreviewImport {
     pub teams: Teams,
     /// The file.
     pub file: PathBuf,
+    /// Whether a row without a team continues the team above it.
+    pub fill_down: bool,
 }
 
 impl Query for PreviewImport {
@@ -84,7 +93,7 @@ impl Query for PreviewImport {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let file = TeamFile::read(&self.teams, &self.file, false, session).await?;
+        let file = TeamFile::read(&self.teams, &self.file, self.fill_down, false, session).await?;
         let response = file.send(true, session).await?;
         let counts = counts(&response);
         let rows = with_notes(response.rows, file.notes());

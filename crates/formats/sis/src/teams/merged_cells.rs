@@ -1,34 +1,42 @@
 //! Reads lists that name each team only on its first row, as merged cells do.
 //!
-//! An empty cell can also mean that the student has no team, so the whole list must have that shape.
+//! An empty cell can also mean that the student has no team, so the user says which it is.
 
 use std::collections::BTreeSet;
 
 use lectern_spreadsheet::Line;
 
-use super::first_entry;
 use crate::columns::{Column, Columns};
 use crate::files::Notes;
 
 /// A longer run of rows is more likely the rest of the class than a team.
 const MAX_ROWS: usize = 8;
 
-/// Copies each team's name into the empty cells below it, with a note for each.
-pub(super) fn fill_teams(columns: &Columns, lines: &mut [Line], notes: &mut Notes<'_>) {
+/// What an empty cell in the team's column means.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EmptyTeam {
+    /// The student has no team.
+    NoTeam,
+    /// The row continues the team above it.
+    SameAsAbove,
+}
+
+/// Fills the empty team cells if they continue a team. Otherwise, adds a note if they seem to.
+pub(super) fn resolve(columns: &Columns, lines: &mut [Line], empty: EmptyTeam, notes: &mut Notes<'_>) {
     let Some(at) = columns.position(Column::Team) else { return };
     let is_export = columns.has_named("canvas user id") || columns.has_named("timestamp");
-    if is_export || !names_teams_once(lines, at) {
-        return;
-    }
 
+    if empty == EmptyTeam::SameAsAbove {
+        fill_down(lines, at);
+    } else if !is_export && names_teams_once(lines, at) {
+        notes.add_remark(0, "", "if an empty cell continues the team above it, import with fill down (--fill-down)");
+    }
+}
+
+fn fill_down(lines: &mut [Line], at: usize) {
     let mut team = String::new();
     for line in lines {
         if line.cell(at).is_empty() {
-            notes.add_remark(
-                line.line,
-                first_entry(line),
-                format!("has no team, so it continues {team} from the row above"),
-            );
             line.cells.resize(line.cells.len().max(at + 1), String::new());
             line.cells[at].clone_from(&team);
         } else {

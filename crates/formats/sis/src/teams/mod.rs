@@ -9,6 +9,7 @@ mod tests;
 use lectern_spreadsheet::{Line, to_csv_preserving_lines};
 
 use self::member_columns::Member;
+pub use self::merged_cells::EmptyTeam;
 use crate::columns::{Column, Columns};
 use crate::files::{File, FileError, Note, Notes, Sheet};
 use crate::grades::{Course, Student, StudentIndex};
@@ -43,7 +44,7 @@ struct Membership {
 }
 
 /// Reads a table of people and their teams. A sign-up sheet is matched against the members of `course`.
-pub fn read_teams(file: &File, course: &Course) -> Result<Teams, FileError> {
+pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam) -> Result<Teams, FileError> {
     let sheet = Sheet::open_where(file, |sheet| {
         Columns::take_header(&sheet.name, &mut sheet.lines.clone()).is_ok_and(|columns| lists_teams(&columns))
     })?;
@@ -58,9 +59,7 @@ pub fn read_teams(file: &File, course: &Course) -> Result<Teams, FileError> {
     let students = StudentIndex::new(course);
     let ids = id_columns(&columns, &lines, &students);
     let members = member_columns::find(&columns, &ids);
-    if members.len() == 1 {
-        merged_cells::fill_teams(&columns, &mut lines, &mut notes);
-    }
+    merged_cells::resolve(&columns, &mut lines, empty, &mut notes);
 
     lines.retain(|line| is_usable(&columns, line, &mut notes));
     if !ids.is_empty() && !lines.iter().any(|line| is_sign_up(line, &ids, &members, &students)) {

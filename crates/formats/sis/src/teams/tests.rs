@@ -14,7 +14,7 @@ fn course() -> Course {
 }
 
 fn read(text: &str) -> Teams {
-    read_teams(&File { name: "teams.csv".into(), bytes: text.into() }, &course()).unwrap()
+    read_teams(&File { name: "teams.csv".into(), bytes: text.into() }, &course(), EmptyTeam::NoTeam).unwrap()
 }
 
 fn rows(teams: &Teams) -> Vec<&str> {
@@ -94,7 +94,7 @@ fn given_name_is_not_taken_for_a_username() {
 #[test]
 fn sheet_of_another_course_is_refused() {
     let file = File { name: "teams.csv".into(), bytes: "Group,Email\nOwls,eve@example.org\n".into() };
-    let error = read_teams(&file, &course()).unwrap_err();
+    let error = read_teams(&file, &course(), EmptyTeam::NoTeam).unwrap_err();
     assert_eq!(
         error.problem,
         "has nobody to put into a team; on line 2, eve@example.org matches no student of cs101; check the spelling"
@@ -110,7 +110,7 @@ fn rows_lead_back_to_their_lines() {
 #[test]
 fn sheet_without_members_is_refused() {
     let file = File { name: "teams.csv".into(), bytes: "Team,Topic\nOwls,Sorting\n".into() };
-    let error = read_teams(&file, &course()).unwrap_err();
+    let error = read_teams(&file, &course(), EmptyTeam::NoTeam).unwrap_err();
     assert!(error.problem.contains("columns for its members"), "{error}");
 }
 
@@ -134,10 +134,15 @@ fn other_people_in_a_row_are_not_members() {
 }
 
 #[test]
-fn team_named_once_keeps_its_rows() {
-    let teams = read("Team,Username\nOwls,ada\n,bob\nFoxes,cy\n");
-    assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob", "Foxes,,cy"]);
-    assert_eq!(notes(&teams), ["3 bob: has no team, so it continues Owls from the row above"]);
+fn empty_team_is_filled_only_on_request() {
+    let list = "Team,Username\nOwls,ada\n,bob\nFoxes,cy\n";
+    let teams = read(list);
+    assert_eq!(rows(&teams), ["Owls,,ada", "Foxes,,cy"]);
+    assert!(notes(&teams)[0].contains("--fill-down"));
+
+    let file = File { name: "teams.csv".into(), bytes: list.into() };
+    let filled = read_teams(&file, &course(), EmptyTeam::SameAsAbove).unwrap();
+    assert_eq!(rows(&filled), ["Owls,,ada", "Owls,,bob", "Foxes,,cy"]);
 }
 
 #[test]
