@@ -28,7 +28,12 @@ pub async fn run(command: AttendanceCommand, session: &Session) -> Result<()> {
         }
         AttendanceCommand::Close { assignment, section, absent } => {
             let done = room(assignment, section, false, session).await?.close_code(absent).apply(session).await?;
-            session.show(json!({"closed": done.closed, "marked_absent": done.marked_absent}), || describe_close(done))
+            session
+                .show(json!({"closed": done.closed, "marked_absent": done.marked_absent}), || describe_close(done))?;
+            if done.marked_absent > 0 && !session.is_json() {
+                session.note("`attendance list` names them, and `attendance mark --clear` removes a mark.");
+            }
+            Ok(())
         }
         AttendanceCommand::Mark { assignment, users, points, absent, clear, section } => {
             let room = room(assignment, section, !clear, session).await?;

@@ -75,17 +75,19 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
         }
         ExtensionCommand::End { assignment, whom, reason, consent } => {
             let target = target(whom);
-            let Some(revision) = target.find(&Extensions::of(&assignment).run(session).await?).map(|it| it.revision)
-            else {
+            let Some(old) = target.find(&Extensions::of(&assignment).run(session).await?).cloned() else {
                 return Err(Error::refused(
                     Code::NotFound,
                     Reason::NotFound,
                     format!("{assignment} has no such extension"),
                 ));
             };
-            set(target.set(&assignment, v1::OverrideSettings::default(), revision, reason.reason), consent, session)
-                .await
-                .map(drop)
+
+            let request = target.set(&assignment, v1::OverrideSettings::default(), old.revision, reason.reason);
+            if set(request, consent, session).await? && !session.is_json() {
+                session.note(&format!("Removed: {}.", in_words(&old.settings.unwrap_or_default())));
+            }
+            Ok(())
         }
     }
 }
@@ -217,7 +219,7 @@ fn in_words(settings: &v1::OverrideSettings) -> String {
     if settings.admitted {
         parts.push("admitted".into());
     }
-    if parts.is_empty() { "same as everyone".into() } else { parts.join(", ") }
+    if parts.is_empty() { "no extension".into() } else { parts.join(", ") }
 }
 
 #[cfg(test)]

@@ -176,7 +176,12 @@ async fn post_or_hide(assignment: &AssignmentRef, users: Vec<String>, hide: bool
     let changed = super::post(assignment, users, hide).apply(session).await?.changed;
     session.show(json!({ "changed": changed }), || {
         format!("Grades of {assignment} {}: {changed}.", if hide { "hidden" } else { "posted" })
-    })
+    })?;
+
+    if hide && changed > 0 {
+        session.note("warning: students no longer see these grades. `grade post` shows them again.");
+    }
+    Ok(())
 }
 
 #[cfg(test)]
