@@ -49,7 +49,7 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
     let typed = if before.score == raw_score(&before) {
         format!("the typed {old}")
     } else {
-        format!("{old} (typed as {})", text::points(raw_score(&before)))
+        format!("{old} (raw score {})", text::points(raw_score(&before)))
     };
 
     let change = match warning.kind() {
