@@ -151,8 +151,8 @@ fn extra_credit(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let counts = term.work_of(user).contains(&Cell { assignment, user }) && !term.is_anonymous(assignment);
     (group.bonus && is_alone && counts && term.policy().columns.is_empty()).then_some(())?;
     let term = term.with(client::edit(term, assignment, true, |it| it.points_possible = 0)?)?;
-    let [without, with] = [0, 3 * POINT]
-        .map(|score| term.with(command!(SetGrade { assignment, user, score, waive_late: true }))?.total(user)?.last);
+    let [without, with] =
+        [0, 3 * POINT].map(|score| term.typed(Cell { assignment, user }, score, true)?.total(user)?.last);
     // In a course with weights, a bonus adds at most its weight, even if that is 0.
     let has_weights = term.groups().into_iter().filter_map(|it| it.settings).any(|it| it.weight > 0 && !it.bonus);
     let may_gain = group.weight > 0 || !has_weights;

@@ -93,17 +93,24 @@ impl Term {
             .after(user, command!(Submit { assignment, pledge_id: crate::client::LATEST }))
     }
 
-    /// Gives one student a share of the points, and posts the score.
-    pub(super) fn scored(&self, cell: Cell, percent: u32, waive_late: bool) -> Option<Self> {
+    /// Gives one student exactly this score before deductions, without a curve.
+    pub(super) fn typed(&self, cell: Cell, score: i64, waive_late: bool) -> Option<Self> {
         let Cell { assignment, user } = cell;
-        let score = self.settings(assignment)?.points_possible * i64::from(percent) / 100;
-        let typed = |score: i64| command!(SetGrade { assignment, user, score, waive_late, only_this_student: true });
-        let mut after = self.with(typed(score))?;
+        let set = |score: i64| command!(SetGrade { assignment, user, score, waive_late, only_this_student: true });
+        let after = self.with(set(score))?;
+        if after.grade(cell)?.entered == score {
+            return Some(after);
+        }
 
         // Repeating the raw score has kept its curve, which only a different score removes.
-        if after.grade(cell)?.entered != score {
-            after = after.with(typed(score + POINT / 8))?.with(typed(score))?;
-        }
+        after.with(set(score + POINT / 8))?.with(set(score))
+    }
+
+    /// Gives one student a share of the points, and posts the score.
+    pub(super) fn scored(&self, cell: Cell, percent: u32, waive_late: bool) -> Option<Self> {
+        let assignment = cell.assignment;
+        let score = self.settings(assignment)?.points_possible * i64::from(percent) / 100;
+        let after = self.typed(cell, score, waive_late)?;
         if after.grade(cell)?.posted {
             return Some(after);
         }
