@@ -76,7 +76,8 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let marks =
         [message!(MarkChange { criterion: &mark.criterion, points: mark.points + step, comment: &mark.comment })];
     let body: Body = command!(SetMarks { assignment, user, attempt, marks });
-    let new = term.with(body.clone())?.grade(cell)?;
+    let marked = term.with(body.clone())?;
+    let new = marked.grade(cell)?;
 
     // A quiz shares the points of a dropped question among the others.
     let answers = term.records_of::<QuizAttemptRecord>(Table::QuizAttempts, cell);
@@ -92,7 +93,9 @@ fn one_point(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     // A typed score hides nothing if the new marks add up to it.
     let total = marking.marks.iter().map(|it| it.points).sum::<i64>() + marking.other_points + marking.adjustment;
-    let is_total = moved == 0 && new.raw() == total + step;
+    let rescored = marked.records_of::<QuizAttemptRecord>(Table::QuizAttempts, cell);
+    let new_total = rescored.iter().find(|it| it.attempt == attempt).map_or(total + step, |it| it.score);
+    let is_total = moved == 0 && new.raw() == new_total;
     let holds = is_total || (moved - expected).abs() < CENT || (is_share && is_averaged(term, cell)) || is_warned();
     judge.expect(holds, &format!("{:?}", old.origin), (cell, step, old, new));
     Some(())
