@@ -142,6 +142,13 @@ impl Difference {
         self.old.map(|it| it.score) != self.new.map(|it| it.score)
     }
 
+    /// Returns true if the points changed, and the score missed its share only in the last digit.
+    pub fn is_rounded(&self) -> bool {
+        self.old.zip(self.new).is_some_and(|(old, new)| {
+            new.compare_share(old).is_eq() && old.score * new.possible != new.score * old.possible
+        })
+    }
+
     /// Describes the kind of grade, so that different faults get different titles.
     pub fn kind(&self) -> String {
         let grade = self.old.or(self.new);

@@ -71,6 +71,7 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     }
     let mut moved = 0;
     let mut posted_down = 0;
+    let mut rounded = 0;
     for change in effects(event) {
         let both = change.old.zip(change.new);
         if both.is_some_and(|(old, new)| new.possible == 0 && old.possible > 0)
@@ -83,6 +84,7 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             change.new.map_or(old.attempt > 0 && old.origin != Origin::Missing, |new| new.compare_share(old).is_lt())
         };
         moved += u32::from(differs);
+        rounded += u32::from(change.is_rounded());
         posted_down += u32::from(change.old.is_some_and(|old| old.posted && falls(old)));
         if differs || both.is_some_and(|(old, new)| new.frozen && !old.frozen) {
             let is_shown = listed.contains(&change.cell)
@@ -92,12 +94,11 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         }
     }
     if before.gradebook().rows.len() == after.gradebook().rows.len() {
-        judge.equal(
-            &format!("{name}, counts"),
-            "moved and posted down",
-            &[preview.up + preview.down, preview.posted_down],
-            &[moved, posted_down],
-        );
+        // The preview may also count a score that differs by rounding.
+        let counts = [(preview.up + preview.down, moved), (preview.posted_down, posted_down)];
+        let holds = counts.iter().all(|&(shown, actual)| (actual..=actual + rounded).contains(&shown));
+        judge.expect(holds, &format!("{name}, counts"), ("moved and posted down", counts));
+
         for (old, new) in before.gradebook().rows.iter().zip(&after.gradebook().rows) {
             let [old_letters, new_letters] = [old, new].map(|row| Total::of(row.total.as_ref()).letters);
             let actual = old_letters.iter().zip(&new_letters).find(|(old, new)| old != new);
