@@ -18,7 +18,7 @@ use tokio::time::Instant;
 use tonic::Code;
 use tonic::metadata::{Ascii, MetadataValue};
 
-use crate::attempt::{Attempt, RawRequest, leader_hint};
+use crate::attempt::{Attempt, RawRequest, leader_hint, record_response};
 use crate::backoff::{Backoff, doubled, jitter};
 use crate::diagnosis::diagnose_unreachable;
 use crate::error::{FailureKind, final_error};
@@ -124,7 +124,7 @@ async fn send_with_retries(
         tracing::debug!(method = raw.path, node = node.address, message = failure.message, "an attempt failed");
 
         if is_queued_sign_in(raw, &failure, &state) {
-            if wait_in_queue(client, failure.retry_after(), &mut state).await {
+            if wait_in_queue(client, &node, failure.retry_after(), &mut state).await {
                 continue;
             }
             return Err(deadline_error(client, &state, &failure, raw).await);
@@ -172,7 +172,7 @@ fn is_queued_sign_in(raw: &RawRequest, failure: &AttemptError, state: &RetryStat
 }
 
 /// Waits for a sign-in's turn. Returns false at once if the call has no time for another attempt.
-async fn wait_in_queue(client: &Client, estimate: Option<Duration>, state: &mut RetryState<'_>) -> bool {
+async fn wait_in_queue(client: &Client, node: &Node, estimate: Option<Duration>, state: &mut RetryState<'_>) -> bool {
     // The leader gives each client a time of its own, and lets others pass a client that is late.
     let wait = estimate.unwrap_or_else(|| DEFAULT_QUEUE_WAIT + jitter(DEFAULT_QUEUE_WAIT));
     let mut turn = Instant::now() + wait.min(MAX_RETRY_AFTER);
@@ -190,9 +190,12 @@ async fn wait_in_queue(client: &Client, estimate: Option<Duration>, state: &mut 
     }
 
     if let Some(on_wait) = state.on_wait {
+        // The screen shows the wait, and needs no warning about the connection beside it.
+        record_response(client, node);
         on_wait(estimate);
+    } else {
+        client.update_link(|link| link.busy(std::time::Instant::now()));
     }
-    client.update_link(|link| link.busy(std::time::Instant::now()));
     tokio::time::sleep_until(turn).await;
     true
 }

@@ -130,7 +130,11 @@ async fn app_waits_to_sign_in_beyond_deadline() {
 
     let began = std::time::Instant::now();
     let estimates = std::sync::Mutex::new(Vec::new());
-    client.sign_in(sign_in(), |estimate| estimates.lock().unwrap().push(estimate)).await.unwrap();
+    let on_wait = |estimate| {
+        assert!(matches!(*client.link().borrow(), Link::Up { .. }));
+        estimates.lock().unwrap().push(estimate);
+    };
+    client.sign_in(sign_in(), on_wait).await.unwrap();
 
     assert!(began.elapsed() >= client.options().call_deadline);
     assert_eq!(estimates.into_inner().unwrap(), [None, Some(wait)]);
