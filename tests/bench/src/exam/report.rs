@@ -14,7 +14,7 @@ use crate::report::{columns, rounded};
 
 /// This much time after the leader's failure is also reported separately.
 const FAILOVER_WINDOW: Duration = Duration::from_secs(10);
-const MAX_PROBLEMS_SHOWN: usize = 8;
+const MAX_PROBLEMS_SHOWN: usize = 16;
 
 #[derive(Clone, Copy)]
 enum Target {
@@ -125,7 +125,7 @@ impl Outcome {
         began..waits.iter().map(|wait| wait.ended()).max().unwrap_or_default()
     }
 
-    /// Describes each fault and each missed target, worst first.
+    /// Describes each fault and each missed target. Errors come last, because they can have many wordings.
     fn problems(&self) -> Vec<String> {
         let missed =
             |row: Row| format!("missed: {}, {} ms, {} of {}", row.name, row.cell(), row.waits.count, row.expected);
@@ -134,8 +134,8 @@ impl Outcome {
         problems.extend(self.findings.lost.iter().map(|it| format!("LOST: {it}")));
         problems.extend(self.findings.wrong_scores.iter().map(|it| format!("WRONG SCORE: {it}")));
         problems.extend(self.interruption.iter().map(|it| format!("interrupted: {it}")));
-        problems.extend(self.record.errors.iter().map(|(message, count)| format!("{count} times: {message}")));
         problems.extend(self.waits().into_iter().filter(|row| !row.is_met()).map(missed));
+        problems.extend(self.record.errors.iter().map(|(message, count)| format!("{count} times: {message}")));
         problems
     }
 
