@@ -229,7 +229,7 @@ check_launcher_arguments() {
   help=$(sed "s,{name},$SCRIPT,; s,{run},data/run," "$file")
   for word; do
     case $previous:$word in
-      --dir:* | --open:student | --open:instructor | --open:monitor | *:[0-9]* | *:--start-tutor | *:--version) ;;
+      --dir:* | --open:student | --open:instructor | --open:monitor | *:[0-9]* | *:--start-tutor | *:--switch | *:--version) ;;
       *:-h | *:--help | *:help) printf '%s\n' "$help"; exit 0 ;;
       *) [[ $help = *$'\n'"  ${word%%=*} "* ]] || usage_error "unknown argument \`$word\`; see $SCRIPT --help" ;;
     esac
