@@ -332,7 +332,9 @@ fn exam_started_in_another_window_gets_its_timer() {
     let mut sitting = Sitting::new();
     sitting.clock.started_at_ms = Some(NOW_MS);
     sitting.is_running = true;
-    sitting.app.change(WatchItem::Event(v1::WatchEvent { kind: v1::EventKind::Quiz.into(), ..Default::default() }));
+    // The app doesn't know this id, so it must ask the home.
+    let started = v1::WatchEvent { kind: v1::EventKind::Quiz.into(), id: "unknown".into(), ..Default::default() };
+    sitting.app.change(WatchItem::Event(started));
 
     let item = v1::DueItem {
         course_slug: "cs101".into(),
