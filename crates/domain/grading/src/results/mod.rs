@@ -48,7 +48,7 @@ pub struct CourseRules {
     usage: Usage,
     /// The course's plan, if excuses have to be checked against formulas.
     plan: Option<Plan>,
-    /// Whether to check each of a student's excuses too. Release 0.6 checked them only together.
+    /// Whether to check each of a student's excuses, and the work that they skipped. Release 0.6 did neither.
     pub checks_each_excuse: bool,
 }
 
@@ -238,6 +238,16 @@ impl CourseRules {
     fn unmet_excuses(&self, marks: &[Mark]) -> Vec<String> {
         let Some(plan) = self.plan.as_ref().filter(|_| marks.iter().any(Mark::is_excused)) else { return Vec::new() };
         let assignments = || marks.iter().zip(&self.program.catalog.assignments);
+
+        let has_skipped = self.checks_each_excuse && assignments().any(|(mark, it)| is_skipped(mark, it.possible));
+        let is_met = self.meets_excuses(plan, marks, false) && (!has_skipped || self.meets_excuses(plan, marks, true));
+        assignments().filter(|(mark, _)| !is_met && mark.is_excused()).map(|(_, it)| it.slug.clone()).collect()
+    }
+
+    /// Returns true if full marks give as good a grade with the student's excuses as without them. With `keeps_skipping`,
+    /// the student does no further work that is worth no points.
+    fn meets_excuses(&self, plan: &Plan, marks: &[Mark], keeps_skipping: bool) -> bool {
+        let assignments = || marks.iter().zip(&self.program.catalog.assignments);
         let mut plan = plan.clone();
         // Only work that has at least the score `least(possible)` gets full marks.
         let mut try_full_marks = |excuses: &[usize], least: fn(i64) -> Option<i64>| {
@@ -248,7 +258,7 @@ impl CourseRules {
                     assignment.possible
                 }),
                 excused: mark.not_assigned || excuses.contains(&at),
-                done: true,
+                done: !(keeps_skipping && is_skipped(mark, assignment.possible)),
                 late: false,
                 ..*mark
             });
@@ -272,8 +282,7 @@ impl CourseRules {
         };
 
         let has_costly_one = self.checks_each_excuse && excuses.iter().any(costs_letter);
-        let is_met = excused.0 >= best.0 && excused.1 == best.1 && !has_costly_one;
-        assignments().filter(|(mark, _)| !is_met && mark.is_excused()).map(|(_, it)| it.slug.clone()).collect()
+        excused.0 >= best.0 && excused.1 == best.1 && !has_costly_one
     }
 
     /// Returns the names of the weighted groups in which the student has no published work.
@@ -420,4 +429,9 @@ fn parse_label(program: &Program, label: &str) -> Label {
         None if label == LETTER => Label::Letter,
         None => Label::Text(label.into()),
     }
+}
+
+/// Returns true if work is worth no points, and the student has a score for it although they didn't do it.
+fn is_skipped(mark: &Mark, possible: i64) -> bool {
+    possible == 0 && mark.score.is_some() && !mark.done && !mark.excused
 }
