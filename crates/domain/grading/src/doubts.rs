@@ -17,6 +17,8 @@ pub enum Doubt {
     Frozen,
     /// Nobody could type this score today. It was given before the assignment's points were reduced.
     NotScaled,
+    /// The score is provisional: the student has several attempts, and the one that counts needs grading.
+    UngradedAttempt,
     /// A typed score is below what the autograder, quiz or rubric gives.
     BelowCalculated,
     /// The class has a curve, and this score has none.
@@ -39,6 +41,7 @@ impl Doubt {
             Self::Excused => "excused_scores",
             Self::Frozen => "frozen",
             Self::NotScaled => "not_scaled",
+            Self::UngradedAttempt => "ungraded_attempt",
             Self::BelowCalculated => "below_calculated",
             Self::NotCurved => "not_curved",
             Self::CurvedDifferently => "curved_differently",
@@ -56,6 +59,7 @@ impl Doubt {
             (Self::Excused, cell.excused && cell.score > Some(0)),
             (Self::Frozen, cell.frozen && !cell.excused),
             (Self::NotScaled, possible > 0 && cell.score > Some(2 * possible) && !cell.excused),
+            (Self::UngradedAttempt, cell.score.is_some() && cell.attempts > 1 && cell.needs_grading && !cell.excused),
         ];
         all.into_iter().filter_map(|(doubt, applies)| applies.then_some(doubt)).collect()
     }

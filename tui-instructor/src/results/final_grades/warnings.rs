@@ -56,6 +56,7 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         ),
         of_notes(Doubt::CurvedDifferently, "Curved differently from the class"),
         (Doubt::UnequalTeam.name(), "Teammates have different raw scores", teams::unequal(sources.team_work)),
+        of_cells(Doubt::UngradedAttempt, "Has a score, but the attempt that counts needs grading"),
         of_cells(Doubt::NotScaled, "More than twice the assignment's points"),
         (
             "formula_lacks_work",
