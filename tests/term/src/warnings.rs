@@ -126,11 +126,15 @@ impl Term {
         let row = book.rows.iter().find(|row| username(row.student.as_ref()) == user)?;
         let total = row.total.as_ref()?;
 
+        // A list with more or fewer items than its weights affects everybody's grade.
+        let is_misfit =
+            |it: &String| it.contains("is paired with a list of") || it.contains("has no place in the list");
         let all = [
             ("not_calculable", contract::is_not_calculable(total)),
             ("unmet_excuses", !total.unmet_excuses.is_empty()),
             ("skipped_by_move", !row.skipped_by_move.is_empty()),
             ("formula_lacks_work", !doubts::groups_without_work(&book, row).is_empty()),
+            ("rules", book.rule_warnings.iter().any(is_misfit)),
         ];
         all.into_iter().find_map(|(name, applies)| applies.then_some(name))
     }
