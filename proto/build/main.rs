@@ -60,6 +60,9 @@ fn main() -> Result<(), Box<dyn Error>> {
         // Every open watch has a buffer of events, and few events have these fields.
         .boxed(".lectern.v1.WatchEvent.status")
         .boxed(".lectern.v1.WatchEvent.unread")
+        // Few questions have a source, and a bank of short ones must fit a request's memory budget.
+        .boxed(".lectern.v1.ItemContent.source")
+        .boxed(".lectern.v1.QuestionResult.source")
         .skip_debug(with_secrets.iter().map(|message| format!(".{}", message.full_name())))
         .compile_fds(descriptors)?;
     Ok(())

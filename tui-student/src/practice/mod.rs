@@ -87,7 +87,7 @@ pub struct Passage {
     /// The question's topic.
     pub topic: String,
     /// The section that the question was generated from.
-    pub source: Option<v1::ItemSource>,
+    pub source: Option<Box<v1::ItemSource>>,
 }
 
 impl Query for Passage {

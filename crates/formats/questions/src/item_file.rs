@@ -170,7 +170,9 @@ fn to_content(item: Item) -> Result<ItemContent, String> {
         case_sensitive: item.case_sensitive,
         ignore_spaces: item.ignore_spaces,
         pools: pools.into(),
-        source: item.source.map(|Source { material, page, section, key }| ItemSource { material, page, section, key }),
+        source: item
+            .source
+            .map(|Source { material, page, section, key }| Box::new(ItemSource { material, page, section, key })),
     })
 }
 
@@ -202,7 +204,7 @@ pub fn write(items: &[ItemContent]) -> String {
             ItemPools::WithoutTopic => Some(Pools::WithoutTopic),
             ItemPools::None => Some(Pools::None),
         },
-        source: it.source.clone().map(|ItemSource { material, page, section, key }| Source {
+        source: it.source.as_deref().cloned().map(|ItemSource { material, page, section, key }| Source {
             material,
             page,
             section,

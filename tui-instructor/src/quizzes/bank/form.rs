@@ -311,7 +311,7 @@ mod tests {
             case_sensitive: true,
             ignore_spaces: true,
             pools: v1::ItemPools::None.into(),
-            source: Some(v1::ItemSource::default()),
+            source: Some(Box::default()),
             ..items[2].clone()
         };
         items.extend([several, order, exact]);

@@ -46,7 +46,7 @@ impl Origin {
             points: lectern_proto::POINT,
             feedback: format!("{}\n\nSee {place}.", content.feedback),
             pools: v1::ItemPools::None.into(),
-            source: Some(v1::ItemSource { key, ..self.source.clone() }),
+            source: Some(Box::new(v1::ItemSource { key, ..self.source.clone() })),
             ..content
         }
     }

@@ -493,7 +493,7 @@ fn wrong_answers_add_up_across_topics() {
 #[test]
 fn practice_drafts_are_approved_and_released_together() {
     let mut class = Class::new();
-    let source = Some(v1::ItemSource { material: "lists".into(), page: 2, ..Default::default() });
+    let source = Some(Box::new(v1::ItemSource { material: "lists".into(), page: 2, ..Default::default() }));
     let draft = ItemContent {
         accepted: vec!["[1, 2] 3 45".into()],
         ignore_spaces: true,
