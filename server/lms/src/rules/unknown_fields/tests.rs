@@ -77,6 +77,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("PutChunkRequest.more", "only adds chunks"),
     ("RegradeItemRequest.lower", "an option of the action"),
     ("RegradeItemRequest.topic", "names the questions"),
+    ("ReleaseItemsRequest.approve", "an option of the action"),
     ("ReopenQuizAttemptsRequest.skip_earlier_sittings", "an option of the action"),
     ("ReopenQuizAttemptsRequest.skip_finished", "an option of the action"),
     ("EndQuizAttemptsRequest.no_more_attempts", "an option of the action"),
