@@ -10,13 +10,11 @@ use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, RegradeRule};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{OptionalRead as _, Query as _, Result, Session};
+use lectern_session::{OptionalRead as _, Result, Session};
 use lectern_text::format::rfc3339;
 
 use self::line::Line;
 use super::Impact;
-use crate::deadlines::extensions::Extensions;
-use crate::people::teams::Teams;
 
 /// Says how to bring back the scores that `writes` will lower or hide. Returns nothing if there are none.
 pub(super) async fn advice(writes: &[Request], impact: Option<&Impact>, session: &Session) -> Vec<String> {
@@ -75,8 +73,8 @@ async fn commands(write: &Request, session: &Session) -> Result<Vec<Line>> {
         Request::UpdateGradingPolicy(it) => return settings::of_policy(it, session).await,
         Request::UpdateCourse(it) => return settings::of_course(it, session).await,
         Request::RegradeItem(it) => return of_regrade(it, session).await,
-        Request::SetTeam(it) => return of_team(&Teams::of(course, &it.team_set), &it.team, &it.members, session).await,
-        Request::DeleteTeam(it) => return of_team(&Teams::of(course, &it.team_set), &it.team, &[], session).await,
+        Request::SetTeam(it) => return of_team(course, &it.team_set, &it.team, &it.members, session).await,
+        Request::DeleteTeam(it) => return of_team(course, &it.team_set, &it.team, &[], session).await,
         Request::UpdateEnrollment(it) if it.section.is_some() => return of_move(it, session).await,
         Request::SetOverride(it) => of_extension(it, session).await?,
         Request::SetRubric(it) => of_rubric(&AssignmentRef::new(course, &it.assignment), session).await?,
@@ -102,7 +100,9 @@ async fn of_extension(request: &v1::SetOverrideRequest, session: &Session) -> Re
     let is_target = |it: &v1::Override| {
         it.student.as_ref().map_or(it.section == request.section, |student| is_person(student, &request.user))
     };
-    let stored = Extensions::of(&hw).run(session).await?.into_iter().find(is_target);
+    let AssignmentRef { course, assignment } = hw.clone();
+    let extensions = session.list(v1::ListOverridesRequest { course, assignment, ..Default::default() }).await?;
+    let stored = extensions.into_iter().find(is_target);
 
     let (flag, name) = if request.user.is_empty() { ("section", &request.section) } else { ("student", &request.user) };
     let Some(old) = stored.and_then(|it| it.settings) else {
@@ -172,11 +172,12 @@ async fn of_regrade(request: &v1::RegradeItemRequest, session: &Session) -> Resu
 }
 
 /// Restores the team called `name`, and the teams that its new `members` leave.
-async fn of_team(teams: &Teams, name: &str, members: &[String], session: &Session) -> Result<Vec<Line>> {
+async fn of_team(course: &str, team_set: &str, name: &str, members: &[String], session: &Session) -> Result<Vec<Line>> {
     let is_named = |team: &v1::Team| team.team_id == name || team.name.eq_ignore_ascii_case(name);
     let is_moved = |person: &v1::PersonRef| members.iter().any(|member| is_person(person, member));
 
-    let mut stored = teams.run(session).await?;
+    let request = v1::ListTeamsRequest { course: course.into(), team_set: team_set.into(), ..Default::default() };
+    let mut stored = session.list(request).await?;
     stored.retain(|team| is_named(team) || team.members.iter().any(is_moved));
     if !stored.iter().any(is_named) {
         stored.push(v1::Team { name: name.into(), ..Default::default() });
@@ -184,7 +185,7 @@ async fn of_team(teams: &Teams, name: &str, members: &[String], session: &Sessio
     stored.sort_by_key(|team| !is_named(team));
 
     let restore = |team: &v1::Team| {
-        let line = Line::new("team set", &teams.course).word(&teams.team_set).word(&team.name);
+        let line = Line::new("team set", course).word(team_set).word(&team.name);
         team.members.iter().fold(line, |line, member| line.word(&member.username))
     };
     Ok(stored.iter().map(restore).collect())

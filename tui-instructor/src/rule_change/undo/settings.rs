@@ -5,10 +5,13 @@ use lectern_features::coursework::assignment;
 use lectern_grading::{late_rule, late_text};
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Query as _, Result, Session};
+use lectern_session::{Result, Session};
 
 use super::line::Line;
-use crate::results::policy::Policy;
+
+async fn stored_policy(course: &str, session: &Session) -> Result<v1::GetGradingPolicyResponse> {
+    session.call(v1::GetGradingPolicyRequest { course: course.into() }).await
+}
 
 pub(super) async fn of_assignment(request: &v1::UpdateAssignmentRequest, session: &Session) -> Result<Vec<Line>> {
     let stored = assignment::get(&AssignmentRef::new(&request.course, &request.assignment), session).await?;
@@ -17,7 +20,7 @@ pub(super) async fn of_assignment(request: &v1::UpdateAssignmentRequest, session
     let new = request.settings.clone().unwrap_or_default();
 
     if old.group != new.group {
-        let groups = Policy::of(&request.course).run(session).await?.groups;
+        let groups = stored_policy(&request.course, session).await?.groups;
         old.group = groups.into_iter().find(|it| it.group_id == old.group).unwrap_or_default().slug;
     }
 
@@ -27,7 +30,7 @@ pub(super) async fn of_assignment(request: &v1::UpdateAssignmentRequest, session
 }
 
 pub(super) async fn of_group(request: &v1::UpdateAssignmentGroupRequest, session: &Session) -> Result<Vec<Line>> {
-    let mut groups = Policy::of(&request.course).run(session).await?.groups.into_iter();
+    let mut groups = stored_policy(&request.course, session).await?.groups.into_iter();
     let Some(group) = groups.find(|it| it.group_id == request.group || it.slug == request.group) else {
         return Ok(Vec::new());
     };
@@ -41,7 +44,7 @@ pub(super) async fn of_group(request: &v1::UpdateAssignmentGroupRequest, session
 
 pub(super) async fn of_policy(request: &v1::UpdateGradingPolicyRequest, session: &Session) -> Result<Vec<Line>> {
     let course = &request.course;
-    let old = Policy::of(course).run(session).await?.policy.unwrap_or_default();
+    let old = stored_policy(course, session).await?.policy.unwrap_or_default();
     let new = request.policy.clone().unwrap_or_default();
 
     let mut lines = Vec::new();
