@@ -40,10 +40,8 @@ fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
     class.assignment("hw1", &["--due", "+3h", "--lock", "+4h"]);
     class.assignment("hw2", &["--due", "+9d"]);
     class.assignment("unpublished", &["--due", "+5h", "--published", "false"]);
-    class.assignment(
-        "final",
-        &["--exam", "--time-limit", "1h", "--opens", "+30h", "--closes", "+32h", "--published", "false"],
-    );
+    let exam = "--type files --exam --time-limit 1h --opens +30h --closes +32h --published false";
+    class.instructor.run_line(&format!("assignment create cs101/final --title Final {exam}")).ok();
     let calendar = class.cluster.path("mine.ics");
     let file = calendar.to_str().expect("UTF-8");
     assert_eq!(class.student.run(&["calendar", "export", file]).json()["dates"], 2);

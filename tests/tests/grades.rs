@@ -247,6 +247,7 @@ fn score_warning_names_a_working_undo() {
     run("extend delete cs101/hw1 --student ada");
     assert_undone("assignment edit cs101/hw1 --due 2020-01-01 --lower", "1 down");
 
+    run("grade post cs101/hw1");
     run("assignment edit cs101/hw1 --due 2020-01-01");
     class.student.run(&["submit", HW, &class.file("later.txt", "Very sorry.")]).ok();
     assert_undone("grade set cs101/hw1 ada 50 --attempt 2", "the freeze ends");

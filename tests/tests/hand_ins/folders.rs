@@ -60,7 +60,8 @@ fn one_of_two_courses_is_never_guessed() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     class.student.run_line("start hw1").ok();
-    for line in ["course create cs102 --title Two --time-zone UTC", "course publish cs102", "roster add cs102 ada"] {
+    class.admin.run_line("course create cs102 --title Two --instructor noether").ok();
+    for line in ["course publish cs102", "roster add cs102 ada"] {
         class.instructor.run_line(line).ok();
     }
 
