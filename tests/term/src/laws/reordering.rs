@@ -122,6 +122,15 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let halfway = [start.after_step(first)?, start.after_step(second)?];
     let one = halfway[0].after_step(second)?.thawed()?;
     let other = halfway[1].after_step(first)?.thawed()?;
+
+    // A closing date in the past ends a running quiz at an earlier time, and the law needs equal times.
+    let submitted_ms = |term: &Term, cell| term.attempts(cell).last().map(|it| it.submitted_at_ms);
+    if names.contains(&"finish_quiz_attempt")
+        && one.differences(&other).iter().any(|it| submitted_ms(&one, it.cell) != submitted_ms(&other, it.cell))
+    {
+        return None;
+    }
+
     let orders = [(start, first), (start, second), (&halfway[0], second), (&halfway[1], first)];
     if judge.except(
         is_same_work && orders.into_iter().any(|(term, step)| repeats_automatic_score(term, step)),
