@@ -54,9 +54,15 @@ fn higher_raw_score(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let lower = term.with(give(low))?.grade(cell)?;
     let higher = term.with(give(low + POINT))?.grade(cell)?;
 
+    let with_lost_curve = |score: i64| {
+        let warning = term.warning_for(INSTRUCTOR, &client::complete(&term, INSTRUCTOR, give(score)), cell)?;
+        if warning.kind() == Kind::CurveRemoved { warning.unused_score } else { None }
+    };
+    // The higher score may lose a curve that adds points, or the lower score one that takes them away.
     let is_warned = || {
-        let warning = term.warning_for(INSTRUCTOR, &client::complete(&term, INSTRUCTOR, give(low + POINT)), cell);
-        !keep_curve && warning.is_some_and(|it| it.kind() == Kind::CurveRemoved && it.unused_score >= Some(lower.score))
+        !keep_curve
+            && (with_lost_curve(low + POINT) >= Some(lower.score)
+                || with_lost_curve(low).is_some_and(|curved| curved <= higher.score))
     };
     judge.expect(higher.score >= lower.score || is_warned(), route, (cell, grade, lower, higher));
     Some(())
