@@ -62,6 +62,20 @@ fn scale(assignment: &AssignmentRecord, before: GradeRecord, former: i64) -> Opt
     Some(Scaled { before, score, curved })
 }
 
+/// Scales a saved grade that an undo brings back, if the rubric has changed the points in the meantime.
+pub(crate) fn catch_up(assignment: &AssignmentRecord, saved: &mut GradeRecord) {
+    let possible = points_possible(assignment);
+    let Some(former) = saved.points_possible else { return };
+    if !assignment.rubric || possible <= 0 || possible == former || saved.frozen.is_some() {
+        return;
+    }
+
+    if let Some(Scaled { before, score, curved }) = scale(assignment, saved.clone(), former) {
+        *saved = GradeRecord { unscaled: None, ..curves::with_raw_score(before, score, curved) };
+        curves::scale_dropped(saved, former, possible);
+    }
+}
+
 /// Stores the scaled scores. It does so at once, because a later batch couldn't tell which points a score is out of.
 pub(crate) fn save(
     tx: &mut Tx<'_, '_>,

@@ -14,6 +14,7 @@ use crate::records::{anonymous, grade, lateness, team};
 use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, clear, excuses, kept_curves};
 use crate::rules::level9::quiz_grade;
 use crate::rules::quizzes::adjustment;
+use crate::rules::rubrics::typed_scores;
 use crate::rules::settle::Cause;
 use crate::rules::{saved_grades, settle};
 use crate::store::phrases::{Value, audit_messages, because, rows};
@@ -121,6 +122,10 @@ fn plan_restore(
     let cleared_feedback = saved.before.as_ref().map(|it| it.feedback.clone()).unwrap_or_default();
     let mut saved_grade = saved.before;
     if let Some(grade) = &mut saved_grade {
+        if view.store.is_at_least(levels::V0_7)? {
+            typed_scores::catch_up(assignment, grade);
+        }
+
         let curves_changed = kept_curves::catch_up(view, undone, grade, current.as_ref())?;
         if curves_changed {
             *grade = settle::apply_curves(view, course, assignment, grade.clone())?;
