@@ -174,9 +174,13 @@ fn replayed_handshake_is_refused() {
     cluster.node_config.push((2, format!("[peers]\n1 = {proxy_address:?}\n")));
     cluster.start_all();
     await_line(&cluster, 2, &["connected to a peer", &proxy_address]);
+
+    // A handshake names its sender's address. The connections that probe the packet size have none.
+    let sender = cluster.peer_address(2);
+    let has_handshake = |bytes: &[u8]| String::from_utf8_lossy(bytes).contains(&sender);
     let bytes = wait::until("the proxy to record peer traffic", TIMEOUT, || {
         let recordings = recordings.lock().expect("the lock is not poisoned");
-        recordings.iter().max_by_key(|bytes| bytes.len()).filter(|bytes| bytes.len() > 1_000).cloned()
+        recordings.iter().find(|bytes| bytes.len() > 1_000 && has_handshake(bytes)).cloned()
     });
     let mut replay = TcpStream::connect(&direct).expect("the node listens");
     replay.write_all(&bytes).expect("it reads");
