@@ -128,7 +128,7 @@ fn answers_use_grades_and_announcements() {
     student.run(&["mastery", "style", "cs101", "full"]).ok();
     assert!(body(QUESTION).contains("because you chose that"));
     assert!(body("what is my grade?").contains("10 of 10 points"));
-    assert!(body("What is an event loop?").contains("found no answer"));
+    assert!(body("What is an event loop?").contains("These sections come closest"));
     staff.run(&["announcement", "post", "cs101", "--title", "New room", "--body", "The lab is in B 204."]).ok();
     assert!(body("which room is the lab in").contains("B 204") && body("whats up this week").contains("New room"));
 
