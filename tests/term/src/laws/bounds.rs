@@ -195,11 +195,11 @@ fn doubled_rubric(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let doubled = term.with(command!(SetRubric { assignment, criteria, lower: true }))?;
     let new = doubled.grade(cell)?;
     // Each criterion is rounded, and so is a curve.
-    let doubles = |old: i64, new: i64| (new - 2 * old).abs() < CENT;
+    let is_twice = |old: i64, new: i64| (new - 2 * old).abs() < CENT;
     // Curves apply after the late penalty, and a penalty in points doesn't double.
-    let has_fixed_penalty = !doubles(old.entered - old.score, new.entered - new.score);
-    let is_doubled = doubles(old.entered, new.entered)
-        || (has_fixed_penalty && doubles(old.raw(), new.raw()))
+    let has_fixed_penalty = !is_twice(old.entered - old.score, new.entered - new.score);
+    let is_doubled = is_twice(old.entered, new.entered)
+        || (has_fixed_penalty && is_twice(old.raw(), new.raw()))
         || old.entered > 2 * old.possible;
     judge.about(cell, [term, &doubled]);
     judge.expect(is_doubled || new.origin == Origin::Typed, &format!("{:?}", old.origin), (cell, old, new));
