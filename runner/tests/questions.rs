@@ -49,6 +49,15 @@ fn common_styles_of_notes_are_read() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
+fn assigned_call_may_print() {
+    let made = questions(&["def show(n):\n    print(n * 2)\nresult = show(4)", "other = show(5)", "size = len('ab')"]);
+    assert_eq!(made[0]["output"], "8");
+    assert_eq!(made[1]["output"], "10");
+    assert_eq!(made[2]["skipped"], "silent");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
 fn unsuitable_examples_are_skipped() {
     let cases = [
         ("print(input())", "outside"),

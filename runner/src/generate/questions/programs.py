@@ -163,3 +163,9 @@ def candidates(statements: list[Statement], history: list[Statement]) -> Iterato
     ends = [end for end, statement in enumerate(statements[:30], 1) if statement.may_print()]
     for end in reversed(ends[:6]):
         yield join(without_unused(with_context(statements[:end], history)))
+
+    # In `result = show(4)`, the function may do the printing.
+    if statements and not ends and isinstance(statements[-1].node, ast.Assign):
+        program = with_context(statements, history)
+        if any("print" in names(it.node) for it in program):
+            yield join(program)
