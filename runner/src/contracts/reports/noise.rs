@@ -55,7 +55,7 @@ pub(super) fn find_verdict(lines: &[&str], has_ended: bool) -> Finding {
     let mut clear = Vec::new();
     let mut vague = Vec::new();
     for (index, line) in lines.iter().enumerate() {
-        let line = line.trim_matches([' ', '.', ':', '!', '[', ']', '-']);
+        let line = without_duration(line).trim_matches([' ', '.', ':', '!', '[', ']', '-']);
         // A summary ends the tests, and may have a verdict of its own. unittest's starts with `Ran`.
         let counts_tests = line.rsplit_once(' ').is_some_and(|(start, _)| {
             is_summary(start) && start.contains(|letter: char| letter == '/' || letter.is_alphabetic())
@@ -83,6 +83,17 @@ pub(super) fn find_verdict(lines: &[&str], has_ended: bool) -> Finding {
     }
 }
 
+/// Removes a duration in brackets from the end of a line, such as `(2 ms)` or munit's `[ 0.0001 / 0.0002 CPU ]`.
+fn without_duration(line: &str) -> &str {
+    let Some(unclosed) = line.trim_end().strip_suffix([']', ')']) else { return line };
+    let Some((before, inside)) = unclosed.rsplit_once(['[', '(']) else { return line };
+
+    let number = ["ms", "s", "CPU"].into_iter().find_map(|unit| inside.trim_end().strip_suffix(unit));
+    let is_numeric = |letter: char| letter.is_ascii_digit() || "<./ ".contains(letter);
+    let is_duration = number.is_some_and(|number| !number.is_empty() && number.chars().all(is_numeric));
+    if is_duration { before } else { line }
+}
+
 /// Returns true for a line such as `expected OK`, whose last word may be a value.
 fn is_complaint(line: &str) -> bool {
     let lower = line.to_lowercase();
@@ -107,7 +118,7 @@ fn last_word(line: &str) -> Option<(Status, bool)> {
 
 /// Splits a line such as `push: PASS` before its last word, if that word says that something has passed.
 pub(crate) fn split_pass_word(line: &str) -> Option<(&str, &str)> {
-    let line = line.trim_end_matches([' ', '!', ']']);
+    let line = without_duration(line).trim_end_matches([' ', '!', ']']);
     let line = line.strip_suffix('.').unwrap_or(line);
     if last_word(line)?.0 != Status::Passed {
         return None;

@@ -112,6 +112,21 @@ fn unclear_verdict_is_not_guessed() {
     }
 }
 
+#[test]
+fn torn_verdict_may_have_a_duration() {
+    for output in [
+        "push   size 3\n[ OK    ] [ 0.0001 / 0.0002 CPU ]\npop   size 2\n[ ERROR ]",
+        "push   size 3[ OK    ] [ 0.0001 / 0.0002 CPU ]\npop   size 2[ ERROR ]",
+        "push... size 3\nPASSED (2 ms)\npop... wrong\nPassed (50%)",
+    ] {
+        let reading = read(output, &["push", "pop"]);
+        assert_eq!((passed_names(&reading), reading.damage), (BTreeSet::from(["push"]), None), "{output}");
+    }
+
+    // A student's own word for passing is still told from the tests' word.
+    assert_eq!(noise::without_other_pass_words("cache ok (2 ms)", &BTreeSet::from(["PASSED"])), "cache \n");
+}
+
 /// The summary repeats each failure, in a line that looks like a hand-written test's.
 #[test]
 fn google_test_keeps_message_and_parameters() {
