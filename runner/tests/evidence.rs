@@ -149,6 +149,15 @@ fn crash_of_the_starter_proves_nothing() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
+fn failed_assertion_is_no_failed_build() {
+    let starter = "got=1; [ $n = 1 ] || trap 'echo Error: t.c:9: assertion failed: n == 2' EXIT";
+    let shown = verify(&shell_project("sh test_n.sh 1 2").bundle("work.sh", starter));
+
+    assert!(shown.contains("starter code gets 1 of 2") && !shown.contains("Warning"), "{shown}");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
 fn check_that_only_prints_its_failure_counts() {
     let check = |code: &str| {
         let work = format!("got=$n; trap '{code}' EXIT");

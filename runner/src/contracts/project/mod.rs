@@ -116,7 +116,9 @@ fn has_started(ended: &Ended, reading: &Reading, expected: &ExpectedTests) -> bo
         reading.tests.iter().filter(|it| it.status == Status::Failed).map(|it| &*it.name).collect();
     // A script may print its own verdict for a program that wasn't built.
     let is_from_tool = !matches!(reading.format, Format::Verdicts | Format::ExitCode);
-    if is_from_tool && expected.0.iter().any(|test| failed.contains(test.name.as_str())) {
+    // Only code that was built can fail an assertion. munit reports one as `Error: `, like a program that didn't load.
+    let fails_assertion = ended.output.contains(": assertion failed");
+    if (is_from_tool || fails_assertion) && expected.0.iter().any(|test| failed.contains(test.name.as_str())) {
         return true;
     }
 
