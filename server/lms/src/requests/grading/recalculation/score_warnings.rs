@@ -78,7 +78,8 @@ impl Inspector<'_> {
             warning.former_attempt = counted;
         }
 
-        let was_total = (old.by_rubric || old.automatic) && old.frozen.is_none();
+        // The former marks would bring back a typed total's number, but would not make it a typed score again.
+        let was_total = (old.by_rubric || old.automatic) && old.frozen.is_none() && kind != Kind::ReplacesTyped;
         if was_total && new.is_none_or(|new| Origin::of(&new) != Origin::Typed) {
             self.add_former_marks(&mut warning, &old)?;
         }
@@ -129,8 +130,10 @@ impl Inspector<'_> {
         }
 
         let is_marking = matches!(self.purpose, Purpose::Mark(_));
-        // A total that was typed over a complete rubric lives on as its adjustment.
-        let keeps_adjustment = is_marking && old.by_rubric && new.by_rubric && old.attempt == new.attempt;
+        // A total that was typed over a complete rubric lives on as its adjustment. A typed 0 is different: it
+        // is a verdict, for example on copying, and is not meant to rise with the marks.
+        let is_same_rubric = old.by_rubric && new.by_rubric && old.attempt == new.attempt;
+        let keeps_adjustment = is_marking && is_same_rubric && curves::raw_score(old) != 0;
 
         match (Origin::of(old), Origin::of(new)) {
             (Origin::Missing, _) => None,
