@@ -4,7 +4,7 @@ use lectern_grading::test_names;
 use lectern_proto::v1::{self, CheckerSettings};
 use lectern_text as text;
 
-use crate::discovery::{Framework, UnitTests, test_name};
+use crate::discovery::{CLibrary, Framework, UnitTests, test_name};
 use crate::edition::Edition;
 use crate::plan::{PLAN_FILE, TestPlan};
 use crate::project::{Project, inline_tests};
@@ -105,9 +105,26 @@ impl Bundle {
         }
 
         notes.extend(self.unused_command_note());
+        notes.extend(self.whole_program_note());
         notes.extend(self.decorator_note());
         notes.extend(self.edition_note());
         notes
+    }
+
+    /// Names the test programs in C that count as one test, however many checks they have.
+    fn whole_program_note(&self) -> Option<String> {
+        let Some(Route::UnitTests { framework: Framework::C, tests, .. }) = &self.route else { return None };
+        let discovery = &self.contents.files.discovery;
+        let is_whole = |path: &str| matches!(discovery.c_library(path), CLibrary::Check | CLibrary::Plain);
+        let programs: Vec<&str> = tests.keys().map(String::as_str).filter(|path| is_whole(path)).collect();
+        if programs.is_empty() {
+            return None;
+        }
+        Some(format!(
+            "No partial credit within {}: each program is one test, which passes or fails as a whole. If it prints a \
+             result for each of its checks, give its command with --run to count those.",
+            name_some(&programs)
+        ))
     }
 
     /// Warns about Gradescope's decorators, which only its own test runner reads.

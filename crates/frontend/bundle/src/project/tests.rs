@@ -253,6 +253,14 @@ fn ignored_decorators_are_named() {
 }
 
 #[test]
+fn c_program_without_partial_credit_is_named() {
+    let notes = |test: &str| open(&[("test_a.c", test)], &Choices::default()).file_notes().concat();
+
+    assert!(notes("int main(void) { assert(a()); assert(b()); }").contains("No partial credit within test_a.c"));
+    assert!(!notes("#include <criterion/criterion.h>\nTest(a, b) {}").contains("No partial credit"));
+}
+
+#[test]
 fn refusal_names_its_cause() {
     for (file, cause) in [
         (("package.json", r#"{"scripts": {},}"#), "trailing comma at line 1"),
