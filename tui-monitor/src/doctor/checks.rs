@@ -521,6 +521,17 @@ mod tests {
         assert_eq!(complaints(&facts), [outage, "Node 1 is stalled: its disk has completed no write for 9 seconds."]);
     }
 
+    /// The cluster still works, but the check of the nodes must not call all of them up.
+    #[test]
+    fn follower_with_hung_disk_is_not_up() {
+        let mut facts = healthy();
+        let follower = &mut facts.cluster.nodes.get_mut(&3).unwrap().status;
+        follower.stall = Some(v1::Stall { cause: StallCause::Disk.into(), duration_ms: 9_000 });
+
+        let summary = "2 of 3 nodes are up. One more failure stops submissions.";
+        assert_eq!(complaints(&facts), [summary, "Node 3 is stalled: its disk has completed no write for 9 seconds."]);
+    }
+
     #[test]
     fn followers_lossy_link_is_reported() {
         let mut facts = healthy();

@@ -23,6 +23,8 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
             _ => "See the findings below.",
         };
         report.add(Level::Problem, health.summary("node"), remedy);
+    } else if facts.answers().any(has_hung_disk) {
+        report.add(Level::Problem, health.summary("node"), "See the finding about disks.");
     }
 
     for (number, node) in cluster.nodes.iter().filter(|(number, _)| !explained.contains(number)) {
@@ -78,6 +80,10 @@ pub(super) fn check(facts: &Facts, report: &mut Report) -> String {
     }
 }
 
+fn has_hung_disk(node: &NodeStatus) -> bool {
+    node.stall.is_some_and(|stall| stall.cause() == StallCause::Disk)
+}
+
 /// Reports a node that answers `doctor`, but that the leader or another node can't work with.
 fn replication(facts: &Facts, health: &Health, node: &NodeStatus, report: &mut Report) {
     let cluster = &facts.cluster;
@@ -97,7 +103,7 @@ fn replication(facts: &Facts, health: &Health, node: &NodeStatus, report: &mut R
     let packets = "Check its disk, and that its link carries full-size packets (MTU).";
     let (level, state, remedy) = match health.state(*node_id) {
         // The check of the disks reports this.
-        _ if node.stall.is_some_and(|stall| stall.cause() == StallCause::Disk) => return,
+        _ if has_hung_disk(node) => return,
         Some(NodeState::CutOff) => (Level::Problem, "runs, but is cut off", network.as_str()),
         Some(NodeState::Stalled) if health.leader == Some(*node_id) => {
             (Level::Problem, "is stalled: it leads, but its entries reach no majority", packets)
