@@ -228,17 +228,32 @@ impl Live {
 
     /// Returns each member's next membership change, or the reason why that change is blocked, as
     /// `(node, degraded, description)`. Degraded members come first, since they need attention.
-    pub fn pending_changes(&self) -> Vec<(u64, bool, &str)> {
+    pub fn pending_changes(&self) -> Vec<(u64, bool, String)> {
         let members = self.cluster.membership.iter().flat_map(|membership| &membership.members);
         let mut next: Vec<_> =
-            members.map(|member| (member.node_id, member.degraded, self.next_step(member))).collect();
+            members.map(|member| (member.node_id, member.degraded, self.next_step_with_state(member))).collect();
         next.retain(|(.., description)| !description.is_empty());
         next.sort_by_key(|(number, degraded, _)| (!degraded, *number));
         next
     }
 
+    /// Returns [`Self::next_step`], but calls a node that still answers "stalled" or "cut off" instead of "offline".
+    pub fn next_step_with_state(&self, member: &v1::Member) -> String {
+        let next = self.next_step(member);
+        let after_offline = next.strip_prefix("offline ").and_then(|rest| rest.split_once("; "));
+        match (self.health.state(member.node_id), after_offline) {
+            (Some(state), Some((_, step))) if state.is_impaired() => format!("is {}; {step}", state.label()),
+            _ => next.into(),
+        }
+    }
+
     /// Describes what happens next to a member. For a drained node, this says whether it can be switched off.
     pub fn next_step<'a>(&self, member: &'a v1::Member) -> &'a str {
+        // A stalled leader calls its healthy followers offline, because they acknowledge nothing.
+        if member.next.starts_with("offline ") && self.health.is_up(member.node_id) {
+            return "";
+        }
+
         let cluster = &self.cluster;
         let Some((leader, membership)) = cluster.leader.zip(cluster.membership.as_ref()) else { return &member.next };
         let is_voter = |it: &v1::Member| it.standing() == v1::MemberStanding::Voter;

@@ -1,9 +1,9 @@
 use lectern_client::cluster::NodeState;
-use lectern_proto::v1::LeadershipChange;
+use lectern_proto::v1::{LeadershipChange, Member, MemberStanding};
 
 use super::*;
 use crate::events::EventKind;
-use crate::testing::{answer, healthy_model, no_answer, without};
+use crate::testing::{answer, healthy_model, member, no_answer, with_members, without};
 
 #[test]
 fn discovers_each_member_address_once() {
@@ -147,4 +147,33 @@ fn pausing_freezes_the_view_but_events_are_still_logged() {
     model.toggle_pause(9_000);
     assert!(!model.shown().row("1").unwrap().reachable);
     assert_eq!(model.shown().log.newest_first().next().unwrap().at_ms, 5_000);
+}
+
+/// Returns a model in which the `silent` nodes are connected to the leader, but acknowledge nothing.
+fn with_silent_followers(silent: &[u64]) -> Model {
+    let mut members: Vec<Member> = (1..=3).map(|node| member(node, MemberStanding::Voter)).collect();
+    for follower in members.iter_mut().filter(|it| silent.contains(&it.node_id)) {
+        follower.silent_ms = Some(9_000);
+        follower.next = "offline 0:09; replaced after 5:00".into();
+    }
+
+    let mut model = healthy_model();
+    for node in 1..=3 {
+        let mut poll = with_members(answer(node, 1, 7, 1_204), members.clone());
+        for peer in &mut poll.result.as_mut().unwrap().nodes {
+            peer.last_contact_ms = Some(80);
+        }
+        model.record_answer(poll, 2_000);
+    }
+    model
+}
+
+#[test]
+fn running_node_is_never_offline() {
+    let stalled_follower = with_silent_followers(&[3]);
+    assert_eq!(stalled_follower.live().pending_changes(), [(3, false, "is stalled; replaced after 5:00".to_owned())]);
+
+    let stalled_leader = with_silent_followers(&[2, 3]);
+    assert_eq!(stalled_leader.live().health.state(1), Some(NodeState::Stalled));
+    assert!(stalled_leader.live().pending_changes().is_empty(), "the followers are not at fault");
 }

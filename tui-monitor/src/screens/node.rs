@@ -141,7 +141,8 @@ fn lines(live: &Live, key: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'s
     }
     if let Some(member) = row.member.as_ref().filter(|member| !live.next_step(member).is_empty()) {
         let style = if member.degraded { ctx.theme.bad } else { ctx.theme.info };
-        lines.extend(text::wrapped(&next_change_sentence(&text::clean(live.next_step(member))), width, style));
+        let next = text::clean(&live.next_step_with_state(member));
+        lines.extend(text::wrapped(&next_change_sentence(&next), width, style));
     }
     lines.extend(transfers(&row, ctx));
     lines.push(Line::default());

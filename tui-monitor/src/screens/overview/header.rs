@@ -53,7 +53,7 @@ fn notes(live: &Live, ctx: &RenderContext) -> Vec<Line<'static>> {
     }
     for (number, degraded, next) in live.pending_changes() {
         let style = if degraded { theme.bad } else { theme.info };
-        notes.push(Line::styled(format!("Node {number} {}", text::clean(next)), style));
+        notes.push(Line::styled(format!("Node {number} {}", text::clean(&next)), style));
     }
     for (number, transfer) in live.transfers() {
         notes.push(Line::styled(format!("Node {number} {}", labels::snapshot(transfer)), theme.info));
