@@ -7,7 +7,7 @@ pub fn describe_failure(reason: &str) -> String {
     let lowercase = reason.to_lowercase();
     if lowercase.contains("connection refused") {
         "connection refused".into()
-    } else if lowercase.contains("deadline has elapsed") {
+    } else if lowercase.contains("deadline has elapsed") || lowercase.contains("operation timed out") {
         "timed out".into()
     } else if LOST.iter().any(|sign| lowercase.contains(sign)) && !lowercase.contains("certificate") {
         "connection lost".into()
@@ -25,6 +25,7 @@ mod tests {
         assert_eq!(describe_failure("Connection refused (os error 111)"), "connection refused");
         assert_eq!(describe_failure("h2 protocol error: http2 error"), "connection lost");
         assert_eq!(describe_failure("deadline has elapsed"), "timed out");
+        assert_eq!(describe_failure("operation timed out"), "timed out");
         assert_eq!(describe_failure("No route to host (os error 113)"), "No route to host");
         assert_eq!(describe_failure("http2 error: CertificateExpired"), "http2 error: CertificateExpired");
     }
