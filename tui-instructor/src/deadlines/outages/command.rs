@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use jiff::tz::TimeZone;
+use lectern_features::courses::course::get as get_course;
 use lectern_features::json;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
@@ -110,9 +112,9 @@ impl Choice {
 /// Returns the stated period, the outage that began at `--began`, or else the course's default outage.
 async fn choose(course: &CourseArg, time: &TimeArgs, session: &Session) -> Result<Choice> {
     if let (Some(from), Some(until)) = (&time.from, &time.until) {
-        let started_at_ms = dates::parse_past(from, true)?;
-        let ended_at_ms = dates::parse_past(until, false)?;
-        return Ok(Choice { outage: v1::Outage { started_at_ms, ended_at_ms }, is_stated: true, skips_later: false });
+        let zone = dates::zone(&get_course(course, session).await?.time_zone)?;
+        let outage = stated_period(from, until, &zone, text::now_ms())?;
+        return Ok(Choice { outage, is_stated: true, skips_later: false });
     }
 
     if let Some(began) = &time.began {
@@ -134,6 +136,13 @@ async fn choose(course: &CourseArg, time: &TimeArgs, session: &Session) -> Resul
         output::note(&warning);
     }
     Ok(Choice { outage, is_stated: false, skips_later: outage != latest })
+}
+
+/// Parses `--from` and `--until`. `zone` is the course's time zone, in which its due dates are typed too.
+pub(super) fn stated_period(from: &str, until: &str, zone: &TimeZone, now_ms: i64) -> Result<v1::Outage> {
+    let started_at_ms = text::dates::parse_past(from, zone, now_ms, true).map_err(Error::usage)?;
+    let ended_at_ms = text::dates::parse_past(until, zone, now_ms, false).map_err(Error::usage)?;
+    Ok(v1::Outage { started_at_ms, ended_at_ms })
 }
 
 /// Names a longer outage within `reach` before the chosen one, because the instructor may mean that.

@@ -1,8 +1,9 @@
+use jiff::tz::{TimeZone, offset};
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
-use super::command::longer_outage_warning;
+use super::command::{longer_outage_warning, stated_period};
 use super::keys::{EXTEND, MORE_TIME};
 use super::{CourseOutages, HOUR, OutageList, Plan, PlannedMoves, default_extension_seconds};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, dates};
@@ -63,4 +64,13 @@ fn brief_default_points_to_a_longer_outage() {
     assert!(warning(&election, 30).unwrap().ends_with("--began 1970-01-01T00:00:00Z"));
     assert_eq!(warning(&election, 5), None);
     assert_eq!(warning(&failure, 30), None);
+}
+
+#[test]
+fn stated_period_is_in_the_course_time_zone() {
+    let hour_ms = i64::from(HOUR) * 1000;
+    let zone = TimeZone::fixed(offset(1));
+
+    let period = stated_period("yesterday 22:00", "today 1:00", &zone, 36 * hour_ms).unwrap();
+    assert_eq!(period, v1::Outage { started_at_ms: 21 * hour_ms, ended_at_ms: 24 * hour_ms });
 }
