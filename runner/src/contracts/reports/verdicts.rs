@@ -107,6 +107,7 @@ pub(super) fn read(output: &str, expected: &Names, has_succeeded: bool) -> Readi
             test.output.extend(["\n", end]);
         } else {
             is_in_failure = false;
+            may_be_noise &= !ends_program(text);
         }
     }
 
@@ -124,6 +125,11 @@ fn contradicts_last(line: &str, tests: &[Test]) -> bool {
         "FAILED" | "FAIL" => tests.iter().all(|test| test.score > 0),
         _ => false,
     }
+}
+
+/// Returns true for a line such as `Out of 5 tests run:`. A verdict after it belongs to the next program.
+fn ends_program(line: &str) -> bool {
+    line.contains(" tests") && is_summary(line.trim_end_matches([':', '.']).trim_end_matches(" run"))
 }
 
 /// Adds the results of the `announced` tests that have none yet. Each comes with whether it is known to have ended.

@@ -104,6 +104,7 @@ fn unclear_verdict_is_not_guessed() {
         ("push... PASSED\npop... expected OK", 1, Some(Damage::Garbled)),
         ("push... ok\nFAILED\npop... PASSED", 1, Some(Damage::Garbled)),
         ("push... FAILED\npop... PASSED\nFAILED", 1, None),
+        ("push: PASS\nOut of 1 tests run:\nRunning test: pop\nFAIL\npop: FAIL", 1, None),
         ("push... PASSED\npop... ", 1, None),
         ("<testsuite><testcase name='push'/></b><testcase name='pop'/>", 1, Some(Damage::Garbled)),
     ] {
