@@ -87,7 +87,10 @@ pub fn check_agreement(first: &Outcome, second: &Outcome) -> Step {
     let differs = describe_difference(first, second);
     let description =
         differs.as_ref().map_or_else(|| "two runs agree".into(), |how| format!("two runs disagree: {how}"));
-    Step { name: "agreement", is_met: differs.is_none(), description, detail: String::new() }
+
+    // The first run's failures are already shown with the solution's score.
+    let detail = if differs.is_some() { check_solution(second).detail } else { String::new() };
+    Step { name: "agreement", is_met: differs.is_none(), description, detail }
 }
 
 /// Checks that the starter code gets a result within the limits, and that it doesn't get full points.
@@ -139,4 +142,19 @@ pub fn show(steps: &[Step], notes: &[String], as_json: bool) -> bool {
         lines.join("\n")
     });
     is_ready
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_runner::Test;
+
+    use super::*;
+
+    #[test]
+    fn disagreement_shows_the_second_failure() {
+        let run = |status| Outcome::Checked(Report::from_tests(vec![Test::new("sort", 10_000, status, "Timed out")]));
+
+        assert!(check_agreement(&run(Status::Passed), &run(Status::Failed)).detail.contains("Timed out"));
+        assert!(check_agreement(&run(Status::Failed), &run(Status::Failed)).detail.is_empty());
+    }
 }
