@@ -63,16 +63,38 @@ fn scale(assignment: &AssignmentRecord, before: GradeRecord, former: i64) -> Opt
 }
 
 /// Scales a saved grade that an undo brings back, if the rubric has changed the points in the meantime.
-pub(crate) fn catch_up(assignment: &AssignmentRecord, saved: &mut GradeRecord) {
+pub(crate) fn catch_up(assignment: &AssignmentRecord, saved: &mut GradeRecord, current: Option<&GradeRecord>) {
     let possible = points_possible(assignment);
     let Some(former) = saved.points_possible else { return };
-    if !assignment.rubric || possible <= 0 || possible == former || saved.frozen.is_some() {
+    if !assignment.rubric || possible <= 0 || possible == former {
         return;
     }
+    let Some(Scaled { before, score, curved }) = scale(assignment, saved.clone(), former) else { return };
 
-    if let Some(Scaled { before, score, curved }) = scale(assignment, saved.clone(), former) {
-        *saved = GradeRecord { unscaled: None, ..curves::with_raw_score(before, score, curved) };
-        curves::scale_dropped(saved, former, possible);
+    // The restored grade inherits a freeze from the one that it replaces.
+    let returns_frozen = before.frozen.is_some() || current.is_some_and(|now| now.frozen.is_some());
+    let scaled = if returns_frozen {
+        scale_frozen(before, former, possible)
+    } else {
+        curves::with_raw_score(before, score, curved)
+    };
+    *saved = GradeRecord { unscaled: None, ..scaled };
+    curves::scale_dropped(saved, former, possible);
+}
+
+/// Scales a frozen grade. No rule recalculates it, so its late penalty and what its curves add are scaled too.
+fn scale_frozen(grade: GradeRecord, former: i64, possible: i64) -> GradeRecord {
+    // A curve can be negative.
+    let share = |value: i64| points::share(value.abs(), former, possible).map_or(value, |it| it * value.signum());
+
+    let curved = curves::scaled(&grade, former, possible);
+    GradeRecord {
+        entered_score: share(grade.entered_score),
+        points_deducted: share(grade.points_deducted),
+        points_possible: Some(possible),
+        curved: curved.map(|curved| CurvedRecord { points: share(curved.points), ..curved }),
+        frozen: grade.frozen.map(|mark| FrozenRecord { rubric_score: mark.rubric_score.map(share), ..mark }),
+        ..grade
     }
 }
 

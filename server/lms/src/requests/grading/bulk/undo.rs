@@ -123,7 +123,7 @@ fn plan_restore(
     let mut saved_grade = saved.before;
     if let Some(grade) = &mut saved_grade {
         if view.store.is_at_least(levels::V0_7)? {
-            typed_scores::catch_up(assignment, grade);
+            typed_scores::catch_up(assignment, grade, current.as_ref());
         }
 
         let curves_changed = kept_curves::catch_up(view, undone, grade, current.as_ref())?;

@@ -7,9 +7,11 @@ use lectern_proto::v1::{self, GradingPolicy, ScoreNoteKind};
 use super::{late_class, rubric_by_tests};
 use crate::fixture::{Class, HOUR_MS, on};
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::requests::grading::rubrics::fixture::RubricFixture;
+use crate::requests::grading::rubrics::fixture::{RubricFixture, criterion};
 use crate::requests::quizzes::fixture::{Exam, chosen, settings, single};
-use crate::rules::settle::fixture::{comment, daily, mark, rerun, score, set_grade, stored};
+use crate::rules::settle::fixture::{
+    apply, comment, daily, mark, new_policy, new_rubric, rerun, score, send, set_grade, stored,
+};
 use crate::store::levels;
 
 pub(super) fn clear(user: &str) -> What {
@@ -62,6 +64,21 @@ fn undo_replaces_later_score_unless_typed() {
         checked.class.change_grades("hw1", What::Undo(change_id));
         assert_eq!(points(&checked.class, "ada"), Some(expected));
     }
+}
+
+#[test]
+fn undo_scales_frozen_score_to_new_rubric() {
+    let mut class = late_class(levels::V0_7);
+    apply(&mut class, |class| new_policy(class, daily(40, 0), false));
+    assert_eq!(score(&class, "hw1", "ada"), Some((70, true)));
+    let change_id = class.change_grades("hw1", clear("ada")).change_id;
+
+    let doubled = new_rubric(&class, vec![criterion("works", 200, v1::Scoring::One, &[])]);
+    send(&mut class, doubled);
+    class.advance(0);
+
+    class.change_grades("hw1", What::Undo(change_id));
+    assert_eq!(score(&class, "hw1", "ada"), Some((140, true)));
 }
 
 #[test]
