@@ -47,6 +47,10 @@ pub struct Outcome {
     pub failed_after: Option<Duration>,
     pub record: Record,
     pub load: Load,
+    /// The elections from the first arrival until halfway. Only the load can have caused them.
+    pub elections_before_failure: Option<u64>,
+    /// The elections in the second half. Replacing a failed leader takes at least one.
+    pub elections_after_failure: Option<u64>,
     /// The connections that the whole machine opened from the start of the measurement.
     pub connections_after_start: u64,
     /// The growth of all nodes' memory, divided by the open programs.
@@ -178,6 +182,8 @@ impl Outcome {
             ("posts within five seconds", yes_or_no(self.showed_posts())),
             ("squeeze's share of the CPU in %", whole(squeeze.map(|it| it.cpu_percent))),
             ("seconds more until as fast as before", cell(squeeze, |it| self.squeeze_recovery(it))),
+            ("elections before the failure", cell(self.elections_before_failure, |it| it.to_string())),
+            ("elections after it", cell(self.elections_after_failure, |it| it.to_string())),
             ("pause after the failure in ms", whole(self.pause_ms())),
             ("receipts in the 10 s after it", cell(failover, |it| it.receipts.count.to_string())),
             ("  p99 / slowest in ms", cell(failover, |it| p99_and_slowest(it.receipts))),
@@ -223,6 +229,8 @@ impl Outcome {
         fields["client_lag_p99_ms"] = json!(lag.p99_ms());
         fields["client_lag_worst_ms"] = json!(lag.slowest_ms());
         fields["connections_after_start"] = json!(self.connections_after_start);
+        fields["elections_before_failure"] = json!(self.elections_before_failure);
+        fields["elections_after_failure"] = json!(self.elections_after_failure);
         fields["squeeze"] = json!(self.squeeze.as_ref().map(|it| it.to_json(&self.record.waits, self.length / 2)));
         fields
     }

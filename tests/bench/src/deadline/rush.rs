@@ -71,6 +71,7 @@ pub(super) fn run(runtime: &Runtime, site: &mut Site, scenario: Scenario) -> Ben
         record: record.clone(),
     };
     print_line("    The students arrive.");
+    let first_term = runtime.block_on(raft_term(&site.admin));
     let memory_before = memory(site);
     let sampler = Sampler::start(site.processes(), record.clone());
     let crowd = open_programs(&plans, &setting)?;
@@ -96,6 +97,7 @@ pub(super) fn run(runtime: &Runtime, site: &mut Site, scenario: Scenario) -> Ben
     let squeeze = if scenario.squeeze && are_open { Some(Squeeze::run(began, &record)?) } else { None };
     let mut is_whole = keeps_up_until(began + length / 2);
     let load = Usage::read(site).since(&before);
+    let halfway_term = runtime.block_on(raft_term(&site.admin));
 
     if is_whole {
         is_whole = fail_leader(runtime, site, &record, scenario.failure)?
@@ -108,6 +110,9 @@ pub(super) fn run(runtime: &Runtime, site: &mut Site, scenario: Scenario) -> Ben
     // Reading back must not wait for a frozen node.
     drop(site.frozen.take());
     drop(crowd);
+
+    let last_term = runtime.block_on(raft_term(&site.admin));
+    let elections = |from: Option<u64>, to: Option<u64>| to?.checked_sub(from?);
 
     let record = std::mem::take(&mut *record.lock());
     let downloads = tempfile::tempdir_in(STUDENTS_DISK)?;
@@ -123,6 +128,8 @@ pub(super) fn run(runtime: &Runtime, site: &mut Site, scenario: Scenario) -> Ben
         failed_after: record.failed_at.map(|failed_at| failed_at - began),
         record,
         load,
+        elections_before_failure: elections(first_term, halfway_term),
+        elections_after_failure: elections(halfway_term, last_term),
         connections_after_start,
         bytes_per_program,
         lost,
@@ -175,6 +182,11 @@ pub async fn find_leader(admin: &Client) -> Option<u32> {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     None
+}
+
+/// Returns the Raft term, which each election raises by one. A pre-vote that fails doesn't count.
+async fn raft_term(admin: &Client) -> Option<u64> {
+    Some(admin.status().await.ok()?.term)
 }
 
 /// Loads every home on every node, so that growing caches don't count as the memory of open programs.
