@@ -46,6 +46,15 @@ pub struct LinkReport {
     pub stalled_ms: u64,
 }
 
+impl LinkReport {
+    fn stall(&self) -> Option<Stall> {
+        let cause = if self.disk_hung { StallCause::Disk } else { StallCause::Replication };
+        // A leader reports blocked links before they amount to a stall.
+        let is_stalled = self.disk_hung || self.stalled_ms >= STALL_AFTER_MS;
+        is_stalled.then_some(Stall { cause, duration_ms: self.stalled_ms })
+    }
+}
+
 /// A node's inability to complete writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stall {
@@ -141,6 +150,12 @@ impl<D: Disk> Replica<D> {
             return Some(Stall { cause: StallCause::Disk, duration_ms: self.writes.stalled_ms() });
         }
         self.stalls.wait.is_stalled.then(|| Stall { cause: StallCause::Replication, duration_ms: self.waited_ms() })
+    }
+
+    /// Returns the stalls that peers have reported. Only a leader reports how long its stall has lasted.
+    #[must_use]
+    pub fn peer_stalls(&self) -> Vec<(NodeId, Stall)> {
+        self.stalls.reports.iter().filter_map(|(peer, (report, _))| Some((*peer, report.stall()?))).collect()
     }
 
     /// Returns how long the leader has been unable to commit, as far as this node knows. Blocked links count before they

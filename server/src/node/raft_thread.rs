@@ -314,6 +314,7 @@ impl RaftThread {
             reads: status.in_flight_reads > 0,
         };
         self.joint = status.joint;
+        let peer_stalls = self.replica.peer_stalls().into_iter();
         self.shared.board.set_replica(ReplicaView {
             role: self.role.role,
             term: self.role.term,
@@ -330,6 +331,7 @@ impl RaftThread {
             member: status.member,
             unmet: status.unmet,
             stall: self.replica.stall().map(node_status::stall),
+            peer_stalls: peer_stalls.map(|(peer, stall)| (peer, node_status::stall(stall))).collect(),
         });
         self.shared.clock.mark_checked();
     }

@@ -51,6 +51,8 @@ pub(crate) struct ReplicaView {
     /// The cluster's initial members that haven't accepted this node's handshake yet.
     pub(crate) unmet: Vec<NodeId>,
     pub(crate) stall: Option<Stall>,
+    /// The stalls that peers have reported to this node.
+    pub(crate) peer_stalls: Vec<(NodeId, Stall)>,
 }
 
 #[derive(Default)]
@@ -117,6 +119,7 @@ impl StatusBoard {
             member: false,
             unmet: Vec::new(),
             stall: None,
+            peer_stalls: Vec::new(),
         };
         let state = BoardState {
             replica,

@@ -126,6 +126,7 @@ fn peer_status(id: NodeId, peer: &Peer, replica: &ReplicaView) -> NodeStatus {
         match_index: replica.matched.iter().find(|(node, _)| *node == id).map_or(0, |(_, matched)| *matched),
         clock_offset_seconds: peer.clock_offset_ms.map(seconds),
         version: peer.member.version.clone(),
+        stall: replica.peer_stalls.iter().find(|(node, _)| *node == id).map(|(_, stall)| *stall),
         notice: if peer.connected && peer.client_unreachable {
             unreachable_notice(&peer.member.client_address)
         } else {

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::v1::{Member, MemberStanding, NodeStatus, StallCause};
+use lectern_proto::v1::{Member, MemberStanding, NodeStatus, Stall, StallCause};
 
 use super::{CONNECTING_SECONDS, Cluster, Condition, Health, NodeHealth, NodeState, PeerLink};
 
@@ -165,7 +165,7 @@ impl Facts<'_> {
         let acknowledges = |voter| {
             self.are_linked(leader, voter) && (!self.is_silent(leader, voter) || self.has_just_found_leader(voter))
         };
-        let reports_stall = self.own(leader).is_some_and(|own| own.stall.is_some());
+        let reports_stall = self.stall(leader).is_some();
         self.can_lead(leader) && (reports_stall || !self.is_majority(acknowledges))
     }
 
@@ -238,8 +238,16 @@ impl Facts<'_> {
         self.cluster.views.get(&node).is_none_or(|view| view.leader_id == leader)
     }
 
+    /// Returns the stall that a node reports. An app's header hears from only one node, which passes on the others'.
+    fn stall(&self, node: u64) -> Option<Stall> {
+        match self.own(node) {
+            Some(own) => own.stall,
+            None => self.cluster.views.keys().find_map(|observer| self.seen(*observer, node)?.stall),
+        }
+    }
+
     fn has_hung_disk(&self, node: u64) -> bool {
-        self.own(node).and_then(|own| own.stall).is_some_and(|stall| stall.cause() == StallCause::Disk)
+        self.stall(node).is_some_and(|stall| stall.cause() == StallCause::Disk)
     }
 
     fn has_notice(&self, node: u64) -> bool {

@@ -1,4 +1,4 @@
-use lectern_proto::v1::{GetStatusResponse, LeadershipChange, Membership, Stall};
+use lectern_proto::v1::{GetStatusResponse, LeadershipChange, Membership};
 
 use super::*;
 
@@ -138,6 +138,24 @@ fn one_heartbeat_speaks_for_the_cluster() {
     let cluster = Cluster::from_views(&[heartbeat]);
     assert_eq!(describe(&cluster.health_for_users()), "working: leader, follower, follower");
     assert_eq!(describe(&cluster.health()), "working: no answer, follower, no answer");
+}
+
+#[test]
+fn follower_passes_on_the_leaders_stall() {
+    let mut heartbeat = views(3, 1, &[], &[]).remove(1);
+    heartbeat.nodes[0].stall = Some(Stall::default());
+
+    let health = Cluster::from_views(&[heartbeat]).health_for_users();
+    assert_eq!(describe(&health), "stalled: stalled, follower, follower");
+}
+
+#[test]
+fn follower_passes_on_a_hung_disk() {
+    let mut heartbeat = views(3, 1, &[], &[]).remove(1);
+    heartbeat.nodes[2].stall = Some(Stall { cause: StallCause::Disk.into(), duration_ms: 0 });
+
+    let health = Cluster::from_views(&[heartbeat]).health_for_users();
+    assert_eq!(describe(&health), "working: leader, follower, stalled");
 }
 
 /// Tries every set of broken links between five nodes, with and without a crash.
