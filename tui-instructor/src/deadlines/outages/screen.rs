@@ -1,9 +1,9 @@
 //! The list of cluster outages, and the screen for extending a course's dates after an outage. The extension screen
 //! previews which dates would move and for whom. If the user confirms, exactly the previewed changes are applied.
 
+use jiff::tz::TimeZone;
 use lectern_client::Reason;
 use lectern_proto::v1;
-use lectern_text::zone;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::{LiveData, Ticket};
@@ -22,6 +22,7 @@ use super::{
     CourseOutages, HOUR, MAX_EXTRA_SECONDS, NOTHING_MOVES, Plan, default_extension, extend, length_seconds, whose,
 };
 use crate::app::{Cx, Instructor, Job, Model, Rows};
+use crate::ui::course_fields::zone_of;
 use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
 
@@ -77,7 +78,7 @@ impl Listing<Instructor> for List {
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(outage)) => cx.push(ExtendScreen::new(default_extension(&self.course, outage), *outage)),
-            (ADD_PERIOD, _) => cx.push(period_form(&self.course)),
+            (ADD_PERIOD, _) => cx.push(period_form(&self.course, zone_of(&self.course, cx.model))),
             _ => return false,
         }
         true
@@ -92,7 +93,7 @@ impl Listing<Instructor> for List {
 }
 
 /// Returns the form for an outage that the servers didn't record. It leads to the preview.
-fn period_form(course: &str) -> FormScreen {
+fn period_form(course: &str, zone: TimeZone) -> FormScreen {
     let form = Form::new([
         Field::past_date("from", "From").required(),
         Field::past_date("until", "Until").required(),
@@ -113,7 +114,7 @@ fn period_form(course: &str) -> FormScreen {
         }))
     })
     .verb("preview")
-    .zone(zone::current())
+    .zone(zone)
     .note(note)
 }
 
