@@ -44,7 +44,7 @@ phrases! {
     names_shown(): "names are shown";
     outage(from, to): "outage from {from} to {to}";
     stated_outage(from, to): "stated outage from {from} to {to}";
-    dates_moved(count): "{count assignment or extension} moved";
+    dates_moved(count): "{count deadline} moved";
     version(number): "version {number}";
     drafted_for_practice(): "drafted for practice";
     drafted_by_a_model(): "drafted by a model";
