@@ -94,6 +94,10 @@ fn remedy(course: &str, warning: &v1::ScoreWarning) -> Option<String> {
             text::points(raw_score(after)),
             attempt_option(after)
         )),
+        // The score probably has one curve too many, which `--like-class` doesn't remove.
+        Kind::CurvedDifferently if after.score > warning.unused_score() => {
+            Some(format!("To see its curves: grade explain {assignment} {user}"))
+        }
         Kind::CurveRemoved | Kind::CurvedDifferently => {
             Some(format!("To add missing curves: grade curve {assignment} --like-class"))
         }
@@ -176,4 +180,26 @@ fn is_by_person(grade: &v1::Grade) -> bool {
 
 fn attempt_option(grade: &v1::Grade) -> String {
     if grade.attempt == 0 { String::new() } else { format!(" --attempt {}", grade.attempt) }
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_proto::POINT;
+
+    use super::*;
+
+    #[test]
+    fn extra_curve_is_not_called_missing() {
+        for (score, command) in [(75, "--like-class"), (85, "grade explain")] {
+            let warning = v1::ScoreWarning {
+                kind: Kind::CurvedDifferently.into(),
+                after: Some(v1::Grade { score: score * POINT, ..Default::default() }),
+                unused_score: Some(80 * POINT),
+                ..Default::default()
+            };
+
+            let advice = remedy("cs101", &warning).unwrap();
+            assert!(advice.contains(command), "{advice}");
+        }
+    }
 }
