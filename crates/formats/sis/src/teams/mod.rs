@@ -67,7 +67,7 @@ pub fn read_teams(file: &File, course: &Course, empty: EmptyTeam) -> Result<Team
         return Ok(to_teams(memberships, notes.notes));
     }
 
-    let memberships = sign_up::read(&columns, &members, &lines, &students, &mut notes);
+    let memberships = sign_up::read(&columns, &members, &ids, &lines, &students, &mut notes);
     if memberships.is_empty()
         && let Some(first) = notes.notes.iter().find(|note| note.left_out)
     {

@@ -16,19 +16,31 @@ use crate::unread::{describe_unread, unread_columns};
 const SEPARATORS: [char; 5] = [',', ';', '\n', '&', '/'];
 
 /// Reads the members that each row lists. Adds a note for each entry that names no student, or one who has a team already.
+///
+/// A row with a student's id in the columns `ids` decides their team, even if another row names them as a partner.
 pub(super) fn read(
     columns: &Columns,
     members: &[Member],
+    ids: &[usize],
     lines: &[Line],
     students: &StudentIndex<'_>,
     notes: &mut Notes<'_>,
 ) -> Vec<Membership> {
+    let own_rows = own_rows(members, ids, lines, students);
     let mut memberships: Vec<Membership> = Vec::new();
     let mut by_username: BTreeMap<&str, usize> = BTreeMap::new();
     for line in lines {
         let team = columns.cell(line, Column::Team);
         let found: Vec<_> = members.iter().flat_map(|member| match_or_note(member, line, students, notes)).collect();
         for (entry, student) in found {
+            if let Some(rows) = own_rows.get(&*student.username)
+                && rows.iter().all(|row| columns.cell(row, Column::Team).to_lowercase() != team.to_lowercase())
+            {
+                let remark = format!("has their own row, on line {}, and joins that team", rows[0].line);
+                notes.add_remark(line.line, &entry, remark);
+                continue;
+            }
+
             // Each member of a team may have filled in the form.
             if let Some(earlier) = by_username.get(&*student.username).map(|at| &memberships[*at]) {
                 if earlier.team.to_lowercase() != team.to_lowercase() {
@@ -50,6 +62,24 @@ pub(super) fn read(
         notes.add_once(0, &message);
     }
     memberships
+}
+
+/// Returns, by username, the rows that name a student in the columns `ids`.
+fn own_rows<'a, 'b>(
+    members: &[Member],
+    ids: &[usize],
+    lines: &'b [Line],
+    students: &StudentIndex<'a>,
+) -> BTreeMap<&'a str, Vec<&'b Line>> {
+    let mut rows: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
+    for member in members.iter().filter(|member| member.iter().any(|(at, _)| ids.contains(at))) {
+        for line in lines {
+            for student in identify(member, line, students).into_iter().filter_map(|(_, found)| found.ok()) {
+                rows.entry(student.username.as_str()).or_default().push(line);
+            }
+        }
+    }
+    rows
 }
 
 /// What a student typed, and who that is.

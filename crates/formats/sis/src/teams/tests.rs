@@ -152,3 +152,13 @@ fn student_without_a_team_joins_none() {
         assert!(notes(&teams)[0].ends_with("bob: has no team"), "{list}");
     }
 }
+
+/// Release 0.6 read only the ids of such a list, and imported it without an error.
+#[test]
+fn own_row_outranks_a_mention_as_partner() {
+    let teams = read("team,login_id,Partner\nOwls,ada,cy\nOwls,bob,\nFoxes,cy,bob\n");
+
+    assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob", "Foxes,,cy"]);
+    assert_eq!(notes(&teams)[0], "2 cy: has their own row, on line 4, and joins that team");
+    assert!(teams.notes.iter().all(|note| !note.left_out), "{:?}", teams.notes);
+}
