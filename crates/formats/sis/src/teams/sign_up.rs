@@ -14,6 +14,8 @@ use crate::unread::{describe_unread, unread_columns};
 
 /// What separates the people in one cell.
 const SEPARATORS: [char; 5] = [',', ';', '\n', '&', '/'];
+/// What students type if they have no partner.
+const NOBODY: [&str; 4] = ["", "-", "none", "n/a"];
 
 /// Reads the members that each row lists. Adds a note for each entry that names no student, or one who has a team already.
 ///
@@ -125,7 +127,7 @@ fn identify<'a>(member: &Member, line: &Line, students: &StudentIndex<'a>) -> Ve
     let mut name_parts = Vec::new();
     for (at, content) in member {
         match (cell(*at), content) {
-            ("" | "-", _) => {}
+            (text, _) if NOBODY.iter().any(|word| text.eq_ignore_ascii_case(word)) => {}
             (text, Content::List) => return read_list(text, students),
             (text, Content::NamePart) => name_parts.push(text),
             (text, Content::Name) if !text.contains('@') => entries.push((text.to_owned(), students.with_name(text))),

@@ -162,3 +162,11 @@ fn own_row_outranks_a_mention_as_partner() {
     assert_eq!(notes(&teams)[0], "2 cy: has their own row, on line 4, and joins that team");
     assert!(teams.notes.iter().all(|note| !note.left_out), "{:?}", teams.notes);
 }
+
+#[test]
+fn no_partner_is_not_an_error() {
+    let teams = read("team,login_id,Partner\nOwls,ada,bob\nFoxes,cy,None\nCats,jo1,n/a\n");
+
+    assert_eq!(rows(&teams), ["Owls,,ada", "Owls,,bob", "Foxes,,cy", "Cats,,jo1"]);
+    assert!(teams.notes.is_empty(), "{:?}", teams.notes);
+}
