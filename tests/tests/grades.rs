@@ -200,6 +200,23 @@ fn assigned_grader_is_notified() {
     assert_eq!((text(first, "kind"), text(first, "assignment"), &first["count"]), ("grading", "hw1", &1.into()));
 }
 
+/// The upload skips unchanged rows, but a repeated raw score must reach the server.
+#[test]
+#[ignore = "slow"]
+fn repeated_upload_and_curve_add_the_curve_once() {
+    let class = Class::with_nodes(1);
+    class.assignment("hw1", &["--points", "100"]);
+    let sheet = class.file("sheet.csv", "username,score\nada,70\n");
+    let run_script = || {
+        class.instructor.run(&["feedback", "upload", HW, &sheet]).ok();
+        class.instructor.run(&["grade", "curve", HW, "--add", "5"]).ok();
+        score(&class)
+    };
+
+    let first = run_script();
+    assert_eq!(run_script(), first);
+}
+
 /// Each command that a warning names is run as printed.
 #[test]
 #[ignore = "slow"]

@@ -176,7 +176,11 @@ async fn save(
 ) -> Result<Vec<(String, v1::FeedbackChange)>> {
     let (mut changes, mut to_save) = (Vec::new(), Vec::new());
     for (edited, change) in edited.into_iter().zip(previewed) {
-        if change.changed { to_save.push((edited, change)) } else { changes.push((edited.row.user, change)) }
+        if change.changed || reenters_raw_score(&edited.row, &change) {
+            to_save.push((edited, change));
+        } else {
+            changes.push((edited.row.user, change));
+        }
     }
     let has_upload = |edited: &EditedFeedback, change: &v1::FeedbackChange| {
         let after = change.after.as_ref().map(|grade| &grade.feedback_files[..]).unwrap_or_default();
@@ -199,6 +203,13 @@ async fn save(
         changes.extend(names.into_iter().zip(session.call(request(args, rows)).await?.changes));
     }
     Ok(changes)
+}
+
+/// Returns true if `row` repeats the raw score of a curved grade. That changes no score, but the server must learn of
+/// it, so that repeating the curve replaces the first one.
+fn reenters_raw_score(row: &v1::StudentFeedback, change: &v1::FeedbackChange) -> bool {
+    let before = change.before.as_ref().map(ScoreParts::of_grade);
+    before.is_some_and(|before| before.curve != 0 && row.score == Some(before.raw_score))
 }
 
 /// Prints the changes, either as a preview or as saved. `others` are the scores that gain or lose late days.
