@@ -107,9 +107,10 @@ impl NoteList<'_> {
         Ok(false)
     }
 
-    /// Notes a score whose late days a recalculation would change, although it isn't marked as frozen.
+    /// Notes a score whose late days a recalculation would change. A frozen score can only rise, which happens if other
+    /// work was frozen together with it and has left it late days.
     fn check_late_days(&mut self, grade: &GradeRecord) -> Result<()> {
-        if grade.attempt == 0 || !grade::follows_rules(grade) {
+        if grade.attempt == 0 || grade.points_possible.is_none() {
             return Ok(());
         }
         let course = &self.access.course;
@@ -119,10 +120,13 @@ impl NoteList<'_> {
         }
 
         let steps = settle::explain(self.view, course, &[self.assignment], grade.user_id())?.concat();
-        match steps.iter().find(|step| step.kind() == v1::ScoreStepKind::Frozen) {
-            Some(step) if step.points != grade::score(grade) => self.add(grade, ScoreNoteKind::Outdated, step.points),
-            _ => Ok(()),
+        let Some(by_rules) = steps.iter().find(|step| step.kind() == v1::ScoreStepKind::Frozen) else { return Ok(()) };
+
+        let gain = by_rules.points - grade::score(grade);
+        if gain > 0 || (gain < 0 && grade.frozen.is_none()) {
+            self.add(grade, ScoreNoteKind::Outdated, by_rules.points)?;
         }
+        Ok(())
     }
 
     fn check_teammates(&mut self, shared: &GradeRecord) -> Result<()> {
