@@ -78,6 +78,8 @@ pub(super) struct Rules<'a> {
     pub is_v0_4: bool,
     /// Whether the cluster has reached [`levels::V0_5`].
     pub is_v0_5: bool,
+    /// Whether the cluster has reached [`levels::V0_7`].
+    pub is_v0_7: bool,
     calendar: OnceCell<Calendar>,
     allowances: OnceCell<Book>,
     assignments: OnceCell<Vec<AssignmentRecord>>,
@@ -91,6 +93,7 @@ impl<'a> Rules<'a> {
             policy,
             is_v0_4: store.is_at_least(levels::V0_4)?,
             is_v0_5: store.is_at_least(levels::V0_5)?,
+            is_v0_7: store.is_at_least(levels::V0_7)?,
             calendar: OnceCell::new(),
             allowances: OnceCell::new(),
             assignments: OnceCell::new(),

@@ -43,8 +43,7 @@ pub(super) struct Student<'a> {
     pub causes: Vec<Cause>,
     /// Whether the score that is being entered was turned down, because its cause may not lower the grade.
     pub keeps_stored: bool,
-    is_v0_4: bool,
-    is_v0_5: bool,
+    rules: &'a Rules<'a>,
     guards: Vec<Guard>,
     /// Each assignment's points possible at the time when its grade was stored.
     former_points: Vec<i64>,
@@ -148,8 +147,7 @@ impl<'a> Student<'a> {
             new_work,
             causes: Vec::new(),
             keeps_stored: false,
-            is_v0_4: rules.is_v0_4,
-            is_v0_5: rules.is_v0_5,
+            rules,
             guards: Vec::new(),
             former_points: Vec::new(),
             bank,
@@ -193,13 +191,37 @@ impl<'a> Student<'a> {
 
             let frozen = self.next_freezes(&outcomes);
             if frozen.is_empty() {
-                return outcomes;
+                return self.thaw_needless(outcomes);
             }
 
             for at in frozen {
                 self.works[at].frozen = self.raised_score(at, &outcomes[at]).or_else(|| self.frozen_score(at));
             }
         }
+    }
+
+    /// Ends each freeze that the others have made needless, because they leave its work enough late days.
+    fn thaw_needless(&mut self, mut outcomes: Vec<Outcome>) -> Vec<Outcome> {
+        let is_guarded = |at: &usize| matches!(self.guards[*at], Guard::Posted | Guard::Frozen);
+        let guarded = (0..self.works.len()).filter(is_guarded);
+        let frozen: Vec<usize> = guarded.filter(|at| self.works[*at].frozen.is_some()).collect();
+        if !self.rules.is_v0_7 || frozen.len() < 2 {
+            return outcomes;
+        }
+
+        let points = |outcome: &Outcome| outcome.score.map(|score| score.points());
+        for at in frozen {
+            let kept = self.works[at].frozen.take();
+            let thawed = derive::derive(&self.works, &self.bank);
+
+            let lowers_any = thawed.iter().zip(&outcomes).any(|(new, old)| points(new) < points(old));
+            if lowers_any || !self.next_freezes(&thawed).is_empty() {
+                self.works[at].frozen = kept;
+            } else {
+                outcomes = thawed;
+            }
+        }
+        outcomes
     }
 
     /// Returns the indexes of the grades to freeze in this round.
@@ -212,7 +234,7 @@ impl<'a> Student<'a> {
         // Grades that stay frozen come first, because the late days that they leave may save the others.
         let mut posted = self.falling(Guard::Posted, outcomes);
         let was_frozen = |at: &usize| self.cells[*at].cell.frozen;
-        if self.is_v0_4 && posted.iter().any(was_frozen) {
+        if self.rules.is_v0_4 && posted.iter().any(was_frozen) {
             posted.retain(was_frozen);
         }
         posted
@@ -258,7 +280,7 @@ impl<'a> Student<'a> {
 
     /// Returns true if ending a freeze would spend more late days on an attempt that earns no points even with them.
     fn thaws_for_nothing(&self, at: usize, stored: &Score, new: &Score) -> bool {
-        self.is_v0_5
+        self.rules.is_v0_5
             && self.cells[at].cell.frozen
             && !matches!(self.causes[at], Cause::Consent)
             && new.attempt == stored.attempt
@@ -295,7 +317,7 @@ impl<'a> Student<'a> {
 
     /// Returns the score of a frozen grade whose test or quiz result has just risen. It keeps its deduction.
     fn raised_score(&self, at: usize, outcome: &Outcome) -> Option<Score> {
-        if !self.is_v0_4 {
+        if !self.rules.is_v0_4 {
             return None;
         }
 
@@ -329,7 +351,7 @@ impl<'a> Student<'a> {
 
     /// Returns the former points possible of the grade at index `at`, if they have just changed and it must not fall.
     pub(super) fn protected_points(&self, at: usize) -> Option<i64> {
-        let is_protected = self.is_v0_4 && self.guards[at] != Guard::Free;
+        let is_protected = self.rules.is_v0_4 && self.guards[at] != Guard::Free;
         let former = self.former_points[at];
         if is_protected && former != self.works[at].possible { Some(former) } else { None }
     }
@@ -385,7 +407,7 @@ impl<'a> Student<'a> {
         let facts = &self.cells[at];
         let former = self.former_points[at];
         let possible = self.works[at].possible;
-        self.is_v0_4
+        self.rules.is_v0_4
             && facts.assignment.rubric
             && former != possible
             && former.min(possible) > 0

@@ -107,8 +107,8 @@ impl NoteList<'_> {
         Ok(false)
     }
 
-    /// Notes a score whose late days a recalculation would change. A frozen score can only rise, which happens if other
-    /// work was frozen together with it and has left it late days.
+    /// Notes a score whose late days a recalculation would change. A frozen score can only rise, which happens if an
+    /// older release froze it together with other work that has left it late days.
     fn check_late_days(&mut self, grade: &GradeRecord) -> Result<()> {
         if grade.attempt == 0 || grade.points_possible.is_none() {
             return Ok(());

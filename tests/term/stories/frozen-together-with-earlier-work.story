@@ -1,4 +1,4 @@
-# Both of Ada's scores are frozen at once. The homework then needs no late days, which would lift her challenge to 40.
+# Both of Ada's scores would fall. Once the homework is frozen it needs no late days, which lifts her challenge to 40.
 5302 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":2000}}
 774 +0h ines create_assignment_group {"slug":"extra","settings":{"name":"extra","weight":500,"bonus":true}}
 4247 +0h ines create_team_set {"name":"pairs","self_sign_up":true}
