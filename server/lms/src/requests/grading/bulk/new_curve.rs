@@ -10,10 +10,10 @@ use lectern_proto::internal::v1::{CurveRecord, GradeRecord};
 use super::{Plan, kept_curves};
 use crate::access::context::View;
 use crate::records::{curves, grade};
-use crate::rules::settle;
-use crate::store::levels;
+use crate::rules::{class_curves, settle};
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
+use crate::store::{StoreExt, levels, tables};
 
 /// A curve that an instructor has asked for.
 pub(super) struct NewCurve<'a> {
@@ -30,6 +30,21 @@ impl NewCurve<'_> {
     /// Returns the position of the curve that this one replaces on `grade`.
     pub(super) fn replaces(&self, grade: &GradeRecord) -> Option<usize> {
         grade.curved.as_ref()?.curves.iter().position(|curve| curve.is_replaceable && self.is_same(curve))
+    }
+
+    /// Returns when the class or section got the curve that this one replaces, if there is one.
+    pub(super) fn replaced_at_ms(&self, view: &View<'_>, class: &[&GradeRecord]) -> Result<Option<i64>> {
+        for grade in class {
+            let Some(position) = self.replaces(grade) else { continue };
+            let replaced = &curves::of_grade(grade).curves[position];
+
+            // A copy is younger than the class's curve.
+            if class_curves::is_shared(replaced) && replaced.original_change_id.is_empty() {
+                let change = view.store.get(tables::BulkChanges, (grade.course_id(), &*replaced.change_id))?;
+                return Ok(change.map(|change| change.at_ms));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns the score that this curve applies to.

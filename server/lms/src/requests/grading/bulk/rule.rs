@@ -161,6 +161,7 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
     let is_for_class = rule.users.is_empty() && section_id.is_empty();
     let new_curve = NewCurve { rule: how, is_for_class, section_id: &section_id, class_size: measured.len() };
     let is_repeat = measured.iter().any(|grade| new_curve.replaces(grade).is_some());
+    let replaced_at_ms = new_curve.replaced_at_ms(view, &measured)?;
     let class: Vec<i64> =
         measured.iter().map(|grade| new_curve.base_score(view, plan, grade)).collect::<Result<_>>()?;
 
@@ -189,6 +190,13 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
 
     for Student { user_id, grade, has_left } in students {
         let Some(before) = grade else { continue };
+
+        // A score for missing work keeps no curve that could be replaced. The earlier curve is already part of it.
+        if Origin::of(&before) == Origin::Missing && Some(before.graded_at_ms) <= replaced_at_ms {
+            plan.unchanged += 1;
+            continue;
+        }
+
         if is_for_missing_work(view, plan, &before)? {
             plan.missing_work += 1;
         }

@@ -106,6 +106,26 @@ fn same_curve_replaces_one_that_survived_its_raw_score() {
 }
 
 #[test]
+fn repeated_curve_reaches_missing_work_once() {
+    let mut class = Class::new();
+    class.assignment("hw1", 100, |_| {});
+    class.submit("ada", "hw1", "my work", "").unwrap();
+    set_grade(&mut class, "hw1", "ada", 1, 70, false);
+    class.advance(3 * HOUR_MS);
+    send(&mut class, rule(How::Missing(0)));
+
+    for _ in 0..3 {
+        give(&mut class, Route::RawImport, 70, false);
+        class.curve("hw1", 5);
+        assert_eq!(["ada", "bob"].map(|user| points(&class, user)), [Some(75), Some(5)]);
+        class.advance(HOUR_MS);
+    }
+
+    class.curve("hw1", 5);
+    assert_eq!(["ada", "bob"].map(|user| points(&class, user)), [Some(80), Some(10)], "a further curve adds up");
+}
+
+#[test]
 fn release_0_5_removes_curve_from_repeated_score() {
     for route in ROUTES {
         let mut class = curved_class(levels::V0_5);
