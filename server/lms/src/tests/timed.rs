@@ -278,6 +278,21 @@ fn proctor_ends_an_exam_and_can_undo_it() {
     hall.assert_end("ada", 11, 15);
 }
 
+#[test]
+fn exam_can_be_ended_for_good_twice() {
+    let mut hall = Hall::new();
+    hall.at(10, 5).start("ada");
+
+    let end = v1::EndQuizAttemptsRequest { users: vec!["ada".into()], no_more_attempts: true, ..on(EXAM) };
+    for minute in [30, 35] {
+        hall.at(10, minute).class.send("tom", end.clone()).unwrap();
+    }
+
+    let reopen = v1::ReopenQuizAttemptsRequest { selection: Some(only("ada")), ..on(EXAM) };
+    hall.at(10, 40).class.send("tom", reopen).unwrap();
+    hall.assert_end("ada", 11, 15);
+}
+
 /// Reopens the exam for everyone. Returns who continues, who had finished, and who was in an earlier sitting.
 fn reopen_room(hall: &mut Hall, skip_finished: bool) -> RunResult<[String; 3]> {
     let request = v1::ReopenQuizAttemptsRequest {

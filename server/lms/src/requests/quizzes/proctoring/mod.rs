@@ -89,12 +89,14 @@ pub(crate) fn end_quiz_attempts(
     let quiz = open_to_proctor(&*tx.store, &access, &request.assignment)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     let selected = Selected::named(&*tx.store, &access, &request.users)?;
-    let bars = request.no_more_attempts && tx.is_at_least(levels::V0_7) && !timed::is_timed(&quiz);
+    let is_final = request.no_more_attempts && tx.is_at_least(levels::V0_7);
+    // A timed assignment has only one clock, so there is nothing to bar.
+    let bars = is_final && !timed::is_timed(&quiz);
 
     let mut examinees = Vec::new();
     for student in &selected.students {
         let latest = attempt::latest(&*tx.store, quiz.assignment_id(), student.user_id())?;
-        let Some(mut latest) = latest.filter(|it| bars || attempt::is_in_progress(it)) else {
+        let Some(mut latest) = latest.filter(|it| is_final || attempt::is_in_progress(it)) else {
             let username = lookup::person(&*tx.store, student.user_id())?.username;
             return refuse(because::no_attempt_to_end(&username, &quiz.slug));
         };
