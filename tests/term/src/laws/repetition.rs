@@ -8,7 +8,7 @@ use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
 
 use super::{Check, Event, Judge};
 use crate::book::{Difference, Origin};
-use crate::class::{DAY_MS, HOUR_MS, Name, STUDENTS};
+use crate::class::{DAY_MS, HOUR_MS, INSTRUCTOR, Name, STUDENTS};
 use crate::client;
 use crate::term::{Term, response};
 
@@ -71,10 +71,17 @@ fn undone(term: &Term) -> Option<Term> {
     term.with(command!(ChangeGrades { what: What::Undo("0".into()) }))
 }
 
+fn undo_lacks_units(term: &Term) -> bool {
+    let answer = term.clone().send(INSTRUCTOR, command!(ChangeGrades { what: What::Undo("0".into()) }));
+    answer.is_err_and(|refused| refused.0.contains("of the allowance"))
+}
+
 fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let restored = match &event.step.body {
         Body::ChangeGrades(it) if !matches!(it.what, Some(What::Undo(_))) => {
             response::<v1::ChangeGradesResponse>(&event.answer).filter(|it| it.changed > 0)?;
+            let reason = "an undo is refused, and says why, if the student can't pay for the retake that would return";
+            (!judge.except(undo_lacks_units(&event.after), reason)).then_some(())?;
             undone(&event.after)
         }
         Body::RerunChecks(it) if it.action() == RerunAction::Apply => {
