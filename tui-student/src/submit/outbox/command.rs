@@ -37,19 +37,27 @@ pub async fn run(command: OutboxCommand, session: &Session) -> Result<()> {
 /// Queues work that couldn't be submitted, and returns the error to show the user.
 pub async fn queue(work: &NewSubmission, cause: Error, session: &Session) -> Error {
     match open(session).queue(work, &cause).await {
-        Ok(item) => Error::Queued {
-            message: format!(
-                "NOT submitted: {cause}\nYour work is queued on this machine as {}. Your next command submits it if the \
-                 server answers. The submission time is when the server gets it, not now.",
-                item.id
-            ),
-        },
+        Ok(item) => Error::Queued { message: queued_message(&cause, &item.id) },
         // Queueing failed too. Warn about that, but return the original error, which matters more.
         Err(queue_error) => {
             output::note(&format!("warning: your work could not be queued either: {queue_error}"));
             cause
         }
     }
+}
+
+fn queued_message(cause: &Error, id: &str) -> String {
+    let reason = match cause {
+        Error::OutcomeUnknown { .. } => {
+            "no receipt came in time. If the server has this work after all, sending it again adds no attempt."
+                .to_owned()
+        }
+        _ => cause.to_string(),
+    };
+    format!(
+        "NOT submitted: {reason}\nYour work is queued on this machine as {id}. Your next command submits it if the \
+         server answers. The submission time is when the server gets it, not now."
+    )
 }
 
 /// Sends any older queued work for the same assignment as `work`. Call this before submitting `work`, so that the older
@@ -246,6 +254,13 @@ fn item_json(item: &Queued, outbox: &Outbox) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn lost_answer_gets_one_verdict() {
+        let lost = Error::OutcomeUnknown { key: None, message: "it is busy".into(), advice: None };
+        let message = queued_message(&lost, "9649");
+        assert!(message.starts_with("NOT submitted: no receipt came") && !message.contains("may not"), "{message}");
+    }
 
     #[test]
     fn reports_every_refused_item() {
