@@ -49,6 +49,7 @@ mod root;
 pub mod safe_folder;
 pub mod sandbox;
 mod seccomp;
+mod silent_steps;
 mod stack_trace;
 mod state;
 mod stopwatch;

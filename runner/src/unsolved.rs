@@ -8,7 +8,7 @@ use lectern_text as text;
 
 use crate::expected::{NEEDS_NO_WORK, lacks_result};
 use crate::tools::is_full;
-use crate::{Bundle, Environment, Limits, Outcome, Report, Runner, Work, editable_tests};
+use crate::{Bundle, Environment, Limits, Outcome, Report, Runner, Work, editable_tests, silent_steps};
 
 const NO_FAILURE_SEEN: &str = "Warning: no test was seen to fail, because the unsolved code doesn't build or finish. \
                                Wrong work may get full points. To check, set the tests again with starter code \
@@ -43,7 +43,9 @@ impl Unsolved {
 
     /// Warns if a project's tests may misgrade wrong work. `starter` is the outcome of separate starter code.
     pub fn warnings(&self, bundle: &Bundle, starter: Option<&Outcome>) -> Vec<String> {
-        self.failure_warning(bundle, starter).into_iter().chain(editable_tests::warning(bundle)).collect()
+        let all =
+            [self.failure_warning(bundle, starter), editable_tests::warning(bundle), silent_steps::warning(bundle)];
+        all.into_iter().flatten().collect()
     }
 
     fn failure_warning(&self, bundle: &Bundle, starter: Option<&Outcome>) -> Option<String> {

@@ -46,6 +46,16 @@ fn failing_program_costs_only_its_tests() {
     assert!(shown.contains("stops at a failure") && !shown.contains("are ready"), "{shown}");
 }
 
+#[test]
+#[ignore = "needs bubblewrap"]
+fn comparison_without_a_verdict_gets_a_warning() {
+    let silent = verify(&shell_project("sh test_n.sh 1 2\ndiff work.sh work.sh"));
+    assert!(silent.contains("may still pass 1 of 2 tests"), "{silent}");
+
+    let named = verify(&shell_project("sh test_n.sh 1 2\ndiff work.sh work.sh && echo PASS: same || echo FAIL: same"));
+    assert!(named.contains("3 of 3") && !named.contains("without a verdict"), "{named}");
+}
+
 /// With `make -i`, the second line would pass any work.
 #[test]
 #[ignore = "needs bubblewrap"]
