@@ -156,10 +156,20 @@ pub fn after_outages(store: &dyn Store, date_ms: i64) -> StoreResult<i64> {
     crate::store::memo::probe(store, Table::Outages, move_past_outages, date_ms)
 }
 
+/// Returns the key of the outage that started last.
+///
+/// A node caches this answer. It can't cache a range up to the end of an attempt, because each student has their own.
+fn last_outage_key(store: &dyn Store) -> StoreResult<Option<Vec<u8>>> {
+    let mut rows = store.range(Table::Outages, &[], None, Order::Descending, 1)?;
+    Ok(rows.pop().map(|(key, _)| key))
+}
+
 fn move_past_outages(store: &dyn Store, mut date_ms: i64) -> StoreResult<i64> {
+    let Some(last) = last_outage_key(store)? else { return Ok(date_ms) };
     loop {
         let until = tables::Outages.key(date_ms.saturating_add(1));
-        let rows = store.range(Table::Outages, &[], Some(&until), Order::Descending, MAX_OUTAGES_CHECKED)?;
+        let bound = (until <= last).then_some(&*until);
+        let rows = store.range(Table::Outages, &[], bound, Order::Descending, MAX_OUTAGES_CHECKED)?;
         let mut end = None;
         for (_, bytes) in rows {
             let outage: OutageRecord = decode(Table::Outages, &bytes)?;
@@ -177,9 +187,14 @@ fn move_past_outages(store: &dyn Store, mut date_ms: i64) -> StoreResult<i64> {
 /// Returns the end of a timed activity after adding the time lost to outages. The activity originally runs from
 /// `start_ms` to `end_ms`.
 pub(crate) fn extend_by_outages(store: &dyn Store, start_ms: i64, end_ms: i64) -> StoreResult<i64> {
+    let from = tables::Outages.key(start_ms);
+    if last_outage_key(store)?.is_none_or(|last| last < from) {
+        return Ok(end_ms);
+    }
+
     let mut current_end_ms = end_ms;
     loop {
-        let (from, until) = (tables::Outages.key(start_ms), tables::Outages.key(current_end_ms.saturating_add(1)));
+        let until = tables::Outages.key(current_end_ms.saturating_add(1));
         let rows = store.range(Table::Outages, &from, Some(&until), Order::Ascending, MAX_OUTAGES_CREDITED)?;
         let (mut lost_ms, mut counted_until_ms) = (0, start_ms);
         for (_, bytes) in rows {
