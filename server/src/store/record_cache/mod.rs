@@ -32,8 +32,8 @@ use lectern_lms::{Change, Order, Rows, SharedRecord, Table};
 const CAPACITY_BYTES: usize = 32 << 20;
 /// Values larger than this aren't cached, because a few long texts would evict everything else.
 const MAX_VALUE_BYTES: usize = 4 << 10;
-/// The limit for decoded records. It is higher, because a whole class reads the same syllabus or description.
-const MAX_DECODED_BYTES: usize = 64 << 10;
+/// The limit for decoded records and question banks. It is higher, because a whole class reads the same ones.
+const MAX_SHARED_BYTES: usize = 64 << 10;
 /// Tables that aren't cached, because each of their keys is read only once, just before that key is written.
 const UNCACHED_TABLES: [Table; 2] = [Table::Chunks, Table::Idempotency];
 /// The approximate size of an entry, excluding its value.
@@ -50,12 +50,17 @@ fn group_bytes(table: Table) -> Option<usize> {
     match table {
         // One person's rows for one assignment or course.
         Table::Submissions | Table::Pledges | Table::ExtensionRequestsByUser => Some(2 * ID_BYTES),
-        // One person's rows. A watch reads them for each heartbeat or forum post.
-        Table::EnrollmentsByUser | Table::RunningExams => Some(ID_BYTES),
+        // One person's rows, which a watch reads for each heartbeat or forum post, and a course's question bank.
+        Table::EnrollmentsByUser | Table::RunningExams | Table::Items => Some(ID_BYTES),
         // Each due date is checked against the outages.
         Table::Outages => Some(0),
         _ => None,
     }
+}
+
+/// Returns the size of the largest value or list of rows of a table that is cached.
+fn max_bytes(table: Table) -> usize {
+    if table == Table::Items { MAX_SHARED_BYTES } else { MAX_VALUE_BYTES }
 }
 
 /// Caches single records and groups of rows. Any entry may be evicted at any time.
@@ -162,7 +167,7 @@ impl RecordCache {
 
     /// Caches rows that were read from a snapshot taken at `applied`. Does nothing unless `range` starts a group.
     pub(super) fn insert_rows(&self, range: &Range<'_>, rows: &Rows, applied: u64) {
-        if let Some(id) = self.range_id(range).filter(|_| rows_bytes(rows) <= MAX_VALUE_BYTES) {
+        if let Some(id) = self.range_id(range).filter(|_| rows_bytes(rows) <= max_bytes(range.table)) {
             self.insert_if_current(&id, Content::Rows(rows.clone()), applied);
         }
     }
@@ -340,8 +345,8 @@ impl Content {
         }
     }
 
-    fn is_too_large(&self) -> bool {
-        let limit = if matches!(self, Self::Decoded(..)) { MAX_DECODED_BYTES } else { MAX_VALUE_BYTES };
+    fn is_too_large(&self, table: Table) -> bool {
+        let limit = if matches!(self, Self::Decoded(..)) { MAX_SHARED_BYTES } else { max_bytes(table) };
         self.bytes() > limit
     }
 }
@@ -384,7 +389,7 @@ impl Shard {
 
     /// Inserts or replaces an entry. If the content is too large to cache, removes the entry instead.
     fn put(&mut self, id: &EntryId<'_>, content: Content, index: u64) {
-        if content.is_too_large() {
+        if content.is_too_large(id.table) {
             self.remove(id);
             return;
         }

@@ -119,7 +119,7 @@ fn unwritten_changes_hide_decoded_record() {
 fn decoded_records_have_a_size_limit() {
     let temp = tempfile::tempdir().unwrap();
     let state = open(temp.path());
-    for (index, bytes, is_shared) in [(1, 2 * MAX_VALUE_BYTES, true), (2, MAX_DECODED_BYTES, false)] {
+    for (index, bytes, is_shared) in [(1, 2 * MAX_VALUE_BYTES, true), (2, MAX_SHARED_BYTES, false)] {
         write(&state, index, vec![put(Table::Courses, b"a", &course_row(&"x".repeat(bytes)))]);
         let first = shared_course(&state.read()).unwrap();
         let second = shared_course(&state.read()).unwrap();
@@ -236,6 +236,24 @@ fn courses_and_exams_are_cached_for_each_person() {
         write(&state, 2, vec![delete(table, &group(1, 9))]);
         assert_eq!([count(1), count(2)], [0, 0]);
     }
+}
+
+#[test]
+fn question_bank_is_cached_until_a_question_changes() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    let (table, order, limit) = (Table::Items, Order::Ascending, 1_000);
+    let course = [1; 26];
+    let read = || state.read().prefix(table, course.as_slice(), None, order, limit).unwrap();
+    write(&state, 1, (0..200).map(|number| put(table, &attempt(&course, number), &[0; 100])).collect());
+
+    let bank = read();
+    let to = lectern_lms::prefix_end(&course);
+    let range = Range { table, from: &course, to: to.as_deref(), order, limit };
+    assert_eq!((bank.len(), state.record_cache.rows(&range, 1)), (200, Some(bank)));
+
+    write(&state, 2, vec![put(table, &attempt(&course, 7), b"archived")]);
+    assert_eq!(read()[7].1, b"archived");
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! A course's question bank, and the versions of its questions.
 
+use std::sync::Arc;
+
 use lectern_grading::quiz::may_draw;
-use lectern_proto::internal::v1::ItemRecord;
+use lectern_proto::internal::v1::{ItemRecord, ItemVersionRecord};
 use lectern_proto::v1::{ItemContent, ItemPool};
 
 use crate::access::actor::CourseAccess;
@@ -42,6 +44,20 @@ pub(crate) fn read(store: &dyn Store, course_id: &CourseId, number: u32) -> Stor
 pub(crate) fn version(store: &dyn Store, item_id: &str, version: u32) -> StoreResult<ItemContent> {
     let record = store.get(tables::ItemVersions, (item_id, version))?;
     Ok(record.and_then(|record| record.content).unwrap_or_default())
+}
+
+/// Like [`version`], but lends the content to `read`. A node decodes it only once for a whole exam hall.
+pub(crate) fn with_version<T>(
+    store: &dyn Store,
+    item_id: &str,
+    version: u32,
+    read: impl FnOnce(&ItemContent) -> T,
+) -> StoreResult<T> {
+    let record: Option<Arc<ItemVersionRecord>> = store.get_shared(tables::ItemVersions, (item_id, version))?;
+    Ok(match record.as_ref().and_then(|record| record.content.as_ref()) {
+        Some(content) => read(content),
+        None => read(&ItemContent::default()),
+    })
 }
 
 pub(crate) fn open(store: &dyn Store, access: &CourseAccess, number: u32) -> Result<ItemRecord> {

@@ -1,5 +1,7 @@
 //! Reads a quiz's settings and question pools, and determines when the quiz is closed.
 
+use std::sync::Arc;
+
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ItemRecord, QuizRecord};
 use lectern_proto::v1::{self, CourseState, ItemPool, RegradeRule, ResultsWhen, SubmissionType};
 
@@ -43,7 +45,10 @@ pub(crate) fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecor
     if timed::is_timed(assignment) {
         return Ok(assignment.settings.as_ref().map(|settings| settings.time_limit_seconds));
     }
-    Ok(read(store, assignment)?.and_then(|quiz| quiz.settings).map(|settings| settings.time_limit_seconds))
+
+    // Every saved answer asks for this.
+    let quiz: Option<Arc<QuizRecord>> = store.get_shared(tables::Quizzes, (assignment.course_id(), assignment.id()))?;
+    Ok(quiz.and_then(|quiz| Some(quiz.settings.as_ref()?.time_limit_seconds)))
 }
 
 /// Returns whether an assignment is a quiz.

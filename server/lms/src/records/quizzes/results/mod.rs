@@ -82,7 +82,6 @@ pub(crate) fn with_questions(
     if visible.questions {
         let marking = written::marking(view.store, attempt)?;
         for (question, number) in attempt.questions.iter().zip(1..) {
-            let item = bank::version(view.store, &question.item_id, question.version)?;
             let result = if visible.scores {
                 let (key, keyed) = regrade::answer_key(view.store, &quiz, question)?;
                 let comment = written::mark_of(&marking, question).map(|mark| mark.comment.clone()).unwrap_or_default();
@@ -90,11 +89,11 @@ pub(crate) fn with_questions(
             } else {
                 None
             };
-            response.questions.push(v1::Question {
+            let show = |item: &ItemContent| v1::Question {
                 number,
                 kind: item.kind,
-                options: displayed_positions(question).map(|position| option(&item, position).text).collect(),
-                prompt: item.prompt,
+                options: displayed_positions(question).map(|position| option(item, position).text).collect(),
+                prompt: item.prompt.clone(),
                 points: question.points,
                 answer: question.answer.clone(),
                 revision: question.revision,
@@ -103,7 +102,8 @@ pub(crate) fn with_questions(
                 item: if access.is_staff() { question.item } else { 0 },
                 item_version: if access.is_staff() { question.version } else { 0 },
                 case_sensitive: item.case_sensitive,
-            });
+            };
+            response.questions.push(bank::with_version(view.store, &question.item_id, question.version, show)?);
         }
     }
     Ok(response)

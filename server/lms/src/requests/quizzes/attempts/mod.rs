@@ -142,7 +142,7 @@ pub(crate) fn save_answer(tx: &mut Tx<'_, '_>, request: &v1::SaveAnswerRequest) 
     };
     check_revision(request.base_revision, question.revision, || Ok(because::answered_elsewhere(&request.number)))?;
     let answer = request.answer.clone().unwrap_or_default();
-    let kind = bank::version(&*tx.store, &question.item_id, question.version)?.kind();
+    let kind = bank::with_version(&*tx.store, &question.item_id, question.version, v1::ItemContent::kind)?;
     attempt::check_answer(kind, question, &answer)?;
     question.answer = Some(answer);
     question.revision += 1;
@@ -288,16 +288,17 @@ fn draw_questions(
         };
         for item in items {
             asked.push(item.number);
-            let content = bank::version(&*tx.store, &item.item_id, item.version)?;
-            let mut order: Vec<u32> = (1..).take(content.options.len()).collect();
-            if quiz_settings.shuffle_options || content.kind() == ItemKind::Ordering {
+            let outline = |it: &v1::ItemContent| (it.kind(), it.options.len(), it.topics.clone());
+            let (kind, options, topics) = bank::with_version(&*tx.store, &item.item_id, item.version, outline)?;
+            let mut order: Vec<u32> = (1..).take(options).collect();
+            if quiz_settings.shuffle_options || kind == ItemKind::Ordering {
                 draw.shuffle(&mut order);
             }
             questions.push(AttemptQuestionRecord {
                 item_id: item.item_id,
                 item: item.number,
                 version: item.version,
-                topics: content.topics,
+                topics,
                 points: entry.points,
                 order,
                 ..AttemptQuestionRecord::default()
