@@ -257,6 +257,12 @@ impl Client {
         // Clear the token first, so that a call in flight can't send it to the new cluster.
         self.set_token(None);
         nodes.replace_with(others);
+
+        // Forget the old cluster's status. That is no heartbeat, so it wakes nobody.
+        self.shared.heartbeat_status.send_if_modified(|status| {
+            *status = None;
+            false
+        });
         Ok(())
     }
 

@@ -161,6 +161,12 @@ impl Session {
     /// feature level.
     pub async fn supports(&self, release: Release) -> Result<bool> {
         let level = release.feature_level();
+
+        // Levels only rise, so an open app needs no call. A whole exam hall may be asking at once.
+        let announced = self.client.heartbeat_status().borrow().as_ref().map(|status| status.feature_level);
+        if announced >= Some(level) {
+            return Ok(true);
+        }
         Ok(self.status().await?.feature_level >= level || self.client.feature_level().await >= level)
     }
 
