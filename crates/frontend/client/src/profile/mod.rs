@@ -366,8 +366,10 @@ impl Profiles {
     /// Returns the user's owner ids, newest first. The first id is for the current cluster. The others are for the
     /// clusters that the current cluster was restored from.
     pub fn owners(&self, name: &str, username: &str, token: Option<&Secret>) -> Vec<String> {
-        let profile = self.profile(name).ok().flatten().unwrap_or_default();
-        if profile.cluster_id.is_some() && !username.is_empty() {
+        if !username.is_empty()
+            && let Ok(Some(profile)) = self.profile(name)
+            && profile.cluster_id.is_some()
+        {
             return profile.cluster_ids().map(|id| format!("{username} in {id}")).collect();
         }
         let by_token = |token: &Secret| format!("token {}", &blake3::hash(token.expose().as_bytes()).to_hex()[..16]);
