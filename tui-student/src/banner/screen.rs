@@ -19,7 +19,7 @@ use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model, stale_home};
 use crate::app::program::Student;
 use crate::home::keys::HOME_SCOPE;
-use crate::quizzes::keys::{QUIZ_ANNOUNCEMENTS_SCOPE, READ_ANNOUNCEMENTS, TAKE_QUIZ_SCOPE};
+use crate::quizzes::keys::{QUIZ_ANNOUNCEMENTS_SCOPE, QUIZ_SCOPE, READ_ANNOUNCEMENTS, TAKE_QUIZ_SCOPE};
 use crate::quizzes::screen::view::{time_left, timer_changes_at};
 
 /// How long to wait before a failed read is repeated.
@@ -52,6 +52,10 @@ impl ExamBanner {
         let due = model.home.iter().flat_map(|home| &home.due).filter(|it| it.under_way);
         let mut names: BTreeSet<_> = due.map(|it| AssignmentRef::new(&it.course_slug, &it.assignment_slug)).collect();
         names.extend(model.sittings.running.keys().cloned());
+
+        // The student has left a quiz that may have started. Its attempt's screen would report it by itself.
+        let left = model.sittings.starting.take_if(|_| !self.is_above(&QUIZ_SCOPE));
+        names.extend(left.filter(|_| !self.is_above(&TAKE_QUIZ_SCOPE)));
 
         for (name, assignment) in &model.opened {
             let Some(sitting) = Sitting::of_assignment(name, assignment) else { continue };
@@ -184,11 +188,11 @@ impl Screen<Student> for ExamBanner {
 
         // The student may have started an exam in another window. The home lists it, and reloads itself while shown.
         let is_known = is_followed || self.is_above(&HOME_SCOPE) || self.is_above(&TAKE_QUIZ_SCOPE);
-        if event.kind() != EventKind::Quiz || is_known {
+        if event.kind() != EventKind::Quiz || is_known || cx.model.sittings.starting.is_some() {
             return;
         }
 
-        // The student's own start also gets here. A whole hall starts at once, and the home is the costliest read.
+        // The start of a timed assignment also gets here. A whole hall starts at once, and the home is the costliest read.
         if let Some((name, _)) = cx.model.opened.iter().find(|(_, it)| it.assignment_id == event.id) {
             self.followers.entry(name.clone()).or_insert_with(|| Follower::new(name.clone(), false));
         } else {

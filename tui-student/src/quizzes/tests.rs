@@ -1,5 +1,6 @@
 //! Fixtures and tests for quizzes.
 
+use lectern_client::WatchItem;
 use lectern_proto::v1::{Answer, ItemKind, QuizAttemptState, ResultsWhen};
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::app::Input;
@@ -18,7 +19,7 @@ use crate::quizzes::screen::take::QuizAttemptScreen;
 use crate::quizzes::{QuizAttempt, QuizOverview};
 use crate::tests::accounts::sign_in_again;
 use crate::tests::flows::change_event;
-use crate::tests::server::{ServerMode, WithEffects, respond};
+use crate::tests::server::{ServerMode, WithEffects, respond, unreachable};
 use crate::tests::{HOUR_MS, NOW_MS, open, pending};
 
 pub fn place() -> AssignmentRef {
@@ -432,7 +433,7 @@ fn event_during_a_save_reloads_unless_it_is_the_echo() {
         for delay_ms in delays_ms {
             let at_ms = saved.saved_at_ms + delay_ms;
             let event = v1::WatchEvent { kind: v1::EventKind::Quiz.into(), at_ms, ..Default::default() };
-            harness.change(lectern_client::WatchItem::Event(event));
+            harness.change(WatchItem::Event(event));
         }
 
         harness.finish(&save, vec![Message::AnswerSaved(Ok(saved))]);
@@ -498,6 +499,39 @@ fn starting_attempt_needs_confirmation() {
     harness.assert_shows("You have 30 minutes once you start.");
     harness.keys("y");
     assert!(harness.take(begins).is_some());
+}
+
+/// Starts an attempt, whose event arrives before its answer.
+fn start_and_hear_of_it() -> (Harness<Student>, Issued<Student>) {
+    let mut harness = open(QuizScreen::new(place()));
+    harness.serve_with(&mut ServerMode::Ready, |call| {
+        call.query(|_: &QuizOverview| v1::GetQuizResponse { attempts: Vec::new(), ..quiz() });
+    });
+    harness.keys("enter y");
+    let start = harness.take(|effect| matches!(effect, Effect::StartQuiz { .. })).unwrap();
+
+    let event =
+        v1::WatchEvent { kind: v1::EventKind::Quiz.into(), id: "q".into(), at_ms: NOW_MS, ..Default::default() };
+    harness.change(WatchItem::Event(event));
+    (harness, start)
+}
+
+#[test]
+fn start_reads_only_the_attempt() {
+    let (mut harness, start) = start_and_hear_of_it();
+    assert_eq!(harness.pending().count(), 0);
+
+    harness.finish(&start, vec![Message::QuizStarted(Ok(start_response(NOW_MS)))]);
+    assert_eq!((harness.pending().count(), harness.sent::<QuizAttempt>().len()), (1, 1));
+}
+
+#[test]
+fn start_without_an_answer_is_found() {
+    let (mut harness, start) = start_and_hear_of_it();
+
+    harness.finish(&start, vec![Message::QuizStarted(Err(unreachable()))]);
+    harness.serve(&mut ServerMode::Ready);
+    harness.assert_shows("Press b to continue.");
 }
 
 /// Opens a quiz that allows only one attempt, then presses the start key. `attempts` holds the attempts that the

@@ -17,6 +17,8 @@ pub struct Sittings {
     pub announcements: BTreeMap<String, Announcements>,
     /// The quiz whose running attempt was on the attempt screen last.
     pub opened_attempt: Option<AssignmentRef>,
+    /// The quiz whose overview waits for the answer to its start.
+    pub starting: Option<AssignmentRef>,
 }
 
 impl Sittings {

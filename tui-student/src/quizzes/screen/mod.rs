@@ -22,7 +22,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::app::effects::{Effect, Message};
-use crate::app::model::{AssignmentRef, Model};
+use crate::app::model::{AssignmentRef, Model, stale_home};
 use crate::app::program::Student;
 use crate::courses::AssignmentDetails;
 use crate::extensions;
@@ -123,6 +123,7 @@ impl QuizScreen {
         let key = self.start_request.key(&access_code);
         let request = cx.request(Effect::StartQuiz { key, assignment_ref: self.assignment_ref.clone(), access_code });
         self.start_request.start(request);
+        cx.model.sittings.starting = Some(self.assignment_ref.clone());
     }
 
     fn header_lines(&self, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
@@ -190,6 +191,10 @@ impl Screen<Student> for QuizScreen {
     }
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        // The event about the start often comes before its answer. A whole hall would reload a screen that it is leaving.
+        if self.start_request.is_under_way() {
+            return Vec::new();
+        }
         vec![&mut self.quiz, &mut self.assignment]
     }
 
@@ -255,6 +260,14 @@ impl Screen<Student> for QuizScreen {
             cx.push(QuizAttemptScreen::started(self.assignment_ref.clone(), begun));
         } else if let Some(failure) = self.start_request.failure() {
             cx.toast(Tone::Bad, format!("Not started: {}", placeholders::failure_message(failure)));
+            cx.model.sittings.starting = None;
+
+            // The attempt may have started all the same, and its event was ignored.
+            if failure.transient {
+                cx.model.stale_home.is_stale = true;
+                stale_home::refresh(cx);
+            }
+            self.resumed(cx);
         }
     }
 
