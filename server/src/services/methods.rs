@@ -67,6 +67,9 @@ impl Method {
     fn count_call(&self, code: Code) {
         match code {
             Code::Ok => self.ok_counter.get_or_init(|| self.counter(code)).increment(1),
+            // An app drops its ping once its call is answered. If that is before the ping is read, tonic reports a
+            // missing request as INTERNAL, which would set off an alert in every rush.
+            Code::Internal if self.name == "Health/Check" => self.counter(Code::Cancelled).increment(1),
             _ => self.counter(code).increment(1),
         }
     }
@@ -224,6 +227,13 @@ mod tests {
             drop(counted());
         });
         assert_eq!(*codes.0.lock().unwrap(), ["INTERNAL", "CANCELLED"]);
+    }
+
+    #[test]
+    fn dropped_ping_is_no_internal_error() {
+        let codes = CodeRecorder::default();
+        metrics::with_local_recorder(&codes, || Method::of("/grpc.health.v1.Health/Check").count_call(Code::Internal));
+        assert_eq!(*codes.0.lock().unwrap(), ["CANCELLED"]);
     }
 
     #[test]
