@@ -216,6 +216,11 @@ impl Cluster {
 
     /// Kills a node with SIGKILL and waits for it to exit.
     pub fn kill(&mut self, node: u32) {
+        // An instrumented server writes its profile only if it exits normally. See `scripts/lib/pgo.sh`.
+        if std::env::var_os("LECTERN_TEST_TRAINING").is_some() && self.is_running(node) {
+            self.terminate(node);
+        }
+
         if let Some(mut child) = self.nodes[node as usize - 1].take() {
             child.kill().expect("the node can be killed");
             child.wait().expect("the node ends");
