@@ -577,7 +577,12 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn saved(&mut self) {
-        self.reload();
+        // A whole hall starts at once, and a start adds no attempt.
+        if self.awaits_start() {
+            self.assignment.reload();
+        } else {
+            self.reload();
+        }
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {

@@ -66,8 +66,14 @@ pub(crate) async fn call(
     on_wait: Option<OnWait<'_>>,
 ) -> Result<AnyResponse, ClientError> {
     let raw = RawRequest { path: call.method.path, kind: call.method.kind, request: call.request.clone(), key };
-    let response = Box::pin(send_with_retries(client, &raw, on_wait)).await?;
-    (call.decode)(response).map_err(|error| decode_error(&raw, &error))
+    let send = Box::pin(send_with_retries(client, &raw, on_wait));
+    let response = if client.stays_open() { client.shared_reads().get_or_send(call, send).await } else { send.await };
+
+    // A write that failed may still have been applied.
+    if raw.kind != Kind::Read {
+        client.forget_reads();
+    }
+    (call.decode)(response?).map_err(|error| decode_error(&raw, &error))
 }
 
 /// Creates the error for a response that can't be decoded. If the request was a write, the server has still applied it.

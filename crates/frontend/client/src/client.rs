@@ -14,6 +14,7 @@ use tokio::time::Instant;
 use crate::failure::{connect_failure_reason, root_cause, status_message};
 use crate::node::{Lane, Node};
 use crate::nodes::Nodes;
+use crate::shared_reads::SharedReads;
 use crate::subscription::MOVE_TIME;
 use crate::watch::{EventStream, Placement, StatusStream};
 use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call};
@@ -40,6 +41,7 @@ pub(crate) struct Shared {
     spread: watch::Sender<Spread>,
     /// The status in the latest heartbeat.
     heartbeat_status: watch::Sender<Option<v1::GetStatusResponse>>,
+    reads: SharedReads,
 }
 
 /// The progress of [`Client::watch_and_spread`].
@@ -100,7 +102,8 @@ impl Client {
         let link = watch::Sender::new(Link::Connecting);
         let spread = watch::Sender::new(Spread::Off);
         let heartbeat_status = watch::Sender::new(None);
-        Self { shared: Arc::new(Shared { options, nodes, credentials, link, spread, heartbeat_status }) }
+        let reads = SharedReads::default();
+        Self { shared: Arc::new(Shared { options, nodes, credentials, link, spread, heartbeat_status, reads }) }
     }
 
     /// Makes a unary call. If the request is a write that takes an idempotency key, generates a new key and uses it for
@@ -151,11 +154,21 @@ impl Client {
     /// member. Apps that stay open use this, so that a class doesn't call a single node.
     ///
     /// Reads wait for the move for up to a second. Members that don't answer are skipped. From now on, a call waits for
-    /// as long as its node answers pings, or asks it to. A forum post's event has its unread row.
+    /// as long as its node answers pings, or asks it to. A forum post's event has its unread row. Equal reads of
+    /// an assignment or its attempts share one answer for a few seconds, until an event or a write.
     pub fn watch_and_spread(&self) -> EventStream {
         self.shared.nodes.stay_open();
         self.shared.spread.send_replace(Spread::Choosing(Instant::now() + MOVE_TIME));
         EventStream::start(self.clone(), 0, Vec::new(), Placement::Spread)
+    }
+
+    /// Makes the next reads ask the server, instead of sharing an earlier answer.
+    pub fn forget_reads(&self) {
+        self.shared.reads.clear();
+    }
+
+    pub(crate) fn shared_reads(&self) -> &SharedReads {
+        &self.shared.reads
     }
 
     /// Subscribes to the status that comes with the heartbeats of [`Client::watch_and_spread`]. Nodes before release
@@ -247,6 +260,7 @@ impl Client {
     /// current cluster.
     pub fn set_token(&self, token: Option<Secret>) {
         *self.shared.credentials.write().unwrap_or_else(PoisonError::into_inner) = (token, Issuer::Current);
+        self.forget_reads();
     }
 
     /// Signs out and switches this client and all its clones to another cluster. If an address is invalid, returns an

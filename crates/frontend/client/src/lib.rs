@@ -61,6 +61,7 @@ mod retry;
 mod save;
 mod saved_members;
 mod secret;
+mod shared_reads;
 mod small_files;
 mod small_work;
 mod status_probe;

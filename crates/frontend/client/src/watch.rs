@@ -140,6 +140,14 @@ struct EventSubscription {
     sender: mpsc::Sender<Result<WatchItem, ClientError>>,
 }
 
+impl EventSubscription {
+    /// Passes on a change. Returns false if nobody listens.
+    async fn deliver(&self, item: WatchItem) -> bool {
+        self.client.forget_reads();
+        self.sender.send(Ok(item)).await.is_ok()
+    }
+}
+
 impl Subscription for EventSubscription {
     type Message = v1::WatchEvent;
 
@@ -155,7 +163,7 @@ impl Subscription for EventSubscription {
         self.client.authorise(node, connection, request.metadata_mut()).await?;
 
         let stream = WatchServiceClient::new(connection.channel()).watch(request).await?.into_inner();
-        if self.needs_resync && self.sender.send(Ok(WatchItem::Resync { index: 0 })).await.is_err() {
+        if self.needs_resync && !self.deliver(WatchItem::Resync { index: 0 }).await {
             return Err(Status::cancelled("nobody listens"));
         }
         Ok(stream)
@@ -190,7 +198,7 @@ impl Subscription for EventSubscription {
             v1::EventKind::Resync => WatchItem::Resync { index: event.index },
             _ => WatchItem::Event(event),
         };
-        self.sender.send(Ok(item)).await.is_ok()
+        self.deliver(item).await
     }
 
     fn can_spread(&self) -> bool {

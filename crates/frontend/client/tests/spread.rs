@@ -217,3 +217,30 @@ async fn plain_calls_stay_on_first_node() {
         assert_eq!(reader(&cluster, &client).await, 0);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn shared_read_follows_events_writes_and_accounts() {
+    let cluster = cluster();
+    let client = cluster.client(&[0]);
+    let mut events = client.watch_and_spread();
+    let attempts = async || client.call(v1::ListAttemptsRequest::default()).await.unwrap().attempts.len();
+    let add_attempt = || cluster.world().attempts.push(v1::Submission::default());
+
+    assert_eq!(tokio::join!(attempts(), attempts()), (0, 0));
+    assert_eq!(cluster.received::<v1::ListAttemptsRequest>().len(), 1);
+
+    add_attempt();
+    client.call(v1::SubmitRequest::default()).await.unwrap();
+    assert_eq!(attempts().await, 1);
+
+    add_attempt();
+    client.set_token(None);
+    assert_eq!(attempts().await, 2);
+
+    // The watch may still be moving to its node, and this cluster replays no events.
+    add_attempt();
+    while tokio::time::timeout(Duration::from_millis(20), events.next()).await.is_err() {
+        send(&cluster, 9, v1::EventKind::Submission);
+    }
+    assert_eq!(attempts().await, 3);
+}

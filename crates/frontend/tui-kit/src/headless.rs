@@ -56,6 +56,7 @@ impl Clock {
 /// A running program whose event loop is driven by the caller. Dropping it stops all its tasks.
 pub struct Headless<P: Program> {
     app: App<P>,
+    client: Client,
     clock: Clock,
     tasks: Tasks<P>,
     incoming: mpsc::Receiver<Incoming<P>>,
@@ -76,13 +77,13 @@ impl<P: Program> Headless<P> {
         let (panel_open, is_panel_open) = watch::channel(false);
         let mut background = JoinSet::new();
         background.spawn(cluster::poll::run(client.clone(), true, is_panel_open, feed.clone()));
-        background.spawn(follow_link(client, feed.clone()));
+        background.spawn(follow_link(client.clone(), feed.clone()));
         let clock = Clock { start: Instant::now(), start_ms: now_ms };
         let keymap = Keymap::new(P::SCOPES, "").expect("the declared keys do not clash");
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let (app, issued) = App::new(initial.model, initial.first, keymap, ctx, clock.now_ms());
         let tasks = Tasks::new(initial.env, feed, PathBuf::new());
-        (Self { app, clock, tasks, incoming, _background: background, _panel_open: panel_open }, issued)
+        (Self { app, client, clock, tasks, incoming, _background: background, _panel_open: panel_open }, issued)
     }
 
     /// Waits for the next input that doesn't come from the user. Nothing is lost if the future is dropped.
@@ -98,6 +99,10 @@ impl<P: Program> Headless<P> {
 
     /// Handles an input. Pass the returned work to [`Headless::start`].
     pub fn update(&mut self, input: Input<P>) -> Vec<Issued<P>> {
+        if input.is_from_user() {
+            self.client.forget_reads();
+        }
+
         let issued = self.app.update(input, self.clock.now_ms());
         self.tasks.cancel(self.app.take_closed());
         issued

@@ -83,10 +83,10 @@ where
     let (panel_open, is_panel_open) = tokio::sync::watch::channel(false);
     if P::REPORTS_CONNECTION {
         tokio::spawn(cluster::poll::run(client.clone(), is_configured, is_panel_open, feed.clone()));
-        tokio::spawn(follow_link(client, feed.clone()));
+        tokio::spawn(follow_link(client.clone(), feed.clone()));
     } else if launcher.is_some() {
         // The monitor has no panel, but the demo's next app shows what happened meanwhile.
-        tokio::spawn(cluster::poll::run_without_panel(client, feed.clone()));
+        tokio::spawn(cluster::poll::run_without_panel(client.clone(), feed.clone()));
     }
 
     let earlier_history = launcher.as_ref().and_then(Launcher::take_history);
@@ -98,7 +98,7 @@ where
 
     let edit_dir = external_programs::edit_dir(&dirs);
     let leftover_notice = external_programs::check_leftover_edits(&edit_dir, |text| P::has_saved_draft(&dirs, text));
-    let setup = Setup { env: initial.env, feed, incoming, edit_dir, mouse, theme, panel_open, launcher };
+    let setup = Setup { env: initial.env, client, feed, incoming, edit_dir, mouse, theme, panel_open, launcher };
     let make_app = |now_ms| -> (App<P>, Vec<Issued<P>>) {
         let (mut app, issued) = App::new(initial.model, initial.first, keymap, ctx, now_ms);
         if let Some(demo_app) = demo_app {

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant, SystemTime};
 
 use crossterm::event::Event;
+use lectern_client::Client;
 use lectern_platform::clock::steady;
 use lectern_platform::desktop;
 use lectern_platform::process::{self, Signal, Signals};
@@ -70,6 +71,8 @@ pub enum ExitReason {
 pub struct Setup<P: Program> {
     /// The environment passed to effects.
     pub env: P::Env,
+    /// The client that effects use.
+    pub client: Client,
     /// The sending end of the input queue. Tasks that were started before the event loop may already hold clones of it.
     pub feed: Feed<P>,
     /// The receiving end of the input queue.
@@ -96,6 +99,7 @@ pub async fn run<P: Program>(
     let (app, issued) = make_app(clock.now_ms());
     let mut run = EventLoop {
         app,
+        client: setup.client,
         clock,
         terminal: Terminal::enter(setup.mouse, !matches!(setup.theme, Some(ThemeName::Mono | ThemeName::Console)))?,
         input: Some(TerminalInput::new()),
@@ -115,6 +119,7 @@ pub async fn run<P: Program>(
 
 struct EventLoop<P: Program> {
     app: App<P>,
+    client: Client,
     clock: Clock,
     terminal: Terminal,
     /// `None` while the external editor is using the terminal.
@@ -235,6 +240,10 @@ impl<P: Program> EventLoop<P> {
     }
 
     fn step(&mut self, input: Input<P>) -> io::Result<()> {
+        if input.is_from_user() {
+            self.client.forget_reads();
+        }
+
         let issued = self.app.update(input, self.clock.now_ms());
         self.dirty = true;
         self.start_work(issued)?;

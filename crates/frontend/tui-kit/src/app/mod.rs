@@ -77,6 +77,13 @@ pub enum Input<P: Program> {
     NotCopied,
 }
 
+impl<P: Program> Input<P> {
+    /// Returns true for a key or the mouse. What the user asks for is always read from the server.
+    pub(crate) fn is_from_user(&self) -> bool {
+        matches!(self, Self::Key(_) | Self::Paste(_) | Self::Mouse(_))
+    }
+}
+
 /// Terminal operations that the app asks the runtime to perform.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TerminalRequest {
