@@ -43,6 +43,12 @@ impl Curve {
 
     /// Measures the curve on the scores of `class`. Returns `None` if it scales, and there is no score above 0.
     pub fn fix(&self, class: &[i64]) -> Option<FixedCurve> {
+        self.fix_beside(class, &[])
+    }
+
+    /// Like [`Curve::fix`], but the mean also includes the `settled` scores, which the curve won't change.
+    pub fn fix_beside(&self, class: &[i64], settled: &[i64]) -> Option<FixedCurve> {
+        let sum = |scores: &[i64]| scores.iter().copied().try_fold(0, i64::checked_add);
         let factor = |numerator: i64, denominator: i64| {
             (denominator != 0).then_some(Effect::Factor { numerator, denominator, step: self.step })
         };
@@ -51,9 +57,9 @@ impl Curve {
             Rule::AtLeast(min_score) => Effect::AtLeast(min_score),
             Rule::Highest(target) => factor(target, *class.iter().max()?)?,
             Rule::Mean(target) => {
-                let count = i64::try_from(class.len()).ok()?;
-                let sum = class.iter().copied().try_fold(0, i64::checked_add)?;
-                factor(target.checked_mul(count)?, sum)?
+                let count = i64::try_from(class.len() + settled.len()).ok()?;
+                let wanted = target.checked_mul(count)? - sum(settled)?;
+                factor(wanted.max(0), sum(class)?)?
             }
         };
 

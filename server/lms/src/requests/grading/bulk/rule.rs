@@ -161,16 +161,20 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
     let is_for_class = rule.users.is_empty() && section_id.is_empty();
     let new_curve = NewCurve { rule: how, is_for_class, section_id: &section_id, class_size: measured.len() };
     let is_repeat = measured.iter().any(|grade| new_curve.replaces(grade).is_some());
+
+    // A score for missing work keeps no curve that could be replaced. The earlier curve is already part of it.
     let replaced_at_ms = new_curve.replaced_at_ms(view, &measured)?;
-    let class: Vec<i64> =
-        measured.iter().map(|grade| new_curve.base_score(view, plan, grade)).collect::<Result<_>>()?;
+    let is_settled = |it: &GradeRecord| Origin::of(it) == Origin::Missing && Some(it.graded_at_ms) <= replaced_at_ms;
+    let (settled, open): (Vec<_>, Vec<_>) = measured.into_iter().partition(|grade| is_settled(grade));
+    let settled: Vec<i64> = settled.into_iter().map(grade::score).collect();
+    let class: Vec<i64> = open.iter().map(|grade| new_curve.base_score(view, plan, grade)).collect::<Result<_>>()?;
 
     let curve = Curve {
         rule: how,
         max_score: rule.within_possible.then(|| points_possible(&assignment)),
         step: if rule.round_to == 0 { CENT } else { rule.round_to },
     };
-    let Some(fixed) = curve.fix(&class) else {
+    let Some(fixed) = curve.fix_beside(&class, &settled) else {
         let slug = &assignment.slug;
         let has_no_scores = class.is_empty();
         return refuse(if has_no_scores {
@@ -183,16 +187,14 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
     if view.store.is_at_least(levels::BONUS_GROUPS)? && matches!(how, Rule::Mean(_)) {
         // Record the actual mean. Rounding and capping at the maximum points can make it differ from the requested
         // mean.
-        let class_after: Vec<i64> = class.iter().map(|score| fixed.apply(*score)).collect();
+        let class_after: Vec<i64> = class.iter().map(|score| fixed.apply(*score)).chain(settled).collect();
         let description = describe_rule(How::Mean(mean(&class_after)), rule);
         plan.description = phrases::joined(": ", vec![assignment.slug.to_words(), description]);
     }
 
     for Student { user_id, grade, has_left } in students {
         let Some(before) = grade else { continue };
-
-        // A score for missing work keeps no curve that could be replaced. The earlier curve is already part of it.
-        if Origin::of(&before) == Origin::Missing && Some(before.graded_at_ms) <= replaced_at_ms {
+        if is_settled(&before) {
             plan.unchanged += 1;
             continue;
         }

@@ -126,6 +126,23 @@ fn repeated_curve_reaches_missing_work_once() {
 }
 
 #[test]
+fn repeated_mean_counts_curved_missing_work_once() {
+    let mut class = Class::new();
+    class.assignment("hw1", 100, |_| {});
+    class.submit("ada", "hw1", "my work", "").unwrap();
+    set_grade(&mut class, "hw1", "ada", 1, 40, false);
+    class.advance(3 * HOUR_MS);
+    send(&mut class, rule(How::Missing(40 * POINT)));
+
+    for _ in 0..3 {
+        give(&mut class, Route::RawImport, 40, false);
+        send(&mut class, rule(How::Mean(60 * POINT)));
+        assert_eq!(["ada", "bob"].map(|user| points(&class, user)), [Some(60), Some(60)]);
+        class.advance(HOUR_MS);
+    }
+}
+
+#[test]
 fn release_0_5_removes_curve_from_repeated_score() {
     for route in ROUTES {
         let mut class = curved_class(levels::V0_5);
