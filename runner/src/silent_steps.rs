@@ -8,6 +8,8 @@ use crate::safe_folder::Folder;
 
 /// The programs that compare a program's output with the expected one.
 const COMPARERS: [&str; 2] = ["diff", "cmp"];
+/// What a step may print when it passes, besides `ok`. A colour's escape code may touch these words.
+const VERDICTS: [&str; 5] = ["pass", "correct", "success", "✓", "✔"];
 /// Words in the names of targets that run tests.
 const TEST_TARGETS: [&str; 3] = ["test", "check", "grade"];
 
@@ -34,7 +36,7 @@ pub(crate) fn warning(bundle: &Bundle) -> Option<String> {
     })
 }
 
-/// Counts the comparisons in test rules that no `echo` follows. See "Rule Syntax" in GNU make's manual.
+/// Counts the comparisons in test rules that no verdict follows. See "Rule Syntax" in GNU make's manual.
 fn count_silent(makefile: &str) -> usize {
     let joined = makefile.replace("\r\n", "\n").replace("\\\n", " ");
     let mut lines = joined.lines().filter(|line| !line.trim().is_empty() && !line.trim().starts_with('#')).peekable();
@@ -48,20 +50,23 @@ fn count_silent(makefile: &str) -> usize {
             continue;
         }
 
-        let has_verdict = prints(line) || lines.peek().is_some_and(|next| prints(next));
-        silent += usize::from(is_test_rule && runs_any(line, &COMPARERS) && !has_verdict);
+        let has_verdict = prints_verdict(line) || lines.peek().is_some_and(|next| prints_verdict(next));
+        silent += usize::from(is_test_rule && compares(line) && !has_verdict);
     }
     silent
 }
 
-fn prints(line: &str) -> bool {
-    line.starts_with('\t') && (line.contains("echo ") || line.contains("printf "))
+fn prints_verdict(line: &str) -> bool {
+    let Some((_, printed)) = line.split_once("echo ").or_else(|| line.split_once("printf ")) else { return false };
+    let printed = printed.to_lowercase();
+    let has_ok = printed.split(|it: char| !it.is_alphabetic()).any(|word| word == "ok");
+    line.starts_with('\t') && (has_ok || VERDICTS.iter().any(|verdict| printed.contains(verdict)))
 }
 
-/// Returns true if one of a line's commands starts with one of `programs`.
-fn runs_any(line: &str, programs: &[&str]) -> bool {
+/// Returns true if one of a line's commands is a comparison.
+fn compares(line: &str) -> bool {
     let mut first_words = line.split(['|', ';', '&']).filter_map(|command| command.split_whitespace().next());
-    first_words.any(|word| programs.contains(&word.trim_start_matches(['@', '-'])))
+    first_words.any(|word| COMPARERS.contains(&word.trim_start_matches(['@', '-'])))
 }
 
 #[cfg(test)]
@@ -72,6 +77,7 @@ mod tests {
     fn counts_comparisons_without_a_verdict() {
         for (makefile, expected) in [
             ("test: game\n\t./game >out\n\tdiff -q out right\n\n\t./game | cmp - right\n", 2),
+            ("test:\n\tdiff out right\n\t@echo Running the token test\n", 1),
             ("check:\r\n\t@diff out right\r\n", 1),
             ("test:\n\tdiff out right \\\n\t  && echo PASS: game\n", 0),
             ("test:\n\tdiff out right\n\t@echo PASS: game\n", 0),
