@@ -8,6 +8,7 @@ PGO=$CARGO_TARGET_DIR/pgo
 # Sets PROFDATA. The profile's format changes between versions of LLVM, so the tool must match the compiler.
 find_profdata() {
   local llvm candidate
+  [ -z "${LECTERN_SKIP_BUILD:-}" ] || usage_error '--pgo builds the server, so unset LECTERN_SKIP_BUILD'
   llvm=$(rustc -vV | sed -n 's/^LLVM version: \([0-9]*\).*/\1/p')
 
   for candidate in "$(rustc --print target-libdir)/../bin/llvm-profdata" "llvm-profdata-$llvm" llvm-profdata; do
@@ -45,7 +46,6 @@ train_server() (
 # Replaces the plain server in $BIN, until the next build. The profile is reused while the plain server stays the same.
 optimise_server() {
   local plain
-  [ -z "${LECTERN_SKIP_BUILD:-}" ] || usage_error '--pgo builds the server, so unset LECTERN_SKIP_BUILD'
   plain=$(cksum <"$BIN/lectern-server")
   mkdir -p "$PGO"
 
