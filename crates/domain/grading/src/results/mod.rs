@@ -278,7 +278,9 @@ impl CourseRules {
         let costs_letter = |one: &usize| {
             let others: Vec<usize> = excuses.iter().copied().filter(|at| at != one).collect();
             let without = try_full_marks(&others, required);
-            without.0 > excused.0 && without.1 != excused.1
+            // Rules that only have conditions give no score to compare.
+            let has_no_score = self.score.is_none();
+            (has_no_score || without.0 > excused.0) && without.1 != excused.1
         };
 
         let has_costly_one = self.checks_each_excuse && excuses.iter().any(costs_letter);
