@@ -246,6 +246,8 @@ fn typed_zero(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_missing = |cell: &Cell| {
         term.attempts(*cell).is_empty()
             && term.grade(*cell).is_none_or(|it| it.score == 0)
+            // A student who attended a meeting that is worth nothing also has a 0.
+            && term.grade(*cell).is_none_or(|it| it.origin != Origin::Attendance || it.possible > 0)
             && term.settings(cell.assignment).is_some_and(|it| it.retake.is_none())
     };
     let assignment = judge.dice.name(term.work_of(user).into_iter().filter(is_missing).map(|it| it.assignment))?;

@@ -132,8 +132,15 @@ pub(super) fn compare(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     }
 
     let orders = [(start, first), (start, second), (&halfway[0], second), (&halfway[1], first)];
+    // A result of the tests names no assignment.
+    let changes_same_work = is_same_work
+        || (names.contains(&"report_check")
+            && one
+                .differences(&other)
+                .iter()
+                .all(|it| first.assignment().or(second.assignment()) == Some(it.cell.assignment)));
     if judge.except(
-        is_same_work && orders.into_iter().any(|(term, step)| repeats_automatic_score(term, step)),
+        changes_same_work && orders.into_iter().any(|(term, step)| repeats_automatic_score(term, step)),
         "entering an automatic score again only adds feedback, so the score stays automatic",
     ) || judge.except(
         is_same_work

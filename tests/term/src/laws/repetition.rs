@@ -2,7 +2,7 @@
 
 use lectern_lms::Table;
 use lectern_proto::internal::v1::{
-    CountedRecord, GradeRecord, MarkingRecord, OverrideRecord, QuizAttemptRecord, command::Body,
+    CountedRecord, GradeRecord, MarkingRecord, OverrideRecord, PledgeRecord, QuizAttemptRecord, command::Body,
 };
 use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
 
@@ -213,9 +213,10 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_away = before.differences(after).iter().any(|it| {
         let has_begun =
             after.records_of::<QuizAttemptRecord>(Table::QuizAttempts, it.cell).len() > after.attempts(it.cell).len();
+        let is_uploading = !after.records_of::<PledgeRecord>(Table::Pledges, it.cell).is_empty();
         it.old.is_some_and(|old| old.origin == Origin::Missing)
             && it.new.is_none()
-            && (has_begun || !after.is_enrolled(it.cell.user))
+            && (has_begun || is_uploading || !after.is_enrolled(it.cell.user))
     });
     let ends_attempt =
         before.differences(after).iter().any(|it| after.attempts(it.cell).len() > before.attempts(it.cell).len());
@@ -233,7 +234,10 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     if ends_bulk_score(event, judge)
         || judge.except(awaits_tests, "another attempt's result is shown until the tests of the counted one have run")
         || judge.except(ends_attempt, "closing a quiz ends its running attempts, and opening it doesn't resume them")
-        || judge.except(is_away, "no score for missing work is given to a student who has left, or is taking the quiz")
+        || judge.except(
+            is_away,
+            "no score for missing work is given to a student who has left, is uploading, or is taking the quiz",
+        )
     {
         return None;
     }

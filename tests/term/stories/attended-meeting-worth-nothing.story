@@ -1,0 +1,6 @@
+# equal-routes: a typed 0 equals a 0 for missing work (set_grade)
+7913 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":2000}}
+4862 +0h ines create_assignment {"slug":"hw-loops","settings":{"title":"hw-loops","points_possible":1000000,"due_at_ms":1788870600000,"submission_types":[1,2],"post_manually":true,"published":true,"group":"homework"}}
+8450 +0h ines update_assignment {"assignment":"hw-loops","settings":{"title":"hw-loops","due_at_ms":1788870600000,"submission_types":[1,2],"post_manually":true,"published":true,"group":"homework"}}
+5168 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_days":1,"late_rule":{"steps":[{"deduct":500,"every_seconds":86400,"maximum":3000}],"allowance":"late-days","unit_seconds":172800,"refuse_unpaid":true,"latest_counts":true},"allowances":[{"name":"tokens","units":2}],"columns":[{"name":"finished","formula":"count(done(homework))"}],"results":[{"label":"A","condition":"finished >= 3 and total >= 80"},{"label":"C","condition":"finished >= 1"},{"label":"F"}]}}
+9051 +0h ines mark_attendance {"assignment":"hw-loops","users":["bob"],"presence":1,"section":"A"}
