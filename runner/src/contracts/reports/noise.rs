@@ -76,6 +76,8 @@ pub(super) fn find_verdict(lines: &[&str], has_ended: bool) -> Finding {
 
     let found = if clear.is_empty() { &vague } else { &clear };
     match found.first() {
+        // Some testers report a failure only with a line such as `test 2: output incorrect`.
+        None if lines.first().is_some_and(|line| line.ends_with(" incorrect")) => Finding::Result(Status::Failed),
         None => Finding::Nothing,
         Some(first) if found.iter().any(|other| other != first) => Finding::Garbled,
         Some(Status::Passed) if clear.is_empty() && !has_ended => Finding::Garbled,
