@@ -132,7 +132,7 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
         if starter.is_none() {
             notes.extend(unsolved.score_note());
         }
-        notes.extend(unsolved.warnings(&bundle, starter.as_ref()));
+        notes.extend(unsolved.warnings(&bundle, &first, starter.as_ref()));
     }
     if !verify::show(&steps, &notes, cli.json) {
         return Ok(ExitCode::FAILURE);

@@ -41,6 +41,7 @@ mod limits;
 mod machine;
 mod network;
 mod overlay;
+mod own_score;
 mod process;
 mod process_group;
 mod requirements;

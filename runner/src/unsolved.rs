@@ -8,7 +8,7 @@ use lectern_text as text;
 
 use crate::expected::{NEEDS_NO_WORK, lacks_result};
 use crate::tools::is_full;
-use crate::{Bundle, Environment, Limits, Outcome, Report, Runner, Work, editable_tests, silent_steps};
+use crate::{Bundle, Environment, Limits, Outcome, Report, Runner, Work, editable_tests, own_score, silent_steps};
 
 const NO_FAILURE_SEEN: &str = "Warning: no test was seen to fail, because the unsolved code doesn't build or finish. \
                                Wrong work may get full points. To check, set the tests again with starter code \
@@ -42,9 +42,13 @@ impl Unsolved {
     }
 
     /// Warns if a project's tests may misgrade wrong work. `starter` is the outcome of separate starter code.
-    pub fn warnings(&self, bundle: &Bundle, starter: Option<&Outcome>) -> Vec<String> {
-        let all =
-            [self.failure_warning(bundle, starter), editable_tests::warning(bundle), silent_steps::warning(bundle)];
+    pub fn warnings(&self, bundle: &Bundle, solution: &Outcome, starter: Option<&Outcome>) -> Vec<String> {
+        let all = [
+            self.failure_warning(bundle, starter),
+            editable_tests::warning(bundle),
+            silent_steps::warning(bundle),
+            report(solution).and_then(|solution| own_score::warning(bundle, solution)),
+        ];
         all.into_iter().flatten().collect()
     }
 

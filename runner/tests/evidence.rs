@@ -56,6 +56,22 @@ fn comparison_without_a_verdict_gets_a_warning() {
     assert!(named.contains("3 of 3") && !named.contains("without a verdict"), "{named}");
 }
 
+#[test]
+#[ignore = "needs bubblewrap"]
+fn own_score_gets_a_warning() {
+    let shown = verify(&shell_project("sh test_n.sh 1 2\n@echo Total: 10/10"));
+    assert!(shown.contains("prints its own score (`Total: 10/10`)"), "{shown}");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn incorrect_output_is_a_result() {
+    let test =
+        r#"for n; do . ./work.sh; [ $got = $n ] && echo "test $n: passed" || echo "test $n: $n.out incorrect"; done"#;
+    let shown = verify(&shell_project("sh test_n.sh 1 2 3").bundle("test_n.sh", test));
+    assert!(shown.contains("starter code gets 1 of 3") && !shown.contains("Warning"), "{shown}");
+}
+
 /// With `make -i`, the second line would pass any work.
 #[test]
 #[ignore = "needs bubblewrap"]

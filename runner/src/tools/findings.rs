@@ -26,14 +26,14 @@ pub struct Findings {
 }
 
 impl Findings {
-    fn add_unsolved(&mut self, bundle: &Bundle, unsolved: &Unsolved, starter: Option<&Outcome>) {
+    fn add_unsolved(&mut self, bundle: &Bundle, unsolved: &Unsolved, solution: &Outcome, starter: Option<&Outcome>) {
         if let Some(problem) = unsolved.problem() {
             self.problems.push(problem);
         } else if starter.is_some_and(|outcome| is_full(outcome, 0)) {
             self.problems.push("The starter code gets full points, so the tests ask for nothing.".into());
         } else {
             // The server keeps only the first notes.
-            self.notes.splice(0..0, unsolved.warnings(bundle, starter));
+            self.notes.splice(0..0, unsolved.warnings(bundle, solution, starter));
             self.notes.extend(unsolved.score_note());
         }
     }
@@ -129,7 +129,7 @@ impl Runner {
         if findings.problems.is_empty() && bundle.needs_work() {
             let unsolved = self.try_unsolved(bundle, environment, limits)?;
             let starter = starter.map(|it| self.check(bundle, environment, &Work::of(it), limits)).transpose()?;
-            findings.add_unsolved(bundle, &unsolved, starter.as_ref());
+            findings.add_unsolved(bundle, &unsolved, &outcome, starter.as_ref());
         } else if findings.problems.is_empty()
             && solution.is_some_and(|it| !bundle.unit_tests.is_empty() || bundle.holds_file_of(it))
         {
