@@ -200,8 +200,8 @@ impl Bundle {
 
         if !project.solved.is_empty() {
             notes.push(format!(
-                "If your tests need one of those files, a student could pass by editing it. Then add --starter, or list \
-                 all your files in {LIST_FILE}."
+                "If your tests need one of those files, a student could pass by editing it, or fail by leaving it out. \
+                 Then add --starter, or list all your files in {LIST_FILE}."
             ));
         }
 
