@@ -46,19 +46,16 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
     let unused = text::points(warning.unused_score());
     let state = if before.posted { "posted" } else { "unposted" };
 
-    let typed = if before.score == raw_score(&before) {
-        format!("the typed {old}")
-    } else {
-        format!("{old} (raw score {})", text::points(raw_score(&before)))
-    };
+    let typed = describe_typed(&before);
+    let newly_typed = warning.after.as_ref().map(describe_typed).unwrap_or_default();
 
     let change = match warning.kind() {
         Kind::Excused => format!("the score of {unused} no longer counts"),
         _ if warning.after.is_none() => format!("the {state} {old} is removed"),
         Kind::ReplacesTyped if warning.was_typed => format!("{new} replaces {typed}"),
         Kind::ReplacesTyped => format!("{new} replaces the frozen {old}"),
-        Kind::HidesCalculated => format!("the typed {new} overrides the calculated {old}"),
-        Kind::MarksUnused if warning.was_typed => format!("the typed {new} stays, although these scores give {unused}"),
+        Kind::HidesCalculated => format!("{newly_typed} overrides the calculated {old}"),
+        Kind::MarksUnused if warning.was_typed => format!("{newly_typed} stays, although these scores give {unused}"),
         Kind::MarksUnused => format!("the grade stays {new}, although these scores give {unused}"),
         Kind::CurveRemoved => format!("{new} replaces {old} and its curve, which would give {unused}"),
         Kind::CurvedDifferently => format!("{old} becomes {new}, but the class's curves give equal work {unused}"),
@@ -66,6 +63,16 @@ pub fn describe_change(warning: &v1::ScoreWarning) -> String {
         Kind::Unspecified => format!("{old} becomes {new}"),
     };
     if ends_freeze(warning) { format!("{change}, and the freeze ends") } else { change }
+}
+
+/// Names a typed score. After a late penalty or a curve, it differs from the number that was typed.
+fn describe_typed(grade: &v1::Grade) -> String {
+    let score = text::points(grade.score);
+    if grade.score == raw_score(grade) {
+        format!("the typed {score}")
+    } else {
+        format!("{score} (raw score {})", text::points(raw_score(grade)))
+    }
 }
 
 fn ends_freeze(warning: &v1::ScoreWarning) -> bool {
@@ -187,6 +194,15 @@ mod tests {
     use lectern_proto::POINT;
 
     use super::*;
+
+    #[test]
+    fn late_penalty_is_not_called_typed() {
+        let grade =
+            |score, raw| Some(v1::Grade { score: score * POINT, entered_score: raw * POINT, ..Default::default() });
+        let kind = Kind::HidesCalculated.into();
+        let warning = v1::ScoreWarning { kind, before: grade(90, 100), after: grade(85, 95), ..Default::default() };
+        assert_eq!(describe_change(&warning), "85 (raw score 95) overrides the calculated 90");
+    }
 
     #[test]
     fn extra_curve_is_not_called_missing() {
