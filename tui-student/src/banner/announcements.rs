@@ -3,6 +3,7 @@
 use crossterm::event::MouseEvent;
 use lectern_features::coursework::sitting::Sitting;
 use lectern_features::coursework::sitting::announcements::{changed_at_ms, kind};
+use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen};
@@ -17,12 +18,7 @@ use crate::app::program::Student;
 use crate::quizzes::keys::QUIZ_ANNOUNCEMENTS_SCOPE;
 
 /// Returns the announcements for these sittings, with the one that was posted or edited last at the top.
-pub fn lines<'a>(
-    sittings: impl IntoIterator<Item = &'a Sitting>,
-    model: &Model,
-    width: u16,
-    ctx: &RenderContext,
-) -> Vec<Line<'static>> {
+pub fn during<'a>(sittings: impl IntoIterator<Item = &'a Sitting>, model: &'a Model) -> Vec<&'a v1::Announcement> {
     let mut shown = Vec::new();
     for sitting in sittings {
         let Some(announcements) = model.sittings.announcements.get(&sitting.course) else { continue };
@@ -30,14 +26,32 @@ pub fn lines<'a>(
         during.retain(|it| !shown.contains(it));
         shown.append(&mut during);
     }
+    shown
+}
 
+/// Lays out each announcement below its heading.
+pub fn lines(shown: &[&v1::Announcement], width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let mut lines = Vec::new();
     for it in shown {
-        let heading = format!("{}, {}: {}", kind(it), ctx.time_of_day(changed_at_ms(it)), text::clean(&it.title));
-        lines.extend(text::wrapped(&heading, width, ctx.theme.title.patch(ctx.theme.warn)));
+        lines.extend(text::wrapped(&heading(it, ctx), width, ctx.theme.title.patch(ctx.theme.warn)));
         lines.extend(markdown::message(&it.body, width, ctx));
     }
     lines
+}
+
+/// Lays out each announcement in its heading's line, so that a short banner shows more than headings.
+pub fn compact_lines(shown: &[&v1::Announcement], width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let mut lines = Vec::new();
+    for it in shown {
+        let body = it.body.lines().map(text::clean).collect::<Vec<_>>().join(" ");
+        lines.extend(text::wrapped(&format!("{}: {body}", heading(it, ctx)), width, ctx.theme.warn));
+    }
+    lines
+}
+
+fn heading(announcement: &v1::Announcement, ctx: &RenderContext) -> String {
+    let time = ctx.time_of_day(changed_at_ms(announcement));
+    format!("{}, {time}: {}", kind(announcement), text::clean(&announcement.title))
 }
 
 /// Shows the announcements in full.
@@ -72,7 +86,7 @@ impl Screen<Student> for AnnouncementsScreen {
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
         let inner = canvas.pane(area, "Announcements", true);
-        let lines = lines(&self.sittings, model, inner.width, ctx);
+        let lines = lines(&during(&self.sittings, model), inner.width, ctx);
         if lines.is_empty() {
             return canvas.line(inner, Line::styled("No new announcements.", ctx.theme.dim));
         }

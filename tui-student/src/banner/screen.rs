@@ -78,12 +78,15 @@ impl ExamBanner {
     }
 
     fn announcement_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
-        let mut lines = announcements::lines(self.shown(model), model, area.width.saturating_sub(2), ctx);
+        let shown = announcements::during(self.shown(model), model);
+        let width = area.width.saturating_sub(2);
+        let mut lines = announcements::lines(&shown, width, ctx);
         let max_rows = usize::from(area.height / 4).max(1);
         if lines.len() > max_rows {
             let takes_key = |action: &Action| *action != READ_ANNOUNCEMENTS && action.keys.contains(&"f4");
             let is_key_taken = self.top.is_some_and(|top| top.actions().any(takes_key));
             let press = if is_key_taken { "Go back and press" } else { "Press" };
+            lines = announcements::compact_lines(&shown, width, ctx);
             lines.truncate(max_rows - 1);
             lines.push(Line::styled(format!("{press} f4 to read all announcements."), ctx.theme.warn));
         }

@@ -313,6 +313,20 @@ fn rescue_waits_for_a_submission_on_its_way() {
 }
 
 #[test]
+fn full_banner_shows_the_corrections_texts() {
+    let corrections = ["n is even.", "m is odd.", "k is prime."];
+    let mut sitting = Sitting::in_workbench();
+    for body in corrections {
+        sitting.correct("hw2", body);
+    }
+
+    sitting.app.assert_shows("Press f4");
+    for body in corrections {
+        sitting.app.assert_shows(body);
+    }
+}
+
+#[test]
 fn long_correction_opens_from_any_screen() {
     let mut sitting = Sitting::in_workbench();
     sitting.press("ctrl-s");
