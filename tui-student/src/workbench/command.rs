@@ -79,6 +79,9 @@ pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
         } else if changes.is_empty() || (report.is_new_folder && saved > 0) {
             summary.push(starter_files_text(&found, saved));
         }
+        if !resumes && report.is_new_folder && found.mine.is_some_and(|mine| mine.attempts_used > 0) {
+            summary.push("To get the files that you submitted, use `submission download`.".into());
+        }
         let next = submit_hint(&found.settings.clone().unwrap_or_default());
         summary.push(if found.content_hidden { "Run `start` again once it opens." } else { next }.into());
 
