@@ -27,6 +27,8 @@ pub enum Doubt {
     CurvedDifferently,
     /// A recalculation would give another score.
     Outdated,
+    /// An adjustment takes the score above the assignment's points. It may repeat credit that was given since.
+    AboveFullMarks,
     /// The student has no work, although a teammate has. See [`left_out`].
     LeftOutOfTeam,
     /// A teammate has another raw score. See [`unequal_teams`].
@@ -46,6 +48,7 @@ impl Doubt {
             Self::NotCurved => "not_curved",
             Self::CurvedDifferently => "curved_differently",
             Self::Outdated => "outdated",
+            Self::AboveFullMarks => "above_full_marks",
             Self::LeftOutOfTeam => "left_out_of_team",
             Self::UnequalTeam => "unequal_teams",
         }
@@ -71,6 +74,7 @@ impl Doubt {
             ScoreNoteKind::NotCurved | ScoreNoteKind::CurveRemoved => Some(Self::NotCurved),
             ScoreNoteKind::CurvedDifferently => Some(Self::CurvedDifferently),
             ScoreNoteKind::Outdated => Some(Self::Outdated),
+            ScoreNoteKind::AboveFullMarks => Some(Self::AboveFullMarks),
             _ => None,
         }
     }

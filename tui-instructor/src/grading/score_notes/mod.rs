@@ -92,6 +92,7 @@ fn describe_for_grader(notes: &[v1::ScoreNote]) -> Option<String> {
             ScoreNoteKind::CurveRemoved => {
                 Some(format!("{name}'s score is no longer curved. `grade set --keep-curve` brings the curve back."))
             }
+            ScoreNoteKind::AboveFullMarks => Some(format!("An adjustment takes {name}'s score above full marks.")),
             ScoreNoteKind::Individual => {
                 Some(format!("{name} keeps an individual score of {}.", text::points(note.score)))
             }

@@ -57,6 +57,7 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         of_notes(Doubt::CurvedDifferently, "Curved differently from the class"),
         (Doubt::UnequalTeam.name(), "Teammates have different raw scores", teams::unequal(sources.team_work)),
         of_cells(Doubt::UngradedAttempt, "Has a score, but the attempt that counts needs grading"),
+        of_notes(Doubt::AboveFullMarks, "Adjusted above full marks"),
         of_cells(Doubt::NotScaled, "More than twice the assignment's points"),
         (
             "formula_lacks_work",
@@ -112,7 +113,10 @@ fn notes(sources: &Sources<'_>, doubt: Doubt) -> Vec<String> {
     let mut items = Vec::new();
     for (column, notes) in sources.book.columns.iter().zip(sources.notes) {
         for note in notes.iter().filter(|note| Doubt::of_note(note) == Some(doubt)) {
-            let detail = if doubt == Doubt::NotCurved { column.slug.clone() } else { both_scores(&column.slug, note) };
+            let detail = match doubt {
+                Doubt::NotCurved | Doubt::AboveFullMarks => column.slug.clone(),
+                _ => both_scores(&column.slug, note),
+            };
             items.push(format!("{} ({detail})", score_notes::username(note)));
         }
     }

@@ -6,6 +6,7 @@ use lectern_proto::v1::{self, ScoreNoteKind};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
+use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::Row;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
@@ -69,13 +70,7 @@ impl NoteList<'_> {
             self.add(grade, ScoreNoteKind::Typed, grade::score(&calculated))?;
         }
 
-        if origin == Origin::Attempt
-            && quiz::is_quiz(assignment)
-            && let Some(marking) = marking::read(self.view.store, assignment, grade.user_id(), grade.attempt)?
-            && marking.adjustment != 0
-        {
-            self.add(grade, ScoreNoteKind::Adjusted, marking.adjustment)?;
-        }
+        self.check_adjustment(grade)?;
 
         if let Some(score) = self.class.other_score(grade)? {
             self.add(grade, ScoreNoteKind::CurvedDifferently, score)?;
@@ -87,6 +82,27 @@ impl NoteList<'_> {
             self.add(grade, ScoreNoteKind::CurveRemoved, 0)?;
         } else if self.class.covers(grade.user_id())? || self.has_lost_curve(grade)? {
             self.add(grade, ScoreNoteKind::NotCurved, 0)?;
+        }
+        Ok(())
+    }
+
+    /// A regrade or a typed total is kept as an adjustment, so a later correction may give the same credit again.
+    fn check_adjustment(&mut self, grade: &GradeRecord) -> Result<()> {
+        let assignment = self.assignment;
+        let is_quiz = Origin::of(grade) == Origin::Attempt && quiz::is_quiz(assignment);
+        if !is_quiz && Origin::of(grade) != Origin::Rubric {
+            return Ok(());
+        }
+
+        let marking = marking::read(self.view.store, assignment, grade.user_id(), grade.attempt)?;
+        let adjustment = marking.map_or(0, |marking| marking.adjustment);
+        if is_quiz && adjustment != 0 {
+            self.add(grade, ScoreNoteKind::Adjusted, adjustment)?;
+        }
+
+        let possible = points_possible(assignment);
+        if adjustment > 0 && curves::raw_score(grade) > possible {
+            self.add(grade, ScoreNoteKind::AboveFullMarks, possible)?;
         }
         Ok(())
     }

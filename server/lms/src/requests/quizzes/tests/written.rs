@@ -143,6 +143,15 @@ fn grade_includes_overall_feedback_and_adjustment() {
     exam.class.send("tom", request).unwrap();
     let grade = exam.grade(&ada).unwrap();
     assert_eq!((grade.entered_score, &*grade.feedback), (4 * POINT, "Good."));
+
+    let is_above_full_marks = |exam: &Exam| {
+        let request: v1::ListScoreNotesRequest = on("q1");
+        let notes = exam.class.ask("ines", &request).unwrap().notes;
+        notes.iter().any(|note| note.kind() == v1::ScoreNoteKind::AboveFullMarks)
+    };
+    assert!(!is_above_full_marks(&exam));
+    mark(&mut exam, 1, &[essay(2, 1)]).unwrap();
+    assert!(is_above_full_marks(&exam), "5 of 4 points");
 }
 
 #[test]
