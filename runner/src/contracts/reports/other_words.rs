@@ -53,25 +53,51 @@ pub(crate) fn read(output: &str, expected: &ExpectedTests, has_succeeded: bool) 
     words.dedup();
 
     let mut reading = Reading::new(Format::Verdicts, Vec::new());
-    let mut has_stray_word = false;
+    let mut stray_words = 0_usize;
     for line in output.lines() {
         // Other output can come before the name, or before a leading word.
         let from_words = words.iter().filter_map(|word| line.rfind(word)).map(|start| &line[start..]);
         let results = std::iter::once(line).chain(from_words).filter_map(parse);
         match results.filter(|(_, word)| words.contains(word)).find_map(|(name, _)| noise::ending(name, &names)) {
             Some(name) => reading.tests.push(result(name, true, "")),
-            None => has_stray_word |= words.iter().any(|word| ends_with_verdict(line, word)),
+            None => stray_words += usize::from(words.iter().any(|word| ends_with_verdict(line, word))),
         }
     }
 
-    let missing = reading.missing(&names);
-    if has_stray_word && missing.values().any(|count| *count > 0) {
+    let mut missing = reading.missing(&names);
+    for name in passed_after_output(output, &names, &words, has_succeeded) {
+        let Some(count) = missing.get_mut(name).filter(|count| **count > 0) else { continue };
+        *count -= 1;
+        stray_words = stray_words.saturating_sub(1);
+        reading.tests.push(result(name, true, ""));
+    }
+
+    if stray_words > 0 && missing.values().any(|count| *count > 0) {
         reading.damage = Some(Damage::Garbled);
     } else if has_succeeded {
         let failed = missing.into_iter().flat_map(|(name, count)| std::iter::repeat_n(name, count));
         reading.tests.extend(failed.map(|name| result(name, false, "This test was not reported as passed.")));
     }
     Some(reading)
+}
+
+/// Returns the tests whose word follows their name after other lines. It must be alone in the test's last line, because
+/// an earlier one may be the submission's own.
+fn passed_after_output<'a>(output: &'a str, names: &Names, words: &[&str], has_succeeded: bool) -> Vec<&'a str> {
+    let ends_test = |next: &&str| is_summary(next) || noise::announced(next, names).is_some();
+    let mut lines = output.lines().map(str::trim).filter(|line| !line.is_empty()).peekable();
+    let mut running = None;
+    let mut passed = Vec::new();
+
+    while let Some(line) = lines.next() {
+        if let Some((name, _)) = noise::announced(line, names) {
+            running = Some(name);
+        } else if words.contains(&line.trim_matches(SEPARATORS)) {
+            let is_last = lines.peek().map_or(has_succeeded, ends_test);
+            passed.extend(running.take().filter(|_| is_last));
+        }
+    }
+    passed
 }
 
 /// Returns true if a line ends with `word`, and neither negates it nor counts tests.
@@ -105,7 +131,19 @@ mod tests {
         assert_eq!(passed("x=1 push, correct\npop: incorrect\n1 of 2 correct", "correct"), Some(1));
         assert_eq!(passed("push: not correct\npop: success", "correct"), Some(0));
         assert_eq!(passed("x=1SUCCESS: push\nFAILURE: pop", "SUCCESS"), Some(1));
-        assert_eq!(passed("push: x=1\ncorrect\npop: correct", "correct"), None);
+    }
+
+    #[test]
+    fn word_may_follow_other_lines() {
+        for (output, expected) in [
+            ("push: x=1\npass\npop: here\nx=2\n\npass\nAll tests passed.", Some(2)),
+            ("push: x=1\npass\npop: x=2\nexpected 1, but got 2", Some(1)),
+            ("push: x=1\npass\nexpected 2, but got 1\npop: pass", None),
+            ("push: x=1\npop called\npass\npop: pass", None),
+            ("push: x=1\nsecond pass\npop: pass", None),
+        ] {
+            assert_eq!(passed(output, "pass"), expected, "{output}");
+        }
     }
 
     proptest! {
