@@ -67,6 +67,9 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let user = event.student(judge)?;
     let (term, work) = with_full_marks(&calculated(&event.after, user), user)?;
     let full = term.total(user)?;
+    // Such rules ignore the percentage, which may include a retake without full marks.
+    let has_only_conditions =
+        !term.policy().results.is_empty() && term.policy().columns.iter().all(|it| it.name != "score");
     let kind = term.policy().columns.first().map_or("no columns".into(), |it| it.name.clone());
     for &Cell { assignment, .. } in &work {
         let own = term.settings(assignment)?;
@@ -83,7 +86,8 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let total = after.row(user)?.total?;
         let excused = Total::of(Some(&total));
         let is_reported = excused.has_problem || total.unmet_excuses.iter().any(|it| it == assignment);
-        let keeps_percent = full.last < Some(10_000) || excused.last.is_none_or(|it| it >= 10_000);
+        let keeps_percent =
+            has_only_conditions || full.last < Some(10_000) || excused.last.is_none_or(|it| it >= 10_000);
         let keeps_letter =
             !BEST.contains(&&*full.letters[1]) || full.letters[1] == excused.letters[1] || excused.last.is_none();
         let holds = is_reported
