@@ -119,7 +119,14 @@ impl Project {
             commands.flat_map(|text| text.split(|letter: char| letter.is_whitespace() || "/\"';".contains(letter)));
         let mentioned: BTreeSet<&str> = words.collect();
 
+        let tested: BTreeSet<String> = files.paths().filter_map(names::tested_file).collect();
+
         let is_guessed = |path: &str| {
+            // Some courses keep each exercise beside its test, even in a folder for tests.
+            if self.edition != Edition::V0_6 && tested.contains(path) {
+                return plan.helpers.contains(path);
+            }
+
             let is_test = files.looks_like_test(path) || names::is_test_program(path, &self.stems, self.edition);
             let is_started = names::is_test_script(path) && mentioned.contains(file_name(path));
             is_test || is_started || self.is_found_by_tool(path) || plan.helpers.contains(path)

@@ -92,6 +92,13 @@ pub(super) fn is_in_tests(path: &str) -> bool {
     matches_any(&TEST_PLACES, path) || C_LIBRARIES.contains(&file_name(path))
 }
 
+/// Returns the path of `sum.js` for that of `sum.test.js` or `sum.spec.js`.
+pub(super) fn tested_file(path: &str) -> Option<String> {
+    let (start, extension) = path.rsplit_once('.')?;
+    let stem = start.strip_suffix(".test").or_else(|| start.strip_suffix(".spec"))?;
+    Some(format!("{stem}.{extension}"))
+}
+
 pub(super) fn is_makefile(path: &str) -> bool {
     MAKEFILES.contains(&file_name(path))
 }

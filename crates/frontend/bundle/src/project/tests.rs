@@ -69,6 +69,17 @@ fn manifest_selects_the_recipe() {
 }
 
 #[test]
+fn exercise_beside_its_test_comes_from_students() {
+    let files = |sum| {
+        let package = ("package.json", r#"{"scripts": {"test": "mocha"}}"#);
+        [package, ("tests/sum.js", sum), ("tests/sum.test.js", ""), ("tests/spy.js", ""), ("tests/spy.spec.js", "")]
+    };
+    let bundle = solved(&files("stub"), &files("secret"), None);
+
+    assert_eq!(restored(&bundle), ["package.json", "tests/spy.js", "tests/spy.spec.js", "tests/sum.test.js"]);
+}
+
+#[test]
 fn folders_of_release_0_5_keep_their_route() {
     let files = &[MAKEFILE, ("test_a.py", "def test_a(): assert 1"), ("a.py", "'''>>> 1'''")];
     let bundle = open(files, &Choices::default());
