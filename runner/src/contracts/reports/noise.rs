@@ -78,11 +78,17 @@ pub(super) fn find_verdict(lines: &[&str], has_ended: bool) -> Finding {
     match found.first() {
         // Some testers report a failure only with a line such as `test 2: output incorrect`.
         None if lines.first().is_some_and(|line| line.ends_with(" incorrect")) => Finding::Result(Status::Failed),
+        None if lines.iter().any(|line| explains_failure(line)) => Finding::Result(Status::Failed),
         None => Finding::Nothing,
         Some(first) if found.iter().any(|other| other != first) => Finding::Garbled,
         Some(Status::Passed) if clear.is_empty() && !has_ended => Finding::Garbled,
         Some(status) => Finding::Result(*status),
     }
+}
+
+/// Returns true for a verdict with its reason, such as `failed ASSERT n == 1`.
+pub(super) fn explains_failure(line: &str) -> bool {
+    reports_failure(line) || line.trim_start_matches([' ', '.', ':']).starts_with("failed ")
 }
 
 /// Removes a duration in brackets from the end of a line, such as `(2 ms)` or munit's `[ 0.0001 / 0.0002 CPU ]`.

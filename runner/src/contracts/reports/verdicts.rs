@@ -8,7 +8,6 @@ use super::noise::{self, Finding, Names};
 use super::reading::{Damage, Format, Reading};
 use super::{POINT, other_words, status};
 use crate::Test;
-use crate::contracts::c::reports_failure;
 
 const MAX_LINE_BYTES: usize = 500;
 const VERDICT: &str = r"(?:(?<passed>(?i:passed)|PASS|OK|ok|[✓✔])|(?i:failed)|FAIL|[✗✘✕])";
@@ -146,7 +145,7 @@ fn add_announced<'a>(
             Finding::Garbled => reading.damage = Some(Damage::Garbled),
             Finding::Result(status) => {
                 *count -= 1;
-                let verdict = test.lines.iter().position(|line| reports_failure(line)).unwrap_or(0);
+                let verdict = test.lines.iter().position(|line| noise::explains_failure(line)).unwrap_or(0);
                 let output = format!("{}{}", test.name, test.lines[..=verdict].join("\n"));
                 reading.tests.push(Test::new(test.name, POINT, status, output));
             }
