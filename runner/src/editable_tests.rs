@@ -7,6 +7,7 @@ use lectern_text::languages::is_code;
 use crate::Bundle;
 use crate::contracts::read_text;
 use crate::safe_folder::Folder;
+use crate::silent_steps::count_silent;
 
 /// The number of tests whose names are searched for.
 const MAX_NAMES: usize = 200;
@@ -27,7 +28,7 @@ pub(crate) fn warning(bundle: &Bundle) -> Option<String> {
     if instructors.contains("doctest") {
         signs.push(">>> ".into());
     }
-    if !has_test_code {
+    if !has_test_code && count_silent(&instructors) == 0 {
         signs.extend(["assert", "FAIL"].map(String::from));
     }
     signs.retain(|sign| !instructors.contains(sign.as_str()));

@@ -37,7 +37,7 @@ pub(crate) fn warning(bundle: &Bundle) -> Option<String> {
 }
 
 /// Counts the comparisons in test rules that no verdict follows. See "Rule Syntax" in GNU make's manual.
-fn count_silent(makefile: &str) -> usize {
+pub(crate) fn count_silent(makefile: &str) -> usize {
     let joined = makefile.replace("\r\n", "\n").replace("\\\n", " ");
     let mut lines = joined.lines().filter(|line| !line.trim().is_empty() && !line.trim().starts_with('#')).peekable();
 

@@ -58,6 +58,26 @@ fn comparison_without_a_verdict_gets_a_warning() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
+fn assertion_beside_comparisons_is_no_editable_test() {
+    let makefile = "test:\n\tpython3 work.py 1 | diff - 1.ans\n\tpython3 work.py 2 | diff - 2.ans\n";
+    let fixture = Fixture::new().bundle("Makefile", makefile).bundle("1.ans", "1\n").bundle("2.ans", "2\n");
+    let fixture = fixture.bundle("work.py", "import sys\nassert sys.argv\nprint(1)");
+
+    let shown = verify(&fixture.solution("work.py", "import sys\nprint(sys.argv[1])"));
+    assert!(shown.contains("starter code gets 0 of 1") && !shown.contains("by editing"), "{shown}");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn reason_may_follow_a_failure() {
+    let test =
+        r#"for n; do . ./work.sh; [ $got = $n ] && echo "n$n...passed!" || echo "n$n...failed ASSERT got"; done"#;
+    let shown = verify(&shell_project("sh test_n.sh 1 2 3").bundle("test_n.sh", test));
+    assert!(shown.contains("starter code gets 1 of 3") && !shown.contains("Warning"), "{shown}");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
 fn own_score_gets_a_warning() {
     let shown = verify(&shell_project("sh test_n.sh 1 2\n@echo Total: 10/10"));
     assert!(shown.contains("prints its own score (`Total: 10/10`)"), "{shown}");
