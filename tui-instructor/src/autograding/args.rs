@@ -36,7 +36,7 @@ pub struct TestsArgs {
     /// In a project, or if a script writes TAP or XML, only the tests of this run count.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub solution: Option<PathBuf>,
-    /// A folder with the starter code. With --solution, the tests are set only if it misses some points.
+    /// The starter code, or other wrong work. With --solution, the tests are set only if it misses some points.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub starter: Option<PathBuf>,
     /// How to run the tests.
