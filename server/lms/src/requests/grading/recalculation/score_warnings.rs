@@ -126,7 +126,10 @@ impl Inspector<'_> {
     /// Says whether a new raw score takes the place of one from another source.
     fn replacement(&self, old: &GradeRecord, new: &GradeRecord) -> Option<Kind> {
         if curves::raw_score(old) == curves::raw_score(new) {
-            return None;
+            // A typed score has the late penalty of one attempt, but a quiz may have averaged several.
+            let is_typed_over = (Origin::of(old), Origin::of(new)) == (Origin::Attempt, Origin::Typed);
+            let has_other_penalty = old.late_waived == new.late_waived && grade::score(old) != grade::score(new);
+            return (is_typed_over && has_other_penalty).then_some(Kind::HidesCalculated);
         }
 
         let is_marking = matches!(self.purpose, Purpose::Mark(_));
