@@ -92,9 +92,13 @@ fn plan_restore(
     // A curve can end a freeze, by lifting what the rules give. Only the saved grade brings that freeze back.
     let was_frozen = saved.before.as_ref().is_some_and(|before| before.frozen.is_some());
     let has_thawed = was_frozen && current.as_ref().is_some_and(|now| now.frozen.is_none());
+    // Nor can a frozen score be calculated again, because its rules are gone.
+    let has_moved = was_frozen
+        && saved.before.as_ref().map(grade::score) != current.as_ref().map(grade::score)
+        && view.store.is_at_least(levels::V0_7)?;
     // Missing work keeps no curve, but the score for its make-up may have got a copy.
     let has_copy = current.as_ref().is_some_and(|now| kept_curves::has_copy(now, &undone.change_id));
-    let removes_curve = (saved.added_curve || has_copy) && !(is_untouched && has_thawed);
+    let removes_curve = (saved.added_curve || has_copy) && !(is_untouched && (has_thawed || has_moved));
     if removes_curve && let Some(current) = &current {
         let removal = kept_curves::plan_removing(view, plan, &undone.change_id, &saved, current.clone())?;
         if removal == kept_curves::Removal::Planned {
