@@ -51,7 +51,7 @@ pub enum RubricCommand {
     },
     /// Delete the rubric.
     ///
-    /// Grades are kept.
+    /// Grades are kept. To grade the other work by its test results, run `test set ASSIGNMENT` afterwards.
     #[command(name = "delete", alias = "remove")]
     Remove {
         /// The assignment, such as `cs101/hw3`.
