@@ -170,8 +170,10 @@ fn floor(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let what = What::Rule(message!(GradeRule { how: How::AtLeast(least) }));
     let curved = term.with(command!(ChangeGrades { assignment, what }))?;
     let new = curved.grade(cell)?;
+    // A curve can thaw a frozen score, whose raw score then follows the rules.
+    let thawed = old.frozen.then(|| term.thawed()?.grade(cell)).flatten().unwrap_or(old);
     judge.expect(
-        new.raw() <= old.raw().max(new.score) || new.attempt != old.attempt,
+        new.raw() <= old.raw().max(thawed.raw()).max(new.score) || new.attempt != old.attempt,
         "score before deductions",
         (cell, old, new),
     );

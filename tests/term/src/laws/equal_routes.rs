@@ -324,7 +324,9 @@ fn make_up(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         && ours.sections != theirs.sections
         && !term.shows(user, other)
         && [own, other].into_iter().all(|assignment| term.grade(Cell { assignment, user }).is_none());
-    let is_excused = client::extension(&term, other, user, "").and_then(|it| it.settings).is_some_and(|it| it.excused);
+    let section = SECTIONS[usize::from(!term.is_in_section_a(user))];
+    let extensions = [(user, ""), ("", section)].map(|(user, section)| client::extension(&term, other, user, section));
+    let is_excused = extensions.into_iter().filter_map(|it| it?.settings).any(|it| it.excused);
     (is_pair && !is_excused && term.work_of(user).contains(&Cell { assignment: own, user })).then_some(())?;
     let settings = message!(OverrideSettings { excused: true });
     let excused = term.with(command!(SetOverride { assignment: own, user, settings, reason: "ill" }))?;

@@ -120,7 +120,7 @@ fn is_beyond_undo(event: &Event<'_>, judge: &mut Judge<'_>, restored: &Term, cha
     let markings = |term: &Term| term.records_of::<MarkingRecord>(Table::Markings, cell).len();
     let is_filled = matches!(event.step.body, Body::ChangeGrades(_)) && markings(&event.after) < markings(restored);
     // Starting the tests again brings in such results too.
-    let is_delivered = matches!(event.step.body, Body::RerunChecks(_))
+    let is_delivered = (matches!(event.step.body, Body::RerunChecks(_)) || event.before.had_rubric(cell.assignment))
         && change.old.is_none()
         && event
             .before
