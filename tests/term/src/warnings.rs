@@ -142,9 +142,7 @@ impl Term {
     /// Returns the warnings about `cell`: those of `gradebook final`, and of the commands that `other` didn't get.
     fn warnings_about(&self, cell: Cell, other: &Self) -> Vec<Warning> {
         let mut warnings = self.once_counted(cell).final_warnings(cell).unwrap_or_default();
-        if self.has_announced(cell, other) {
-            warnings.push(Warning { name: "command", direction: Some(Ordering::Less) });
-        }
+        warnings.extend(self.announcement(cell, other));
         warnings
     }
 
@@ -194,27 +192,31 @@ impl Term {
         std::iter::successors(self.last_write.as_ref(), |write| write.before.last_write.as_ref())
     }
 
-    /// Returns true if a command that `other` didn't get warned that `cell` would have today's score.
-    fn has_announced(&self, cell: Cell, other: &Self) -> bool {
+    /// Returns the warning of a command that `other` didn't get, if it said that `cell` would have today's score.
+    fn announcement(&self, cell: Cell, other: &Self) -> Option<Warning> {
         let score = self.grade(cell).map(|grade| grade.score);
         let mut own = self.writes().take_while(|write| !other.writes().any(|shared| Rc::ptr_eq(write, shared)));
-        own.any(|write| write.announces(cell, score))
+        own.find_map(|write| write.announcement(cell, score))
     }
 }
 
 impl Write {
-    fn announces(&self, cell: Cell, score: Option<i64>) -> bool {
+    fn announcement(&self, cell: Cell, score: Option<i64>) -> Option<Warning> {
         let Self { before, who, body } = self;
+        let falls = Warning { name: "command", direction: Some(Ordering::Less) };
         if let Some(warning) = before.warning_for(who, body, cell) {
-            return warning.after.map(|grade| grade.score) == score;
+            // This kind names the typed and the calculated score, whichever is higher.
+            let names_both = warning.kind() == v1::ScoreWarningKind::HidesCalculated;
+            let found = if names_both { Warning { direction: None, ..falls } } else { falls };
+            return (warning.after.map(|grade| grade.score) == score).then_some(found);
         }
 
         // A subcommand prints the preview of a change of rules if a score falls or is frozen.
-        let Some(change) = wrap::<v1::RuleChange>("v1.RuleChange", body) else { return false };
+        let change = wrap::<v1::RuleChange>("v1.RuleChange", body)?;
         let preview = read!(before, who, preview_rule_changes { changes: [change] }).unwrap_or_default();
         let is_listed =
             |it: &v1::ScoreChange| before.is_named(cell, &it.assignment_slug, it.student.as_ref()) && it.after == score;
-        preview.down + preview.frozen > 0 && preview.scores.iter().any(is_listed)
+        (preview.down + preview.frozen > 0 && preview.scores.iter().any(is_listed)).then_some(falls)
     }
 }
 
