@@ -49,13 +49,13 @@ impl SharedReads {
             return send.await;
         }
 
-        let cell = self.cell(call);
+        let pending = self.cell(call);
         let mut own_result = None;
         let read = async {
             let result = own_result.insert((&mut send).await);
             result.as_ref().ok().map(|response| Answer { response: response.clone(), arrived: Instant::now() })
         };
-        let shared = cell.get_or_init(|| read).await;
+        let shared = pending.get_or_init(|| read).await;
 
         match (own_result, shared) {
             (Some(result), _) => result,
