@@ -64,7 +64,7 @@ mod tests {
     proptest! {
         #[test]
         fn quotes_no_escape_code(log in "(Total|of|[9٣]{1,25}|[é:/. \n\u{1b}]){0,12}") {
-            prop_assert!(other_total(&log, 9).is_none_or(|printed| !printed.contains('\u{1b}')));
+            prop_assert!(other_total(&log, 9).is_none_or(|printed| !printed.contains('\x1b')));
         }
     }
 }
