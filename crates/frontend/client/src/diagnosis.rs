@@ -46,7 +46,11 @@ fn diagnose_cluster(cluster: &Cluster, reason: &str) -> Option<ClientError> {
             Some(ClientError::unavailable(Reason::NoQuorum, format!("no majority: {count}")))
         }
         Condition::Working | Condition::NoMajority => None,
-        Condition::Stalled => lasting(reason, "the server is stalled, and can't save changes".into()),
+        Condition::Stalled => {
+            // With this reason, the message follows `cannot reach the server:`.
+            let subject = if reason == Reason::Unreachable.as_str() { "it" } else { "the server" };
+            lasting(reason, format!("{subject} is stalled, and can't save changes"))
+        }
         Condition::Partitioned => {
             lasting(Reason::NoLeader.as_str(), format!("no majority: {count}, but they can't reach each other"))
         }
