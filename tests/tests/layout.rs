@@ -163,16 +163,32 @@ fn finished_files_are_published_with_a_sync() {
     assert!(sources.is_empty(), "use lectern_atomic_file::publish in {sources:?}");
 }
 
-/// A read that has timed out must not look like an empty list or an old server.
-#[test]
-fn apps_drop_no_error_of_a_read() {
+fn app_sources() -> Vec<PathBuf> {
     let mut sources = Vec::new();
     for app in ["tui-student", "tui-instructor", "crates/frontend/features", "crates/frontend/git"] {
         add_sources(&root().join(app).join("src"), &mut sources);
     }
+    sources
+}
 
+/// An old server's unknown call is transient too, so such a guard would stop a command that can do without the call.
+#[test]
+fn apps_take_no_old_server_for_an_outage() {
+    let guards = ["is_transient() => return Err(", "is_transient() => Err("];
+    let mut sources = app_sources();
+
+    sources.retain(|path| {
+        let source = fs::read_to_string(path).expect("a source file");
+        guards.iter().any(|guard| source.contains(guard))
+    });
+    assert!(sources.is_empty(), "use `is_outage` in {sources:#?}");
+}
+
+/// A read that has timed out must not look like an empty list or an old server.
+#[test]
+fn apps_drop_no_error_of_a_read() {
     let mut dropped = Vec::new();
-    for path in sources {
+    for path in app_sources() {
         let source = fs::read_to_string(&path).expect("a source file");
         for statement in source.split([';', '{', '}']) {
             let statement: String = statement.split_whitespace().collect();

@@ -321,6 +321,12 @@ impl ClientError {
         matches!(self, Self::Unreachable { .. } | Self::OutcomeUnknown { .. })
     }
 
+    /// Returns true if the server couldn't answer. An older server that doesn't know the call has answered, although
+    /// the error is transient, because an upgrade cures it. Use this to decide whether an app can go on without a read.
+    pub fn is_outage(&self) -> bool {
+        self.is_transient() && !self.is_unknown_call()
+    }
+
     /// Returns advice for the user, or an empty string if there is nothing to add to the message.
     pub fn advice(&self) -> String {
         match self {

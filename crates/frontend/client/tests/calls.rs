@@ -389,8 +389,10 @@ async fn retry_and_recovery_are_reported_in_link_state() {
 async fn recognises_unknown_call() {
     let cluster = Cluster::start(1);
     let error = cluster.client(&[0]).call(v1::GetHistoryRequest::default()).await.unwrap_err();
-    assert!(error.is_unknown_call(), "{error:?}");
-    assert!(!ClientError::unavailable(Reason::NoLeader, "there is no leader").is_unknown_call());
+    assert!(error.is_unknown_call() && !error.is_outage(), "{error:?}");
+
+    let outage = ClientError::unavailable(Reason::NoLeader, "there is no leader");
+    assert!(outage.is_outage() && !outage.is_unknown_call());
 }
 
 #[tokio::test(flavor = "multi_thread")]
