@@ -154,20 +154,24 @@ async fn conduct(hall: &Hall, site: &mut Site, meter: &mut Meter) -> BenchResult
     proctor.rest_until(start + scenario.correction()).await;
     meter.end_phase();
 
+    print_line("    The proctor posts a correction.");
     proctor.post_correction().await?;
     proctor.rest_until(start + scenario.time_added()).await;
     meter.end_phase();
 
+    print_line("    The proctor adds time.");
     proctor.add_time().await?;
     proctor.rest_until(start + scenario.leader_fails()).await;
     meter.end_phase();
 
     let leader = find_leader(&site.admin).await.ok_or("there is no leader")?;
+    print_line(&format!("    The leader, node {leader}, fails."));
     hall.record().failed_after = Some(hall.opened_at.elapsed());
     site.fail(leader, scenario.failure)?;
     proctor.rest_until(start + scenario.time_limit() + ADDED_TIME).await;
     meter.end_phase();
 
+    print_line("    Time runs out.");
     proctor.within(limit, "the end", |_| hall.record().have_reached(scenario.apps(), Stage::Done)).await?;
     meter.end_phase();
 

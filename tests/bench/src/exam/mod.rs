@@ -32,6 +32,9 @@ use crate::release::Release;
 use crate::{BenchResult, machine, print_line};
 
 /// Play an exam hall. Exits with 1 if acknowledged work is lost or a score is wrong.
+///
+/// The first question, a saved answer and a receipt should each take under 1 s at p99. The correction, the added time
+/// and the scores should reach everybody within 10 s. A sign-in may wait, but must succeed.
 #[derive(Args)]
 pub struct Exam {
     #[command(flatten)]

@@ -167,7 +167,7 @@ impl Outcome {
         cells.extend([("", String::new()), ("waits in ms", "p99 / slowest".into())]);
         cells.extend(self.waits().iter().map(|row| (row.name, row.cell())));
 
-        cells.extend([("", String::new()), ("CPU ms per student", "nodes / apps".into())]);
+        cells.extend([("", String::new()), ("CPU ms per student, by phase", "nodes / apps".into())]);
         let both = |it: &Usage| format!("{:.1} / {:.1}", self.ms_per_student(it.nodes), self.ms_per_student(it.apps));
         for (index, name) in PHASES.into_iter().enumerate() {
             cells.push((name, self.phases.get(index).map_or_else(|| "-".into(), both)));

@@ -43,13 +43,13 @@ pub struct Scenario {
     /// The kind of exam.
     #[arg(long, value_enum, default_value = "quiz")]
     pub mode: Mode,
-    /// How many students sit the exam.
+    /// How many students sit the exam, up to 3,000.
     #[arg(long, value_name = "N", default_value_t = 2_000, value_parser = clap::value_parser!(u32).range(2..=3_000))]
     pub students: u32,
     /// The time over which they sign in.
     #[arg(long, value_name = "S", default_value_t = 120, value_parser = clap::value_parser!(u32).range(..=600))]
     pub sign_in_seconds: u32,
-    /// The time limit. The rate of answers stays the same, so a shorter quiz leaves questions unanswered.
+    /// The time limit, from 20 to 400 seconds. Answers keep their rate, so a shorter quiz leaves questions unanswered.
     #[arg(long, value_name = "S", default_value_t = 400, value_parser = clap::value_parser!(u32).range(20..=400))]
     pub seconds: u32,
     /// Early in the exam, let this many other students sign in within ten seconds, from the same address.
