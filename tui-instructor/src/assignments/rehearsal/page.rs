@@ -46,7 +46,7 @@ fn header(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line<'s
     );
     let mut facts = match &blueprint.quiz {
         Some(quiz) if quiz.revision == 0 => Vec::new(),
-        Some(quiz) => quiz::describe_rules(quiz),
+        Some(quiz) => quiz::describe_rules(quiz, &[]),
         None => vec![format!("accepts {}", assignment::accepted(settings))],
     };
     facts.extend(blueprint.assignment.attachments.iter().map(|file| text::clean(&file.name)));

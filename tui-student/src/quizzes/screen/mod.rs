@@ -145,7 +145,8 @@ impl QuizScreen {
         if let Some(status) = self.assignment().and_then(extensions::screen::request_status) {
             lines.extend(text::wrapped(&status, width, theme.info));
         }
-        for fact in quiz::describe_rules(quiz) {
+        let attempts = self.quiz.value().map_or(&[][..], |found| &found.attempts);
+        for fact in quiz::describe_rules(quiz, attempts) {
             // On a short screen the rules share rows, so they need no bullets.
             if is_short(area) {
                 lines.extend(text::wrapped(&fact, width, theme.text));
@@ -283,12 +284,13 @@ impl Screen<Student> for QuizScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let Some(area) = placeholders::draw_load_state(self.quiz.remote(), "the quiz", area, canvas) else { return };
-        let mut below = header::draw(self.header_lines(area, canvas.ctx), area, canvas);
-        if let Some(code) = &self.code_input {
-            code.view("Access code: ", below, canvas, true);
-            below = Rect { y: below.y.saturating_add(2), height: below.height.saturating_sub(2), ..below };
-        }
-        self.attempts.view(below, canvas, self.code_input.is_none());
+        let below = header::draw(self.header_lines(area, canvas.ctx), area, canvas);
+        let Some(code) = &self.code_input else { return self.attempts.view(below, canvas, true) };
+
+        code.view("Access code: ", below, canvas, true);
+        let rest = Rect { y: below.y.saturating_add(1), height: below.height.saturating_sub(1), ..below };
+        let hint = "The code is case-sensitive. Press enter to start.";
+        canvas.lines(rest, text::wrapped(hint, rest.width, canvas.ctx.theme.dim));
     }
 }
 

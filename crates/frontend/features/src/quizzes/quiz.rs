@@ -112,7 +112,7 @@ pub fn describe(quiz: &v1::Quiz, due_at_ms: Option<i64>, attempts: &[v1::QuizAtt
     let mut lines =
         vec![format!("{}/{} – {title} ({})", quiz.course_slug, quiz.slug, text::with_points(quiz.points_possible))];
     lines.extend(due_at_ms.map(|at| format!("due {} ({})", text::time(at), text::relative_time(at, now_ms))));
-    lines.extend(describe_rules(quiz));
+    lines.extend(describe_rules(quiz, attempts));
     for attempt in attempts {
         lines.push(attempt_status(attempt, now_ms));
     }
@@ -120,7 +120,7 @@ pub fn describe(quiz: &v1::Quiz, due_at_ms: Option<i64>, attempts: &[v1::QuizAtt
 }
 
 /// Lists the quiz rules that a student should know before starting, such as the time limit and the number of attempts.
-pub fn describe_rules(quiz: &v1::Quiz) -> Vec<String> {
+pub fn describe_rules(quiz: &v1::Quiz, attempts: &[v1::QuizAttempt]) -> Vec<String> {
     let mut lines = vec![text::count(quiz.questions, "question", "questions")];
     let limit = text::span(quiz.time_limit_seconds.into());
     let may_overrun = quiz.next_attempt.is_some_and(|dates| dates.lock_at_ms > quiz.lock_at_ms);
@@ -132,12 +132,17 @@ pub fn describe_rules(quiz: &v1::Quiz) -> Vec<String> {
         (_, None) => format!("{limit} from when you start"),
     });
     let score_rule = format!("the {} score is kept", keep_name(quiz.keep()));
-    lines.push(match quiz.allowed_attempts {
+    // The server allows one more attempt for each reopened one, but that is no second chance.
+    let reopened = attempts.iter().filter(|attempt| attempt.reopened).count();
+    lines.push(match (quiz.allowed_attempts as usize).saturating_sub(reopened) {
         _ if quiz.barred => "no more attempts: the staff have ended this quiz for you".into(),
         0 => score_rule,
         1 => "1 attempt".into(),
         allowed => format!("{allowed} attempts: {score_rule}"),
     });
+    if reopened > 0 {
+        lines.push("a reopened attempt continues under the next number, whose score replaces the old one".into());
+    }
     lines.push(match (describe_when(quiz.scores()), describe_when(quiz.answers())) {
         (None, None) => "scores and answers are hidden".into(),
         (Some(scores), None) => format!("scores are shown {scores}; answers are hidden"),
@@ -329,15 +334,25 @@ mod tests {
     fn time_limit_is_shown_with_closing_time() {
         let quiz = v1::Quiz { time_limit_seconds: 1_800, lock_at_ms: Some(0), ..Default::default() };
         let closes = text::time(0);
-        assert_eq!(describe_rules(&quiz)[1], format!("30 minutes from when you start, but not after {closes}"));
+        assert_eq!(describe_rules(&quiz, &[])[1], format!("30 minutes from when you start, but not after {closes}"));
     }
 
     #[test]
     fn number_of_allowed_attempts_is_shown_in_rules() {
         let attempts_line =
-            |allowed_attempts| describe_rules(&v1::Quiz { allowed_attempts, ..Default::default() })[2].clone();
+            |allowed_attempts| describe_rules(&v1::Quiz { allowed_attempts, ..Default::default() }, &[])[2].clone();
         assert_eq!(attempts_line(1), "1 attempt");
         assert_eq!(attempts_line(2), format!("2 attempts: {}", attempts_line(0)));
+    }
+
+    #[test]
+    fn reopened_attempt_is_no_second_chance() {
+        let quiz = v1::Quiz { allowed_attempts: 2, ..Default::default() };
+        let reopened = v1::QuizAttempt { reopened: true, ..Default::default() };
+        let rules = describe_rules(&quiz, &[reopened, v1::QuizAttempt::default()]);
+
+        assert_eq!(rules[2], "1 attempt");
+        assert!(rules[3].ends_with("replaces the old one"), "{rules:?}");
     }
 
     #[test]
