@@ -470,6 +470,22 @@ fn attempt_is_reloaded_if_assignment_changes_during_a_save() {
 }
 
 #[test]
+fn screen_follows_a_reopened_attempt() {
+    let timed_out = v1::QuizAttempt { timed_out: true, questions: Vec::new(), ..attempt(1) };
+    let mut harness = open(QuizAttemptScreen::new(place(), 1));
+    harness.answer_query::<QuizAttempt>(Ok((timed_out.clone(), NOW_MS)));
+    harness.assert_shows("Time ran out, and your saved answers were submitted.");
+
+    harness.change(change_event(v1::EventKind::Quiz));
+    harness.answer_query::<QuizAttempt>(Ok((v1::QuizAttempt { reopened: true, ..timed_out }, NOW_MS)));
+    harness.serve(&mut ServerMode::Ready);
+    harness.assert_shows("It continues as attempt 2.");
+
+    harness.keys("1");
+    assert!(harness.take(|effect| matches!(effect, Effect::SaveAnswer { attempt: 2, .. })).is_some());
+}
+
+#[test]
 fn finished_attempt_rejects_answers() {
     let mut harness = open(QuizAttemptScreen::new(place(), 1));
     harness.serve(&mut ServerMode::Ready);

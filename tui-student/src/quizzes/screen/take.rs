@@ -271,6 +271,13 @@ impl QuizAttemptScreen {
         self.finish_prompt = Some(cx.confirm(question));
     }
 
+    /// Goes on to the next attempt, which has this one's questions and answers. Its clock may already be running.
+    fn open_continuation(&self, cx: &mut Cx<'_, Student>) {
+        let next = self.number + 1;
+        cx.toast(Tone::Good, format!("The staff reopened attempt {}. It continues as attempt {next}.", self.number));
+        cx.replace(Self::new(self.assignment_ref.clone(), next));
+    }
+
     /// Once no save is awaited, reloads the attempt if an event was no echo. The staff may have added time, for example.
     fn release_held_events(&mut self) {
         self.held_events.retain(|event| !self.echoes.take(event));
@@ -359,6 +366,10 @@ impl Screen<Student> for QuizAttemptScreen {
     fn answered(&mut self, cx: &mut Cx<'_, Student>) {
         let Some((loaded, now_ms)) = self.loaded.arrived().cloned() else { return };
         cx.set_cluster_time(now_ms);
+        if loaded.reopened {
+            return self.open_continuation(cx);
+        }
+
         cx.model.sittings.show_attempt(&self.assignment_ref, &loaded);
         let known = self.attempt.take();
         let attempt = with_newer_answers(loaded, known.as_ref().map_or(&[], |known| &known.questions));

@@ -48,8 +48,9 @@ pub fn draw(screen: &QuizAttemptScreen, area: Rect, canvas: &mut Canvas<'_>) {
     let Some(attempt) = &screen.attempt else { return };
     let below = header::draw(header_lines(screen, attempt, area, canvas.ctx), area, canvas);
     if attempt.questions.is_empty() {
-        let message = "The questions and their results are not shown.";
-        return canvas.lines(below, text::wrapped(message, below.width, canvas.ctx.theme.dim));
+        let ending = if attempt.timed_out { "Time ran out, and your saved answers were submitted. " } else { "" };
+        let message = format!("{ending}The questions and their results are not shown.");
+        return canvas.lines(below, text::wrapped(&message, below.width, canvas.ctx.theme.dim));
     }
     draw_question(screen, attempt.questions.len(), below, canvas);
 }
