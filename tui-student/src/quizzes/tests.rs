@@ -486,6 +486,24 @@ fn screen_follows_a_reopened_attempt() {
 }
 
 #[test]
+fn only_an_unexpected_end_is_explained() {
+    let end_after = |keys: &str, timed_out: bool| {
+        let mut harness = open_attempt();
+        harness.keys(keys);
+        harness.change(change_event(v1::EventKind::Quiz));
+
+        let ended = v1::QuizAttempt { state: QuizAttemptState::Complete.into(), timed_out, ..attempt(2) };
+        harness.answer_query::<QuizAttempt>(Ok((ended, NOW_MS)));
+        harness
+    };
+
+    let explanation = "The staff or another window ended this attempt.";
+    end_after("tab", false).assert_shows(explanation);
+    end_after("tab", true).assert_hides(explanation);
+    end_after("ctrl-s y", false).assert_hides(explanation);
+}
+
+#[test]
 fn finished_attempt_rejects_answers() {
     let mut harness = open(QuizAttemptScreen::new(place(), 1));
     harness.serve(&mut ServerMode::Ready);

@@ -64,6 +64,8 @@ pub struct QuizAttemptScreen {
     finish_prompt: Option<RequestId>,
     clear_prompt: Option<RequestId>,
     finish_request: Mutation<()>,
+    /// True once the student has confirmed submitting here, even if the outcome is unknown.
+    has_asked_to_finish: bool,
     echoes: Echoes,
     /// The quiz events that arrived during a save. Only its response tells which of them is its echo.
     held_events: Vec<WatchItem>,
@@ -90,6 +92,7 @@ impl QuizAttemptScreen {
             finish_prompt: None,
             clear_prompt: None,
             finish_request: Mutation::default(),
+            has_asked_to_finish: false,
         }
     }
 
@@ -370,6 +373,11 @@ impl Screen<Student> for QuizAttemptScreen {
             return self.open_continuation(cx);
         }
 
+        let has_just_ended = self.is_open() && !is_open(&loaded);
+        if has_just_ended && !loaded.timed_out && !self.has_asked_to_finish {
+            cx.toast(Tone::Plain, "The staff or another window ended this attempt. Your saved answers count.");
+        }
+
         cx.model.sittings.show_attempt(&self.assignment_ref, &loaded);
         let known = self.attempt.take();
         let attempt = with_newer_answers(loaded, known.as_ref().map_or(&[], |known| &known.questions));
@@ -518,6 +526,7 @@ impl Screen<Student> for QuizAttemptScreen {
                 attempt: self.number,
             });
             self.finish_request.start(request);
+            self.has_asked_to_finish = true;
         }
     }
 
