@@ -144,9 +144,10 @@ fn unqualified_name(name: &str) -> String {
 #[test]
 fn every_release_is_recorded() {
     let changelog = fs::read_to_string(repository("CHANGELOG.md")).expect("the changelog is there");
-    let headings =
-        changelog.lines().filter_map(|line| line.strip_prefix("## ")).filter(|it| !it.contains("not released"));
+    let headings = changelog.lines().filter_map(|line| line.strip_prefix("## "));
     let mut versions: Vec<&str> = headings.filter_map(|heading| heading.split(' ').next()).collect();
+    // A release is recorded from its own programs, so the next version adds that record.
+    versions.retain(|version| *version != env!("CARGO_PKG_VERSION"));
     versions.reverse();
     assert_eq!(versions, RELEASES.map(|release| release.version), "see \"Recording a release\" in CONTRIBUTING.md");
 
