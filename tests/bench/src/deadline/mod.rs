@@ -131,8 +131,9 @@ impl Deadline {
 
         let mut classes = self.classes.clone();
         classes.sort_unstable();
-        // A program has a connection to each node at most.
-        machine::allow_open_files(u64::from(classes.last().copied().unwrap_or_default()) * 3 + 500)?;
+        // An app has one connection, and another for uploads. Some need a third while they change nodes.
+        let students = u64::from(classes.last().copied().unwrap_or_default());
+        machine::allow_open_files(students * 5 / 2 + 500)?;
 
         let mut outcomes = Vec::new();
         let mut last_error = None;
