@@ -1,5 +1,6 @@
 //! Has the class submit while a visitor watches, and kills the leader meanwhile.
 
+use std::fs::File;
 use std::io;
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
@@ -43,7 +44,7 @@ pub fn failover(cluster: &Cluster) -> Result {
 pub fn kill_leader(cluster: &Cluster) -> Result {
     const LEAD_IN: Duration = Duration::from_secs(3);
 
-    let _lock = cluster.lock()?;
+    let _lock = await_lock(cluster)?;
     cluster.require_all_up()?;
     let show = Show::start(cluster)?;
     show.narrate(LEAD_IN, |left| format!("The class is submitting. Killing the leader in {left} s."))?;
@@ -59,6 +60,21 @@ pub fn kill_leader(cluster: &Cluster) -> Result {
 
     show.narrate(LEAD_IN, |_| format!("Server {leader} is back and catching up."))?;
     show.finish()
+}
+
+/// Takes the cluster's lock. An earlier key, such as the monitor's key that adds a node, may still hold it.
+fn await_lock(cluster: &Cluster) -> Result<File> {
+    const TIMEOUT: Duration = Duration::from_secs(30);
+
+    let started = Instant::now();
+    loop {
+        let lock = cluster.lock();
+        if lock.is_ok() || started.elapsed() > TIMEOUT {
+            return lock;
+        }
+        print("Waiting for the previous change to the cluster …");
+        wait::pause(Duration::from_millis(500))?;
+    }
 }
 
 /// Has the class submit until standard input ends, and then checks their work.
