@@ -33,6 +33,11 @@ async fn class(test_node: &TestNode) -> (Client, Client) {
     options.first_contact_deadline = TIMEOUT;
     let admin = activate(&Client::connect(options).unwrap(), "admin", code).await;
 
+    // The leader creates the key for receipts in the background.
+    while admin.call(v1::ListReceiptKeysRequest::default()).await.unwrap().keys.is_empty() {
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+
     let course = || "cs101".to_owned();
     admin.call(v1::CreateCourseRequest { slug: course(), title: course(), ..Default::default() }).await.unwrap();
     let state = Some(v1::CourseState::Available.into());
