@@ -17,6 +17,8 @@ pub enum Release {
     V0_6,
     /// Version 0.7.
     V0_7,
+    /// Version 0.8.
+    V0_8,
 }
 
 impl Release {
@@ -29,6 +31,7 @@ impl Release {
             Self::V0_5 => 12,
             Self::V0_6 => 13,
             Self::V0_7 => 14,
+            Self::V0_8 => 15,
         }
     }
 }
@@ -42,6 +45,7 @@ impl fmt::Display for Release {
             Self::V0_5 => "0.5",
             Self::V0_6 => "0.6",
             Self::V0_7 => "0.7",
+            Self::V0_8 => "0.8",
         })
     }
 }

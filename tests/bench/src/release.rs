@@ -45,7 +45,8 @@ impl Release {
             Some(("0.5", _)) => levels::V0_5,
             Some(("0.6", _)) => levels::V0_6,
             Some(("0.7", _)) => levels::V0_7,
-            _ => return Err(format!("{} has version `{version}`; use 0.5 to 0.7", server.display()).into()),
+            Some(("0.8", _)) => levels::NEWEST,
+            _ => return Err(format!("{} has version `{version}`; use 0.5 to 0.8", server.display()).into()),
         };
         Ok(Self { name: version.to_owned().leak(), feature_level, folder })
     }

@@ -154,8 +154,10 @@ pub const V0_5: u32 = Release::V0_5.feature_level();
 pub const V0_6: u32 = Release::V0_6.feature_level();
 /// The level of release 0.7, for all of its changes to existing commands.
 pub const V0_7: u32 = Release::V0_7.feature_level();
+/// The level of release 0.8. Don't test for it directly: give each change a constant that names its behaviour.
+const V0_8: u32 = Release::V0_8.feature_level();
 /// The highest level that this release supports.
-pub const NEWEST: u32 = V0_7;
+pub const NEWEST: u32 = V0_8;
 
 const _: () = assert!(Body::NEWEST_LEVEL <= NEWEST, "the contract declares a feature level above levels::NEWEST");
 
