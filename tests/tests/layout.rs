@@ -171,19 +171,6 @@ fn app_sources() -> Vec<PathBuf> {
     sources
 }
 
-/// An old server's unknown call is transient too, so such a guard would stop a command that can do without the call.
-#[test]
-fn apps_take_no_old_server_for_an_outage() {
-    let guards = ["is_transient() => return Err(", "is_transient() => Err("];
-    let mut sources = app_sources();
-
-    sources.retain(|path| {
-        let source = fs::read_to_string(path).expect("a source file");
-        guards.iter().any(|guard| source.contains(guard))
-    });
-    assert!(sources.is_empty(), "use `is_outage` in {sources:#?}");
-}
-
 /// A read that has timed out must not look like an empty list or an old server.
 #[test]
 fn apps_drop_no_error_of_a_read() {

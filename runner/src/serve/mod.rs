@@ -84,7 +84,9 @@ pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output
         let pause = match service.lease().await {
             Ok(pause) => pause,
             // During an upgrade, the cluster may not support checks yet.
-            Err(error) if error.is_transient() || error.is_refused_for(Reason::WrongState) => {
+            Err(error)
+                if error.is_transient() || error.is_unknown_call() || error.is_refused_for(Reason::WrongState) =>
+            {
                 tracing::warn!("the cluster cannot be asked for work: {error}");
                 RETRY_DELAY
             }
@@ -118,7 +120,7 @@ async fn sign_in(client: &Client) -> Result<()> {
                 tracing::info!("signed in as {}, for {days} more days", user.username);
                 return Ok(());
             }
-            Err(error) if error.is_transient() => {
+            Err(error) if error.is_transient() || error.is_unknown_call() => {
                 tracing::warn!("the cluster does not answer: {error}");
                 notify_supervisor(Phase::Waiting("the cluster does not answer"));
                 tokio::time::sleep(RETRY_DELAY).await;

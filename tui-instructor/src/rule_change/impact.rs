@@ -247,11 +247,11 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
     Ok(Some(impact))
 }
 
-/// Returns true if a preview failed because the server is too old. A server without the preview RPC gives the same
-/// error as an unreachable one, and a partly upgraded cluster refuses with `WRONG_STATE`. Both errors have other causes
-/// too, so this also checks the cluster's feature level.
+/// Returns true if a preview failed because the server is too old. An old server doesn't know the call, and a partly
+/// upgraded cluster refuses with `WRONG_STATE`. Both errors have other causes too, so this also checks the cluster's
+/// feature level.
 async fn is_too_old(error: &Error, session: &Session) -> bool {
-    (error.is_transient() || error.has_reason(Reason::WrongState))
+    (error.is_unknown_call() || error.has_reason(Reason::WrongState))
         && session.supports(Release::V0_3).await.is_ok_and(|has_previews| !has_previews)
 }
 

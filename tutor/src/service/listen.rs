@@ -184,13 +184,18 @@ async fn keep_registered(
                 }
                 tokio::time::sleep(interval).await;
             }
-            Err(error) if is_registered || error.is_transient() || error.is_refused_for(Reason::WrongState) => {
+            Err(error) if is_registered || may_pass(&error) => {
                 tracing::warn!("cannot tell the cluster about this tutor: {error}");
                 tokio::time::sleep(if is_registered { interval } else { REGISTER_RETRY_DELAY }).await;
             }
             Err(error) => return error,
         }
     }
+}
+
+/// Returns true for an error that ends with an outage or an upgrade.
+fn may_pass(error: &ClientError) -> bool {
+    error.is_transient() || error.is_unknown_call() || error.is_refused_for(Reason::WrongState)
 }
 
 fn reflection() -> tonic_reflection::server::Builder<'static> {

@@ -285,7 +285,7 @@ fn fatal_error(
             }
             // Either this isn't a node's client address, or the node runs an older release.
             if status.code() == Code::Unimplemented && !failure.has_server_reason() {
-                return Some(ClientError::unreachable(&*failure.message));
+                return Some(ClientError::UnknownCall { message: failure.message.clone() });
             }
             Some(final_error(status))
         }

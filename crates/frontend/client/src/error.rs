@@ -9,9 +9,6 @@ use tonic_types::StatusExt as _;
 
 use crate::Reason;
 
-/// The message for a call that the other side doesn't implement.
-pub(crate) const UNKNOWN_CALL: &str = "it does not know this call; check that this is a node's address for clients";
-
 /// The metadata key under which a refusal carries advice for the user.
 const ADVICE_KEY: &str = "advice";
 
@@ -60,6 +57,13 @@ pub enum ClientError {
         message: String,
         /// Overrides the default advice for `reason`.
         advice: Option<String>,
+    },
+    /// The other side doesn't implement the call. It is a node of an older release, or no node at all. Released scripts
+    /// know this error by the exit code and the reason of `Unreachable`, so it keeps them.
+    #[error("the server may run an older release: {message}")]
+    UnknownCall {
+        /// The attempt's error message, which names the address.
+        message: String,
     },
     /// A write was sent but no response arrived, so it may or may not have been applied.
     #[error("no answer came, so the change may or may not have been made: {message}")]
@@ -266,7 +270,7 @@ impl ClientError {
             | Self::DigestMismatch { .. } => 1,
             Self::Usage { .. } => 2,
             Self::NotSignedIn { .. } => 3,
-            Self::Unreachable { .. } => 4,
+            Self::Unreachable { .. } | Self::UnknownCall { .. } => 4,
             Self::Queued { .. } | Self::PastLockDate { .. } => 5,
             Self::OutcomeUnknown { .. } => 6,
         }
@@ -276,6 +280,7 @@ impl ClientError {
     pub fn reason(&self) -> &str {
         match self {
             Self::Refused { reason, .. } | Self::Unreachable { reason, .. } => reason,
+            Self::UnknownCall { .. } => Reason::Unreachable.as_str(),
             Self::NotSignedIn { .. } => Reason::NotSignedIn.as_str(),
             Self::Queued { .. } => Reason::Queued.as_str(),
             Self::PastLockDate { .. } => Reason::PastLockDate.as_str(),
@@ -304,8 +309,7 @@ impl ClientError {
 
     /// Returns true if the server doesn't implement the call, for example because it runs an older release.
     pub fn is_unknown_call(&self) -> bool {
-        self.is_refused_for(Reason::Unimplemented)
-            || matches!(self, Self::Unreachable { message, .. } if message.contains(UNKNOWN_CALL))
+        matches!(self, Self::UnknownCall { .. }) || self.is_refused_for(Reason::Unimplemented)
     }
 
     /// Returns true if this error is a permanent refusal. `DISKS_FULL` and `OTHER_CLUSTER` are not permanent, because
@@ -316,15 +320,10 @@ impl ClientError {
             && !self.has_reason(Reason::OtherCluster)
     }
 
-    /// Returns true if retrying the same request later may succeed.
+    /// Returns true if the server couldn't answer, so that retrying the same request later may succeed. An older server
+    /// that doesn't know the call has answered.
     pub fn is_transient(&self) -> bool {
         matches!(self, Self::Unreachable { .. } | Self::OutcomeUnknown { .. })
-    }
-
-    /// Returns true if the server couldn't answer. An older server that doesn't know the call has answered, although
-    /// the error is transient, because an upgrade cures it. Use this to decide whether an app can go on without a read.
-    pub fn is_outage(&self) -> bool {
-        self.is_transient() && !self.is_unknown_call()
     }
 
     /// Returns advice for the user, or an empty string if there is nothing to add to the message.
@@ -338,6 +337,7 @@ impl ClientError {
                 advice.clone()
             }
             Self::Unreachable { reason, .. } => unreachable_advice(reason).into(),
+            Self::UnknownCall { .. } => "if the address is right, ask the operator to upgrade the server".into(),
             Self::OutcomeUnknown { key: Some(_), .. } => {
                 "repeat it: that continues this attempt, and nothing is done twice".into()
             }

@@ -8,7 +8,7 @@ use lectern_tls::Problem;
 use tonic::{Code, ConnectError, Status};
 use tonic_types::StatusExt as _;
 
-use crate::error::{FailureKind, UNKNOWN_CALL, classify_failure, server_reason};
+use crate::error::{FailureKind, classify_failure, server_reason};
 use crate::{Client, Reason};
 
 /// A failed attempt.
@@ -117,7 +117,9 @@ pub(crate) fn timeout_message(timeout: Duration) -> String {
 pub(crate) fn status_message(status: &Status) -> String {
     match (status.code(), server_reason(status)) {
         (_, Some(_)) => status.message().into(),
-        (Code::Unimplemented, None) => UNKNOWN_CALL.into(),
+        (Code::Unimplemented, None) => {
+            "it does not know this call; check that this is a node's address for clients".into()
+        }
         (Code::Unknown | Code::Internal, None) => {
             let cause = root_cause(status);
             format!("it does not answer like a node ({cause}); check that this is a node's address for clients")

@@ -389,10 +389,12 @@ async fn retry_and_recovery_are_reported_in_link_state() {
 async fn recognises_unknown_call() {
     let cluster = Cluster::start(1);
     let error = cluster.client(&[0]).call(v1::GetHistoryRequest::default()).await.unwrap_err();
-    assert!(error.is_unknown_call() && !error.is_outage(), "{error:?}");
+    assert!(error.is_unknown_call() && !error.is_transient(), "{error:?}");
+    assert!(error.to_string().starts_with("the server may run an older release"), "{error}");
+    assert_eq!((error.exit_code(), error.reason()), (4, "UNREACHABLE"));
 
     let outage = ClientError::unavailable(Reason::NoLeader, "there is no leader");
-    assert!(outage.is_outage() && !outage.is_unknown_call());
+    assert!(outage.is_transient() && !outage.is_unknown_call());
 }
 
 #[tokio::test(flavor = "multi_thread")]

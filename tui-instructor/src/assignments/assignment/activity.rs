@@ -9,8 +9,7 @@ use lectern_session::{Error, Result, Session};
 use lectern_text::{self as text, dates, zone};
 use serde_json::{Value, json};
 
-/// Replaces an "unknown RPC" error with one that says the server is too old. The original error would claim that the
-/// server is unreachable. Other errors are returned unchanged.
+/// Replaces an unknown call with an error that names the release that it needs. Other errors are returned unchanged.
 pub fn explain_old_server(error: Error) -> Error {
     if !error.is_unknown_call() {
         return error;

@@ -94,7 +94,7 @@ impl Change for SaveQuestion {
 fn half_done<T>(second_step: Result<T>, state: &str) -> Result<Option<String>> {
     match second_step {
         Ok(_) => Ok(None),
-        Err(error) if error.is_outage() => Err(error),
+        Err(error) if error.is_transient() => Err(error),
         Err(error) => Ok(Some(format!("{state}: {}", Failure::from(error).sentence()))),
     }
 }

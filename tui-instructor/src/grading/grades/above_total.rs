@@ -43,7 +43,7 @@ pub async fn read(course: &str, slugs: &[String], users: &[String], session: &Se
     for slug in slugs {
         match summaries(&AssignmentRef::new(course, slug), false, session).await {
             Ok(rows) => warnings.extend(warning(slug, &rows, users)),
-            Err(error) if error.is_outage() => return Err(error),
+            Err(error) if error.is_transient() => return Err(error),
             // The request that posts the grades reports a wrong name or a missing right.
             Err(_) => {}
         }

@@ -28,7 +28,7 @@ pub async fn read(scope: &AssignmentRef, users: &[String], session: &Session) ->
         let request = v1::GetCheckerRequest { course: scope.course.clone(), assignment: slug.clone() };
         let counts = match session.call(request).await {
             Ok(found) => found.counts.unwrap_or_default(),
-            Err(error) if error.is_outage() => return Err(error),
+            Err(error) if error.is_transient() => return Err(error),
             // An old server has no tests. The request that posts or exports the grades reports other refusals.
             Err(_) => continue,
         };

@@ -46,7 +46,7 @@ impl Handouts {
             if is_archive(file) {
                 match bundles::list(file, session).await {
                     Ok(inside) => handouts.digests.extend(inside.into_iter().map(|it| it.digest)),
-                    Err(error) if error.is_outage() => return Err(error),
+                    Err(error) if error.is_transient() => return Err(error),
                     // Students couldn't unpack a damaged archive either.
                     Err(_) => {}
                 }

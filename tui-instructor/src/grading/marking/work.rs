@@ -204,7 +204,7 @@ async fn document_text(session: &Session, file: &v1::FileRef) -> Result<FileText
             };
             FileText::Pages(answer.pages.iter().map(page).collect::<Vec<_>>().join("\n\n"))
         }
-        Err(error) if error.is_outage() => return Err(error),
+        Err(error) if error.is_transient() => return Err(error),
         Err(error) => {
             // The message ends with advice for the file's author, which a grader can't follow.
             let message = error.to_string();

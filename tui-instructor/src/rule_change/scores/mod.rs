@@ -89,7 +89,7 @@ impl ScoreReview {
         };
         let warnings = match session.call(request).await {
             Ok(response) => response.warnings,
-            Err(error) if error.is_outage() => return Err(error),
+            Err(error) if error.is_transient() => return Err(error),
             // The write decides the outcome. It may resume an earlier attempt, after which its preview is refused.
             Err(_) => Vec::new(),
         };

@@ -84,7 +84,7 @@ async fn read_from_server(session: &Session) -> Result<Vec<String>> {
     for name in names {
         let status = match SittingStatus(name.clone()).run(session).await {
             Ok(status) => status,
-            Err(error) if error.is_outage() => return Err(error),
+            Err(error) if error.is_transient() => return Err(error),
             // The assignment is gone, or the student has left the course.
             Err(_) => {
                 save(&name, None, session).await;

@@ -164,7 +164,7 @@ async fn history(name: &AssignmentRef, session: &Session) -> Result<Vec<v1::Star
     let request = v1::GetHistoryRequest { course, assignment, ..Default::default() };
     match session.call(request).await {
         Ok(history) => Ok(history.starters),
-        Err(error) if error.is_outage() => Err(error),
+        Err(error) if error.is_transient() => Err(error),
         Err(_) => Ok(Vec::new()),
     }
 }
