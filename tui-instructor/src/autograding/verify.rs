@@ -2,6 +2,7 @@
 
 use lectern_bundle::Bundle;
 use lectern_bundle::plan::TestPlan;
+use lectern_client::TestObstacle;
 use lectern_features::checks::runner;
 use lectern_files::scratch::Scratch;
 use lectern_proto::v1;
@@ -42,7 +43,7 @@ pub(super) async fn verify(
         command.arg("--").arg(path).arg(solution).stdout(std::io::stderr());
         let status = match runner::status(command).await {
             // The cluster's runners can define a project's tests too.
-            Err(error) if opened.project().is_some() && error.to_string().contains(runner::NOT_INSTALLED) => {
+            Err(error) if opened.project().is_some() && error.test_obstacle() == Some(TestObstacle::NoRunner) => {
                 output::note("lectern-runner isn't installed here, so a runner tries your solution after the upload.");
                 return Ok(None);
             }

@@ -3,9 +3,9 @@
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
-use lectern_client::{Code, LocalFile, Reason};
+use lectern_client::{Code, LocalFile, Reason, TestObstacle};
 use lectern_diagnosis::{SourceFile, diagnose_run};
-use lectern_features::checks::public_tests::{ALLOW_SETUP, Run};
+use lectern_features::checks::public_tests::Run;
 use lectern_features::checks::remote_tests::RemoteRun;
 use lectern_features::checks::{check, public_tests, remote_tests};
 use lectern_features::coursework::folder::FolderArgs;
@@ -58,6 +58,7 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
         Ok(found) => Some(found.failure.lines().next().unwrap_or_default().to_owned()),
         Err(error) => Some(error.to_string()),
     };
+    let obstacle = local.as_ref().err().and_then(Error::test_obstacle);
     if let Some(problem) = problem.filter(|_| args.remote.is_none()) {
         match RemoteRun::begin(&assignment, files.clone(), session).await {
             Ok(remote) => {
@@ -66,13 +67,13 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
             }
             // The tests can't run on the server or locally. The local error only says that `lectern-runner` isn't
             // installed, so return the server's error, which is more useful to the student.
-            Err(error) if problem.contains(lectern_features::checks::runner::NOT_INSTALLED) => return Err(error),
+            Err(error) if obstacle == Some(TestObstacle::NoRunner) => return Err(error),
             Err(error) => note(&format!("The tests can't run on the server: {error}."), session),
         }
     }
     match local {
         // The tests' setup script needs approval. Run again and let the runner show the script and ask for consent.
-        Err(error) if error.to_string().contains(ALLOW_SETUP) && !args.exit_code => {
+        Err(Error::TestsNotRun { obstacle: TestObstacle::SetupNotApproved, .. }) if !args.exit_code => {
             if !prepare().await?.print(session.is_json()).await? {
                 return Err(not_run());
             }

@@ -67,6 +67,7 @@ pub fn unreachable() -> Failure {
         advice: "check the address".into(),
         reason: "UNREACHABLE".into(),
         transient: true,
+        test_obstacle: None,
     }
 }
 

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 
+use lectern_client::{ClientError, TestObstacle};
 use lectern_features::coursework::source::Source;
 use lectern_features::coursework::starter_update::{Outcome, Report};
 use lectern_proto::{POINT, v1};
@@ -212,7 +213,8 @@ fn setup_script_runs_only_after_confirmation() {
     let mut harness = start(dark());
     save_file(&mut harness, 1);
 
-    harness.answer_query::<LocalTests>(Err(Failure::local("approve it with --allow-setup")));
+    let error = ClientError::tests_not_run(TestObstacle::SetupNotApproved, "approve it with --allow-setup");
+    harness.answer_query::<LocalTests>(Err(error.into()));
     assert_eq!(runs(&harness), 0);
     harness.keys("y");
     assert!(harness.last::<LocalTests>().allow_setup);

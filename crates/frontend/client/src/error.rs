@@ -21,6 +21,17 @@ pub struct BadRow {
     pub message: String,
 }
 
+/// Why tests can't run on this machine. The apps offer another way for each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TestObstacle {
+    /// `lectern-runner` isn't installed.
+    NoRunner,
+    /// All of the assignment's tests are hidden.
+    NoPublicTests,
+    /// Preparing the tests needs the network, and the user hasn't approved that.
+    SetupNotApproved,
+}
+
 /// An error from the client. [`ClientError::advice`] tells the user what to do, and [`ClientError::exit_code`] gives
 /// the process exit code.
 #[derive(Debug, thiserror::Error)]
@@ -121,6 +132,15 @@ pub enum ClientError {
         /// The human-readable message.
         message: String,
     },
+    /// Tests couldn't be started on this machine. To scripts, asking for tests that aren't public is invalid usage, and
+    /// the other obstacles are faults of the environment.
+    #[error("{message}")]
+    TestsNotRun {
+        /// What is in the way.
+        obstacle: TestObstacle,
+        /// The human-readable message.
+        message: String,
+    },
     /// The user's connection ended, or a signal stopped the command.
     #[error("{message}")]
     Interrupted {
@@ -168,6 +188,11 @@ impl ClientError {
     /// Creates an error for tests or a reference solution that don't work.
     pub fn autograder(message: impl Into<String>) -> Self {
         Self::Autograder { message: message.into() }
+    }
+
+    /// Creates an error for tests that couldn't be started on this machine.
+    pub fn tests_not_run(obstacle: TestObstacle, message: impl Into<String>) -> Self {
+        Self::TestsNotRun { obstacle, message: message.into() }
     }
 
     /// Creates an error for a command that was stopped before it finished.
@@ -259,16 +284,17 @@ impl ClientError {
     pub fn exit_code(&self) -> u8 {
         match self {
             Self::Refused { reason, .. } if reason == Reason::OtherCluster.as_str() => 3,
+            Self::Usage { .. } | Self::TestsNotRun { obstacle: TestObstacle::NoPublicTests, .. } => 2,
             Self::Refused { .. }
             | Self::Io { .. }
             | Self::LocalFile { .. }
             | Self::Rejected { .. }
             | Self::Environment { .. }
             | Self::Autograder { .. }
+            | Self::TestsNotRun { .. }
             | Self::Interrupted { .. }
             | Self::Internal { .. }
             | Self::DigestMismatch { .. } => 1,
-            Self::Usage { .. } => 2,
             Self::NotSignedIn { .. } => 3,
             Self::Unreachable { .. } | Self::UnknownCall { .. } => 4,
             Self::Queued { .. } | Self::PastLockDate { .. } => 5,
@@ -285,11 +311,15 @@ impl ClientError {
             Self::Queued { .. } => Reason::Queued.as_str(),
             Self::PastLockDate { .. } => Reason::PastLockDate.as_str(),
             Self::OutcomeUnknown { .. } => Reason::OutcomeUnknown.as_str(),
-            Self::Usage { .. } => Reason::Usage.as_str(),
-            // Scripts know one reason for all files and programs on this machine.
-            Self::Io { .. } | Self::LocalFile { .. } | Self::Environment { .. } | Self::Autograder { .. } => {
-                Reason::LocalFile.as_str()
+            Self::Usage { .. } | Self::TestsNotRun { obstacle: TestObstacle::NoPublicTests, .. } => {
+                Reason::Usage.as_str()
             }
+            // Scripts know one reason for all files and programs on this machine.
+            Self::Io { .. }
+            | Self::LocalFile { .. }
+            | Self::Environment { .. }
+            | Self::Autograder { .. }
+            | Self::TestsNotRun { .. } => Reason::LocalFile.as_str(),
             Self::Rejected { reason, .. } => reason.as_str(),
             Self::Interrupted { .. } => Reason::Cancelled.as_str(),
             Self::Internal { .. } => Reason::Internal.as_str(),
@@ -310,6 +340,14 @@ impl ClientError {
     /// Returns true if the server doesn't implement the call, for example because it runs an older release.
     pub fn is_unknown_call(&self) -> bool {
         matches!(self, Self::UnknownCall { .. }) || self.is_refused_for(Reason::Unimplemented)
+    }
+
+    /// Returns what kept tests from starting, if that is the error.
+    pub fn test_obstacle(&self) -> Option<TestObstacle> {
+        match self {
+            Self::TestsNotRun { obstacle, .. } => Some(*obstacle),
+            _ => None,
+        }
     }
 
     /// Returns true if this error is a permanent refusal. `DISKS_FULL` and `OTHER_CLUSTER` are not permanent, because
@@ -351,6 +389,7 @@ impl ClientError {
             | Self::Rejected { .. }
             | Self::Environment { .. }
             | Self::Autograder { .. }
+            | Self::TestsNotRun { .. }
             | Self::Interrupted { .. }
             | Self::Internal { .. } => String::new(),
             Self::Io { source, .. } => io_advice(source.kind()).into(),
@@ -520,6 +559,18 @@ mod tests {
         let plain = refusal("no module `labs`; sorry", &[]);
         assert_eq!(plain.to_string(), "no module `labs`; sorry");
         assert_eq!(plain.advice(), "check the name");
+    }
+
+    #[test]
+    fn test_obstacles_keep_their_released_codes() {
+        for (obstacle, exit_code, reason) in [
+            (TestObstacle::NoRunner, 1, "LOCAL_FILE"),
+            (TestObstacle::SetupNotApproved, 1, "LOCAL_FILE"),
+            (TestObstacle::NoPublicTests, 2, "USAGE"),
+        ] {
+            let error = ClientError::tests_not_run(obstacle, "no");
+            assert_eq!((error.exit_code(), error.reason()), (exit_code, reason), "{obstacle:?}");
+        }
     }
 
     #[test]

@@ -78,7 +78,7 @@ pub use cluster::is_replicating;
 pub use dirs::Dirs;
 pub use download::download;
 pub use encoded::{AnyResponse, EncodedCall};
-pub use error::{BadRow, ClientError};
+pub use error::{BadRow, ClientError, TestObstacle};
 pub use issuer::Issuer;
 pub use lectern_proto::v1;
 pub use lectern_receipt::to_hex;

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use lectern_client::{ClientError, Reason};
+use lectern_client::{ClientError, Reason, TestObstacle};
 
 use crate::text::without_os_error_codes;
 
@@ -22,6 +22,8 @@ pub struct Failure {
     pub reason: String,
     /// Whether retrying the same request may succeed.
     pub transient: bool,
+    /// What kept tests from starting, if that is the failure.
+    pub test_obstacle: Option<TestObstacle>,
 }
 
 impl Failure {
@@ -32,6 +34,7 @@ impl Failure {
             advice: String::new(),
             reason: "LOCAL".into(),
             transient: false,
+            test_obstacle: None,
         }
     }
 
@@ -61,7 +64,13 @@ impl From<&ClientError> for Failure {
         }
         // The advice on usage is about the command line.
         let advice = if matches!(error, ClientError::Usage { .. }) { String::new() } else { error.advice() };
-        Self { message, advice, reason: error.reason().to_owned(), transient: error.is_transient() }
+        Self {
+            message,
+            advice,
+            reason: error.reason().to_owned(),
+            transient: error.is_transient(),
+            test_obstacle: error.test_obstacle(),
+        }
     }
 }
 

@@ -308,6 +308,7 @@ pub fn unreachable_failure() -> Failure {
         advice: "check the address and that the cluster runs".into(),
         reason: "UNREACHABLE".into(),
         transient: true,
+        test_obstacle: None,
     }
 }
 

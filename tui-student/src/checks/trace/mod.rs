@@ -11,7 +11,7 @@ mod view;
 
 use std::time::Duration;
 
-use lectern_client::LocalFile;
+use lectern_client::{LocalFile, TestObstacle};
 use lectern_diagnosis::trace::{End, Kind, NoTrace, Trace};
 use lectern_diagnosis::{SourceFile, TestQuestion};
 use lectern_features::checks::public_tests::{self, Run};
@@ -127,7 +127,7 @@ pub async fn of_attempt(
 
     let check = match tokio::time::timeout(timeout, Box::pin(test_attempt(assignment, attempt, session))).await {
         Ok(Ok(check)) => check,
-        Ok(Err(error)) if error.to_string().contains(public_tests::NO_PUBLIC_TESTS) => return Err(Untraced::NotPublic),
+        Ok(Err(Error::TestsNotRun { obstacle: TestObstacle::NoPublicTests, .. })) => return Err(Untraced::NotPublic),
         Ok(Err(error)) => return Err(Untraced::NotRun(error.to_string().trim_end_matches('.').into())),
         Err(_) => return Err(Untraced::NotRun("the tests take too long".into())),
     };

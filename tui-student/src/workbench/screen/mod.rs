@@ -14,8 +14,7 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
-use lectern_client::WatchItem;
-use lectern_features::checks::public_tests::ALLOW_SETUP;
+use lectern_client::{TestObstacle, WatchItem};
 use lectern_features::checks::remote_tests;
 use lectern_proto::v1;
 use lectern_session::guest;
@@ -298,7 +297,10 @@ impl Workbench {
     }
 
     fn needs_setup(&self) -> bool {
-        self.local.remote().failure().is_some_and(|failure| failure.message.contains(ALLOW_SETUP))
+        self.local
+            .remote()
+            .failure()
+            .is_some_and(|failure| failure.test_obstacle == Some(TestObstacle::SetupNotApproved))
     }
 
     fn tests_ran(&mut self, cx: &mut Cx<'_, Student>) {

@@ -1,6 +1,7 @@
 //! Draws the workbench.
 
-use lectern_features::checks::{check, public_tests, remote_tests};
+use lectern_client::TestObstacle;
+use lectern_features::checks::{check, remote_tests};
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
@@ -136,7 +137,7 @@ impl Workbench {
             (Some(_), Some(_)) if self.exam.clock.is_running() && has_no_tests => {
                 (format!("This exam has no tests. Edit the files in {}.", self.folder_name()), theme.dim)
             }
-            (Some(failure), _) if failure.message.contains(public_tests::NO_PUBLIC_TESTS) => {
+            (Some(failure), _) if failure.test_obstacle == Some(TestObstacle::NoPublicTests) => {
                 ("There are no public tests. Your submissions are tested.".into(), theme.dim)
             }
             (Some(failure), _) => {

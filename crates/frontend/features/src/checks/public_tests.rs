@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use lectern_bundle::test_rules::Rules;
 use lectern_client::outbox::is_cluster_unavailable;
-use lectern_client::{Link, LocalFile};
+use lectern_client::{Link, LocalFile, Reason, TestObstacle};
 use lectern_files::scratch::Scratch;
 use lectern_platform::System;
 use lectern_proto::{PUBLIC_TESTS, v1};
@@ -24,7 +24,7 @@ use crate::coursework::{assignment, offline, timed, transfer};
 /// How long to wait for the cluster before using the saved tests.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
 /// The `lectern-runner` flag that allows it to run the tests' `setup.sh` script.
-pub const ALLOW_SETUP: &str = "--allow-setup";
+const ALLOW_SETUP: &str = "--allow-setup";
 
 /// A local run of the public tests, ready to start.
 pub struct Run {
@@ -98,13 +98,11 @@ pub async fn find(assignment: &AssignmentRef, session: &Session) -> Result<(v1::
         if let Ok(Ok(found)) = tokio::time::timeout(FETCH_TIMEOUT, details).await {
             timed::require_started(assignment, &found)?;
         }
-        return Err(Error::usage(format!("{assignment} {NO_PUBLIC_TESTS}. Submit your work to have it tested")));
+        let message = format!("{assignment} has no public tests now. Submit your work to have it tested");
+        return Err(Error::tests_not_run(TestObstacle::NoPublicTests, message));
     };
     Ok((checker, public))
 }
-
-/// Part of the error for an assignment whose tests are all hidden.
-pub const NO_PUBLIC_TESTS: &str = "has no public tests now";
 
 /// Returns true if tests may be able to run locally. Their sandbox needs Linux, and isn't available on an SSH gate.
 pub fn can_run_here() -> bool {
@@ -166,10 +164,16 @@ fn parse_output(output: &Output) -> Result<v1::Check> {
     if let Some(found) = field(&output.stdout, "check") {
         return Ok(check::from_json(&found));
     }
-    let message = field(&output.stderr, "error").and_then(|error| error["message"].as_str().map(str::to_owned));
-    Err(Error::environment(
-        message.unwrap_or_else(|| format!("the runner stopped without a result ({})", output.status)),
-    ))
+
+    let error = field(&output.stderr, "error").unwrap_or_default();
+    let Some(message) = error["message"].as_str() else {
+        return Err(Error::environment(format!("the runner stopped without a result ({})", output.status)));
+    };
+    // The runner is another program, which may be of any release. Each asks for approval by naming the flag.
+    if error["reason"] == Reason::Usage.as_str() && message.contains(ALLOW_SETUP) {
+        return Err(Error::tests_not_run(TestObstacle::SetupNotApproved, message));
+    }
+    Err(Error::environment(message))
 }
 
 #[cfg(test)]
@@ -178,13 +182,23 @@ mod tests {
 
     use super::*;
 
+    fn parse_error(stderr: &str) -> Error {
+        let output = Output { status: ExitStatus::default(), stdout: Vec::new(), stderr: stderr.into() };
+        parse_output(&output).unwrap_err()
+    }
+
     #[test]
     fn runner_error_is_read_from_stderr() {
-        let parse = |stderr: &str| {
-            let output = Output { status: ExitStatus::default(), stdout: Vec::new(), stderr: stderr.into() };
-            parse_output(&output).unwrap_err().to_string()
-        };
-        assert_eq!(parse("a warning\n{\"error\":{\"message\":\"no sandbox\"}}\n"), "no sandbox");
-        assert!(parse("killed").contains("without a result"));
+        assert_eq!(parse_error("a warning\n{\"error\":{\"message\":\"no sandbox\"}}\n").to_string(), "no sandbox");
+        assert!(parse_error("killed").to_string().contains("without a result"));
+    }
+
+    #[test]
+    fn only_a_usage_error_asks_for_approval() {
+        let asked = parse_error(r#"{"error":{"reason":"USAGE","message":"approve it with --allow-setup"}}"#);
+        assert_eq!(asked.test_obstacle(), Some(TestObstacle::SetupNotApproved));
+
+        let failed = parse_error(r#"{"error":{"reason":"LOCAL_FILE","message":"it failed despite --allow-setup"}}"#);
+        assert_eq!(failed.test_obstacle(), None);
     }
 }

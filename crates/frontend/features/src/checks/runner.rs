@@ -5,12 +5,11 @@ use std::path::PathBuf;
 use std::process::{Command, ExitStatus, Output, Stdio};
 
 use lectern_bundle::Choices;
+use lectern_client::TestObstacle;
 use lectern_proto::v1;
 use lectern_session::{Error, Result};
 
 const PROGRAM: &str = "lectern-runner";
-/// Part of the error for a missing runner.
-pub const NOT_INSTALLED: &str = "it is not installed";
 /// Stands for `verify --record-tests`. An older runner ignores the variable, but would refuse the option.
 pub const RECORD_TESTS_VARIABLE: &str = "LECTERN_RECORD_TESTS";
 /// Stands for `try --trace`. An older runner ignores the variable, but would refuse the option.
@@ -122,9 +121,9 @@ fn start_error(error: io::Error) -> Error {
     if error.kind() != ErrorKind::NotFound {
         return Error::io(PROGRAM, error);
     }
-    Error::environment(format!(
-        "{PROGRAM} runs the tests, and {NOT_INSTALLED}. Install the package {PROGRAM}, which needs Linux"
-    ))
+    let message =
+        format!("{PROGRAM} runs the tests, and it is not installed. Install the package {PROGRAM}, which needs Linux");
+    Error::tests_not_run(TestObstacle::NoRunner, message)
 }
 
 /// Converts the non-zero limits to command-line options.
@@ -153,5 +152,6 @@ mod tests {
     async fn reports_missing_runner() {
         let error = run(Command::new("/nowhere/lectern-runner")).await.unwrap_err();
         assert!(error.to_string().contains("not installed"), "{error}");
+        assert_eq!(error.test_obstacle(), Some(TestObstacle::NoRunner));
     }
 }

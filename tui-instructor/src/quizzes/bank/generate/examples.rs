@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use lectern_client::TestObstacle;
 use lectern_features::checks::runner;
 use lectern_files::scratch::Scratch;
 use lectern_markdown::CodeBlock;
@@ -63,7 +64,7 @@ pub(super) async fn questions(examples: &[Example]) -> Result<Vec<std::result::R
     let mut command = runner::command("questions", None);
     command.arg(&file);
     let ran = match runner::capture(command).await {
-        Err(error) if error.to_string().contains(runner::NOT_INSTALLED) => return Err(Error::environment(NO_SANDBOX)),
+        Err(Error::TestsNotRun { obstacle: TestObstacle::NoRunner, .. }) => return Err(Error::environment(NO_SANDBOX)),
         ran => ran?,
     };
     if ran.status.code() == Some(2) {
