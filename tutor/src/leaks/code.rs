@@ -72,12 +72,6 @@ pub fn is_about_programs(conversation: &str) -> bool {
     PROGRAMMING_SIGNS.iter().any(|sign| lower.contains(sign)) || words.iter().enumerate().any(is_request)
 }
 
-/// Returns true if files with this extension contain source code.
-pub fn is_source_extension(extension: &str) -> bool {
-    let name = format!("work.{}", extension.to_lowercase());
-    lectern_text::languages::is_code(&name) || lectern_extract::is_notebook(&name)
-}
-
 /// The code that a student already has.
 #[derive(Clone, Debug)]
 pub(super) struct KnownCode(String);
@@ -349,6 +343,5 @@ mod tests {
     fn programming_tasks_are_distinguished_from_maths_tasks() {
         assert!(is_about_programs("Write a recursive function that reverses a list."));
         assert!(!is_about_programs("Where is the function increasing? Write your answer."));
-        assert!(is_source_extension("PY") && !is_source_extension("pdf"));
     }
 }

@@ -33,6 +33,8 @@ mod open_tasks;
 mod tests;
 
 pub use answer::Subject;
-pub use code::{is_about_programs, is_source_extension};
+pub use code::is_about_programs;
 pub use guard::{Guard, Verdict};
 pub use open_tasks::OpenTasks;
+
+pub use crate::task::is_source_extension;

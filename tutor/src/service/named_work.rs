@@ -6,7 +6,7 @@ use lectern_client::v1;
 
 use super::asker::{QuestionContext, is_open, is_quiz};
 use super::{dates, intent, own_work};
-use crate::leaks::is_source_extension;
+use crate::task::is_source_extension;
 
 const ORDINALS: [&str; 5] = ["first", "second", "third", "fourth", "fifth"];
 /// Words that students use for one another.

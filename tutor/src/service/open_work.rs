@@ -7,9 +7,9 @@ use lectern_search::{Passage, content_words, stemmed};
 use super::asker::{QuestionContext, is_open, is_quiz};
 use super::{course_texts, intent, situation};
 use crate::instructions::Style;
-use crate::leaks::{OpenTasks, is_about_programs, is_source_extension};
+use crate::leaks::{OpenTasks, is_about_programs};
 use crate::request::Turn;
-use crate::task::{Task, Vocabulary, Wording};
+use crate::task::{Task, Vocabulary, Wording, is_source_extension};
 
 type Entry = (v1::Assignment, Task);
 

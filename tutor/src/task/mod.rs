@@ -21,7 +21,6 @@ pub use self::signature::{Conversation, Likeness};
 pub use self::vocabulary::Vocabulary;
 pub use self::wording::Wording;
 use self::wording::{CODE, PROGRAM, SOLVE, WORK, is_common, subject_words};
-use crate::leaks::is_source_extension;
 
 /// A set of word stems.
 pub type Stems = HashSet<String>;
@@ -229,6 +228,12 @@ fn identifiers(description: &str) -> Vec<String> {
     found
 }
 
+/// Returns true if files with this extension contain source code.
+pub fn is_source_extension(extension: &str) -> bool {
+    let name = format!("work.{}", extension.to_lowercase());
+    lectern_text::languages::is_code(&name) || lectern_extract::is_notebook(&name)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -283,5 +288,10 @@ mod tests {
         let task = Task::new("hw1", "Homework 1", "## Minutes\nPrint minutes as days and hours.", &course);
         let messages = ["turn minutes into days", "a function from minutes to hours", "my program runs for minutes"];
         assert_eq!(messages.map(|text| task.is_described_in(&Wording::new(text))), [true, false, false]);
+    }
+
+    #[test]
+    fn recognises_source_extensions() {
+        assert!(is_source_extension("PY") && !is_source_extension("pdf"));
     }
 }
