@@ -9,7 +9,7 @@ use lectern_search::{content_words, stemmed};
 use tonic::{Code, Status};
 
 use super::course_texts::CourseText;
-use super::material_index::CourseListing;
+use super::material_index::{CourseListing, PAGE_SIZE};
 use super::offer::{self, Pick};
 use super::refusal::{from_cluster_error, status};
 use super::{compose, dates, grades, intent, named_work, preview};
@@ -17,8 +17,6 @@ use crate::instructions::Style;
 use crate::policy::{self, Level, Off, Rules, Subject};
 use crate::request::Turn;
 
-/// The number of rows to request per page.
-pub(super) const PAGE_SIZE: u32 = 500;
 /// The most earlier messages that are used. The cluster only checks the latest 50 for text quoted from assignments, so
 /// an older question could get more help than its assignment allows.
 const MAX_HISTORY: usize = 40;
@@ -414,40 +412,6 @@ async fn fetch_mastery(
         all.next_page_token = page.next_page_token;
     }
     Ok(all)
-}
-
-/// The text of a material, ready to be quoted.
-#[derive(Debug, Default, PartialEq)]
-pub(super) struct MaterialText {
-    pub pages: Vec<v1::Page>,
-    /// True if the text came from a node that runs an older release, which garbles formulas in PDFs.
-    pub is_outdated: bool,
-}
-
-/// Fetches all pages of a material, skipping scanned pages that have no text. A formula that has no text is replaced
-/// by a reference to its page.
-pub(super) async fn fetch_pages(client: &Client, course: &str, material: &str) -> Result<MaterialText, ClientError> {
-    const PAGES_PER_CALL: u32 = 100;
-    let mut text = MaterialText::default();
-    let mut first_page = 1;
-    loop {
-        let request = v1::ReadPagesRequest {
-            course: course.into(),
-            material: material.into(),
-            first_page,
-            page_count: PAGES_PER_CALL,
-        };
-        let read = client.call(request).await?;
-        // If the pages are long, the cluster returns fewer than requested.
-        let Some(last) = read.pages.last().map(|page| page.number) else { return Ok(text) };
-        text.is_outdated |= read.text_version < u32::from(lectern_extract::TEXT_VERSION);
-        let quotable = |page: v1::Page| v1::Page { text: lectern_extract::quotable(&page.text, page.number), ..page };
-        text.pages.extend(read.pages.into_iter().filter(|page| !page.scanned).map(quotable));
-        if last >= read.total_pages {
-            return Ok(text);
-        }
-        first_page = last + 1;
-    }
 }
 
 #[cfg(test)]

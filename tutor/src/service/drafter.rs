@@ -13,7 +13,7 @@ use tonic::{Code, Status};
 
 use super::question::{Shared, describe_end};
 use super::refusal::{denied, from_cluster_error, internal_error, refuse, status};
-use super::{asker, material_index};
+use super::{material_index, material_text};
 use crate::answer::Requester;
 use crate::draft;
 use crate::stream::End;
@@ -75,7 +75,7 @@ async fn draft(
         return Ok(());
     }
 
-    let pages = asker::fetch_pages(&client, &course.slug, &material.material_id).await.map_err(refused)?.pages;
+    let pages = material_text::fetch_pages(&client, &course.slug, &material.material_id).await.map_err(refused)?.pages;
     let passages = chunks(&material_index::to_search_material(&course.slug, &material, &pages));
     if passages.is_empty() {
         let message = format!("{} has no text for a question", material.slug);

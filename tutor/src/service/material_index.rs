@@ -19,13 +19,16 @@ use lectern_search::{Asker, Audience, Candidates, Change, Index, Material, Page,
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;
 
-use super::asker;
 use super::corpus::Corpus;
 use super::course_texts::CourseText;
+use super::material_text::{MaterialText, fetch_pages};
 use super::semantic_ranker::{Ranking, SemanticRanker};
 use crate::quotation::TextFormat;
 use crate::sections;
 use crate::task::Vocabulary;
+
+/// The number of rows to request per page.
+pub(super) const PAGE_SIZE: u32 = 500;
 
 /// How long to wait before retrying a file that no node could read.
 const UNREADABLE_RETRY_DELAY: Duration = Duration::from_mins(10);
@@ -88,7 +91,7 @@ impl CourseListing {
     ) -> Result<CourseListing, ClientError> {
         let (mut materials, mut page_token) = (first.materials, first.next_page_token);
         while !page_token.is_empty() {
-            let (course, page_size) = (course.into(), asker::PAGE_SIZE);
+            let (course, page_size) = (course.into(), PAGE_SIZE);
             let request = v1::ListMaterialsRequest { course, page_size, page_token, ..Default::default() };
             let mut page = client.call(request).await?;
             materials.append(&mut page.materials);
@@ -326,7 +329,7 @@ impl MaterialIndex {
             if is_known {
                 continue;
             }
-            let read = asker::fetch_pages(client, course, &material.material_id).await.inspect_err(|error| {
+            let read = fetch_pages(client, course, &material.material_id).await.inspect_err(|error| {
                 tracing::warn!(course, material = material.slug, "its text cannot be read: {error}");
             });
             if let Some(text) = classify_read(read)? {
@@ -458,10 +461,10 @@ impl Searchable<'_> {
 ///
 /// Returns the pages to index, which are empty if the file is permanently unreadable. Returns `None` if the read should
 /// be retried later.
-fn classify_read(read: Result<asker::MaterialText, ClientError>) -> Result<Option<asker::MaterialText>, ClientError> {
+fn classify_read(read: Result<MaterialText, ClientError>) -> Result<Option<MaterialText>, ClientError> {
     match read {
         Ok(text) => Ok(Some(text)),
-        Err(error) if error.is_refused_for(Reason::UnreadableFile) => Ok(Some(asker::MaterialText::default())),
+        Err(error) if error.is_refused_for(Reason::UnreadableFile) => Ok(Some(MaterialText::default())),
         Err(ClientError::Refused { .. }) => Ok(None),
         Err(error) => Err(error),
     }

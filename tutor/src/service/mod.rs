@@ -46,6 +46,7 @@ mod intent;
 pub mod join;
 mod listen;
 mod material_index;
+mod material_text;
 mod metrics;
 pub mod model_status;
 mod named_work;

@@ -6,9 +6,8 @@ use lectern_client::{ClientError, Secret, v1};
 use tokio::sync::Semaphore;
 use tonic::{Code, Status};
 
-use super::asker::PAGE_SIZE;
 use super::compose;
-use super::material_index::{Assignments, CourseListing};
+use super::material_index::{Assignments, CourseListing, PAGE_SIZE};
 use super::question::Shared;
 use super::quoting::best_extract;
 use super::refusal::{from_cluster_error, from_indexing_error, off, status};
