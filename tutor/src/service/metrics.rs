@@ -76,12 +76,6 @@ pub(super) fn count_answer(end: Option<TutorEnd>) {
     metrics::counter!("lectern_tutor_answers_total", "end" => end_label(end)).increment(1);
 }
 
-/// Counts a search that found passages.
-pub(super) fn count_search(is_by_meaning: bool) {
-    let by = if is_by_meaning { "meaning" } else { "words" };
-    metrics::counter!("lectern_tutor_searches_total", "by" => by).increment(1);
-}
-
 /// Counts a refused call, labelled with its reason.
 pub(super) fn count_refusal(refused: &Status) {
     let reason = refused.get_details_error_info().map(|info| info.reason).unwrap_or_default();

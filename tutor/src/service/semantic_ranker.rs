@@ -14,7 +14,6 @@ use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 
-use super::metrics;
 use super::vectors::VectorCache;
 use crate::client::Client;
 use crate::embedding::{Embedder, Vector, similarity};
@@ -67,7 +66,7 @@ impl SemanticRanker {
     /// embeddings aren't available in time.
     pub async fn rank(&self, course: &str, candidates: &Candidates) -> Ranking {
         let compared = timeout(EMBEDDING_TIMEOUT, self.compare(course, candidates)).await.ok().flatten();
-        metrics::count_search(compared.is_some());
+        count_search(compared.is_some());
         let subject = candidates.subject().clone();
         let Some(compared) = compared else {
             let (passages, is_sure) = (candidates.rank_by_keywords(), candidates.is_sure_by_keywords());
@@ -164,6 +163,12 @@ impl SemanticRanker {
     fn next_course(&self) -> Option<String> {
         lock(&self.pending_courses).pop_first()
     }
+}
+
+/// Counts a search that found passages.
+fn count_search(is_by_meaning: bool) {
+    let by = if is_by_meaning { "meaning" } else { "words" };
+    metrics::counter!("lectern_tutor_searches_total", "by" => by).increment(1);
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
