@@ -107,7 +107,10 @@ impl QuestionContext {
         let assignments = fetch_assignments(client, course, prepared.assignments.unwrap_or_default());
         let assignments = assignments.await.map_err(|error| from_cluster_error(&error))?;
         let mut texts = CourseText::all(&course_info, &assignments);
-        texts.extend(prepared.announcements.iter().map(|it| CourseText::announcement(&course_info, it)));
+        let course_zone = dates::zone(&course_info.time_zone);
+        for announcement in &prepared.announcements {
+            texts.push(CourseText::announcement(announcement, &dates::day(announcement.created_at_ms, &course_zone)));
+        }
         texts.extend(prepared.staff_answers.into_iter().map(|it| CourseText::staff_answer(&course_info, it)));
         let mut page = thread.unwrap_or_default();
         let thread = page.thread.take().unwrap_or_default();

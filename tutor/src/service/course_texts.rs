@@ -4,7 +4,6 @@
 use lectern_client::v1;
 use lectern_search::{Page, Section};
 
-use super::dates;
 use crate::sections;
 
 /// A text's id in the search index starts with a prefix that says what kind of text it is.
@@ -63,8 +62,7 @@ impl CourseText {
     }
 
     /// Converts an announcement to a searchable text. It is cited with its date, because announcements go out of date.
-    pub fn announcement(course: &v1::Course, announcement: &v1::Announcement) -> CourseText {
-        let day = dates::day(announcement.created_at_ms, &dates::zone(&course.time_zone));
+    pub fn announcement(announcement: &v1::Announcement, day: &str) -> CourseText {
         let text = format!("# {}\n\n{}", announcement.title, announcement.body);
         Self::new(format!("announcement {}", announcement.announcement_id), format!("Announcement of {day}"), text)
     }

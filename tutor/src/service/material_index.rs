@@ -545,7 +545,7 @@ mod tests {
         let moved =
             v1::Announcement { title: "Lab moved".into(), body: "Go to room 204.".into(), ..Default::default() };
         let answer = v1::StaffAnswer { number: 7, question: "May we use divmod?".into(), answer: "Yes.".into() };
-        let texts = vec![CourseText::announcement(&course, &moved), CourseText::staff_answer(&course, answer)];
+        let texts = vec![CourseText::announcement(&moved, "Thu 1 Jan"), CourseText::staff_answer(&course, answer)];
         let listing = CourseListing { texts, ..fetch_listing(&client).await };
         for (question, title) in
             [("which room", "Announcement of Thu 1 Jan"), ("divmod", "Staff-approved answer in cs101/7")]
