@@ -7,7 +7,7 @@ use jiff::civil::Date;
 use lectern_client::v1;
 use lectern_search::{content_words, stemmed};
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 use super::{dates, intent};
 
 /// A question is treated as asking for the student's agenda only if all of its keywords are in this list.
@@ -105,7 +105,7 @@ fn list(heading: &str, entries: impl Iterator<Item = String>) -> Option<String> 
 
 #[cfg(test)]
 mod tests {
-    use super::super::asker::tests::empty_question;
+    use super::super::context::tests::empty_question;
     use super::super::dates::tests::{DAY, work};
     use super::*;
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lectern_features::messages::tutor::describe_wait;
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 use super::question::Shared;
 use crate::queue::Ticket;
 

@@ -7,7 +7,7 @@ use lectern_client::v1;
 use lectern_diagnosis::TestQuestion;
 use lectern_search::{Passage, Subject};
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 use super::grounding::Grounding;
 use super::{explanation_style, failed_test, intent, own_work, task_text};
 use crate::extract::Outline;

@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use lectern_client::v1;
 use lectern_search::{content_words, stemmed};
 
-use super::asker::{QuestionContext, is_quiz};
+use super::context::{QuestionContext, is_quiz};
 use super::intent::has_phrase;
 use crate::quotation::escape;
 
@@ -142,7 +142,7 @@ pub(super) fn describe_due_date(due: i64, assignment: &v1::Assignment, now_ms: i
 
 #[cfg(test)]
 pub(super) mod tests {
-    use super::super::asker::tests::empty_question;
+    use super::super::context::tests::empty_question;
     use super::*;
 
     pub const DAY: i64 = 24 * 60 * 60 * 1000;

@@ -3,7 +3,7 @@
 use lectern_client::v1::{ExplanationStyle, TopicMastery};
 use lectern_search::{Passage, content_words, stemmed};
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 use super::intent;
 use crate::instructions::Style;
 
@@ -207,7 +207,7 @@ impl Style {
 mod tests {
     use lectern_client::v1;
 
-    use super::super::asker::tests::empty_question;
+    use super::super::context::tests::empty_question;
     use super::*;
     use crate::request::Turn;
 

@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use lectern_diagnosis::{SourceFile, TestQuestion};
 use lectern_fingerprint::Fingerprint;
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 use super::intent;
 use crate::budget::truncate;
 use crate::leaks::{Guard, Subject};
@@ -106,7 +106,7 @@ pub(super) fn guard(asked: &QuestionContext, test: &TestQuestion, level: Level, 
 
 #[cfg(test)]
 mod tests {
-    use super::super::asker::tests::empty_question;
+    use super::super::context::tests::empty_question;
     use super::*;
     use crate::leaks::Verdict;
 

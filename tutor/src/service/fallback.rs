@@ -5,7 +5,7 @@ use lectern_client::v1::{self, TutorAnswer, TutorEnd};
 use lectern_diagnosis::{RULES_STYLE, TestQuestion, explain_error};
 use lectern_search::{stemmed, subject_stems};
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 use super::explanation_style::Adaptation;
 use super::grounding::Grounding;
 use super::quoting::{self, Quotation};

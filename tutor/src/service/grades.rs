@@ -5,7 +5,7 @@ use lectern_features::grading::course_grade::{current_grade, final_grade};
 use lectern_search::{content_words, stemmed};
 use lectern_text::{points, with_points};
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 use super::dates;
 
 /// The last line of an answer with grades.
@@ -89,7 +89,7 @@ pub(super) fn describe(assignment: &v1::Assignment) -> String {
 mod tests {
     use lectern_proto::POINT;
 
-    use super::super::asker::tests::empty_question;
+    use super::super::context::tests::empty_question;
     use super::super::dates::tests::work;
     use super::*;
 

@@ -4,7 +4,7 @@ use lectern_client::v1;
 use lectern_diagnosis::{ErrorHelp, explain_error};
 use lectern_search::{Passage, Subject, stemmed};
 
-use super::asker::{self, QuestionContext, is_open};
+use super::context::{self, QuestionContext, is_open};
 use super::course_texts::{assignment_id, is_material, is_syllabus};
 use super::material_index::{Assignments, IndexingError, SearchResults, Searchable};
 use super::offer::Pick;
@@ -110,7 +110,7 @@ async fn search(
     asked: &QuestionContext,
     question: &str,
 ) -> Result<SearchResults, IndexingError> {
-    if let Some(task) = situation::needs_hint(asked).and_then(asker::task_text) {
+    if let Some(task) = situation::needs_hint(asked).and_then(context::task_text) {
         let mut found = search_for_hints(course, asked, task).await?;
         found.ranking.is_sure = false;
         found.ranking.subject = Subject::default();

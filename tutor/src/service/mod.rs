@@ -30,6 +30,7 @@ mod asker;
 mod busy;
 mod compose;
 pub mod config;
+mod context;
 mod conversation;
 mod corpus;
 mod course_texts;

@@ -4,7 +4,7 @@
 
 use lectern_client::v1;
 
-use super::asker::{QuestionContext, is_open, is_quiz};
+use super::context::{QuestionContext, is_open, is_quiz};
 use super::{dates, intent, own_work};
 use crate::task::is_source_extension;
 
@@ -111,7 +111,7 @@ fn numbered_names(kind: &str, number: usize) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::asker::tests::empty_question;
+    use super::super::context::tests::empty_question;
     use super::super::dates::tests::work;
     use super::*;
 

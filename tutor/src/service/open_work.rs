@@ -4,7 +4,7 @@ use lectern_client::v1;
 use lectern_diagnosis::TestQuestion;
 use lectern_search::{Passage, content_words, stemmed};
 
-use super::asker::{QuestionContext, is_open, is_quiz};
+use super::context::{QuestionContext, is_open, is_quiz};
 use super::{course_texts, intent, situation};
 use crate::instructions::Style;
 use crate::leaks::{OpenTasks, is_about_programs};
@@ -169,7 +169,7 @@ pub(super) fn is_program(assignment: &v1::Assignment) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::asker::tests::empty_question;
+    use super::super::context::tests::empty_question;
     use super::*;
 
     fn mentioned(messages: &[&str], over: bool) -> (usize, usize) {

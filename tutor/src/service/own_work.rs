@@ -10,7 +10,7 @@ use lectern_features::checks::check::visible_output;
 use lectern_features::quizzes::practice;
 use lectern_search::Subject;
 
-use super::asker::{QuestionContext, is_open};
+use super::context::{QuestionContext, is_open};
 use super::intent::{has_only, has_phrase};
 use super::{dates, named_work, situation};
 use crate::fences::strip_invisible;

@@ -4,7 +4,7 @@
 use lectern_client::v1;
 use lectern_search::question_similarity;
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 
 /// The maximum length of a student's message that can match a published question. A published question is only one
 /// line, so it can't cover everything in a longer message.
@@ -51,7 +51,7 @@ fn best_match(asked: &QuestionContext) -> Option<&v1::PublishedAnswer> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::asker::tests::empty_question;
+    use super::super::context::tests::empty_question;
     use super::*;
     use crate::request::Turn;
 

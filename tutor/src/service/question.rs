@@ -9,9 +9,9 @@ use lectern_search::Passage;
 use tokio::sync::mpsc;
 use tonic::{Code, Status};
 
-use super::asker::QuestionContext;
 use super::busy::{self, Busy, Place};
 use super::config::Config;
+use super::context::QuestionContext;
 use super::explanation_style::{self, Adaptation};
 use super::grounding::Grounding;
 use super::guarded::{GuardedAnswers, wait_for_exam_start};

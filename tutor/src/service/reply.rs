@@ -6,9 +6,9 @@ use lectern_client::v1::{self, ask_event};
 use lectern_fingerprint::Fingerprint;
 use lectern_search::Passage;
 
-use super::asker::{QuestionContext, is_quiz};
 use super::busy::Place;
 use super::compose::{self, Composer};
+use super::context::{QuestionContext, is_quiz};
 use super::conversation::Conversation;
 use super::explanation_style::Adaptation;
 use super::fallback::Fallback;
@@ -259,7 +259,7 @@ fn describe(outcome: &Outcome) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::super::asker::tests::empty_question;
+    use super::super::context::tests::empty_question;
     use super::*;
     use crate::fixture::passage;
     use crate::leaks::Verdict;

@@ -5,7 +5,7 @@ use lectern_client::v1;
 use lectern_features::quizzes::practice;
 use lectern_text::with_points;
 
-use super::asker::{QuestionContext, is_open};
+use super::context::{QuestionContext, is_open};
 use super::intent::{self, has_only, has_phrase};
 use super::{dates, grades, named_work, own_work, task_text, work_facts};
 use crate::budget::truncate;

@@ -3,7 +3,7 @@
 use lectern_client::v1;
 use lectern_search::{Page, stemmed, subject_stems};
 
-use super::asker::{QuestionContext, is_open};
+use super::context::{QuestionContext, is_open};
 use super::intent::has_phrase;
 use super::named_work;
 use super::situation::WORK_WORDS;

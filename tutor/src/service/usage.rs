@@ -1,6 +1,6 @@
 //! Answers questions about using Lectern, which neither a course's pages nor a language model know.
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 use super::intent::{has_only, has_phrase};
 use super::named_work;
 

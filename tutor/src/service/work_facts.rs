@@ -4,7 +4,7 @@ use lectern_client::v1;
 use lectern_features::deadlines::late_rule;
 use lectern_text::with_points;
 
-use super::asker::QuestionContext;
+use super::context::QuestionContext;
 use super::intent::{has_only, has_phrase};
 use super::{dates, named_work};
 

@@ -5,8 +5,8 @@ use lectern_proto::POINT;
 
 use crate::fixture::passage;
 use crate::request::Turn;
-use crate::service::asker::QuestionContext;
-use crate::service::asker::tests::empty_question;
+use crate::service::context::QuestionContext;
+use crate::service::context::tests::empty_question;
 use crate::service::dates::tests::work;
 use crate::service::explanation_style::Adaptation;
 use crate::service::fallback::Fallback;
