@@ -38,14 +38,22 @@ pub(crate) fn chat_body(ollama: &Value, form: Form) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use ollama_rs::generation::chat::ChatMessage;
+
     use super::*;
     use crate::fixture::MODEL;
-    use crate::request::{Model, Thinking};
-    use crate::translation;
+    use crate::request::{self, Model, Thinking};
+
+    /// Builds a request for an answer in JSON.
+    fn structured_request(model: &Model) -> Value {
+        let mut body = request::body(model, vec![ChatMessage::user("Warum?".into())]);
+        body["format"] = json!({"type": "object", "required": ["english"]});
+        body
+    }
 
     #[test]
     fn sends_nothing_that_only_ollama_knows() {
-        let body = chat_body(&translation::request(&MODEL, "Warum?"), Form::USUAL);
+        let body = chat_body(&structured_request(&MODEL), Form::USUAL);
         let mut keys: Vec<&String> = body.as_object().unwrap().keys().collect();
         keys.sort();
         let expected =
@@ -57,7 +65,7 @@ mod tests {
 
     #[test]
     fn turns_thinking_off() {
-        let body = chat_body(&translation::request(&Model { thinking: Thinking::Off, ..MODEL }, "Warum?"), Form::USUAL);
+        let body = chat_body(&structured_request(&Model { thinking: Thinking::Off, ..MODEL }), Form::USUAL);
         assert_eq!(body["chat_template_kwargs"]["enable_thinking"], false);
     }
 }
