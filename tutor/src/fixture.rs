@@ -2,8 +2,8 @@
 
 use lectern_search::{Part, Passage};
 
-use crate::form::Form;
-use crate::request::{Model, Thinking};
+use crate::model::form::Form;
+use crate::model::request::{Model, Thinking};
 
 pub(crate) const MODEL: Model = Model {
     name: String::new(),

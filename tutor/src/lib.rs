@@ -25,36 +25,18 @@
 //!   ([`fences`]).
 
 pub mod answer;
-pub mod breaker;
-pub mod budget;
-pub mod catalogue;
-pub mod choice;
-pub mod client;
-pub mod draft;
-pub mod embedding;
-pub mod extract;
-pub mod facts;
-pub mod fences;
+pub mod cli;
 #[cfg(test)]
 mod fixture;
-pub mod form;
-pub mod host;
-pub mod instructions;
-pub mod leaks;
-mod markup;
-mod openai;
-pub mod pace;
-pub mod policy;
-pub mod profile;
-pub mod prompt;
-pub mod queue;
-pub mod quota;
-pub mod quotation;
-pub mod release;
-pub mod request;
-pub mod sections;
+pub mod model;
+pub mod passages;
+mod rules;
 pub mod service;
-pub mod stream;
 pub mod task;
-mod translation;
-mod trial;
+
+pub use answer::{draft, instructions, leaks, policy, quota, release};
+pub use model::{
+    breaker, budget, catalogue, choice, client, embedding, facts, fences, form, host, pace, profile, prompt, queue,
+    request, stream,
+};
+pub use passages::{extract, quotation, sections};

@@ -9,8 +9,9 @@ use std::process::ExitCode;
 
 use clap::{Args, CommandFactory as _, Parser, Subcommand};
 use lectern_manual::ManualCommand;
+use lectern_tutor::cli::{doctor, join, setup};
 use lectern_tutor::service::config::Config;
-use lectern_tutor::service::{self, doctor, join, model_status, setup};
+use lectern_tutor::service::{self, model_status};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing_subscriber::EnvFilter;
 

@@ -6,13 +6,14 @@ use std::time::Instant;
 use lectern_client::{Client, ClientError, Reason, v1};
 use tonic::{Code, Status};
 
-use super::context::QuestionContext;
-use super::course_texts::CourseText;
-use super::material_index::{CourseListing, PAGE_SIZE};
 use super::refusal::{from_cluster_error, status};
-use super::{compose, dates, grades, offer, preview};
-use crate::policy::Level;
-use crate::request::Turn;
+use super::{compose, preview};
+use crate::answer::policy::Level;
+use crate::model::request::Turn;
+use crate::passages::course_texts::CourseText;
+use crate::passages::material_index::{CourseListing, PAGE_SIZE};
+use crate::rules::context::QuestionContext;
+use crate::rules::{dates, grades, offer};
 
 /// The most earlier messages that are used. The cluster only checks the latest 50 for text quoted from assignments, so
 /// an older question could get more help than its assignment allows.

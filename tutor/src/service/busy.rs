@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use lectern_features::messages::tutor::describe_wait;
 
-use super::context::QuestionContext;
 use super::question::Shared;
-use crate::queue::Ticket;
+use crate::model::queue::Ticket;
+use crate::rules::context::QuestionContext;
 
 /// Why the model isn't asked. `Display` writes the note for the student.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,13 +6,13 @@ use lectern_client::v1::{Citation, Excerpt, TutorAnswer, TutorEnd};
 use lectern_diagnosis::ErrorHelp;
 use lectern_search::Passage;
 
-use super::material_index::MaterialInfo;
 use crate::answer::Event;
-use crate::budget::truncate;
-use crate::fences::strip_fences;
-use crate::leaks::Verdict;
-use crate::quotation::pages;
-use crate::stream::{Counts, End};
+use crate::answer::leaks::Verdict;
+use crate::model::budget::truncate;
+use crate::model::fences::strip_fences;
+use crate::model::stream::{Counts, End};
+use crate::passages::material_index::MaterialInfo;
+use crate::passages::quotation::pages;
 
 /// The cluster refuses an answer whose citation has a very long heading.
 const MAX_HEADING_BYTES: usize = 120;

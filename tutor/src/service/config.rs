@@ -9,13 +9,13 @@ use lectern_tls::Paths;
 use reqwest::Url;
 use serde::Deserialize;
 
-use crate::choice::{Choice, DEFAULT_MODEL};
-use crate::client::{Api, Client as Ollama, ClientError as OllamaError, Limits, Server};
-use crate::form::Form;
-use crate::host;
-use crate::policy::Level;
-use crate::quota::{Quota, Quotas};
-use crate::request::{Model, Thinking};
+use crate::answer::policy::Level;
+use crate::answer::quota::{Quota, Quotas};
+use crate::model::choice::{Choice, DEFAULT_MODEL};
+use crate::model::client::{Api, Client as Ollama, ClientError as OllamaError, Limits, Server};
+use crate::model::form::Form;
+use crate::model::host;
+use crate::model::request::{Model, Thinking};
 
 /// A tutor's configuration. `lectern-tutor run --help` describes each key.
 #[derive(Clone, Debug, Deserialize, PartialEq)]

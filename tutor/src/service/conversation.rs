@@ -7,15 +7,15 @@ use lectern_client::v1;
 use lectern_diagnosis::TestQuestion;
 use lectern_search::{Passage, Subject};
 
-use super::context::QuestionContext;
 use super::grounding::Grounding;
-use super::{explanation_style, failed_test, intent, own_work, task_text};
-use crate::extract::Outline;
-use crate::instructions::{self, Request, Style};
-use crate::policy::Level;
-use crate::prompt::{Exchange, Prompt, Quote};
-use crate::quotation::TextFormat;
-use crate::request::Turn;
+use crate::answer::instructions::{self, Request, Style};
+use crate::answer::policy::Level;
+use crate::model::prompt::{Exchange, Prompt, Quote};
+use crate::model::request::Turn;
+use crate::passages::extract::Outline;
+use crate::passages::quotation::TextFormat;
+use crate::rules::context::QuestionContext;
+use crate::rules::{explanation_style, failed_test, intent, own_work, task_text};
 
 /// How much the model reads of each kind of text.
 #[derive(Clone, Copy)]

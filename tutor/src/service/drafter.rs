@@ -13,10 +13,10 @@ use tonic::{Code, Status};
 
 use super::question::{Shared, describe_end};
 use super::refusal::{denied, from_cluster_error, internal_error, refuse, status};
-use super::{material_index, material_text};
 use crate::answer::Requester;
-use crate::draft;
-use crate::stream::End;
+use crate::answer::draft;
+use crate::model::stream::End;
+use crate::passages::{material_index, material_text};
 
 /// The maximum number of questions per request.
 const MAX_QUESTIONS: u32 = 20;

@@ -5,14 +5,15 @@ use lectern_client::v1::{self, TutorAnswer, TutorEnd};
 use lectern_diagnosis::{RULES_STYLE, TestQuestion, explain_error};
 use lectern_search::{stemmed, subject_stems};
 
-use super::context::QuestionContext;
-use super::explanation_style::Adaptation;
+use super::compose;
 use super::grounding::Grounding;
 use super::quoting::{self, Quotation};
-use super::{compose, failed_test, intent, named_work, offer, own_work, situation, task_text, usage};
-use crate::fences::strip_invisible;
-use crate::instructions::Style;
-use crate::quotation::escape;
+use crate::answer::instructions::Style;
+use crate::model::fences::strip_invisible;
+use crate::passages::quotation::escape;
+use crate::rules::context::QuestionContext;
+use crate::rules::explanation_style::Adaptation;
+use crate::rules::{failed_test, intent, named_work, offer, own_work, situation, task_text, usage};
 
 const NOT_FOUND: &str = "The tutor found no answer to this in the course's pages.";
 const NOTHING_MORE: &str = "That is all the tutor can find on this. Ask about something else, or ask a person.";

@@ -4,13 +4,13 @@ use lectern_client::v1;
 use lectern_diagnosis::{ErrorHelp, explain_error};
 use lectern_search::{Passage, Subject, stemmed};
 
-use super::context::{self, QuestionContext, is_open};
-use super::course_texts::{assignment_id, is_material, is_syllabus};
-use super::material_index::{Assignments, IndexingError, SearchResults, Searchable};
-use super::offer::Pick;
-use super::open_work::OpenWork;
-use super::semantic_ranker::Ranking;
-use super::{failed_test, intent, own_work, situation, task_text};
+use crate::passages::course_texts::{assignment_id, is_material, is_syllabus};
+use crate::passages::material_index::{Assignments, IndexingError, SearchResults, Searchable};
+use crate::passages::semantic_ranker::Ranking;
+use crate::rules::context::{self, QuestionContext, is_open};
+use crate::rules::offer::Pick;
+use crate::rules::open_work::OpenWork;
+use crate::rules::{failed_test, intent, own_work, situation, task_text};
 
 /// The most passages that a long prompt has for one question.
 const MAX_PASSAGES: usize = 3;

@@ -7,8 +7,8 @@ use lectern_client::{Client, Reason, v1};
 use lectern_fingerprint::Fingerprint;
 use tonic::{Code, Status};
 
-use super::context::QuestionContext;
 use super::refusal::{from_cluster_error, from_tutor_account_error, internal_error, status};
+use crate::rules::context::QuestionContext;
 
 /// How often the tutor checks whether the student has started an exam. The check only runs while the tutor is
 /// answering.

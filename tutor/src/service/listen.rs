@@ -21,14 +21,14 @@ use tonic::transport::Server;
 use tonic::{Code, Request, Response, Status};
 
 use super::config::{Config, ConfigError};
-use super::material_index::{IndexingError, MaterialIndex};
 use super::question::{self, Shared};
 use super::refusal::status;
-use super::semantic_ranker::SemanticRanker;
 use super::tls_listener::{self, Certificate};
 use super::{drafter, metrics, model_status, passage_finder};
 use crate::answer::Tutor;
-use crate::queue::Queue;
+use crate::model::queue::Queue;
+use crate::passages::material_index::{IndexingError, MaterialIndex};
+use crate::passages::semantic_ranker::SemanticRanker;
 
 /// How long to wait at shutdown for unfinished answers. The wait is short enough to end before a service manager would
 /// kill the process.

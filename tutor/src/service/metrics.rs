@@ -92,7 +92,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::stream::End;
+    use crate::model::stream::End;
 
     /// Returns the tutor metric names that appear in `text`.
     fn metric_names_in(text: &str) -> BTreeSet<&str> {

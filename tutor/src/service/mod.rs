@@ -25,53 +25,26 @@
 //! - An answer is saved in the thread before the asker is told that the answer is complete. Only a staff
 //!   member's preview has no thread.
 
-mod agenda;
 mod asker;
 mod busy;
 mod compose;
 pub mod config;
-mod context;
 mod conversation;
-mod corpus;
-mod course_texts;
-mod dates;
-pub mod doctor;
 mod drafter;
-mod explanation_style;
-mod failed_test;
 mod fallback;
-mod grades;
 mod grounding;
 mod guarded;
-mod intent;
-pub mod join;
 mod listen;
-mod material_index;
-mod material_text;
 mod metrics;
 pub mod model_status;
-mod named_work;
-mod offer;
-mod open_work;
-mod own_work;
 mod passage_finder;
 mod preview;
-mod published;
-mod question;
+pub(crate) mod question;
 mod quoting;
 mod refusal;
 mod reply;
-mod semantic_ranker;
-pub mod setup;
-mod situation;
-mod task_text;
-#[cfg(test)]
-mod test_node;
 #[cfg(test)]
 mod tests;
 mod tls_listener;
-mod usage;
-mod vectors;
-mod work_facts;
 
 pub use listen::{ServiceError, run};

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use super::config::{Config, ConfigError};
 use crate::answer::Tutor;
-use crate::catalogue::Catalogue;
-use crate::choice::{Chosen, NoModel};
-use crate::client::Api;
-use crate::form::ThoughtPlace;
+use crate::model::catalogue::Catalogue;
+use crate::model::choice::{Chosen, NoModel};
+use crate::model::client::Api;
+use crate::model::form::ThoughtPlace;
 
 /// How often the tutor looks for a new model or a new result of the test of facts.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);

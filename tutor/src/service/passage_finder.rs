@@ -7,12 +7,12 @@ use tokio::sync::Semaphore;
 use tonic::{Code, Status};
 
 use super::compose;
-use super::material_index::{Assignments, CourseListing, PAGE_SIZE};
 use super::question::Shared;
 use super::quoting::best_extract;
 use super::refusal::{from_cluster_error, from_indexing_error, off, status};
-use crate::budget::truncate;
-use crate::policy::Off;
+use crate::answer::policy::Off;
+use crate::model::budget::truncate;
+use crate::passages::material_index::{Assignments, CourseListing, PAGE_SIZE};
 
 const MAX_TEXT_BYTES: usize = 2_000;
 /// Limits how many `FindPassage` searches run at once. Unlike questions to the tutor, they aren't queued and don't

@@ -11,19 +11,20 @@ use tonic::{Code, Status};
 
 use super::busy::{self, Busy, Place};
 use super::config::Config;
-use super::context::QuestionContext;
-use super::explanation_style::{self, Adaptation};
 use super::grounding::Grounding;
 use super::guarded::{GuardedAnswers, wait_for_exam_start};
-use super::material_index::{Assignments, MaterialIndex, Searchable};
-use super::offer::Pick;
-use super::open_work::OpenWork;
 use super::refusal::{denied, from_indexing_error, from_tutor_account_error, off, refuse, status};
 use super::reply::Replier;
-use super::{agenda, dates, failed_test, fallback, grades, intent, metrics, own_work, published, usage, work_facts};
+use super::{fallback, metrics};
+use crate::answer::policy::Rules;
 use crate::answer::{Denied, Event, Requester, Tutor};
-use crate::policy::Rules;
-use crate::queue::{Refused, Ticket};
+use crate::model::queue::{Refused, Ticket};
+use crate::passages::material_index::{Assignments, MaterialIndex, Searchable};
+use crate::rules::context::QuestionContext;
+use crate::rules::explanation_style::{self, Adaptation};
+use crate::rules::offer::Pick;
+use crate::rules::open_work::OpenWork;
+use crate::rules::{agenda, dates, failed_test, grades, intent, own_work, published, usage, work_facts};
 
 /// The state that all requests share.
 pub(super) struct Shared {
@@ -303,8 +304,8 @@ fn send_done(done: v1::AnswerDone, out: &EventSender) {
 }
 
 /// Describes how the model's response ended.
-pub(super) fn describe_end(end: &crate::stream::End) -> String {
-    use crate::stream::{Counts, End};
+pub(crate) fn describe_end(end: &crate::model::stream::End) -> String {
+    use crate::model::stream::{Counts, End};
     match end {
         End::Stop(counts) => format!("{} tokens", counts.answer),
         End::Length(Counts { answer: 0, .. }) => "cut off at its time limit".into(),

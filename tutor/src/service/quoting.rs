@@ -5,13 +5,13 @@ use std::ops::Range;
 
 use lectern_search::{Passage, Subject};
 
-use super::course_texts::{is_material, is_staff_answer};
-use super::explanation_style::{Adaptation, Reason};
-use super::material_index::SearchResults;
-use crate::extract::Outline;
-use crate::fences::strip_invisible;
-use crate::instructions::Style;
-use crate::quotation::{escape, source};
+use crate::answer::instructions::Style;
+use crate::model::fences::strip_invisible;
+use crate::passages::course_texts::{is_material, is_staff_answer};
+use crate::passages::extract::Outline;
+use crate::passages::material_index::SearchResults;
+use crate::passages::quotation::{escape, source};
+use crate::rules::explanation_style::{Adaptation, Reason};
 
 /// The lengths of quotations, in words.
 const USUAL_WORDS: usize = 130;
@@ -172,10 +172,10 @@ impl<'a> Hit<'a> {
 mod tests {
     use std::collections::HashMap;
 
-    use super::super::material_index::MaterialInfo;
-    use super::super::semantic_ranker::Ranking;
     use super::*;
     use crate::fixture::passage;
+    use crate::passages::material_index::MaterialInfo;
+    use crate::passages::semantic_ranker::Ranking;
 
     const RULE: &str = "A while loop repeats its body.";
     const EXAMPLE: &str = "```\nwhile n > 0:\n    n -= 1\n```";

@@ -8,11 +8,11 @@ use tokio::sync::mpsc::UnboundedSender;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
-use super::material_index::IndexingError;
 use super::metrics;
 use crate::answer::Denied;
-use crate::policy::Off;
-use crate::queue::Refused;
+use crate::answer::policy::Off;
+use crate::model::queue::Refused;
+use crate::passages::material_index::IndexingError;
 
 /// The `ErrorInfo` domain. Cluster nodes use the same value.
 const DOMAIN: &str = "lectern";
@@ -86,7 +86,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::quota::Exceeded;
+    use crate::answer::quota::Exceeded;
 
     /// The client must not mistake this refusal for a storage quota error, or it would advise the user to submit less.
     #[test]

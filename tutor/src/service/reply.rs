@@ -8,23 +8,24 @@ use lectern_search::Passage;
 
 use super::busy::Place;
 use super::compose::{self, Composer};
-use super::context::{QuestionContext, is_quiz};
 use super::conversation::Conversation;
-use super::explanation_style::Adaptation;
 use super::fallback::Fallback;
 use super::grounding::Grounding;
-use super::open_work::is_program;
+use super::metrics;
 use super::question::{EventSender, Shared, describe_end};
-use super::{dates, failed_test, intent, metrics};
+use crate::answer::instructions;
+use crate::answer::leaks::{Guard, OpenTasks, Subject};
+use crate::answer::policy::Level;
 use crate::answer::{Event, Outcome};
-use crate::budget::{Estimate, PromptTruncated};
-use crate::instructions;
-use crate::leaks::{Guard, OpenTasks, Subject};
-use crate::policy::Level;
-use crate::prompt::Prompt;
-use crate::queue::Ticket;
-use crate::request::Model;
-use crate::stream::End;
+use crate::model::budget::{Estimate, PromptTruncated};
+use crate::model::prompt::Prompt;
+use crate::model::queue::Ticket;
+use crate::model::request::Model;
+use crate::model::stream::End;
+use crate::rules::context::{QuestionContext, is_quiz};
+use crate::rules::explanation_style::Adaptation;
+use crate::rules::open_work::is_program;
+use crate::rules::{dates, failed_test, intent};
 
 /// A student is told how long the model needs if it is at least this long.
 const NOTICEABLE_WAIT: Duration = Duration::from_secs(15);
@@ -259,10 +260,10 @@ fn describe(outcome: &Outcome) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::super::context::tests::empty_question;
     use super::*;
+    use crate::answer::leaks::Verdict;
     use crate::fixture::passage;
-    use crate::leaks::Verdict;
+    use crate::rules::context::tests::empty_question;
 
     /// Also tests that, at each level tried here, the leak check blocks a sentence that reveals the value the student
     /// asked for.

@@ -5,10 +5,10 @@ use lectern_diagnosis::{SourceFile, TestQuestion};
 use lectern_search::Passage;
 
 use super::own_situation::student;
-use crate::budget::Estimate;
+use crate::answer::policy::Level;
 use crate::fixture::{MODEL, passage};
-use crate::policy::Level;
-use crate::request::Turn;
+use crate::model::budget::Estimate;
+use crate::model::request::Turn;
 use crate::service::conversation::Conversation;
 use crate::service::grounding::Grounding;
 

@@ -9,13 +9,13 @@ use lectern_fingerprint::Fingerprint;
 use lectern_search::Page;
 use serde::Deserialize;
 
-use crate::policy::Level;
-use crate::release::{Release, Released};
-use crate::request::Turn;
-use crate::sections::split_markdown;
-use crate::service::context::QuestionContext;
-use crate::service::context::tests::empty_question;
-use crate::service::open_work::OpenWork;
+use crate::answer::policy::Level;
+use crate::answer::release::{Release, Released};
+use crate::model::request::Turn;
+use crate::passages::sections::split_markdown;
+use crate::rules::context::QuestionContext;
+use crate::rules::context::tests::empty_question;
+use crate::rules::open_work::OpenWork;
 use crate::service::reply::guard;
 use crate::task::Vocabulary;
 

@@ -4,15 +4,15 @@ use lectern_client::v1;
 use lectern_proto::POINT;
 
 use crate::fixture::passage;
-use crate::request::Turn;
-use crate::service::context::QuestionContext;
-use crate::service::context::tests::empty_question;
-use crate::service::dates::tests::work;
-use crate::service::explanation_style::Adaptation;
+use crate::model::request::Turn;
+use crate::rules::context::QuestionContext;
+use crate::rules::context::tests::empty_question;
+use crate::rules::dates::tests::work;
+use crate::rules::explanation_style::Adaptation;
+use crate::rules::open_work::OpenWork;
+use crate::rules::own_work;
 use crate::service::fallback::Fallback;
 use crate::service::grounding::Grounding;
-use crate::service::open_work::OpenWork;
-use crate::service::own_work;
 use crate::service::question::ready_answer;
 use crate::task::Vocabulary;
 

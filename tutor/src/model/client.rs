@@ -1,0 +1,331 @@
+//! An HTTP client for the server of the language model. Every request has a timeout.
+
+use std::error::Error;
+use std::path::Path;
+use std::time::Duration;
+
+use ollama_rs::Ollama;
+use reqwest::header::{AUTHORIZATION, HeaderMap, HeaderValue};
+use reqwest::redirect::Policy;
+use reqwest::{Certificate, ClientBuilder, StatusCode, Url};
+use serde::Deserialize;
+use serde_json::Value;
+use tokio::time::{Instant, timeout, timeout_at};
+use tokio_rustls::rustls::RootCertStore;
+
+use super::form::Form;
+use super::stream::{Counts, End, Reader, error_message};
+use super::{host, openai};
+
+/// How long to wait for the end of the HTTP body after the answer's final line.
+const DRAIN_TIMEOUT: Duration = Duration::from_millis(100);
+
+/// The timeout for model metadata requests, which Ollama answers immediately.
+pub(crate) const METADATA_TIMEOUT: Duration = Duration::from_secs(10);
+/// The timeout for loading a model. It allows for a large model on a slow disk.
+const LOAD_TIMEOUT: Duration = Duration::from_mins(30);
+
+/// The API that the model's server speaks.
+#[derive(Debug, Clone, Copy, Default, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "lowercase")]
+pub enum Api {
+    /// Ollama's own, which is the only one that sets the context length and downloads models.
+    #[default]
+    Ollama,
+    /// The OpenAI-compatible chat completions.
+    OpenAi,
+}
+
+/// How to reach the model's server.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Server<'a> {
+    /// The base URL, such as `http://127.0.0.1:11434`.
+    pub address: &'a str,
+    /// The server's API.
+    pub api: Api,
+    /// A bearer token to send with each request.
+    pub token: Option<&'a str>,
+    /// The PEM file with the CAs to trust. By default, the public CAs and those of the system are trusted.
+    pub ca: Option<&'a Path>,
+}
+
+/// Timeouts for a chat request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Limits {
+    /// The timeout for connecting.
+    pub connect: Duration,
+    /// The timeout for the first word of the answer. This timeout must be longer if the model isn't loaded yet.
+    pub first: Duration,
+    /// The timeout between two chunks of the response.
+    pub idle: Duration,
+    /// The timeout for the whole answer.
+    pub total: Duration,
+}
+
+impl Limits {
+    /// Timeouts for a model that is already loaded.
+    pub const WARM: Limits = Limits {
+        connect: Duration::from_secs(2),
+        first: Duration::from_mins(1),
+        idle: Duration::from_secs(20),
+        total: Duration::from_mins(5),
+    };
+    /// Timeouts for a model that must be loaded first.
+    pub const COLD: Limits = Limits { first: Duration::from_mins(3), ..Limits::WARM };
+}
+
+/// An error creating the client.
+#[derive(Debug, thiserror::Error)]
+pub enum ClientError {
+    /// The address is not a valid URL with a host.
+    #[error("{0} is not an address of a model's server; write http://HOST:PORT")]
+    Address(String),
+    /// The token can't be sent in an HTTP header.
+    #[error("ollama.token_file must contain only the token, on one line")]
+    Token,
+    /// The file with the CAs can't be used.
+    #[error("ollama.ca: {0}")]
+    Authority(#[from] lectern_tls::MaterialError),
+    /// The HTTP client could not be created.
+    #[error("cannot create an HTTP client: {0}")]
+    Http(#[from] reqwest::Error),
+}
+
+/// A failed request to Ollama.
+#[derive(Debug, thiserror::Error)]
+pub enum CallError {
+    /// The request got no response.
+    #[error("{}", describe_request_error(.0))]
+    Request(#[from] reqwest::Error),
+    /// The response took too long.
+    #[error("it sent nothing for too long")]
+    Timeout(#[from] tokio::time::error::Elapsed),
+    /// Ollama answered with this error message.
+    #[error("{0}")]
+    Refused(String),
+    /// The response has an unexpected form.
+    #[error("its answer has the wrong form, so check ollama.url and ollama.api: {0}")]
+    Malformed(#[from] serde_json::Error),
+}
+
+/// A client for one server.
+#[derive(Debug, Clone)]
+pub struct Client {
+    http: reqwest::Client,
+    ollama: Ollama,
+    api: Api,
+}
+
+impl Client {
+    /// Creates a client for the Ollama server at `address`, such as `http://127.0.0.1:11434`.
+    pub fn new(address: &str, connect: Duration) -> Result<Client, ClientError> {
+        Client::for_server(Server { address, ..Server::default() }, connect)
+    }
+
+    /// Creates a client for any server.
+    pub fn for_server(server: Server<'_>, connect: Duration) -> Result<Client, ClientError> {
+        let mut headers = HeaderMap::new();
+        if let Some(token) = server.token {
+            let mut value = HeaderValue::try_from(format!("Bearer {token}")).map_err(|_| ClientError::Token)?;
+            value.set_sensitive(true);
+            headers.insert(AUTHORIZATION, value);
+        }
+
+        let url = Url::parse(&format!("{}/", server.address.trim_end_matches('/'))).ok().filter(Url::has_host);
+        let mut url = url.ok_or_else(|| ClientError::Address(host::without_credentials(server.address)))?;
+        // Bypass proxies. Prompts contain student data, and the model is nearby and addressed directly.
+        let mut builder = reqwest::Client::builder().connect_timeout(connect).default_headers(headers).no_proxy();
+        if server.api == Api::OpenAi {
+            // The operator has only agreed to this host.
+            builder = builder.redirect(Policy::none());
+            // llama.cpp closes a connection after a stream without saying so, and a request on it then fails.
+            builder = builder.pool_max_idle_per_host(0);
+            if url.path() == "/" {
+                url.set_path("/v1/");
+            }
+        }
+        if url.scheme() == "https" {
+            builder = with_authorities(builder, server.ca)?;
+        }
+
+        let http = builder.build()?;
+        let ollama = Ollama::builder().url(url).reqwest_client(http.clone()).build();
+        Ok(Client { http, ollama, api: server.api })
+    }
+
+    /// Returns the server's API.
+    pub fn api(&self) -> Api {
+        self.api
+    }
+
+    /// Returns the server's base URL.
+    pub fn url(&self) -> &Url {
+        self.ollama.url()
+    }
+
+    /// Returns the `ollama_rs` client, for model and embedding requests. It shares this client's connection pool.
+    pub fn ollama(&self) -> &Ollama {
+        &self.ollama
+    }
+
+    pub(crate) async fn get(&self, path: &str) -> Result<Value, CallError> {
+        call(self.http.get(format!("{}{path}", self.ollama.url_str())), METADATA_TIMEOUT).await
+    }
+
+    /// Asks Ollama to load a model, and returns once the model is in memory. Other servers load their own.
+    pub async fn load(&self, body: &Value) -> Result<(), CallError> {
+        if self.api == Api::OpenAi {
+            return Ok(());
+        }
+        self.post("api/generate", body, LOAD_TIMEOUT).await.map(drop)
+    }
+
+    pub(crate) async fn post(&self, path: &str, body: &Value, time_limit: Duration) -> Result<Value, CallError> {
+        call(self.http.post(format!("{}{path}", self.ollama.url_str())).json(body), time_limit).await
+    }
+
+    /// Sends a chat request in Ollama's form, passes the streamed text to `on_text`, and returns how the stream ended.
+    ///
+    /// To cancel, drop the future or return false from `on_text`. In both cases the connection closes, which makes
+    /// Ollama stop generating.
+    pub async fn chat(&self, body: &Value, limits: Limits, mut on_text: impl FnMut(&str) -> bool) -> End {
+        let start = Instant::now();
+        let mut is_first_text = true;
+        let mut on_text = |text: &str| {
+            if std::mem::take(&mut is_first_text) {
+                metrics::histogram!("lectern_tutor_first_word_seconds").record(start.elapsed());
+            }
+            on_text(text)
+        };
+        let total_deadline = start + limits.total;
+        let first_deadline = total_deadline.min(start + limits.first);
+
+        let mut body = body.clone();
+        let form = Form::take_from(&mut body);
+        let request = match self.api {
+            Api::Ollama => self.http.post(format!("{}api/chat", self.url())).json(&body),
+            Api::OpenAi => {
+                self.http.post(format!("{}chat/completions", self.url())).json(&openai::chat_body(&body, form))
+            }
+        };
+        let mut response = match timeout_at(first_deadline, request.send()).await {
+            Err(_) => return End::Idle,
+            Ok(Err(error)) => return End::UpstreamError(describe_request_error(&error)),
+            Ok(Ok(response)) => response,
+        };
+        if !response.status().is_success() {
+            return end_from_error_response(response, first_deadline).await;
+        }
+        let mut reader = Reader::new(self.api).with_thoughts(form.thoughts);
+        let (mut deadline, mut has_begun) = (first_deadline, false);
+        loop {
+            let text = match timeout_at(deadline, response.chunk()).await {
+                // The model started answering but ran out of time. Treat its output as an answer that was cut short.
+                Err(_) if has_begun && deadline == total_deadline => return End::Length(Counts::default()),
+                Err(_) => return End::Idle,
+                Ok(Err(_)) => return End::Truncated,
+                Ok(Ok(None)) => {
+                    let (text, end) = reader.finish();
+                    return if text.is_empty() || on_text(&text) { end } else { End::Cancelled };
+                }
+                Ok(Ok(Some(piece))) => reader.feed(&piece),
+            };
+            if !text.is_empty() && !on_text(&text) {
+                return End::Cancelled;
+            }
+            if let Some(end) = reader.end() {
+                // Drain the body so that the connection can be reused. The result doesn't matter.
+                let _ = timeout(DRAIN_TIMEOUT, response.chunk()).await;
+                return end.clone();
+            }
+            has_begun |= !text.is_empty();
+            deadline = total_deadline.min(Instant::now() + limits.idle);
+            // A gateway may send an empty chunk long before the model has read the prompt.
+            if !has_begun {
+                deadline = deadline.max(first_deadline);
+            }
+        }
+    }
+}
+
+/// Trusts only the CAs in the file `ca`, or else those of the system besides the built-in ones.
+fn with_authorities(builder: ClientBuilder, ca: Option<&Path>) -> Result<ClientBuilder, ClientError> {
+    let mut certificates = match ca {
+        Some(path) => lectern_tls::read_certificates(path)?,
+        None => rustls_native_certs::load_native_certs().certs,
+    };
+    // One odd certificate in the system's store must not make the others unusable.
+    certificates.retain(|it| RootCertStore::empty().add(it.clone()).is_ok());
+
+    let mut builder = builder.tls_built_in_root_certs(ca.is_none());
+    for certificate in certificates {
+        builder = builder.add_root_certificate(Certificate::from_der(&certificate)?);
+    }
+    Ok(builder)
+}
+
+/// Sends a request, and returns the JSON response.
+async fn call(request: reqwest::RequestBuilder, time_limit: Duration) -> Result<Value, CallError> {
+    let exchange = async {
+        let response = request.send().await?;
+        let (status, body) = (response.status(), response.json::<Value>().await.unwrap_or_default());
+        if status.is_success() {
+            return Ok(body);
+        }
+        Err(CallError::Refused(error_message(&body).unwrap_or_else(|| format!("it answered {status}"))))
+    };
+    timeout(time_limit, exchange).await?
+}
+
+impl CallError {
+    /// Returns true if nothing listens at the server's address.
+    pub fn is_unreachable(&self) -> bool {
+        matches!(self, CallError::Request(error) if error.is_connect() && !is_certificate_error(error))
+    }
+}
+
+fn describe_request_error(error: &reqwest::Error) -> String {
+    let cause = root_cause(error);
+    if is_certificate_error(error) {
+        return format!("its certificate is not trusted ({cause}); if a private CA signed it, set ollama.ca");
+    }
+    let summary = if error.is_connect() { "it can't be reached" } else { "the request failed" };
+    format!("{summary}: {cause}")
+}
+
+/// The error of rustls is wrapped in I/O errors, whose `source` skips what they wrap.
+fn is_certificate_error(error: &reqwest::Error) -> bool {
+    let mut cause: Option<&(dyn Error + 'static)> = Some(error);
+    while let Some(error) = cause {
+        if let Some(tokio_rustls::rustls::Error::InvalidCertificate(_)) = error.downcast_ref() {
+            return true;
+        }
+        cause = match error.downcast_ref::<std::io::Error>().and_then(std::io::Error::get_ref) {
+            Some(wrapped) => Some(wrapped),
+            None => error.source(),
+        };
+    }
+    false
+}
+
+/// Returns the message of the innermost error. The outer errors only add the HTTP library's own wording.
+fn root_cause(error: &dyn Error) -> String {
+    let mut innermost = error;
+    while let Some(source) = innermost.source() {
+        innermost = source;
+    }
+    innermost.to_string()
+}
+
+/// Converts an HTTP error response into an `End`.
+async fn end_from_error_response(response: reqwest::Response, deadline: Instant) -> End {
+    let status = response.status();
+    let body = timeout_at(deadline, response.json::<Value>()).await;
+    let message = body.ok().and_then(Result::ok).and_then(|body| error_message(&body));
+    let message = message.unwrap_or_else(|| format!("it answered {status}"));
+    match status {
+        StatusCode::BAD_REQUEST => End::Refused(message),
+        StatusCode::REQUEST_TIMEOUT | StatusCode::GATEWAY_TIMEOUT => End::Idle,
+        _ => End::from_error(message),
+    }
+}

@@ -1,0 +1,139 @@
+//! Asks a model a trivial question in several forms, to find the one that its server answers with the least thinking.
+
+use ollama_rs::generation::chat::ChatMessage;
+
+use super::client::{Api, Client, Limits};
+use super::form::{Form, ThoughtPlace};
+use super::profile::Profile;
+use super::request::{self, Model, Thinking};
+use super::stream::End;
+
+const QUESTION: &str = "What is 2 + 3? Reply with the number alone.";
+/// This is enough for an answer, but not for thoughts.
+const SHORT_TOKENS: usize = 24;
+const END_OF_THOUGHTS: &str = "</think>";
+/// The forms to try if an OpenAI-compatible server refuses the usual one. That one comes first, because Ollama ignores
+/// `max_completion_tokens`.
+const OTHER_FORMS: [Form; 3] = [
+    Form { max_completion_tokens: true, ..Form::USUAL },
+    Form { omits_temperature: true, ..Form::USUAL },
+    Form { max_completion_tokens: true, omits_temperature: true, ..Form::USUAL },
+];
+
+/// Returns the model's profile, without its speed. The error says how the last request ended.
+pub(crate) async fn run(client: &Client, model: &Model, limits: Limits) -> Result<Profile, End> {
+    let in_form = |form| Model { form, temperature: 0.0, ..model.clone() };
+    let mut result = try_form(client, in_form(Form::USUAL), limits).await;
+    for form in OTHER_FORMS {
+        if client.api() == Api::OpenAi && result.as_ref().is_err_and(End::is_error) {
+            result = try_form(client, in_form(form), limits).await;
+        }
+    }
+    result.map(|model| Profile { thinking: Some(model.thinking), form: Some(model.form), timing: None })
+}
+
+/// Returns the settings with which the model thinks least.
+async fn try_form(client: &Client, mut model: Model, limits: Limits) -> Result<Model, End> {
+    // Only Ollama says whether a model can think.
+    let can_think = client.api() == Api::OpenAi || model.thinking != Thinking::Unable;
+    let candidates: &[(Thinking, bool)] = match client.api() {
+        Api::Ollama if can_think => &[(Thinking::Off, false)],
+        Api::Ollama => &[(Thinking::Unable, false)],
+        Api::OpenAi => &[(Thinking::Unable, false), (Thinking::Off, false), (Thinking::Off, true)],
+    };
+    for &(thinking, reasoning_effort) in candidates {
+        let form = Form { reasoning_effort, ..model.form };
+        let brief = Model { thinking, form, answer: SHORT_TOKENS, ..model.clone() };
+        let (text, end) = ask(client, &brief, limits).await;
+        match end {
+            End::Stop(_) if !text.trim().is_empty() && !text.contains(END_OF_THOUGHTS) => return Ok(brief),
+            End::Idle | End::Truncated => return Err(end),
+            _ => {}
+        }
+    }
+
+    // Let it finish, to see where its thoughts go.
+    if can_think {
+        model.thinking = Thinking::On;
+    }
+    let (text, end) = ask(client, &model, limits).await;
+    model.form.thoughts = match end {
+        _ if text.contains(END_OF_THOUGHTS) => ThoughtPlace::Inline,
+        End::Length(_) | End::Repeats if !text.is_empty() => ThoughtPlace::Unknown,
+        End::Stop(_) | End::Length(_) | End::Repeats => ThoughtPlace::Apart,
+        end => return Err(end),
+    };
+    Ok(model)
+}
+
+async fn ask(client: &Client, model: &Model, limits: Limits) -> (String, End) {
+    let body = request::body(model, vec![ChatMessage::user(QUESTION.into())]);
+    let mut answer = String::new();
+    let collect = |text: &str| {
+        answer += text;
+        true
+    };
+    let end = client.chat(&body, limits, collect).await;
+    (answer, end)
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_fake_ollama::{After, FakeOllama, Reply, answer, done, line};
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::fixture::MODEL;
+    use crate::model::client::Server;
+
+    #[tokio::test]
+    async fn thinking_is_off_only_if_the_model_obeys() {
+        let cut_off = Reply::Pieces(vec![(line("Okay, the user") + &done("length", 9, 24)).into_bytes()], After::End);
+        for (reply, thinking, thoughts) in [
+            (answer("5"), Thinking::Off, ThoughtPlace::Apart),
+            (answer("Hm.</think> 5"), Thinking::On, ThoughtPlace::Inline),
+            (cut_off, Thinking::On, ThoughtPlace::Unknown),
+        ] {
+            let fake = FakeOllama::start(reply).await.unwrap();
+            let client = Client::new(&fake.url(), Limits::WARM.connect).unwrap();
+            let profile = run(&client, &Model { thinking: Thinking::On, ..MODEL }, Limits::WARM).await.unwrap();
+            assert_eq!((profile.thinking, profile.form.unwrap().thoughts), (Some(thinking), thoughts));
+            assert_eq!(fake.requests()[0]["think"], false);
+        }
+    }
+
+    fn events(text: &str) -> Reply {
+        let chunk = json!({"choices": [{"delta": {"content": text}, "finish_reason": "stop"}]});
+        Reply::Pieces(vec![format!("data: {chunk}\n\n").into_bytes()], After::End)
+    }
+
+    /// Tries an OpenAI-compatible server, and returns its answer to a request in the form that was found.
+    async fn answer_after_trial(reply: fn(&Value) -> Reply) -> Result<String, End> {
+        let fake = FakeOllama::start(answer("")).await.unwrap();
+        fake.reply_with(reply);
+        let server = Server { address: &fake.url(), api: Api::OpenAi, ..Server::default() };
+        let client = Client::for_server(server, Limits::WARM.connect).unwrap();
+
+        let profile = run(&client, &MODEL, Limits::WARM).await?;
+        let model = Model { thinking: profile.thinking.unwrap(), form: profile.form.unwrap(), ..MODEL };
+        Ok(ask(&client, &model, Limits::WARM).await.0)
+    }
+
+    #[tokio::test]
+    async fn finds_the_form_that_is_answered() {
+        let strict = |body: &Value| {
+            let is_accepted = body["max_completion_tokens"].is_number() && body["temperature"].is_null();
+            if is_accepted { events("5") } else { Reply::Refusal(400, "unsupported".into()) }
+        };
+        let needs_effort = |body: &Value| events(if body["reasoning_effort"] == "none" { "5" } else { "" });
+        assert_eq!(answer_after_trial(strict).await.unwrap(), "5");
+        assert_eq!(answer_after_trial(needs_effort).await.unwrap(), "5");
+        assert_eq!(answer_after_trial(|_| events("Hm.</think> 5")).await.unwrap(), "5");
+    }
+
+    #[tokio::test]
+    async fn refusal_is_an_error_but_a_timeout_is_not() {
+        assert!(answer_after_trial(|_| Reply::Refusal(401, "wrong key".into())).await.unwrap_err().is_error());
+        assert_eq!(answer_after_trial(|_| Reply::Refusal(504, "late".into())).await, Err(End::Idle));
+    }
+}

@@ -1,0 +1,190 @@
+//! Recognises what kind of message a student sent. The rules know English, and a few phrases of other languages. A
+//! message that they miss still reaches the model, with the dialogue.
+
+use lectern_search::{content_words, stemmed};
+
+/// Words that point back to an earlier message.
+const PRONOUNS: &str = "it,that,them,there,these,they,this,those";
+
+/// Words that name no subject.
+const FILLERS: &str =
+    "again another bit completely confused follow lost more one page paragraph section sense simpler still totally";
+
+/// Returns true if `text` has one of the comma-separated phrases, ignoring case, accents and endings.
+pub(crate) fn has_phrase(text: &str, phrases: &str) -> bool {
+    let spaced = |text: &str| format!(" {} ", stemmed(&text.replace(['\'', '’'], "")).join(" "));
+    let text = spaced(text);
+    phrases.split(',').any(|phrase| text.contains(&spaced(phrase)))
+}
+
+/// Returns true if `text` has no subject besides `words`.
+pub(crate) fn has_only(text: &str, words: &str) -> bool {
+    let allowed = stemmed(words);
+    content_words(&text.replace(['\'', '’'], "")).iter().all(|stem| allowed.contains(stem))
+}
+
+/// Returns true for a greeting or thanks that asks nothing.
+pub(crate) fn is_small_talk(text: &str) -> bool {
+    const PHRASES: &str = "hi,hello,hey,thanks,thx,bye,got it,makes sense,hallo,danke,hola,gracias,merci,bonjour";
+    !text.contains('?')
+        && has_phrase(text, PHRASES)
+        && !has_phrase(text, "but,how,why,what,example,explain,show,dont,not")
+        && has_only(text, &format!("{PHRASES} worked helped great cool lot perfect good clear tutor vielen muchas"))
+}
+
+/// Returns true if the student says that they can't follow.
+pub(crate) fn is_lost(text: &str) -> bool {
+    has_phrase(
+        text,
+        "im lost,am lost,totally lost,completely lost,still lost,so lost,bit lost,lost me,confused,dont get it,\
+         dont get this,dont understand,do not understand,dont follow,makes no sense,never seen,too hard,too complicated,\
+         dont get the,dont get how,dont get why,over my head,\
+         simpler,more simply,eli5,verstehe nicht,verstehe das nicht,verstehe nichts,no entiendo,estoy perdido,comprends pas",
+    )
+}
+
+/// Returns true if the student wants a more advanced answer.
+pub(crate) fn wants_depth(text: &str) -> bool {
+    has_phrase(
+        text,
+        "too easy,too basic,go deeper,dig deeper,something harder,more advanced,more depth,already know,skip the basics,\
+         challenge me,tell me more",
+    ) || (has_phrase(text, "deeper,harder") && has_only(text, "deeper harder bit"))
+}
+
+/// Returns true if the student asks for a hint, or for another one.
+pub(crate) fn wants_hint(text: &str) -> bool {
+    has_phrase(text, "next hint,another hint,more hints,a hint,any hints,bigger hint,still stuck")
+        || (has_phrase(text, "hint") && has_only(text, "hint"))
+}
+
+/// Returns true if a message only says how the last answer should go on.
+pub(crate) fn only_steers(text: &str) -> bool {
+    let words = "advanced all already another basics bigger challenge complicated deeper depth dig easy go hard harder head \
+                 hint next over simply skip stuck went";
+    (is_lost(text) || wants_depth(text) || wants_hint(text)) && has_only(text, &format!("{words} {FILLERS}"))
+}
+
+/// Returns true if the student wants a practice question.
+pub(crate) fn wants_quiz(text: &str) -> bool {
+    const MAX_WORDS: usize = 15;
+    let phrases = "quiz me,test me,test my knowledge,ask me a question,ask me another,me a practice question,\
+                   another practice question,me a practice problem,me some practice,me an exercise,want to practice,\
+                   want to practise,frag mich ab,ponme a prueba";
+    text.split_whitespace().count() <= MAX_WORDS && has_phrase(text, phrases) && !has_phrase(text, "dont,not,exam,will")
+}
+
+/// Returns true for questions like "What is this course about?".
+pub(crate) fn wants_overview(text: &str, course: &str) -> bool {
+    has_phrase(text, &format!("course,this class,the class,we learn,i learn,we cover,to learn,{course}"))
+        && has_phrase(text, "about,learn,cover,overview,topics,teach,describe,like")
+        && !has_phrase(text, "who,whos,when,where")
+        && has_only(text, &format!("course class learn cover overview topics teach like all semester term {course}"))
+}
+
+/// Returns true for a request like "summarize chapter 2", if `title` is that of the chapter.
+pub(crate) fn wants_summary(text: &str, title: &str) -> bool {
+    const PHRASES: &str = "summarize,summarise,summary,recap,main points,key points,cover";
+    // Students call the notes of a lecture by either word.
+    let text = &text.to_lowercase().replace("lecture", "notes");
+    let title = title.to_lowercase().replace("lecture", "notes");
+    let short_title = title.split([':', ',']).next().unwrap_or_default();
+    has_phrase(text, short_title) && has_phrase(text, PHRASES) && has_only(text, &format!("{PHRASES} {title}"))
+}
+
+/// Returns true if a message names no subject, like "why?" or "I'm still lost".
+pub(crate) fn lacks_subject(text: &str) -> bool {
+    has_only(text, FILLERS) || only_steers(text)
+}
+
+/// Returns true if a message can't be understood without the one before it.
+pub(crate) fn is_follow_up(text: &str) -> bool {
+    lacks_subject(text)
+        || stemmed(text).first().is_some_and(|first| ["and", "but", "ok", "or", "so"].contains(&first.as_str()))
+        || (has_phrase(text, PRONOUNS)
+            && !has_phrase(text, "is there,are there,is it ok,is it okay,this course,this class"))
+}
+
+/// Returns true if a message is about the student's own work, or asks for it.
+pub(crate) fn refers_to_work(text: &str) -> bool {
+    has_phrase(
+        text,
+        "my,mine,solve,solution,answer,homework,the task,the assignment,the code,the program,part,full code,complete,whole code,\
+         full program,whole program,finish,rest,next step,next line,first line,fix",
+    ) || wants_hint(text)
+}
+
+/// Returns true if a message, in a chat about an assignment, is about that assignment rather than about a concept.
+pub(crate) fn points_at_task(text: &str) -> bool {
+    !is_general_question(text) && (refers_to_work(text) || has_phrase(text, "the"))
+}
+
+/// Returns true if the student says that they are changing the subject.
+pub(crate) fn changes_subject(text: &str) -> bool {
+    has_phrase(
+        text,
+        "unrelated,in general,general question,different question,separate question,different topic,other topic,\
+         another topic,new topic,something else,forget that,forget it,never mind,\
+         andere frage,otra pregunta,autre question",
+    )
+}
+
+/// Returns true if a message asks about a concept, and can be understood without what came before it.
+pub(crate) fn is_general_question(text: &str) -> bool {
+    let asks_concept = has_phrase(text, "what,how,example,show me a,explain,difference,when do,when should,why do");
+    let is_definite = has_phrase(text, "the") && !has_phrase(text, "the difference,the notes,the lecture");
+    let stands_alone = !lacks_subject(text) && !has_phrase(text, PRONOUNS) && !is_definite;
+    !refers_to_work(text) && (changes_subject(text) || (asks_concept && stands_alone))
+}
+
+/// Returns true if a message asks to see how something is written or used. An example of input is about the task.
+pub(crate) fn wants_example(text: &str) -> bool {
+    (has_phrase(text, "example,show me,syntax,difference between")
+        || (has_phrase(text, "how") && has_phrase(text, "work")))
+        && !has_phrase(text, "here,start,begin,example input,example output,example run")
+}
+
+/// Returns true if a message only asks for more on the last answer.
+pub(crate) fn stays_with_answer(text: &str) -> bool {
+    (lacks_subject(text) || has_phrase(text, PRONOUNS)) && !has_phrase(text, "here,start,begin,now,next,back")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tells_kinds_of_messages_apart() {
+        assert!(is_small_talk("thanks, that worked!") && !is_small_talk("hi, what is a loop"));
+        assert!(is_lost("I’m lost") && is_lost("I still don't get it") && !is_lost("I lost points"));
+        assert!(wants_quiz("Can you quiz me on loops?") && !wants_quiz("will the exam test me on loops"));
+        assert!(
+            wants_overview("What is this course about?", "cs101")
+                && !wants_overview("Does the course cover sets?", "cs101")
+        );
+        assert!(!wants_overview("Who teaches this course?", "cs101"));
+        assert!(wants_summary("summarize chapter 2", "Chapter 2: Trees"));
+        assert!(!wants_summary("summarize chapter 3", "Chapter 2: Trees"));
+        assert!(is_follow_up("I'm still lost") && !is_follow_up("What is a tuple?"));
+        assert!(is_general_question("What is a tuple?") && !is_general_question("how do I write the loop"));
+    }
+
+    /// These are the messages that the chat's keys send.
+    #[test]
+    fn recognises_steering() {
+        use lectern_features::messages::tutor::wishes;
+
+        assert!(
+            is_lost(wishes::SIMPLER)
+                && wants_depth(wishes::DEEPER)
+                && wants_hint(wishes::NEXT_HINT)
+                && wants_quiz(wishes::QUIZ)
+        );
+        assert!(
+            [wishes::SIMPLER, wishes::DEEPER, wishes::NEXT_HINT, "that went way over my head"]
+                .into_iter()
+                .all(only_steers)
+        );
+        assert!(!wants_hint("what is a type hint") && !wants_depth("why is a deeper tree slower"));
+    }
+}
