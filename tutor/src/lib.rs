@@ -1,7 +1,7 @@
 //! The tutor answers students' questions from their course's material, using a language model in Ollama or
 //! behind an OpenAI-compatible API.
 //!
-//! Start with `answer`, which takes one question through the pipeline below. [`service`] wraps the pipeline in a gRPC
+//! Start with [`answer`], which takes one question through the pipeline below. [`service`] wraps the pipeline in a gRPC
 //! service and connects it to the cluster.
 //!
 //! ```text
@@ -12,8 +12,8 @@
 //!                    └────────── release (leak check) ◄────────── stream ◄──┘
 //! ```
 //!
-//! Each module other than `service` handles one step and knows nothing about gRPC or the cluster. The queue, quotas and
-//! circuit breaker don't read the clock: callers pass in the time where it is needed.
+//! Each folder imports only those after it: [`cli`], [`service`], `rules`, [`answer`], [`passages`], [`task`] and
+//! [`model`]. The queue, quotas and circuit breaker don't read the clock: callers pass in the time where it is needed.
 //!
 //! Invariants
 //! - The tutor never sees answer keys or model solutions, only their digests ([`leaks`]).
