@@ -63,6 +63,10 @@ fn main() -> Result<(), Box<dyn Error>> {
         // Few questions have a source, and a bank of short ones must fit a request's memory budget.
         .boxed(".lectern.v1.ItemContent.source")
         .boxed(".lectern.v1.QuestionResult.source")
+        // These would make practice's answers several times as large as any other variant of the enums that hold them.
+        .boxed(".lectern.v1.PracticeQuestion.round")
+        .boxed(".lectern.v1.AnswerPracticeResponse.round")
+        .boxed(".lectern.v1.AnswerPracticeResponse.summary")
         .skip_debug(with_secrets.iter().map(|message| format!(".{}", message.full_name())))
         .compile_fds(descriptors)?;
     Ok(())

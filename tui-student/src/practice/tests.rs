@@ -71,6 +71,7 @@ pub fn answer_response(answer: &Answer) -> v1::AnswerPracticeResponse {
         result: Some(result),
         counted: !answer.chosen.is_empty(),
         topics: vec![topics().remove(1)],
+        ..Default::default()
     }
 }
 

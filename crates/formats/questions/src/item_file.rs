@@ -173,6 +173,7 @@ fn to_content(item: Item) -> Result<ItemContent, String> {
         source: item
             .source
             .map(|Source { material, page, section, key }| Box::new(ItemSource { material, page, section, key })),
+        variant_of: 0,
     })
 }
 

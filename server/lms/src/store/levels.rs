@@ -156,6 +156,8 @@ pub const V0_6: u32 = Release::V0_6.feature_level();
 pub const V0_7: u32 = Release::V0_7.feature_level();
 /// The level of release 0.8. Don't test for it directly: give each change a constant that names its behaviour.
 const V0_8: u32 = Release::V0_8.feature_level();
+/// From this level, a question can be a variant of another.
+pub const QUESTION_VARIANTS: u32 = V0_8;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_8;
 
@@ -170,6 +172,8 @@ pub fn required_level(body: &Body) -> u32 {
 /// command. The first matching arm wins, so higher levels come first. `tests/field_levels.rs` finds missing arms.
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
+        Body::CreateItems(request) if request.items.iter().any(|it| it.variant_of != 0) => QUESTION_VARIANTS,
+        Body::UpdateItem(request) if request.content.as_ref().is_some_and(|it| it.variant_of != 0) => QUESTION_VARIANTS,
         Body::EndQuizAttempts(request) if request.no_more_attempts => V0_7,
         Body::CreateItems(request) if request.items.iter().any(has_practice_settings) => V0_7,
         Body::UpdateItem(request) if request.content.as_ref().is_some_and(has_practice_settings) => V0_7,

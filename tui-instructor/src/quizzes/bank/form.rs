@@ -270,6 +270,7 @@ fn read(form: &Form, before: &ItemContent) -> ItemContent {
         ignore_spaces: kind == ItemKind::ShortText && form.toggle("spaces"),
         pools: chosen(form, "pools", &POOLS).into(),
         source: before.source.clone(),
+        variant_of: before.variant_of,
     }
 }
 

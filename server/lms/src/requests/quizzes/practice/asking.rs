@@ -74,6 +74,7 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
         seen_before: quiz_evidence::last_seen_ms(tx, &user_id, &item.item_id)?.is_some(),
         item_id: item.item_id,
         missed_difficulty,
+        ..PracticeRecord::default()
     };
     tx.put(tables::Practice, key, &record);
     Ok(v1::PractiseResponse { question: Some(to_proto(&*tx.store, &record)?) })
@@ -118,7 +119,8 @@ pub(crate) fn answer_practice(
     tx.put(tables::Practice, key, &PracticeRecord { done: true, missed_difficulty, ..asked });
     let topics = bank::mastery_topics(&*tx.store, &content.topics)?;
     let topics = views::topic_mastery(&tx.view(), &course_id, &user_id, &topics)?;
-    Ok(v1::AnswerPracticeResponse { result: Some(results::result(&content, &question, true)), counted, topics })
+    let result = Some(results::result(&content, &question, true));
+    Ok(v1::AnswerPracticeResponse { result, counted, topics, ..Default::default() })
 }
 
 /// Saves the style that the student wants for the tutor's answers.
@@ -255,5 +257,6 @@ fn to_proto(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::Practi
         seen_before: asked.seen_before,
         difficulty: if store.is_at_least(levels::ADAPTIVE_TUTOR)? { difficulty } else { 0 },
         no_harder: (1..=asked.missed_difficulty).contains(&difficulty),
+        ..v1::PracticeQuestion::default()
     })
 }

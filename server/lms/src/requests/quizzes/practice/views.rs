@@ -55,6 +55,7 @@ pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result
         topics,
         overall_style: overall.map_or(ExplanationStyle::Unspecified, |level| style_to_proto(Some(level))).into(),
         chosen_style: learner.chosen_style,
+        ..Default::default()
     })
 }
 
