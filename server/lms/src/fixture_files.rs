@@ -122,7 +122,7 @@ impl Class {
     /// Simulates a new leader taking over after the cluster had no leader for `milliseconds`.
     pub(crate) fn end_outage(&mut self, milliseconds: i64) {
         let leaderless_since_ms = Some(self.world.now_ms - milliseconds);
-        self.send("", Advance { leaderless_since_ms }).unwrap();
+        self.send("", Advance { leaderless_since_ms, disks_full: None }).unwrap();
     }
 
     pub(crate) fn change_course(&mut self, change: impl FnOnce(&mut CourseRecord)) {

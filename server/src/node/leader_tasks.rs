@@ -87,7 +87,7 @@ async fn begin_term(node: &Node, genesis: Option<&Genesis>) -> Result<(), NodeEr
         return bootstrap(node, genesis).await;
     }
     let since = node.shared.leader_contact.leaderless_since_ms(cluster.now_ms);
-    propose(node, Body::Advance(Advance { leaderless_since_ms: (since > 0).then_some(since) })).await
+    propose(node, Body::Advance(Advance { leaderless_since_ms: (since > 0).then_some(since), disks_full: None })).await
 }
 
 /// Bootstraps the cluster at the first release's feature level, which every node supports.

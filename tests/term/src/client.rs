@@ -153,7 +153,7 @@ fn add_id(term: &Term, body: &mut Body) -> Option<()> {
         }
         Body::ExtendForOutage(it) => {
             let outages = term.read(INSTRUCTOR, lectern_lms::handlers::list_outages, |_| {})?.outages;
-            let v1::Outage { started_at_ms, ended_at_ms } = *outages.first()?;
+            let v1::Outage { started_at_ms, ended_at_ms, .. } = *outages.first()?;
             let extension = it.extension.as_mut()?;
             extension.started_at_ms = started_at_ms;
             // Every second outage is stated as a period instead.

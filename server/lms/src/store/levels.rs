@@ -158,6 +158,8 @@ pub const V0_7: u32 = Release::V0_7.feature_level();
 const V0_8: u32 = Release::V0_8.feature_level();
 /// From this level, a question can be a variant of another.
 pub const QUESTION_VARIANTS: u32 = V0_8;
+/// From this level, periods with full disks are recorded, and pledges outlast them.
+pub const FULL_DISKS: u32 = V0_8;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = V0_8;
 
@@ -174,6 +176,7 @@ fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::CreateItems(request) if request.items.iter().any(|it| it.variant_of != 0) => QUESTION_VARIANTS,
         Body::UpdateItem(request) if request.content.as_ref().is_some_and(|it| it.variant_of != 0) => QUESTION_VARIANTS,
+        Body::Advance(advance) if advance.disks_full.is_some() => FULL_DISKS,
         Body::EndQuizAttempts(request) if request.no_more_attempts => V0_7,
         Body::CreateItems(request) if request.items.iter().any(has_practice_settings) => V0_7,
         Body::UpdateItem(request) if request.content.as_ref().is_some_and(has_practice_settings) => V0_7,

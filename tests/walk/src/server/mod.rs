@@ -134,7 +134,7 @@ impl State {
         self.apply_internal(Body::Advance(Advance::default()));
         let leaderless_since_ms = Some(self.world.now_ms);
         self.world.now_ms += ms;
-        self.apply_internal(Body::Advance(Advance { leaderless_since_ms }));
+        self.apply_internal(Body::Advance(Advance { leaderless_since_ms, disks_full: None }));
     }
 
     fn read<T>(&self, caller: &Caller, query: impl FnOnce(&View<'_>) -> lectern_lms::Result<T>) -> Result<T, Status> {

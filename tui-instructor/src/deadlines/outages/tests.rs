@@ -19,8 +19,9 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 
 #[test]
 fn default_extension_rounds_up_to_hours() {
-    let extension_for =
-        |seconds: i64| default_extension_seconds(&v1::Outage { started_at_ms: 0, ended_at_ms: seconds * 1000 });
+    let extension_for = |seconds: i64| {
+        default_extension_seconds(&v1::Outage { started_at_ms: 0, ended_at_ms: seconds * 1000, disks_full: false })
+    };
     assert_eq!(
         [extension_for(1), extension_for(3_600), extension_for(3_601), extension_for(i64::from(u32::MAX))],
         [HOUR, HOUR, 2 * HOUR, 28 * 24 * HOUR]
@@ -56,8 +57,8 @@ fn list_starts_on_the_suggested_outage() {
 
 #[test]
 fn brief_default_points_to_a_longer_outage() {
-    let failure = v1::Outage { started_at_ms: 0, ended_at_ms: 300_000 };
-    let election = v1::Outage { started_at_ms: 900_000, ended_at_ms: 900_050 };
+    let failure = v1::Outage { started_at_ms: 0, ended_at_ms: 300_000, disks_full: false };
+    let election = v1::Outage { started_at_ms: 900_000, ended_at_ms: 900_050, disks_full: false };
     let warning =
         |chosen, minutes| longer_outage_warning(chosen, &[election, failure], std::time::Duration::from_mins(minutes));
 
@@ -72,5 +73,5 @@ fn stated_period_is_in_the_course_time_zone() {
     let zone = TimeZone::fixed(offset(1));
 
     let period = stated_period("yesterday 22:00", "today 1:00", &zone, 36 * hour_ms).unwrap();
-    assert_eq!(period, v1::Outage { started_at_ms: 21 * hour_ms, ended_at_ms: 24 * hour_ms });
+    assert_eq!(period, v1::Outage { started_at_ms: 21 * hour_ms, ended_at_ms: 24 * hour_ms, disks_full: false });
 }

@@ -22,8 +22,8 @@ pub fn calendar() -> Vec<v1::CalendarDate> {
 /// Returns two outages. One lasts four hours. The other lasts two seconds, about as long as a leader election.
 pub fn outages() -> Vec<v1::Outage> {
     vec![
-        v1::Outage { started_at_ms: NOW - 6 * HOUR, ended_at_ms: NOW - 2 * HOUR },
-        v1::Outage { started_at_ms: NOW - 9 * DAY, ended_at_ms: NOW - 9 * DAY + 2_000 },
+        v1::Outage { started_at_ms: NOW - 6 * HOUR, ended_at_ms: NOW - 2 * HOUR, disks_full: false },
+        v1::Outage { started_at_ms: NOW - 9 * DAY, ended_at_ms: NOW - 9 * DAY + 2_000, disks_full: false },
     ]
 }
 
@@ -49,6 +49,7 @@ pub fn outage_plan() -> v1::PlanOutageExtensionResponse {
             v1::MovedDates { section: "Evening".into(), ..moved("hw2", 9) },
         ],
         digest: "d".into(),
+        missed: Vec::new(),
     }
 }
 

@@ -185,6 +185,7 @@ pub fn summarize(notification: &Notification) -> String {
             )
         }
         NotificationKind::CheckerTotal => "the tests exceed their total".into(),
+        NotificationKind::Outage => "students may need more time; see `outage extend`".into(),
         NotificationKind::Unspecified => String::new(),
     }
 }

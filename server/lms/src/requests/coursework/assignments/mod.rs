@@ -599,6 +599,7 @@ fn to_proto_with(
         has_checker: assignment.checker,
         rubric: None,
         late_terms: None,
+        after_outage: None,
         admission,
     })
 }

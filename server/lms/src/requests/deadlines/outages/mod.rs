@@ -71,6 +71,7 @@ pub fn plan_outage_extension(
     Ok(v1::PlanOutageExtensionResponse {
         outage: Some(to_proto(&plan.period.outage)),
         digest: plan.digest(),
+        missed: Vec::new(),
         moved: plan.moves.into_iter().map(|it| it.summary).collect(),
     })
 }
@@ -406,7 +407,7 @@ fn with_target(store: &dyn Store, summary: MovedDates, it: &OverrideRecord) -> S
 }
 
 fn to_proto(outage: &OutageRecord) -> v1::Outage {
-    v1::Outage { started_at_ms: outage.started_at_ms, ended_at_ms: outage.ended_at_ms }
+    v1::Outage { started_at_ms: outage.started_at_ms, ended_at_ms: outage.ended_at_ms, disks_full: false }
 }
 
 #[cfg(test)]

@@ -16,7 +16,7 @@ fn class() -> (Class, i64) {
     class.assignment("hw2", 10, |it| (it.due_at_ms, it.lock_at_ms) = (at(3), at(3)));
     class.assignment("hw3", 10, |it| it.due_at_ms = at(48));
     class.world.now_ms = noon + 2 * HOUR_MS;
-    class.send("", Advance { leaderless_since_ms: Some(noon) }).unwrap();
+    class.send("", Advance { leaderless_since_ms: Some(noon), disks_full: None }).unwrap();
     (class, noon)
 }
 

@@ -337,6 +337,7 @@ fn id_prefix(kind: NotificationKind) -> &'static str {
         NotificationKind::Deletion => "deletion",
         NotificationKind::CheckFailed => "check-failed",
         NotificationKind::CheckerTotal => "checker-total",
+        NotificationKind::Outage => "outage",
         NotificationKind::Message | NotificationKind::Unspecified => "thread",
     }
 }
