@@ -15,10 +15,10 @@ use serde_json::Value;
 
 use super::{Parsed, parse_yaml, read_text};
 use crate::check::{Step, Workspace, describe_failure};
-use crate::process::shell;
-use crate::safe_folder::Folder;
-use crate::state::remove;
-use crate::{Outcome, Report, Status, Test, Visibility, parse_points};
+use crate::environment::state::remove;
+use crate::outcome::results::{Outcome, Report, Status, Test, Visibility, parse_points};
+use crate::sandbox::process::shell;
+use crate::sandbox::safe_folder::Folder;
 
 /// The makefile that identifies a folder as an Autolab bundle.
 const MAKEFILE: &str = "autograde-Makefile";
@@ -57,7 +57,7 @@ pub struct Lab {
     timeout: Option<Duration>,
     /// When students see the scores and the feedback.
     visibility: Visibility,
-    /// See [`crate::Bundle::read_legacy`].
+    /// See [`crate::contracts::bundle::Bundle::read_legacy`].
     is_legacy: bool,
 }
 

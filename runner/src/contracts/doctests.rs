@@ -5,8 +5,8 @@ use serde_json::json;
 
 use super::read_text;
 use crate::check::Workspace;
-use crate::safe_folder::Folder;
-use crate::state::remove;
+use crate::environment::state::remove;
+use crate::sandbox::safe_folder::Folder;
 
 /// Starts the name of each generated test, so that it can't hide one of Python's own names.
 pub(crate) const PREFIX: &str = "doctest:";

@@ -8,10 +8,12 @@ use serde_json::{Value, json};
 
 use super::{gradescope_results, reports};
 use crate::check::{Step, Work, Workspace, describe_failure};
-use crate::expected::{self, TestList};
-use crate::process::shell;
-use crate::safe_folder::Folder;
-use crate::{LimitReached, Origin, Outcome, Report, StateDir};
+use crate::contracts::expected::{self, TestList};
+use crate::environment::state::StateDir;
+use crate::outcome::results::{Origin, Outcome, Report};
+use crate::sandbox::limits::LimitReached;
+use crate::sandbox::process::shell;
+use crate::sandbox::safe_folder::Folder;
 
 /// The program that runs the tests.
 pub const PROGRAM: &str = "run_autograder";

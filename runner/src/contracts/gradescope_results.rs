@@ -5,9 +5,9 @@
 
 use serde_json::{Map, Value};
 
-use super::formats::to_plain;
 use super::{reports, size};
-use crate::{Report, Status, Test, Visibility, parse_points};
+use crate::outcome::formats::to_plain;
+use crate::outcome::results::{Report, Status, Test, Visibility, parse_points};
 
 /// The maximum length of the default text format's name, such as `md`. The name is copied into each test.
 const MAX_FORMAT_BYTES: usize = 64;

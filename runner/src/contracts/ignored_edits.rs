@@ -5,7 +5,7 @@ use lectern_bundle::test_files::name_some;
 
 use super::{Contract, MAX_TEXT_BYTES, project};
 use crate::check::Workspace;
-use crate::safe_folder::Folder;
+use crate::sandbox::safe_folder::Folder;
 
 /// Returns the sentences about the submission of a project, or of unit tests that list the instructor's files.
 pub(crate) fn describe(workspace: &Workspace) -> String {

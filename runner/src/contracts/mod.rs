@@ -6,14 +6,19 @@
 //! An unsupported step that could affect the score is refused, because skipping it would give a plausible, wrong grade.
 
 pub(crate) mod autolab;
+pub(crate) mod bundle;
 mod c;
 mod classroom;
+pub(crate) mod compiler_errors;
 pub(crate) mod doctests;
-pub(crate) mod formats;
+pub(crate) mod expected;
 mod gradescope;
 mod gradescope_results;
+pub(crate) mod history;
 pub(crate) mod ignored_edits;
+pub(crate) mod java;
 pub(crate) mod junit;
+pub(crate) mod needs;
 pub(crate) mod project;
 pub(crate) mod pytest;
 mod pytest_batch;
@@ -30,8 +35,9 @@ use lectern_bundle::protection::Judge;
 use lectern_session::{Error, Result};
 
 use crate::check::{Work, Workspace};
-use crate::safe_folder::Folder;
-use crate::{Outcome, StateDir};
+use crate::environment::state::StateDir;
+use crate::outcome::results::Outcome;
+use crate::sandbox::safe_folder::Folder;
 pub use classroom::workflow_refusals;
 
 pub use gradescope_results::{ResultsError, parse as parse_results};

@@ -15,8 +15,10 @@ use super::size::check_tests;
 use super::unit_tests::{self, DIRECTORY, Language};
 use super::{doctests, pytest_batch};
 use crate::check::Workspace;
-use crate::state::remove;
-use crate::{Bundle, MAX_TEST_OUTPUT, Outcome, Report, Status, Test, truncate_middle};
+use crate::contracts::bundle::Bundle;
+use crate::environment::state::remove;
+use crate::outcome::results::{Outcome, Report, Status, Test};
+use crate::sandbox::capture::{MAX_TEST_OUTPUT, truncate_middle};
 
 /// Signs that tests expect to be in the project's subfolder `tests`.
 pub const SUBFOLDER_SIGNS: [&str; 7] =

@@ -11,8 +11,9 @@ use lectern_session::Result;
 
 use super::unit_tests::DIRECTORY;
 use crate::check::{Step, Workspace, describe_failure};
-use crate::process::shell;
-use crate::{LimitReached, MAX_TEST_OUTPUT, truncate_middle};
+use crate::sandbox::capture::{MAX_TEST_OUTPUT, truncate_middle};
+use crate::sandbox::limits::LimitReached;
+use crate::sandbox::process::shell;
 
 /// What the driver prints between two files.
 const SEPARATOR: &str = "\0lectern: next file\0";

@@ -14,9 +14,12 @@ use lectern_session::{Error, Result};
 use super::classroom::shares;
 use super::read_text;
 use crate::check::Workspace;
-use crate::safe_folder::Folder;
-use crate::state::remove;
-use crate::{Outcome, Report, Status, Test, overlay, stack_trace, truncate_middle};
+use crate::environment::state::remove;
+use crate::outcome::results::{Outcome, Report, Status, Test};
+use crate::outcome::stack_trace;
+use crate::sandbox::capture::truncate_middle;
+use crate::sandbox::overlay;
+use crate::sandbox::safe_folder::Folder;
 
 /// The folder with the submission, in which the tests start.
 pub const DIRECTORY: &str = super::classroom::WORKSPACE;

@@ -167,7 +167,7 @@ mod tests {
                 visibility: Visibility::Hidden,
                 ..Report::from_tests(tests)
             };
-            let check = crate::display::to_student(&lectern_runner::Outcome::Checked(report), false);
+            let check = crate::cli::display::to_student(&lectern_runner::Outcome::Checked(report), false);
             let report = check.report.unwrap();
             assert_eq!((report.score, &*report.output, check.hidden_tests), (shown, "", 1));
         }

@@ -10,12 +10,13 @@ use lectern_bundle::discovery::CLibrary;
 use lectern_bundle::test_files::{C_LIBRARIES, file_name};
 use lectern_session::{Error, Result};
 
-use super::formats::without_escapes;
 use super::unit_tests::{Case, DIRECTORY, Results};
 use crate::check::{Step, Workspace, describe_failure};
-use crate::process::ProgramResult;
-use crate::safe_folder::Folder;
-use crate::{Limits, Outcome};
+use crate::outcome::formats::without_escapes;
+use crate::outcome::results::Outcome;
+use crate::sandbox::limits::Limits;
+use crate::sandbox::process::ProgramResult;
+use crate::sandbox::safe_folder::Folder;
 
 /// The CPU time of one test, unless the instructor set a limit.
 const TEST_TIME: Duration = Duration::from_secs(10);

@@ -17,10 +17,10 @@ use serde_json::Value;
 use super::expression::Context;
 use super::run::{Invocation, JobRun, variables};
 use crate::check::{describe_failure, has_crashed};
-use crate::contracts::formats::without_trailing_spaces;
 use crate::contracts::{Parsed, reports};
-use crate::process::ProgramResult;
-use crate::{Status, Test, parse_points};
+use crate::outcome::formats::without_trailing_spaces;
+use crate::outcome::results::{Status, Test, parse_points};
+use crate::sandbox::process::ProgramResult;
 
 /// The path of pytest's report, relative to `/autograder`.
 const REPORT: &str = "results/pytest.xml";

@@ -17,8 +17,9 @@ use lectern_session::{Error, Result};
 
 use super::read_text;
 use crate::check::Workspace;
-use crate::safe_folder::Folder;
-use crate::{MAX_WALL_TIME, Outcome, Report};
+use crate::outcome::results::{Outcome, Report};
+use crate::sandbox::limits::MAX_WALL_TIME;
+use crate::sandbox::safe_folder::Folder;
 use grader::Grader;
 pub(super) use grader::shares;
 use run::{Invocation, JobRun};
@@ -46,7 +47,7 @@ pub struct Tests {
     workflow: Workflow,
     /// True if the bundle is a whole repository. The repository's starter code must not overwrite the student's files.
     is_repository: bool,
-    /// True if the tests must be scored as in release 0.2. See [`crate::Bundle::read_legacy`].
+    /// True if the tests must be scored as in release 0.2. See [`crate::contracts::bundle::Bundle::read_legacy`].
     is_legacy: bool,
 }
 

@@ -10,8 +10,10 @@ use super::expression::{CONSTANTS, Context};
 use super::grader::Grader;
 use super::workflow::{Action, Job, JobStep};
 use crate::check::{Step, Workspace, describe_failure};
-use crate::process::{ProgramResult, shell};
-use crate::{LimitReached, MAX_TEST_OUTPUT, Status, Test, truncate_middle};
+use crate::outcome::results::{Status, Test};
+use crate::sandbox::capture::{MAX_TEST_OUTPUT, truncate_middle};
+use crate::sandbox::limits::LimitReached;
+use crate::sandbox::process::{ProgramResult, shell};
 
 /// A script that starts a command. `$0` is prepended to `PATH`, `$1` is the working folder, and the other arguments are
 /// passed to `env`.

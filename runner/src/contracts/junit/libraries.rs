@@ -5,12 +5,13 @@ use std::path::Path;
 use lectern_session::{Error, Result};
 
 use crate::check::{Step, Workspace, describe_failure};
-use crate::contracts::formats::without_escapes;
+use crate::contracts::bundle::Bundle;
 use crate::contracts::unit_tests::DIRECTORY;
-use crate::network::hide_passwords;
-use crate::process::shell;
-use crate::safe_folder::Folder;
-use crate::{Bundle, truncate_middle};
+use crate::environment::network::hide_passwords;
+use crate::outcome::formats::without_escapes;
+use crate::sandbox::capture::truncate_middle;
+use crate::sandbox::process::shell;
+use crate::sandbox::safe_folder::Folder;
 
 /// The command that an administrator is asked to approve.
 pub const DOWNLOAD: &str = "mvn dependency:build-classpath";

@@ -14,8 +14,10 @@ use serde::Deserialize;
 
 use super::unit_tests::{Case, DIRECTORY, Results};
 use crate::check::{Step, Workspace, describe_failure};
-use crate::process::{ProgramResult, shell};
-use crate::{MAX_TEST_OUTPUT, Outcome, java, truncate_middle};
+use crate::contracts::java;
+use crate::outcome::results::Outcome;
+use crate::sandbox::capture::{MAX_TEST_OUTPUT, truncate_middle};
+use crate::sandbox::process::{ProgramResult, shell};
 
 const MAX_REPORT_BYTES: u64 = 16 << 20;
 

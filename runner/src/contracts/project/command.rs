@@ -10,11 +10,11 @@ use lectern_session::{Error, Result};
 use ulid::Ulid;
 
 use crate::check::{Step, Workspace, describe_failure};
-use crate::contracts::formats::without_escapes;
 use crate::contracts::reports::{Damage, Format, Reading, Run, other_words, prove, unittest};
 use crate::contracts::unit_tests::DIRECTORY;
-use crate::safe_folder::Folder;
-use crate::{LimitReached, Limits};
+use crate::outcome::formats::without_escapes;
+use crate::sandbox::limits::{LimitReached, Limits};
+use crate::sandbox::safe_folder::Folder;
 
 /// Where Go's and Rust's own installers put their programs.
 pub(crate) const SEARCH_PATH: &str = "PATH=$PATH:/usr/local/go/bin:/usr/local/cargo/bin:/root/.cargo/bin";

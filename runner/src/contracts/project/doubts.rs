@@ -10,8 +10,8 @@ use super::reruns;
 use crate::contracts::c::reports_failure;
 use crate::contracts::read_text;
 use crate::contracts::reports::{Damage, Format, Reading};
-use crate::safe_folder::Folder;
-use crate::{Status, Test};
+use crate::outcome::results::{Status, Test};
+use crate::sandbox::safe_folder::Folder;
 
 /// Marks the `reading` as damaged if its score would be a guess.
 pub(super) fn weigh(commands: Commands, ended: &Ended, reading: &mut Reading, expected: &ExpectedTests) {

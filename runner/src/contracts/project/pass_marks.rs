@@ -7,10 +7,10 @@ use lectern_bundle::expected_tests::ExpectedTests;
 use lectern_bundle::project::Project;
 use lectern_text::languages::is_code;
 
-use crate::Bundle;
+use crate::contracts::bundle::Bundle;
 use crate::contracts::read_text;
 use crate::contracts::reports::{other_words, split_pass_word};
-use crate::safe_folder::Folder;
+use crate::sandbox::safe_folder::Folder;
 
 /// A shorter line could be in the tests' code by chance.
 const MIN_LINE_BYTES: usize = 4;

@@ -12,11 +12,12 @@ use lectern_session::{Error, Result};
 use rustix::fs::FileType;
 
 use crate::check::Workspace;
+use crate::contracts::bundle::Bundle;
 use crate::contracts::read_text;
 use crate::contracts::unit_tests::{Language, move_sources};
-use crate::safe_folder::Folder;
-use crate::state::remove;
-use crate::{Bundle, overlay};
+use crate::environment::state::remove;
+use crate::sandbox::overlay;
+use crate::sandbox::safe_folder::Folder;
 
 /// How much older than the instructor's files the submitted ones are made. So make rebuilds whatever depends on a test.
 const SUBMITTED_AGE: Duration = Duration::from_secs(10);

@@ -8,9 +8,10 @@ use lectern_session::Result;
 
 use super::command::{Commands, Ended};
 use super::placement::has_compiled_files;
-use crate::compiler_errors::{build_errors, shows_failed_build};
+use crate::contracts::compiler_errors::{build_errors, shows_failed_build};
 use crate::contracts::reports::{Format, Reading};
-use crate::{Limits, Status, Test};
+use crate::outcome::results::{Status, Test};
+use crate::sandbox::limits::Limits;
 
 /// The CPU time of a test that runs by itself.
 const TEST_TIME: Duration = Duration::from_secs(10);

@@ -7,7 +7,7 @@ use fancy_regex::Regex;
 
 use super::reading::{Format, Reading};
 use super::{POINT, lines, status};
-use crate::{Status, Test};
+use crate::outcome::results::{Status, Test};
 
 static RESULT: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r"^ *\d+/\d+ +Test +#(?<number>\d+): (?<name>.+?) \.*(?:   |\*\*\*)(?<verdict>[A-Z].*?) +[\d.]+ sec$")

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use super::reading::{Format, Reading};
 use super::{POINT, status};
-use crate::Test;
+use crate::outcome::results::Test;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -6,7 +6,7 @@ use quick_xml::{Reader, XmlVersion};
 
 use super::{Counting, POINT, clip};
 use crate::contracts::size::check_tests;
-use crate::{Status, Test};
+use crate::outcome::results::{Status, Test};
 
 /// The number of a message's lines that are looked for in its details.
 const MAX_COMPARED_LINES: usize = 20;

@@ -7,7 +7,7 @@ use fancy_regex::Regex;
 
 use super::reading::{Format, Reading};
 use super::{POINT, noise, status};
-use crate::Test;
+use crate::outcome::results::Test;
 
 /// Only the end of a longer line is searched for a result.
 const MAX_LINE_BYTES: usize = 2_000;

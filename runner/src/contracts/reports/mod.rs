@@ -21,9 +21,10 @@ mod verdicts;
 use serde_json::Value;
 
 use super::size::check_tests;
-use crate::expected::TestList;
-use crate::safe_folder::Folder;
-use crate::{Bundle, Origin, Report, Status, Test};
+use crate::contracts::bundle::Bundle;
+use crate::contracts::expected::TestList;
+use crate::outcome::results::{Origin, Report, Status, Test};
+use crate::sandbox::safe_folder::Folder;
 pub use junit::{junit, junit_with};
 pub(crate) use noise::split_pass_word;
 pub use reading::{Damage, Format, Reading, Run};

@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::verdicts::is_summary;
-use crate::Status;
 use crate::contracts::c::reports_failure;
+use crate::outcome::results::Status;
 
 /// The names of the expected tests, each with the number of tests that have it.
 pub(super) type Names<'a> = BTreeMap<&'a str, usize>;

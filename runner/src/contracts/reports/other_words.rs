@@ -8,7 +8,7 @@ use super::noise::{self, Names};
 use super::reading::{Damage, Format, Reading};
 use super::verdicts::is_summary;
 use super::{POINT, status};
-use crate::Test;
+use crate::outcome::results::Test;
 
 const WORDS: [&str; 6] = ["correct", "pass", "passes", "success", "successful", "succeeded"];
 const SEPARATORS: [char; 9] = [' ', '\t', ',', '.', ':', '-', '[', ']', '!'];

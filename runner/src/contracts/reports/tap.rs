@@ -2,7 +2,7 @@
 
 use super::{Counting, POINT, clip, status};
 use crate::contracts::size::check_tests;
-use crate::{Status, Test};
+use crate::outcome::results::{Status, Test};
 
 /// A line that is indented further is no subtest.
 const MAX_INDENT: usize = 32;

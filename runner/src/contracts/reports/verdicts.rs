@@ -7,7 +7,7 @@ use fancy_regex::{Captures, Regex};
 use super::noise::{self, Finding, Names};
 use super::reading::{Damage, Format, Reading};
 use super::{POINT, other_words, status};
-use crate::Test;
+use crate::outcome::results::Test;
 
 const MAX_LINE_BYTES: usize = 500;
 const VERDICT: &str = r"(?:(?<passed>(?i:passed)|PASS|OK|ok|[✓✔])|(?i:failed)|FAIL|[✗✘✕])";

@@ -7,7 +7,7 @@ use lectern_bundle::expected_tests::ExpectedTests;
 use super::noise::{self, Names};
 use super::{Counting, POINT, ctest, jest, junit, lines, status, tap, verdicts};
 use crate::contracts::c::reports_failure;
-use crate::{Status, Test};
+use crate::outcome::results::{Status, Test};
 
 /// The number of failed files whose reason is looked for in a TAP report.
 const MAX_EXPLAINED_FILES: usize = 20;

@@ -1,0 +1,74 @@
+//! Runs the tests on unsolved work, and tells the instructor what that shows.
+//!
+//! Passing a solution doesn't show that tests can fail, and neither does work that doesn't build.
+
+use lectern_grading::points;
+use lectern_session::Result;
+use lectern_text as text;
+
+use crate::authoring::{editable_tests, own_score, silent_steps};
+use crate::check::tools::is_full;
+use crate::check::{Runner, Work};
+use crate::contracts::bundle::Bundle;
+use crate::contracts::expected::{NEEDS_NO_WORK, lacks_result};
+use crate::outcome::results::{Outcome, Report};
+use crate::preparation::Environment;
+use crate::sandbox::limits::Limits;
+
+const NO_FAILURE_SEEN: &str = "Warning: no test was seen to fail, because the unsolved code doesn't build or finish. \
+                               Wrong work may get full points. To check, set the tests again with starter code \
+                               (--starter) that builds, but is wrong.";
+const STOPS_EARLY: &str = "Warning: some tests had no result with the starter code. If the command stops at a failure, \
+                           students lose the points of all tests after it.";
+
+/// The outcome of an empty submission. The bundle's own files stand in for those that it lacks.
+#[derive(Debug)]
+pub struct Unsolved(Outcome);
+
+impl Runner {
+    /// Runs the tests on an empty submission.
+    pub fn try_unsolved(&self, bundle: &Bundle, environment: &Environment, limits: &Limits) -> Result<Unsolved> {
+        let empty = self.state().create_scratch()?;
+        self.check(bundle, environment, &Work::of(empty.path()), limits).map(Unsolved)
+    }
+}
+
+impl Unsolved {
+    /// Returns the problem of tests that give an empty submission full points.
+    pub fn problem(&self) -> Option<String> {
+        is_full(&self.0, 0).then(|| NEEDS_NO_WORK.into())
+    }
+
+    /// Says what students get without any work.
+    pub fn score_note(&self) -> Option<String> {
+        let report = report(&self.0)?;
+        let total = text::with_points(report.max_score);
+        Some(format!("Unchanged starter code gets {} of {total}.", points::format(report.score)))
+    }
+
+    /// Warns if a project's tests may misgrade wrong work. `starter` is the outcome of separate starter code.
+    pub fn warnings(&self, bundle: &Bundle, solution: &Outcome, starter: Option<&Outcome>) -> Vec<String> {
+        let all = [
+            self.failure_warning(bundle, starter),
+            editable_tests::warning(bundle),
+            silent_steps::warning(bundle),
+            report(solution).and_then(|solution| own_score::warning(bundle, solution)),
+        ];
+        all.into_iter().flatten().collect()
+    }
+
+    fn failure_warning(&self, bundle: &Bundle, starter: Option<&Outcome>) -> Option<String> {
+        let project = bundle.contract.project()?;
+        let mut reports = starter.into_iter().chain([&self.0]).filter_map(report);
+        let Some(failing) = reports.find(|report| report.fails_after_build) else {
+            return Some(NO_FAILURE_SEEN.into());
+        };
+
+        let lacks_results = failing.tests.len() > 1 && failing.tests.iter().any(|test| lacks_result(&test.output));
+        (lacks_results && project.scripts.single.is_empty()).then(|| STOPS_EARLY.into())
+    }
+}
+
+fn report(outcome: &Outcome) -> Option<&Report> {
+    if let Outcome::Checked(report) = outcome { Some(report) } else { None }
+}

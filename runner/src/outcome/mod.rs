@@ -1,0 +1,9 @@
+//! What a check returns, whatever the format of its tests: scores, shortened output, hints and visibility.
+//!
+//! Start reading at `Outcome` in [`results`].
+
+pub(crate) mod formats;
+pub(crate) mod hints;
+pub(crate) mod results;
+pub(crate) mod stack_trace;
+pub(crate) mod visibility;

@@ -1,0 +1,62 @@
+//! Hides tests from students. Bundles of every format name them in `visibility.toml`.
+
+use lectern_features::checks::visibility;
+use lectern_grading::test_names;
+use lectern_session::Result;
+
+use crate::contracts::unit_tests::BUILD_TEST;
+use crate::outcome::results::{Report, Visibility};
+
+/// When students see the tests that match each pattern.
+#[derive(Debug, Default)]
+pub(crate) struct HiddenTests(Vec<(String, Visibility)>);
+
+impl HiddenTests {
+    pub(crate) fn parse(text: &str) -> Result<Self> {
+        visibility::parse(text).map(Self)
+    }
+
+    pub(crate) fn patterns(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(|(pattern, _)| pattern.as_str())
+    }
+
+    /// Hides tests, but never shows one that its script hides. A test's own name wins, then the longest pattern.
+    pub(crate) fn apply(&self, report: &mut Report) {
+        for test in report.tests.iter_mut().filter(|test| test.visibility == Visibility::Visible) {
+            // Students must learn that their work doesn't compile, even if `*` hides everything else.
+            let is_build = test.name == BUILD_TEST && test.max_score == 0;
+            let is_own_name = |pattern: &str| !pattern.contains('*') && test_names::matches(pattern, &test.name);
+            let rules = self.0.iter().filter(|(it, _)| is_own_name(it) || (!is_build && test.matches(it)));
+            let Some(&(_, visibility)) = rules.max_by_key(|(it, _)| (is_own_name(it), it.len())) else { continue };
+
+            test.visibility = visibility;
+            if visibility != Visibility::Visible {
+                report.log_visibility = None;
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::outcome::results::{Status, Test};
+
+    #[test]
+    fn most_specific_pattern_decides() {
+        let rules = HiddenTests::parse("'*' = 'hidden'\n'test_more.py' = 'after_due_date'\nb = 'visible'").unwrap();
+        let test = |name: &str, file: &str| Test::new(name, 0, Status::Failed, "").with_tag(file);
+        let tests = vec![test(BUILD_TEST, ""), test("a", "test_more.py"), test("b[1]", "test_more.py"), test("c", "")];
+        let mut report = Report { log_visibility: Some(Visibility::Visible), ..Report::from_tests(tests) };
+        rules.apply(&mut report);
+
+        let found: Vec<_> = report.tests.iter().map(|test| test.visibility.name()).collect();
+        assert_eq!(found, ["visible", "after_due_date", "visible", "hidden"]);
+        assert_eq!(report.log_visibility, None);
+    }
+
+    #[test]
+    fn refuses_unknown_visibility() {
+        assert!(HiddenTests::parse("a = 'later'").unwrap_err().to_string().contains("after_published"));
+    }
+}

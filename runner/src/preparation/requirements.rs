@@ -1,0 +1,79 @@
+//! Installs the `requirements.txt` of tests in Python, if they fail without it.
+//!
+//! Release 0.5 ignored that file, and many courses list packages in it that their tests don't need.
+
+use std::path::Path;
+
+use lectern_bundle::REQUIREMENTS_FILE;
+use lectern_bundle::test_files::file_name;
+use lectern_session::{Error, Result};
+
+use crate::check::tools::missing_modules;
+use crate::check::{Runner, Work};
+use crate::contracts::bundle::Bundle;
+use crate::contracts::needs::PYTHON_PACKAGES;
+use crate::contracts::read_text;
+use crate::environment::state::StateDir;
+use crate::environment::system::System;
+use crate::sandbox::limits::Limits;
+use crate::sandbox::safe_folder::Folder;
+
+/// The command that installs the packages.
+pub const INSTALL_REQUIREMENTS: &str = "cd /autograder/source && python3 -m pip install --requirement requirements.txt";
+
+/// A folder with the instructor's own code.
+#[derive(Clone, Copy, Debug)]
+pub enum Sample<'a> {
+    /// It has every module that students write.
+    Solution(&'a Path),
+    /// It may lack those modules.
+    Starter(&'a Path),
+}
+
+impl Runner {
+    /// Runs the tests on `sample` or on no files, and returns true if they miss a package that `requirements.txt` may
+    /// name.
+    pub fn lacks_requirements(&self, bundle: &Bundle, system: &System, sample: Option<Sample>) -> Result<bool> {
+        if !bundle.may_need_requirements {
+            return Ok(false);
+        }
+        let empty = self.state().create_scratch()?;
+        let folder = sample.map_or(empty.path(), |(Sample::Solution(folder) | Sample::Starter(folder))| folder);
+        let outcome = self.check(bundle, &self.environment(bundle, system)?, &Work::of(folder), &Limits::default())?;
+
+        let open = |path: &Path| Folder::open(path).map_err(|error| Error::io(path, error));
+        let listed = read_text(&open(bundle.folder())?, REQUIREMENTS_FILE)?.unwrap_or_default();
+        let listed = listed.to_lowercase().replace('-', "_");
+        let submitted = open(folder)?.file_paths().unwrap_or_default();
+        let paths = || bundle.files.paths().chain(submitted.iter().map(String::as_str));
+
+        Ok(missing_modules(&outcome).iter().any(|module| {
+            let is_own = |path: &str| {
+                file_name(path).strip_suffix(".py") == Some(module) || path.split('/').any(|part| part == module)
+            };
+            // Without the solution, any other module may be the one that students write.
+            let is_listed =
+                listed.split(|it: char| !it.is_alphanumeric() && it != '_').any(|it| it == module.to_lowercase());
+            let is_package =
+                matches!(sample, Some(Sample::Solution(_))) || is_listed || PYTHON_PACKAGES.contains(&module.as_str());
+            is_package && !paths().any(is_own)
+        }))
+    }
+}
+
+impl Bundle {
+    /// Makes the installation a part of the bundle's `setup.sh`, so that it needs the same approval.
+    pub fn install_requirements(&mut self, state: &StateDir) -> Result<()> {
+        let script = match &self.setup {
+            Some(own) => format!("({INSTALL_REQUIREMENTS}) || exit\n{own}"),
+            None => INSTALL_REQUIREMENTS.to_owned(),
+        };
+        state.write(&self.folder().join("setup.sh"), script.as_bytes(), true)?;
+
+        self.setup = Some(script);
+        self.digest = blake3::hash(format!("{} {REQUIREMENTS_FILE}", self.digest).as_bytes()).to_hex().to_string();
+        self.may_need_requirements = false;
+        self.plan.requirements = true;
+        Ok(())
+    }
+}
