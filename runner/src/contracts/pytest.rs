@@ -17,8 +17,8 @@ use super::{doctests, pytest_batch};
 use crate::check::Workspace;
 use crate::contracts::bundle::Bundle;
 use crate::environment::state::remove;
-use crate::outcome::results::{Outcome, Report, Status, Test};
-use crate::sandbox::capture::{MAX_TEST_OUTPUT, truncate_middle};
+use crate::outcome::results::{MAX_TEST_OUTPUT, Outcome, Report, Status, Test};
+use crate::sandbox::capture::truncate_middle;
 
 /// Signs that tests expect to be in the project's subfolder `tests`.
 pub const SUBFOLDER_SIGNS: [&str; 7] =

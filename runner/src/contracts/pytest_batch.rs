@@ -11,7 +11,8 @@ use lectern_session::Result;
 
 use super::unit_tests::DIRECTORY;
 use crate::check::{Step, Workspace, describe_failure};
-use crate::sandbox::capture::{MAX_TEST_OUTPUT, truncate_middle};
+use crate::outcome::results::MAX_TEST_OUTPUT;
+use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::LimitReached;
 use crate::sandbox::process::shell;
 

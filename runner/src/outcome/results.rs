@@ -6,9 +6,11 @@ use lectern_grading::{points as decimal, test_names};
 use serde_json::{Map, Value, json};
 
 use crate::outcome::formats::without_escapes;
-use crate::sandbox::capture::{Captured, MAX_RUN_OUTPUT, MAX_TEST_OUTPUT, truncate_middle};
+use crate::sandbox::capture::{Captured, MAX_RUN_OUTPUT, truncate_middle};
 use crate::sandbox::limits::LimitReached;
 
+/// The maximum output kept for one test, in bytes.
+pub const MAX_TEST_OUTPUT: usize = 64 << 10;
 /// The outcome of a check.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Outcome {

@@ -4,8 +4,6 @@
 use std::collections::VecDeque;
 use std::io::{self, Read};
 
-/// The maximum output kept for one test, in bytes.
-pub const MAX_TEST_OUTPUT: usize = 64 << 10;
 /// The maximum output kept for one run, in bytes.
 pub const MAX_RUN_OUTPUT: usize = 1 << 20;
 

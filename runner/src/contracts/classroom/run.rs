@@ -10,8 +10,8 @@ use super::expression::{CONSTANTS, Context};
 use super::grader::Grader;
 use super::workflow::{Action, Job, JobStep};
 use crate::check::{Step, Workspace, describe_failure};
-use crate::outcome::results::{Status, Test};
-use crate::sandbox::capture::{MAX_TEST_OUTPUT, truncate_middle};
+use crate::outcome::results::{MAX_TEST_OUTPUT, Status, Test};
+use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::LimitReached;
 use crate::sandbox::process::{ProgramResult, shell};
 

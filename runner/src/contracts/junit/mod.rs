@@ -15,8 +15,8 @@ use serde::Deserialize;
 use super::unit_tests::{Case, DIRECTORY, Results};
 use crate::check::{Step, Workspace, describe_failure};
 use crate::contracts::java;
-use crate::outcome::results::Outcome;
-use crate::sandbox::capture::{MAX_TEST_OUTPUT, truncate_middle};
+use crate::outcome::results::{MAX_TEST_OUTPUT, Outcome};
+use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::process::{ProgramResult, shell};
 
 const MAX_REPORT_BYTES: u64 = 16 << 20;
