@@ -15,7 +15,7 @@ use super::classroom::shares;
 use super::read_text;
 use crate::check::Workspace;
 use crate::environment::state::remove;
-use crate::outcome::results::{Outcome, Report, Status, Test};
+use crate::outcome::results::{BUILD_TEST, Outcome, Report, Status, Test};
 use crate::outcome::stack_trace;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::overlay;
@@ -23,8 +23,6 @@ use crate::sandbox::safe_folder::Folder;
 
 /// The folder with the submission, in which the tests start.
 pub const DIRECTORY: &str = super::classroom::WORKSPACE;
-/// The name of the test that compiles the submission. It has no points.
-pub const BUILD_TEST: &str = "compiles";
 /// A test with more cases than this gets one result for all of them.
 const MAX_CASES: usize = 100;
 const MAX_MESSAGE_BYTES: usize = 4_000;

@@ -9,6 +9,8 @@ use crate::outcome::formats::without_escapes;
 use crate::sandbox::capture::{Captured, MAX_RUN_OUTPUT, truncate_middle};
 use crate::sandbox::limits::LimitReached;
 
+/// The name of the test that compiles the submission. It has no points.
+pub const BUILD_TEST: &str = "compiles";
 /// The maximum output kept for one test, in bytes.
 pub const MAX_TEST_OUTPUT: usize = 64 << 10;
 /// The outcome of a check.

@@ -4,8 +4,7 @@ use lectern_features::checks::visibility;
 use lectern_grading::test_names;
 use lectern_session::Result;
 
-use crate::contracts::unit_tests::BUILD_TEST;
-use crate::outcome::results::{Report, Visibility};
+use crate::outcome::results::{BUILD_TEST, Report, Visibility};
 
 /// When students see the tests that match each pattern.
 #[derive(Debug, Default)]
