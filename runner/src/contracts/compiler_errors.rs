@@ -9,9 +9,9 @@ use std::sync::LazyLock;
 use fancy_regex::Regex;
 use lectern_bundle::test_files::{Layout, file_name};
 
-use crate::check::tools;
 use crate::contracts::MAX_TEXT_BYTES;
 use crate::contracts::bundle::Bundle;
+use crate::outcome::failures::is_missing_something;
 use crate::outcome::formats::without_escapes;
 use crate::outcome::results::Outcome;
 use crate::sandbox::safe_folder::Folder;
@@ -76,7 +76,7 @@ struct CompilerError<'a> {
 /// Returns the errors of a failed run that concern the files in the folder `submission`. It is empty if there are none.
 pub fn compiler_errors(outcome: &Outcome, bundle: &Bundle, submission: &Path) -> String {
     let output = match outcome {
-        Outcome::Failed { reason, output } if !tools::is_missing_something(reason) => output,
+        Outcome::Failed { reason, output } if !is_missing_something(reason) => output,
         _ => return String::new(),
     };
 

@@ -2,6 +2,7 @@
 //!
 //! Start reading at `Outcome` in [`results`].
 
+pub(crate) mod failures;
 pub(crate) mod formats;
 pub(crate) mod hints;
 pub(crate) mod results;

@@ -5,11 +5,12 @@ use std::path::Path;
 use lectern_grading::points;
 use lectern_session::Result;
 
-use super::{DOWNLOAD_FAILED, Tools, is_full, is_missing_something};
+use super::{Tools, is_full};
 use crate::authoring::unsolved::Unsolved;
 use crate::check::{Runner, Work};
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;
+use crate::outcome::failures::{DOWNLOAD_FAILED, is_missing_something};
 use crate::outcome::results::{Origin, Outcome, Report};
 use crate::preparation::Environment;
 use crate::sandbox::capture::truncate_middle;

@@ -28,6 +28,7 @@ use lectern_session::{Error, Result};
 
 use crate::check::{Runner, Step, Work, Workspace};
 use crate::contracts::bundle::Bundle;
+use crate::outcome::failures::{DOWNLOAD_FAILED, MISSING};
 use crate::outcome::results::{Outcome, Status};
 use crate::preparation::Environment;
 use crate::sandbox::limits::Limits;
@@ -45,10 +46,6 @@ const MAX_LIST_BYTES: u64 = 1 << 20;
 /// The name prefix of marker files in `/tmp`. The stand-in script for a missing program creates one when it is started.
 const STARTED: &str = ".lectern-missing-";
 
-/// The prefix of the failure message for a missing program.
-const MISSING: &str = "The runner has no";
-/// The prefix of the failure message for a failed download.
-const DOWNLOAD_FAILED: &str = "A download failed";
 /// The note added to a report if a network error came from the student's own code. The result still counts in that
 /// case.
 const OWN_NETWORK_ERROR: &str = "A network error appears only when the submitted code runs. Programs have no network.";
@@ -242,11 +239,6 @@ echo '{name}: command not found' >&2
 exit 127
 "#
     )
-}
-
-/// Returns true if a checker failed because of a missing tool or a failed download.
-pub(crate) fn is_missing_something(reason: &str) -> bool {
-    reason.starts_with(MISSING) || reason.starts_with(DOWNLOAD_FAILED)
 }
 
 /// Returns true if every test passed, and the score is at least `total`.

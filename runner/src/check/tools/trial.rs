@@ -8,6 +8,7 @@ use fancy_regex::Regex;
 
 use super::Problem;
 use crate::contracts::needs::{Needs, PYTHON_PACKAGES};
+use crate::outcome::failures::MISSING;
 use crate::outcome::results::Outcome;
 use crate::sandbox::capture::truncate_middle;
 
@@ -121,7 +122,7 @@ pub fn missed_download(outcome: &Outcome) -> Option<String> {
 /// Returns the Python modules that a run, or the lookup before it, didn't find.
 pub fn missing_modules(outcome: &Outcome) -> BTreeSet<String> {
     let imports = lines(outcome).filter_map(|line| Some(MISSING_MODULE.captures(line).ok()??[1].to_owned()));
-    let reason = if let Outcome::Failed { reason, .. } = outcome { reason.strip_prefix(super::MISSING) } else { None };
+    let reason = if let Outcome::Failed { reason, .. } = outcome { reason.strip_prefix(MISSING) } else { None };
     imports.chain(reason.and_then(|rest| rest.split('`').nth(1)).map(str::to_owned)).collect()
 }
 
