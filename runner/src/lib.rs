@@ -29,9 +29,9 @@ mod outcome;
 mod preparation;
 pub mod sandbox;
 
+pub use authoring::findings::Findings;
 pub use authoring::generate::{Example, Expected, Invocation, Recipe, TESTS_FILE};
 pub use authoring::unsolved::Unsolved;
-pub use check::tools::Findings;
 pub use check::{Runner, Work};
 pub use contracts::bundle::{Bundle, unpack};
 pub use contracts::compiler_errors::compiler_errors;

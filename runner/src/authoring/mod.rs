@@ -1,9 +1,10 @@
 //! Helps an instructor make tests and practice questions, and finds tests that would grade wrongly.
 //!
-//! Start reading at [`unsolved`], which runs new tests on work that should fail. [`generate`] makes tests from a solution,
-//! and questions from the examples in a course's notes.
+//! Start reading at [`findings`], which tries new tests before students get them. [`generate`] makes tests from a
+//! solution, and questions from the examples in a course's notes.
 
 mod editable_tests;
+pub(crate) mod findings;
 pub(crate) mod generate;
 mod own_score;
 mod silent_steps;

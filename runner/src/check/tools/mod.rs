@@ -15,7 +15,6 @@
 //!
 //! A result with full points is always kept, since any missing tool did no harm.
 
-mod findings;
 mod replay;
 mod trial;
 
@@ -33,7 +32,6 @@ use crate::outcome::results::{Outcome, Status};
 use crate::preparation::Environment;
 use crate::sandbox::limits::Limits;
 use crate::sandbox::process;
-pub use findings::Findings;
 pub(crate) use trial::{missed_download, missing_modules};
 
 /// The maximum duration of a trial run (a run of the tests on empty files). A runner's lease on a check must last long
@@ -104,7 +102,7 @@ pub(crate) struct Tools<'a> {
     bundle: &'a Bundle,
     environment: &'a Environment,
     /// The programs and modules that the checker uses but the environment lacks.
-    missing: BTreeSet<String>,
+    pub(crate) missing: BTreeSet<String>,
 }
 
 impl<'a> Tools<'a> {

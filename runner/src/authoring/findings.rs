@@ -5,8 +5,8 @@ use std::path::Path;
 use lectern_grading::points;
 use lectern_session::Result;
 
-use super::{Tools, is_full};
 use crate::authoring::unsolved::Unsolved;
+use crate::check::tools::{Tools, is_full};
 use crate::check::{Runner, Work};
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;
