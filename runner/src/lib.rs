@@ -32,12 +32,13 @@ pub mod sandbox;
 pub use authoring::findings::Findings;
 pub use authoring::generate::{Example, Expected, Invocation, Recipe, TESTS_FILE};
 pub use authoring::unsolved::Unsolved;
-pub use check::{Runner, Work};
+pub use check::Work;
 pub use contracts::bundle::{Bundle, unpack};
 pub use contracts::compiler_errors::compiler_errors;
 pub use contracts::history::History;
 pub use environment::image::{DEFAULT_IMAGE, Image, ImageRef, Images, Mirrors};
 pub use environment::machine::{Finding, MIN_BUBBLEWRAP_VERSION, Machine, check_requirements};
+pub use environment::runner::Runner;
 pub use environment::state::{ScratchDir, StateDir};
 pub use environment::system::System;
 pub use outcome::results::{

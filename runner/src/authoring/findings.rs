@@ -6,10 +6,11 @@ use lectern_grading::points;
 use lectern_session::Result;
 
 use crate::authoring::unsolved::Unsolved;
+use crate::check::Work;
 use crate::check::tools::{Tools, is_full};
-use crate::check::{Runner, Work};
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;
+use crate::environment::runner::Runner;
 use crate::outcome::failures::{DOWNLOAD_FAILED, is_missing_something};
 use crate::outcome::results::{Origin, Outcome, Report};
 use crate::preparation::Environment;

@@ -19,11 +19,9 @@ use crate::check::tools::Tools;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::history::{self, History, Unpacked};
 use crate::contracts::{Contract, ignored_edits, java};
-use crate::environment::helper::Helper;
-use crate::environment::machine::{Machine, try_sandbox};
 use crate::environment::root::{Layer, Root};
+use crate::environment::runner::Runner;
 use crate::environment::state::{ScratchDir, StateDir, remove};
-use crate::environment::system::System;
 use crate::outcome::results::{Outcome, Status};
 use crate::outcome::stack_trace;
 use crate::preparation::{Environment, OFFLINE_APT, SHARED_FOLDER};
@@ -46,19 +44,6 @@ const NO_HISTORY: &str = "These tests read the git history, but this attempt has
 const ONLY_ARCHIVE: &str = "This attempt is one archive, which Lectern doesn't unpack. Unless the task asks for one, \
                             submit the files or their folder.";
 const NO_LIBRARIES: &str = "The tests need their libraries, and downloading them needs an approval.";
-
-/// The minimum free disk space. A machine with less counts as faulty, because it can't store even one file of the
-/// maximum size.
-const MIN_FREE_BYTES: u64 = 100 << 20;
-
-/// Runs checks on this machine.
-#[derive(Debug)]
-pub struct Runner {
-    pub(crate) machine: Machine,
-    state: StateDir,
-    pub(crate) system: System,
-    check_helper: Option<Helper>,
-}
 
 /// A student's submission to check.
 #[derive(Clone, Debug)]
@@ -86,28 +71,6 @@ impl<'a> Work<'a> {
 }
 
 impl Runner {
-    /// Creates a runner that stores its environments in the `state` folder.
-    pub fn new(machine: Machine, state: &Path, system: System) -> Result<Self> {
-        let state = StateDir::open(state)?;
-        let check_helper = Helper::install(&state)?;
-        Ok(Self { machine, state, system, check_helper })
-    }
-
-    /// Returns the runner's state folder.
-    pub fn state(&self) -> &StateDir {
-        &self.state
-    }
-
-    /// Tests the machine by running a built-in program. No submission or checker can affect the result.
-    pub fn self_test(&self) -> Result<()> {
-        let runs = self.state.path("runs");
-        let disk = rustix::fs::statvfs(&runs).map_err(|error| Error::io(&runs, error.into()))?;
-        if disk.f_bavail.saturating_mul(disk.f_frsize) < MIN_FREE_BYTES {
-            return Err(Error::environment(format!("the disk has less than {} MiB free", MIN_FREE_BYTES >> 20)));
-        }
-        try_sandbox(&self.machine, &self.state, &self.system)
-    }
-
     /// Checks a submission. An error means that this runner couldn't run the check, and another runner may succeed.
     pub fn check(&self, bundle: &Bundle, environment: &Environment, work: &Work, limits: &Limits) -> Result<Outcome> {
         if bundle.lacks_libraries(environment) {

@@ -8,5 +8,6 @@ pub(crate) mod image;
 pub(crate) mod machine;
 pub(crate) mod network;
 pub(crate) mod root;
+pub(crate) mod runner;
 pub(crate) mod state;
 pub(crate) mod system;

@@ -10,10 +10,10 @@ use std::{fmt, fs};
 
 use lectern_session::{Error, Result};
 
-use crate::check::Runner;
 use crate::contracts::bundle::Bundle;
 use crate::environment::cache;
 use crate::environment::image::{DEFAULT_IMAGE, Image, ImageRef, Images};
+use crate::environment::runner::Runner;
 use crate::environment::state::StateDir;
 use crate::sandbox::process::UserMapping;
 

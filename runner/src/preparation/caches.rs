@@ -12,11 +12,12 @@ use lectern_session::{Error, Result};
 
 use super::{Environment, LAYERS};
 use crate::check::tools::missed_download;
-use crate::check::{Runner, Step, Work, Workspace, describe_failure};
+use crate::check::{Step, Work, Workspace, describe_failure};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::{Contract, junit};
 use crate::environment::network::hide_passwords;
 use crate::environment::root::Layer;
+use crate::environment::runner::Runner;
 use crate::sandbox::Mount;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;

@@ -22,9 +22,9 @@ use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
 use rustix::io::Errno;
 
 use super::Environment;
-use crate::check::Runner;
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;
+use crate::environment::runner::Runner;
 use crate::environment::state::remove;
 use crate::outcome::hints::HINTS_FILE;
 

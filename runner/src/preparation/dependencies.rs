@@ -9,10 +9,11 @@ use lectern_bundle::project::Project;
 use lectern_session::{Error, Result};
 
 use super::{Environment, LAYERS};
-use crate::check::{Runner, Work, Workspace};
+use crate::check::{Work, Workspace};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::project::Commands;
 use crate::environment::network::hide_passwords;
+use crate::environment::runner::Runner;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;
 

@@ -17,13 +17,13 @@ use std::sync::Arc;
 
 use lectern_session::{Error, Result};
 
-use crate::check::Runner;
 use crate::check::tools::Verified;
 use crate::contracts::bundle::{Bundle, folder_digest};
 use crate::contracts::{Contract, junit};
 use crate::environment::cache;
 use crate::environment::network::hide_passwords;
 use crate::environment::root::{Layer, Root};
+use crate::environment::runner::Runner;
 use crate::environment::state::StateDir;
 use crate::environment::system::System;
 use crate::sandbox::Mount;

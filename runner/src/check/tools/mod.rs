@@ -25,8 +25,9 @@ use std::time::Duration;
 
 use lectern_session::{Error, Result};
 
-use crate::check::{Runner, Step, Work, Workspace};
+use crate::check::{Step, Work, Workspace};
 use crate::contracts::bundle::Bundle;
+use crate::environment::runner::Runner;
 use crate::outcome::failures::{DOWNLOAD_FAILED, MISSING};
 use crate::outcome::results::{Outcome, Status};
 use crate::preparation::Environment;

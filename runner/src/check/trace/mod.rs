@@ -15,9 +15,10 @@ use lectern_session::Result;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::check::{Runner, Work, Workspace};
+use crate::check::{Work, Workspace};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::{Contract, doctests, project};
+use crate::environment::runner::Runner;
 use crate::outcome::results::{Outcome, Status, Test, Visibility};
 use crate::preparation::Environment;
 use crate::sandbox::limits::Limits;
