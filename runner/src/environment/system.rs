@@ -10,10 +10,8 @@ use std::{fmt, fs};
 
 use lectern_session::{Error, Result};
 
-use crate::contracts::bundle::Bundle;
 use crate::environment::cache;
-use crate::environment::image::{DEFAULT_IMAGE, Image, ImageRef, Images};
-use crate::environment::runner::Runner;
+use crate::environment::image::Image;
 use crate::environment::state::StateDir;
 use crate::sandbox::process::UserMapping;
 
@@ -62,30 +60,6 @@ pub(crate) struct SystemFolder {
     ///
     /// `None` if the folder contains mounts. The kernel then refuses an overlay, so the folder stays read-only.
     pub skeleton: Option<PathBuf>,
-}
-
-impl Runner {
-    /// Returns the system for a bundle. This may contact the registry that `image` names, which needs approval.
-    ///
-    /// The first of these is used: `image`, the runner's own system if it isn't the host, the image named after the
-    /// bundle's contract, the default image, and the host.
-    pub fn system_for(&self, bundle: &Bundle, image: Option<&ImageRef>) -> Result<System> {
-        let images = Images::new(self.state());
-        if let Some(image) = image {
-            return images.get(image).map(System::Image);
-        }
-        match &self.system {
-            System::Host => {}
-            System::Folder(folder) if folder == Path::new("/") => return Ok(System::Host),
-            chosen => return Ok(chosen.clone()),
-        }
-        for name in [bundle.contract.name(), DEFAULT_IMAGE] {
-            if let Some(image) = images.find(name)? {
-                return Ok(System::Image(image));
-            }
-        }
-        Ok(System::Host)
-    }
 }
 
 impl fmt::Display for System {

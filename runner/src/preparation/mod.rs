@@ -6,6 +6,7 @@
 //! project's [`dependencies`]. Building either
 //! layer uses the network, so it needs a person's approval. Corrected tests can reuse both ([`correction`]).
 
+mod base_system;
 mod caches;
 mod correction;
 mod dependencies;
