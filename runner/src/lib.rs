@@ -37,6 +37,7 @@ pub use contracts::bundle::{Bundle, unpack};
 pub use contracts::compiler_errors::compiler_errors;
 pub use contracts::history::History;
 pub use environment::image::{DEFAULT_IMAGE, Image, ImageRef, Images, Mirrors};
+pub use environment::layers::Environment;
 pub use environment::machine::{Finding, MIN_BUBBLEWRAP_VERSION, Machine, check_requirements};
 pub use environment::runner::Runner;
 pub use environment::state::{ScratchDir, StateDir};
@@ -44,8 +45,8 @@ pub use environment::system::System;
 pub use outcome::results::{
     MAX_TEST_OUTPUT, Origin, Outcome, Report, Status, Test, Visibility, describe_difference, parse_points,
 };
+pub use preparation::Correction;
 pub use preparation::requirements::{INSTALL_REQUIREMENTS, Sample};
-pub use preparation::{Correction, Environment};
 pub use sandbox::capture::{Captured, MAX_RUN_OUTPUT, truncate_middle};
 pub use sandbox::limits::{LimitReached, Limits, MAX_WALL_TIME};
 pub use sandbox::safe_folder;

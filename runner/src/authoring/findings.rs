@@ -10,10 +10,10 @@ use crate::check::Work;
 use crate::check::tools::{Tools, is_full};
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;
+use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::failures::{DOWNLOAD_FAILED, is_missing_something};
 use crate::outcome::results::{Origin, Outcome, Report};
-use crate::preparation::Environment;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;
 

@@ -11,9 +11,9 @@ use crate::check::Work;
 use crate::check::tools::is_full;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::expected::{NEEDS_NO_WORK, lacks_result};
+use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::results::{Outcome, Report};
-use crate::preparation::Environment;
 use crate::sandbox::limits::Limits;
 
 const NO_FAILURE_SEEN: &str = "Warning: no test was seen to fail, because the unsolved code doesn't build or finish. \

@@ -24,10 +24,10 @@ use zip::ZipArchive;
 use crate::contracts::expected::TestList;
 use crate::contracts::needs::Needs;
 use crate::contracts::{Contract, java, pytest, read_text};
+use crate::environment::layers::Environment;
 use crate::environment::state::{ScratchDir, StateDir, remove};
 use crate::outcome::hints::{HINTS_FILE, Hints};
 use crate::outcome::visibility::HiddenTests;
-use crate::preparation::Environment;
 use crate::sandbox::limits::MAX_DEPTH;
 use crate::sandbox::safe_folder::Folder;
 

@@ -16,9 +16,9 @@ use crate::check::Work;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::compiler_errors::{build_errors, compiler_errors, lines_about, shows_failed_build};
 use crate::contracts::project::pass_marks;
+use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::results::{BUILD_TEST, Origin, Outcome, Report, Status, Test};
-use crate::preparation::Environment;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;
 

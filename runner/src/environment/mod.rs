@@ -1,10 +1,11 @@
 //! What tests run in: this machine, its state folder, its images, and the root file system of a run.
 //!
-//! Start reading at [`root`], which stacks a run's layers on a [`system`]. `preparation` builds those layers.
+//! Start reading at [`layers`], which `preparation` builds. [`root`] stacks them on a [`system`] for each run.
 
 pub(crate) mod cache;
 pub(crate) mod helper;
 pub(crate) mod image;
+pub(crate) mod layers;
 pub(crate) mod machine;
 pub(crate) mod network;
 pub(crate) mod root;

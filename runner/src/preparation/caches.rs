@@ -10,11 +10,11 @@ use std::time::Duration;
 
 use lectern_session::{Error, Result};
 
-use super::{Environment, LAYERS};
 use crate::check::tools::missed_download;
 use crate::check::{Step, Work, Workspace, describe_failure};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::{Contract, junit};
+use crate::environment::layers::{Environment, LAYERS, SHARED_FOLDER};
 use crate::environment::network::hide_passwords;
 use crate::environment::root::Layer;
 use crate::environment::runner::Runner;
@@ -23,19 +23,6 @@ use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;
 use crate::sandbox::process::{Program, shell};
 
-/// The folder in the sandbox that receives the tar archives of downloaded packages.
-pub(crate) const SHARED_FOLDER: &str = "/run/lectern/downloads";
-/// Stands in for `apt` and `apt-get` in a run without network access.
-pub(crate) const OFFLINE_APT: &str = include_str!("../environment/apt.sh");
-/// The variables that keep package managers offline. Maven and Gradle are configured through files instead.
-pub(super) const VARIABLES: [(&str, &str); 6] = [
-    ("PIP_NO_INDEX", "1"),
-    ("PIP_FIND_LINKS", "/opt/lectern/wheels"),
-    ("npm_config_offline", "true"),
-    ("npm_config_audit", "false"),
-    ("npm_config_update_notifier", "false"),
-    ("CARGO_NET_OFFLINE", "true"),
-];
 /// How long the tests may run on one sample submission, such as the instructor's solution.
 const TESTS_TIMEOUT: Duration = Duration::from_mins(15);
 /// The time limit for one sample submission, including the time to download packages that the tests didn't get far

@@ -21,9 +21,9 @@ use lectern_session::{Error, Result};
 use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
 use rustix::io::Errno;
 
-use super::Environment;
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;
+use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::environment::state::remove;
 use crate::outcome::hints::HINTS_FILE;

@@ -8,10 +8,10 @@ use std::path::Path;
 use lectern_bundle::project::Project;
 use lectern_session::{Error, Result};
 
-use super::{Environment, LAYERS};
 use crate::check::{Work, Workspace};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::project::Commands;
+use crate::environment::layers::{Environment, LAYERS};
 use crate::environment::network::hide_passwords;
 use crate::environment::runner::Runner;
 use crate::sandbox::capture::truncate_middle;

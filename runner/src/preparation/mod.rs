@@ -5,6 +5,8 @@
 //! system packages that the tests install. The second has the package managers' caches ([`caches`]), or a
 //! project's [`dependencies`]. Building either
 //! layer uses the network, so it needs a person's approval. Corrected tests can reuse both ([`correction`]).
+//!
+//! Start reading at `Environment::open`.
 
 mod base_system;
 mod caches;
@@ -18,10 +20,10 @@ use std::sync::Arc;
 
 use lectern_session::{Error, Result};
 
-use crate::check::tools::Verified;
 use crate::contracts::bundle::{Bundle, folder_digest};
 use crate::contracts::{Contract, junit};
 use crate::environment::cache;
+use crate::environment::layers::{Environment, LAYERS};
 use crate::environment::network::hide_passwords;
 use crate::environment::root::{Layer, Root};
 use crate::environment::runner::Runner;
@@ -31,7 +33,6 @@ use crate::sandbox::Mount;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;
 use crate::sandbox::process::{Program, UserMapping, shell};
-pub(crate) use caches::{OFFLINE_APT, SHARED_FOLDER};
 pub use correction::Correction;
 
 /// A script that updates apt's package lists, runs the setup script `$0`, and installs the packages given as arguments.
@@ -51,20 +52,6 @@ for path in /autograder/*; do
 done
 for package; do dpkg -s "$package" >/dev/null 2>&1 || apt-get -qy install "$package"; done
 exit 0"#;
-/// The folders of an environment's layers, lowest first.
-const LAYERS: [&str; 2] = ["layer", "caches"];
-
-/// A built environment, ready to run tests in.
-#[derive(Clone, Debug)]
-pub struct Environment {
-    /// The folder with the layers.
-    folder: PathBuf,
-    /// The folder that is mounted at `/autograder` during a run.
-    autograder: PathBuf,
-    system: System,
-    /// Remembers which searches for missing tools found no problem here, so that they aren't repeated.
-    pub(crate) verified: Arc<Verified>,
-}
 
 impl Runner {
     /// Returns the `setup.sh` that [`Runner::environment`] would run, or `None` if no setup is needed. The script has
@@ -203,32 +190,6 @@ impl Environment {
         }
         watch.save(self)?;
         root.keep().map(drop)
-    }
-
-    /// Returns the base system, such as an image or the host's own files.
-    pub fn system(&self) -> &System {
-        &self.system
-    }
-
-    /// Returns true if the environment has the packages that the tests download.
-    pub fn has_caches(&self) -> bool {
-        self.folder.join(LAYERS[1]).exists()
-    }
-
-    /// Returns the environment variables that tell package managers to use the cached packages.
-    pub(crate) fn variables(&self) -> &'static [(&'static str, &'static str)] {
-        if self.has_caches() { &caches::VARIABLES } else { &[] }
-    }
-
-    /// Returns the folder that is mounted at `/autograder` during a run.
-    pub(crate) fn autograder(&self) -> PathBuf {
-        self.autograder.clone()
-    }
-
-    /// Creates the root file system of one run.
-    pub(crate) fn root(&self, state: &StateDir, writes: Layer) -> Result<Root> {
-        let folders = LAYERS.iter().map(|name| self.folder.join(name)).filter(|folder| folder.exists());
-        Root::new(state, &self.system, &folders.map(Layer::new).collect::<Vec<_>>(), writes)
     }
 }
 

@@ -20,17 +20,17 @@ mod trial;
 
 use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use lectern_session::{Error, Result};
 
 use crate::check::{Step, Work, Workspace};
 use crate::contracts::bundle::Bundle;
+use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::failures::{DOWNLOAD_FAILED, MISSING};
 use crate::outcome::results::{Outcome, Status};
-use crate::preparation::Environment;
 use crate::sandbox::limits::Limits;
 use crate::sandbox::process;
 pub(crate) use trial::{missed_download, missing_modules};
@@ -85,16 +85,6 @@ impl fmt::Display for Problem {
             }
         }
     }
-}
-
-/// Remembers whether an environment has passed the program lookup and the trial run, so that they aren't repeated.
-/// Failures aren't cached, since an operator may fix their cause.
-#[derive(Debug, Default)]
-pub(crate) struct Verified {
-    programs: AtomicBool,
-    trial: AtomicBool,
-    /// True once the solution has started the expected tests here.
-    pub(crate) solution: AtomicBool,
 }
 
 /// Detects missing tools and failed downloads during one check.

@@ -18,9 +18,9 @@ use serde_json::{Value, json};
 use crate::check::{Work, Workspace};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::{Contract, doctests, project};
+use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::results::{Outcome, Status, Test, Visibility};
-use crate::preparation::Environment;
 use crate::sandbox::limits::Limits;
 use crate::sandbox::safe_folder::Folder;
 
