@@ -131,12 +131,11 @@ fn add_sources(folder: &Path, sources: &mut Vec<PathBuf>) {
 #[test]
 fn finished_files_are_published_with_a_sync() {
     // These only move files that nothing has just written, or that no later run reads.
-    const MOVES: [&str; 14] = [
+    const MOVES: [&str; 13] = [
         "crates/frontend/features/src/coursework/starter_update/files.rs",
         "crates/frontend/git/src/starter.rs",
         "crates/system/atomic-file/",
         "crates/system/platform/",
-        "runner/src/check/mod.rs",
         "runner/src/contracts/",
         "runner/src/environment/cache.rs",
         "runner/src/environment/image/default.rs",

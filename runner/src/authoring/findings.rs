@@ -6,10 +6,10 @@ use lectern_grading::points;
 use lectern_session::Result;
 
 use crate::authoring::unsolved::Unsolved;
-use crate::check::Work;
 use crate::check::tools::{Tools, is_full};
 use crate::contracts::Contract;
 use crate::contracts::bundle::Bundle;
+use crate::contracts::workspace::Work;
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::failures::{DOWNLOAD_FAILED, is_missing_something};

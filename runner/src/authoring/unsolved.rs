@@ -7,10 +7,10 @@ use lectern_session::Result;
 use lectern_text as text;
 
 use crate::authoring::{editable_tests, own_score, silent_steps};
-use crate::check::Work;
 use crate::check::tools::is_full;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::expected::{NEEDS_NO_WORK, lacks_result};
+use crate::contracts::workspace::Work;
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::results::{Outcome, Report};

@@ -14,7 +14,7 @@ use lectern_session::{Error, Result};
 use serde_json::Value;
 
 use super::{Parsed, parse_yaml, read_text};
-use crate::check::{Step, Workspace, describe_failure};
+use crate::contracts::workspace::{Step, Workspace, describe_failure};
 use crate::environment::state::remove;
 use crate::outcome::results::{Outcome, Report, Status, Test, Visibility, parse_points};
 use crate::sandbox::process::shell;

@@ -4,7 +4,7 @@ use lectern_session::{Error, Result};
 use serde_json::json;
 
 use super::read_text;
-use crate::check::Workspace;
+use crate::contracts::workspace::Workspace;
 use crate::environment::state::remove;
 use crate::sandbox::safe_folder::Folder;
 

@@ -12,10 +12,10 @@ use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
 use lectern_session::{Error, Result};
 use lectern_text as text;
 
-use crate::check::Work;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::compiler_errors::{build_errors, compiler_errors, lines_about, shows_failed_build};
 use crate::contracts::project::pass_marks;
+use crate::contracts::workspace::Work;
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::results::{BUILD_TEST, Origin, Outcome, Report, Status, Test};

@@ -7,8 +7,8 @@ use lectern_session::{Error, Result};
 use serde_json::{Value, json};
 
 use super::{gradescope_results, reports};
-use crate::check::{Step, Work, Workspace, describe_failure};
 use crate::contracts::expected::{self, TestList};
+use crate::contracts::workspace::{Step, Work, Workspace, describe_failure};
 use crate::environment::state::StateDir;
 use crate::outcome::results::{Origin, Outcome, Report};
 use crate::sandbox::limits::LimitReached;

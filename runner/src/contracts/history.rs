@@ -7,7 +7,7 @@ use std::path::Path;
 
 use lectern_session::Result;
 
-use crate::check::{Step, Workspace};
+use crate::contracts::workspace::{Step, Workspace};
 use crate::sandbox::process;
 
 /// The folder inside the sandbox that holds the submission's git packs.

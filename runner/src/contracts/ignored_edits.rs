@@ -4,7 +4,7 @@ use lectern_bundle::project::{inline_tests, names};
 use lectern_bundle::test_files::name_some;
 
 use super::{Contract, MAX_TEXT_BYTES, project};
-use crate::check::Workspace;
+use crate::contracts::workspace::Workspace;
 use crate::sandbox::safe_folder::Folder;
 
 /// Returns the sentences about the submission of a project, or of unit tests that list the instructor's files.

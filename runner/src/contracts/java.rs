@@ -5,7 +5,7 @@
 
 use lectern_session::Result;
 
-use crate::check::Workspace;
+use crate::contracts::workspace::Workspace;
 use crate::sandbox::limits::Limits;
 
 /// Signs that tests start Java by its path, or derive its folder from `PATH`.

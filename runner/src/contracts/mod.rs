@@ -4,6 +4,8 @@
 //! The contracts for single languages are frozen, because stored tests depend on them. Other tools are projects.
 //!
 //! An unsupported step that could affect the score is refused, because skipping it would give a plausible, wrong grade.
+//!
+//! Start reading at [`Contract`]. `bundle.rs` detects it, and `workspace.rs` runs its steps.
 
 pub(crate) mod autolab;
 pub(crate) mod bundle;
@@ -25,6 +27,7 @@ mod pytest_batch;
 mod reports;
 mod size;
 pub(crate) mod unit_tests;
+pub(crate) mod workspace;
 
 use std::path::Path;
 
@@ -34,7 +37,7 @@ use lectern_bundle::project::Project;
 use lectern_bundle::protection::Judge;
 use lectern_session::{Error, Result};
 
-use crate::check::{Work, Workspace};
+use crate::contracts::workspace::{Work, Workspace};
 use crate::environment::state::StateDir;
 use crate::outcome::results::Outcome;
 use crate::sandbox::safe_folder::Folder;

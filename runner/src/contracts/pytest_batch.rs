@@ -10,7 +10,7 @@ use std::time::Duration;
 use lectern_session::Result;
 
 use super::unit_tests::DIRECTORY;
-use crate::check::{Step, Workspace, describe_failure};
+use crate::contracts::workspace::{Step, Workspace, describe_failure};
 use crate::outcome::results::MAX_TEST_OUTPUT;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::LimitReached;

@@ -13,7 +13,7 @@ use lectern_session::{Error, Result};
 
 use super::classroom::shares;
 use super::read_text;
-use crate::check::Workspace;
+use crate::contracts::workspace::Workspace;
 use crate::environment::state::remove;
 use crate::outcome::results::{BUILD_TEST, Outcome, Report, Status, Test};
 use crate::outcome::stack_trace;

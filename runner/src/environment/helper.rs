@@ -6,7 +6,7 @@ use std::process::Command;
 
 use lectern_session::{Error, Result};
 
-use crate::check::{PROGRAMS, Workspace};
+use crate::contracts::workspace::{PROGRAMS, Workspace};
 use crate::environment::state::StateDir;
 use crate::environment::system::System;
 

@@ -11,8 +11,8 @@ use std::time::Duration;
 use lectern_session::{Error, Result};
 
 use crate::check::tools::missed_download;
-use crate::check::{Step, Work, Workspace, describe_failure};
 use crate::contracts::bundle::Bundle;
+use crate::contracts::workspace::{Step, Work, Workspace, describe_failure};
 use crate::contracts::{Contract, junit};
 use crate::environment::layers::{Environment, LAYERS, SHARED_FOLDER};
 use crate::environment::network::hide_passwords;

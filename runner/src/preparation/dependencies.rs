@@ -8,9 +8,9 @@ use std::path::Path;
 use lectern_bundle::project::Project;
 use lectern_session::{Error, Result};
 
-use crate::check::{Work, Workspace};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::project::Commands;
+use crate::contracts::workspace::{Work, Workspace};
 use crate::environment::layers::{Environment, LAYERS};
 use crate::environment::network::hide_passwords;
 use crate::environment::runner::Runner;

@@ -8,11 +8,11 @@ use lectern_bundle::REQUIREMENTS_FILE;
 use lectern_bundle::test_files::file_name;
 use lectern_session::{Error, Result};
 
-use crate::check::Work;
 use crate::check::tools::missing_modules;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::needs::PYTHON_PACKAGES;
 use crate::contracts::read_text;
+use crate::contracts::workspace::Work;
 use crate::environment::runner::Runner;
 use crate::environment::state::StateDir;
 use crate::environment::system::System;

@@ -11,9 +11,9 @@ use lectern_session::{Error, Result};
 use lectern_text as text;
 use serde_json::{Value, json};
 
-use crate::check::{Step, Work, Workspace, describe_failure, has_crashed};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::unit_tests::DIRECTORY;
+use crate::contracts::workspace::{Step, Work, Workspace, describe_failure, has_crashed};
 use crate::contracts::{MAX_TEXT_BYTES, java};
 use crate::environment::image::ImageRef;
 use crate::environment::runner::Runner;

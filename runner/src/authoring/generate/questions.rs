@@ -4,8 +4,8 @@ use lectern_session::{Error, Result};
 use serde_json::{Value, json};
 
 use super::{TESTS_FILE, run};
-use crate::check::{Work, Workspace, describe_failure};
 use crate::contracts::bundle::Bundle;
+use crate::contracts::workspace::{Work, Workspace, describe_failure};
 use crate::environment::runner::Runner;
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;

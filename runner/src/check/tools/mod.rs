@@ -25,8 +25,8 @@ use std::time::Duration;
 
 use lectern_session::{Error, Result};
 
-use crate::check::{Step, Work, Workspace};
 use crate::contracts::bundle::Bundle;
+use crate::contracts::workspace::{Step, Work, Workspace};
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
 use crate::outcome::failures::{DOWNLOAD_FAILED, MISSING};

@@ -7,7 +7,7 @@ use lectern_session::{Error, Result};
 use rustix::fs::FileType;
 
 use super::{TRIAL_TIMEOUT, Tools, missed_download, trial};
-use crate::check::{Step, Work, Workspace};
+use crate::contracts::workspace::{Step, Work, Workspace};
 use crate::environment::state::remove;
 use crate::outcome::results::Outcome;
 use crate::sandbox::limits::Limits;

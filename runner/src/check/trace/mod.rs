@@ -15,8 +15,8 @@ use lectern_session::Result;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::check::{Work, Workspace};
 use crate::contracts::bundle::Bundle;
+use crate::contracts::workspace::{Work, Workspace};
 use crate::contracts::{Contract, doctests, project};
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;

@@ -11,7 +11,7 @@ use lectern_bundle::test_files::{C_LIBRARIES, file_name};
 use lectern_session::{Error, Result};
 
 use super::unit_tests::{Case, DIRECTORY, Results};
-use crate::check::{Step, Workspace, describe_failure};
+use crate::contracts::workspace::{Step, Workspace, describe_failure};
 use crate::outcome::formats::without_escapes;
 use crate::outcome::results::Outcome;
 use crate::sandbox::limits::Limits;

@@ -16,7 +16,7 @@ use serde_json::Value;
 
 use super::expression::Context;
 use super::run::{Invocation, JobRun, variables};
-use crate::check::{describe_failure, has_crashed};
+use crate::contracts::workspace::{describe_failure, has_crashed};
 use crate::contracts::{Parsed, reports};
 use crate::outcome::formats::without_trailing_spaces;
 use crate::outcome::results::{Status, Test, parse_points};

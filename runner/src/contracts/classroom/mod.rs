@@ -16,7 +16,7 @@ use lectern_grading::points::POINT;
 use lectern_session::{Error, Result};
 
 use super::read_text;
-use crate::check::Workspace;
+use crate::contracts::workspace::Workspace;
 use crate::outcome::results::{Outcome, Report};
 use crate::sandbox::limits::MAX_WALL_TIME;
 use crate::sandbox::safe_folder::Folder;

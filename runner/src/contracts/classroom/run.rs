@@ -9,7 +9,7 @@ use super::WORKSPACE;
 use super::expression::{CONSTANTS, Context};
 use super::grader::Grader;
 use super::workflow::{Action, Job, JobStep};
-use crate::check::{Step, Workspace, describe_failure};
+use crate::contracts::workspace::{Step, Workspace, describe_failure};
 use crate::outcome::results::{MAX_TEST_OUTPUT, Status, Test};
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::LimitReached;

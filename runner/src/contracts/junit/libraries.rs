@@ -4,9 +4,9 @@ use std::path::Path;
 
 use lectern_session::{Error, Result};
 
-use crate::check::{Step, Workspace, describe_failure};
 use crate::contracts::bundle::Bundle;
 use crate::contracts::unit_tests::DIRECTORY;
+use crate::contracts::workspace::{Step, Workspace, describe_failure};
 use crate::environment::network::hide_passwords;
 use crate::outcome::formats::without_escapes;
 use crate::sandbox::capture::truncate_middle;

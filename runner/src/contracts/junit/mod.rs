@@ -13,8 +13,8 @@ use lectern_session::Result;
 use serde::Deserialize;
 
 use super::unit_tests::{Case, DIRECTORY, Results};
-use crate::check::{Step, Workspace, describe_failure};
 use crate::contracts::java;
+use crate::contracts::workspace::{Step, Workspace, describe_failure};
 use crate::outcome::results::{MAX_TEST_OUTPUT, Outcome};
 use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::process::{ProgramResult, shell};

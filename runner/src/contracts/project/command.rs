@@ -9,9 +9,9 @@ use lectern_bundle::project::Project;
 use lectern_session::{Error, Result};
 use ulid::Ulid;
 
-use crate::check::{Step, Workspace, describe_failure};
 use crate::contracts::reports::{Damage, Format, Reading, Run, other_words, prove, unittest};
 use crate::contracts::unit_tests::DIRECTORY;
+use crate::contracts::workspace::{Step, Workspace, describe_failure};
 use crate::outcome::formats::without_escapes;
 use crate::sandbox::limits::{LimitReached, Limits};
 use crate::sandbox::safe_folder::Folder;

@@ -11,10 +11,10 @@ use lectern_bundle::protection::WITHHELD_FILES;
 use lectern_session::{Error, Result};
 use rustix::fs::FileType;
 
-use crate::check::Workspace;
 use crate::contracts::bundle::Bundle;
 use crate::contracts::read_text;
 use crate::contracts::unit_tests::{Language, move_sources};
+use crate::contracts::workspace::Workspace;
 use crate::environment::state::remove;
 use crate::sandbox::overlay;
 use crate::sandbox::safe_folder::Folder;
