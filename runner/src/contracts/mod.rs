@@ -16,6 +16,7 @@ pub(crate) mod doctests;
 pub(crate) mod expected;
 mod gradescope;
 mod gradescope_results;
+mod helper;
 pub(crate) mod history;
 pub(crate) mod ignored_edits;
 pub(crate) mod java;

@@ -1,25 +1,21 @@
-//! Makes `lectern-check` available in sandboxes.
+//! Installs `lectern-check` where sandboxes can read it.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 
 use lectern_session::{Error, Result};
 
-use crate::contracts::workspace::{PROGRAMS, Workspace};
 use crate::environment::state::StateDir;
-use crate::environment::system::System;
 
-const NAME: &str = "lectern-check";
-/// The folder in a sandbox with the helper's own libraries.
-const LIBRARIES: &str = "/run/lectern/lib";
+pub(crate) const NAME: &str = "lectern-check";
 
 /// The program with which checkers isolate a student's program from the tests.
 #[derive(Debug)]
 pub(crate) struct Helper {
-    program: PathBuf,
+    pub program: PathBuf,
     /// The host's shared libraries that the program needs, including the dynamic loader.
-    libraries: Vec<PathBuf>,
+    pub libraries: Vec<PathBuf>,
 }
 
 impl Helper {
@@ -40,21 +36,5 @@ impl Helper {
         let listed = listed.map(|it| String::from_utf8_lossy(&it.stdout).into_owned()).unwrap_or_default();
         let libraries = listed.split_whitespace().filter(|word| word.starts_with('/')).map(PathBuf::from).collect();
         Ok(Some(Self { program, libraries }))
-    }
-
-    /// Puts the helper into the workspace's `PATH`. An image may have another C library, so there it brings the host's.
-    pub fn add_to(&self, workspace: &mut Workspace, system: &System) -> Result<()> {
-        let loader = self.libraries.iter().filter_map(|it| it.file_name()?.to_str()).find(|it| it.starts_with("ld-"));
-        let Some(loader) = loader.filter(|_| *system != System::Host) else {
-            workspace.mount_read_only(&self.program, &Path::new(PROGRAMS).join(NAME));
-            return Ok(());
-        };
-        for library in &self.libraries {
-            workspace.mount_read_only(library, &Path::new(LIBRARIES).join(library.file_name().unwrap_or_default()));
-        }
-        workspace.mount_read_only(&self.program, &Path::new(LIBRARIES).join(NAME));
-        let script =
-            format!("#!/bin/sh\nexec {LIBRARIES}/{loader} --library-path {LIBRARIES} {LIBRARIES}/{NAME} \"$@\"\n");
-        workspace.add_program(NAME, &script)
     }
 }
