@@ -28,6 +28,7 @@ mod pytest_batch;
 mod reports;
 mod size;
 pub(crate) mod unit_tests;
+pub(crate) mod wanted;
 pub(crate) mod workspace;
 
 use std::path::Path;

@@ -13,14 +13,15 @@ use lectern_diagnosis::trace::{MAX_TRACED_TESTS, NoTrace, Trace};
 use lectern_proto::MAX_TRACE_BYTES;
 use lectern_session::Result;
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::contracts::bundle::Bundle;
+use crate::contracts::wanted::Wanted;
 use crate::contracts::workspace::{Work, Workspace};
 use crate::contracts::{Contract, doctests, project};
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;
-use crate::outcome::results::{Outcome, Status, Test, Visibility};
+use crate::outcome::results::{Outcome, Status, Visibility};
 use crate::sandbox::limits::Limits;
 use crate::sandbox::safe_folder::Folder;
 
@@ -34,25 +35,12 @@ const MODULES: [(&str, &str); 5] = [
 ];
 /// The folder with the recorder, its request and its traces, relative to `/autograder`.
 const FOLDER: &str = "trace";
-/// The variable that tells the recorder which of the wanted tests a whole command is.
-pub(crate) const TEST_VARIABLE: &str = "LECTERN_TRACE_TEST";
 /// The time limit for all traces of a run.
 const TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum size of a trace before it is folded.
 const MAX_RECORDING_BYTES: u64 = 8 << 20;
 const MAX_FILES: usize = 100;
 const MAX_FILE_BYTES: u64 = 256 << 10;
-
-/// A test to trace.
-#[derive(Debug, Serialize)]
-pub(crate) struct Wanted {
-    pub name: String,
-    /// The number of earlier tests with this name.
-    #[serde(skip)]
-    pub namesakes: usize,
-    /// For a unit test, the tags include its file's name. For a project's test, they have its class in JUnit XML.
-    tags: Vec<Value>,
-}
 
 /// One of the student's Python files.
 #[derive(Serialize)]
@@ -109,17 +97,6 @@ impl Runner {
             });
             tests[at].trace = folded.map_or_else(NoTrace::to_json, |trace| trace.to_json());
             room -= tests[at].trace.len();
-        }
-    }
-}
-
-impl Wanted {
-    fn new(tests: &[Test], at: usize) -> Self {
-        let test = &tests[at];
-        Self {
-            name: test.name.clone(),
-            namesakes: tests[..at].iter().filter(|earlier| earlier.name == test.name).count(),
-            tags: test.extra_fields.get("tags").and_then(Value::as_array).cloned().unwrap_or_default(),
         }
     }
 }

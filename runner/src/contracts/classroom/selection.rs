@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::Tests;
 use super::grader::{Grader, Options, PassCondition};
 use super::workflow::Action;
-use crate::check::trace::{TEST_VARIABLE, Wanted};
+use crate::contracts::wanted::{TEST_VARIABLE, Wanted};
 
 /// The time limit for one traced command.
 const TIMEOUT: Duration = Duration::from_secs(15);
