@@ -32,7 +32,7 @@ pub mod sandbox;
 pub use authoring::findings::Findings;
 pub use authoring::generate::{Example, Expected, Invocation, Recipe, TESTS_FILE};
 pub use authoring::unsolved::Unsolved;
-pub use contracts::bundle::{Bundle, unpack};
+pub use contracts::bundle::{Bundle, INSTALL_REQUIREMENTS, unpack};
 pub use contracts::compiler_errors::compiler_errors;
 pub use contracts::history::History;
 pub use contracts::workspace::Work;
@@ -46,7 +46,7 @@ pub use outcome::results::{
     MAX_TEST_OUTPUT, Origin, Outcome, Report, Status, Test, Visibility, describe_difference, parse_points,
 };
 pub use preparation::Correction;
-pub use preparation::requirements::{INSTALL_REQUIREMENTS, Sample};
+pub use preparation::requirements::Sample;
 pub use sandbox::capture::{Captured, MAX_RUN_OUTPUT, truncate_middle};
 pub use sandbox::limits::{LimitReached, Limits, MAX_WALL_TIME};
 pub use sandbox::safe_folder;

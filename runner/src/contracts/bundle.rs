@@ -31,6 +31,8 @@ use crate::outcome::visibility::HiddenTests;
 use crate::sandbox::limits::MAX_DEPTH;
 use crate::sandbox::safe_folder::Folder;
 
+/// The command that installs the packages.
+pub const INSTALL_REQUIREMENTS: &str = "cd /autograder/source && python3 -m pip install --requirement requirements.txt";
 /// The maximum total size of an unpacked zip file, in bytes.
 const MAX_UNPACKED_BYTES: u64 = 2 << 30;
 /// The maximum size of `setup.sh`, and of any file whose text the runner searches.
@@ -264,6 +266,21 @@ impl Bundle {
     /// Returns the commands in the tests that may download packages.
     pub fn downloads(&self) -> Vec<&str> {
         self.needs.downloads.iter().map(String::as_str).collect()
+    }
+
+    /// Makes the installation a part of the bundle's `setup.sh`, so that it needs the same approval.
+    pub fn install_requirements(&mut self, state: &StateDir) -> Result<()> {
+        let script = match &self.setup {
+            Some(own) => format!("({INSTALL_REQUIREMENTS}) || exit\n{own}"),
+            None => INSTALL_REQUIREMENTS.to_owned(),
+        };
+        state.write(&self.folder().join("setup.sh"), script.as_bytes(), true)?;
+
+        self.setup = Some(script);
+        self.digest = blake3::hash(format!("{} {REQUIREMENTS_FILE}", self.digest).as_bytes()).to_hex().to_string();
+        self.may_need_requirements = false;
+        self.plan.requirements = true;
+        Ok(())
     }
 
     /// Returns the folder containing the bundle's files.

@@ -14,13 +14,9 @@ use crate::contracts::needs::PYTHON_PACKAGES;
 use crate::contracts::read_text;
 use crate::contracts::workspace::Work;
 use crate::environment::runner::Runner;
-use crate::environment::state::StateDir;
 use crate::environment::system::System;
 use crate::sandbox::limits::Limits;
 use crate::sandbox::safe_folder::Folder;
-
-/// The command that installs the packages.
-pub const INSTALL_REQUIREMENTS: &str = "cd /autograder/source && python3 -m pip install --requirement requirements.txt";
 
 /// A folder with the instructor's own code.
 #[derive(Clone, Copy, Debug)]
@@ -59,22 +55,5 @@ impl Runner {
                 matches!(sample, Some(Sample::Solution(_))) || is_listed || PYTHON_PACKAGES.contains(&module.as_str());
             is_package && !paths().any(is_own)
         }))
-    }
-}
-
-impl Bundle {
-    /// Makes the installation a part of the bundle's `setup.sh`, so that it needs the same approval.
-    pub fn install_requirements(&mut self, state: &StateDir) -> Result<()> {
-        let script = match &self.setup {
-            Some(own) => format!("({INSTALL_REQUIREMENTS}) || exit\n{own}"),
-            None => INSTALL_REQUIREMENTS.to_owned(),
-        };
-        state.write(&self.folder().join("setup.sh"), script.as_bytes(), true)?;
-
-        self.setup = Some(script);
-        self.digest = blake3::hash(format!("{} {REQUIREMENTS_FILE}", self.digest).as_bytes()).to_hex().to_string();
-        self.may_need_requirements = false;
-        self.plan.requirements = true;
-        Ok(())
     }
 }
