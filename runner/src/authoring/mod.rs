@@ -8,4 +8,5 @@ pub(crate) mod findings;
 pub(crate) mod generate;
 mod own_score;
 mod silent_steps;
+mod test_list;
 pub(crate) mod unsolved;

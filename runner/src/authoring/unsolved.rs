@@ -6,10 +6,11 @@ use lectern_grading::points;
 use lectern_session::Result;
 use lectern_text as text;
 
+use crate::authoring::test_list::NEEDS_NO_WORK;
 use crate::authoring::{editable_tests, own_score, silent_steps};
 use crate::check::tools::is_full;
 use crate::contracts::bundle::Bundle;
-use crate::contracts::expected::{NEEDS_NO_WORK, lacks_result};
+use crate::contracts::expected::lacks_result;
 use crate::contracts::workspace::Work;
 use crate::environment::layers::Environment;
 use crate::environment::runner::Runner;

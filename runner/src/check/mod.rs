@@ -4,6 +4,7 @@
 //! Start reading at [`Runner::check`]. [`tools`] tells the runner's faults from the student's, and [`trace`] records
 //! what the code does in failed tests.
 
+mod solution;
 pub(crate) mod tools;
 pub(crate) mod trace;
 

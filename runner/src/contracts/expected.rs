@@ -5,42 +5,28 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::Path;
-use std::sync::atomic::Ordering;
-use std::time::Duration;
 
 use lectern_bundle::expected_tests::{ExpectedTest, ExpectedTests};
-use lectern_session::{Error, Result};
 use lectern_text as text;
 
 use crate::contracts::bundle::Bundle;
-use crate::contracts::compiler_errors::{build_errors, compiler_errors, lines_about, shows_failed_build};
-use crate::contracts::project::pass_marks;
-use crate::contracts::workspace::Work;
-use crate::environment::layers::Environment;
-use crate::environment::runner::Runner;
-use crate::outcome::results::{BUILD_TEST, Origin, Outcome, Report, Status, Test};
+use crate::contracts::compiler_errors::{build_errors, lines_about, shows_failed_build};
+use crate::outcome::results::{BUILD_TEST, Origin, Report, Status, Test};
 use crate::sandbox::capture::truncate_middle;
-use crate::sandbox::limits::Limits;
 
 const NOT_RUN: &str = "This test did not run.";
 const CRASHED: &str = "This test has no result, because the program crashed";
 const NOTHING_RAN: &str = "The tests could not run with your code. Check that it compiles, and that your files and \
                            functions have the names that the task asks for.";
 const STOPPED: &str = "This test has no result, because the tests stopped at a failure.";
-const NO_TESTS: &str = "None of the expected tests ran.";
-const SOLUTION_FAILS: &str = "The tests don't run on this runner, not even with the solution.";
-const NEEDS_SOLUTION: &str = "The starter code's run doesn't list all tests, so Lectern needs your solution. Give it to \
-                              `test set --solution`, or to `lectern-runner try --prepare-with`.";
-pub(crate) const NEEDS_NO_WORK: &str = "An empty submission gets full points. Either the tests' folder holds the solution, or the \
-                             test command passes whatever the code does. Use the starter code's folder, or another --run.";
 /// What compilers and linkers print if the runner lacks a library.
-const MISSING_LIBRARY: [&str; 3] = ["No such file", "cannot find -l", "not found"];
+pub(crate) const MISSING_LIBRARY: [&str; 3] = ["No such file", "cannot find -l", "not found"];
 /// What shells print if a signal ends a program.
 const CRASHES: [&str; 5] = ["Segmentation fault", "Aborted", "Floating point exception", "Bus error", "Killed"];
 /// What hand-written tests print for a failed check, in lower case.
 const FAILED_CHECKS: [&str; 5] = ["fail", "assert", "expected", "incorrect", "wrong"];
 /// The maximum length of the names of other tests in the log.
-const MAX_NAMES_BYTES: usize = 2_000;
+pub(crate) const MAX_NAMES_BYTES: usize = 2_000;
 
 /// Which tests in a test tool's report count.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,134 +39,7 @@ pub(crate) enum TestList {
     Only(ExpectedTests),
 }
 
-impl Runner {
-    /// Runs the tests on a solution, and returns the outcome. If they write a test tool's report, its tests become the
-    /// ones that count for `bundle`.
-    pub fn define_tests(
-        &self,
-        bundle: &mut Bundle,
-        environment: &Environment,
-        solution: &Path,
-        limits: &Limits,
-    ) -> Result<Outcome> {
-        bundle.test_list = TestList::Recording;
-        let outcome = self.check(bundle, environment, &Work::of(solution), limits);
-
-        bundle.test_list = match &outcome {
-            Ok(Outcome::Checked(report)) if report.origin == Origin::TestTool => {
-                TestList::Only(pass_marks::record(list(&report.tests), &report.log, bundle))
-            }
-            _ => TestList::Any,
-        };
-        if bundle.expected_tests().is_some() {
-            environment.verified.solution.store(true, Ordering::Relaxed);
-        }
-        outcome
-    }
-
-    /// Defines the tests of a project that lists none, by the run of the solution or else of the starter code. Fails if
-    /// they can't give correct grades.
-    pub fn define_project(
-        &self,
-        bundle: &mut Bundle,
-        environment: &Environment,
-        solution: Option<&Path>,
-        limits: &Limits,
-    ) -> Result<()> {
-        if bundle.contract.project().is_none() || bundle.expected_tests().is_some() {
-            return Ok(());
-        }
-
-        // The project's own files stand in for those that a submission lacks.
-        let empty = self.state().create_scratch()?;
-        let report = match self.define_tests(bundle, environment, solution.unwrap_or(empty.path()), limits)? {
-            Outcome::Checked(report) => report,
-            Outcome::Failed { reason, .. } | Outcome::Unreadable { reason, .. } => {
-                return Err(Error::autograder(reason));
-            }
-        };
-
-        let failed = report.tests.iter().find(|test| test.status == Status::Failed);
-        let quote = |test: &Test| format!("`{}`:\n{}", test.name, truncate_middle(test.output.trim(), MAX_NAMES_BYTES));
-        let problem = match (solution, failed) {
-            (Some(_), Some(test)) => Some(format!("The solution fails {}", quote(test))),
-            (Some(_), None) => self.try_unsolved(bundle, environment, limits)?.problem(),
-            (None, Some(_)) => bundle.expected_tests().is_none().then(|| NEEDS_SOLUTION.into()),
-            (None, None) => Some(NEEDS_NO_WORK.into()),
-        };
-        problem.map_or(Ok(()), |problem| Err(Error::autograder(problem)))
-    }
-
-    /// Says without a solution whether a project may be why no test started. It isn't if the tests just don't compile
-    /// with the submission, if they report a failure, or if they start with the starter code.
-    fn is_project_at_fault(
-        &self,
-        report: &Report,
-        bundle: &Bundle,
-        environment: &Environment,
-        work: &Work,
-        limits: &Limits,
-    ) -> Result<bool> {
-        let is_compiled = report.tests.first().is_none_or(|test| test.name != BUILD_TEST);
-        if !is_compiled && !MISSING_LIBRARY.iter().any(|words| report.log.contains(words)) {
-            return Ok(false);
-        }
-        if has_stopped_at_failure(report, bundle) {
-            return Ok(false);
-        }
-        if std::fs::read_dir(work.folder).is_ok_and(|mut entries| entries.next().is_none()) {
-            return Ok(true);
-        }
-
-        let empty = self.state().create_scratch()?;
-        let outcome = self.check(bundle, environment, &Work::of(empty.path()), limits)?;
-        Ok(!matches!(outcome, Outcome::Checked(report) if report.origin == Origin::TestTool))
-    }
-
-    /// Turns a run in which no test started into a failure of the autograder, unless it is the submission's fault. The
-    /// list was made on another machine, which may have had a library that this one lacks.
-    pub(crate) fn confirm_with_solution(
-        &self,
-        outcome: Outcome,
-        bundle: &Bundle,
-        environment: &Environment,
-        work: &Work,
-        limits: &Limits,
-        timeout: Duration,
-    ) -> Result<Outcome> {
-        let is_confirmed = &environment.verified.solution;
-        let Outcome::Checked(report) = &outcome else { return Ok(outcome) };
-        if report.origin != Origin::NoTests || report.limit_reached.is_some() || is_confirmed.load(Ordering::Relaxed) {
-            return Ok(outcome);
-        }
-        // A run that is to define the tests reports its own failure.
-        if bundle.expected_tests().is_none() {
-            return Ok(outcome);
-        }
-
-        let Some(solution) = work.solution else {
-            let failed = Outcome::Failed { reason: NO_TESTS.into(), output: report.log.clone() };
-            let is_own_fault = crash(report).is_some() || !compiler_errors(&failed, bundle, work.folder).is_empty();
-            let is_project = bundle.contract.project().is_some();
-            let is_own_fault =
-                is_own_fault || (is_project && !self.is_project_at_fault(report, bundle, environment, work, limits)?);
-            return Ok(if is_own_fault { outcome } else { failed });
-        };
-
-        let log = match self.check(bundle, environment, &Work { timeout, ..Work::of(solution) }, limits)? {
-            Outcome::Checked(report) if report.origin != Origin::NoTests => {
-                is_confirmed.store(true, Ordering::Relaxed);
-                return Ok(outcome);
-            }
-            Outcome::Checked(report) => report.limit_reached.map_or(report.log, |reached| reached.to_string()),
-            Outcome::Failed { output, .. } | Outcome::Unreadable { output, .. } => output,
-        };
-        // Students see the compiler's errors in an outcome's output, but these are about the solution.
-        Ok(Outcome::Failed { reason: format!("{SOLUTION_FAILS}\n{log}"), output: String::new() })
-    }
-}
-
-fn list(tests: &[Test]) -> ExpectedTests {
+pub(crate) fn list(tests: &[Test]) -> ExpectedTests {
     let expected = |test: &Test| ExpectedTest {
         suite: test.suite.clone(),
         name: test.name.clone(),
@@ -310,7 +169,7 @@ fn explain_missing(report: &Report, bundle: &Bundle, errors: &str, has_run: bool
 
 /// Returns true if a project's own test program was built, and reports a failed check. Many such programs name a test
 /// only once it has passed.
-fn has_stopped_at_failure(report: &Report, bundle: &Bundle) -> bool {
+pub(crate) fn has_stopped_at_failure(report: &Report, bundle: &Bundle) -> bool {
     let is_hand_written = bundle.contract.project().is_some_and(|project| project.scripts.single.is_empty());
     let lacks_something = shows_failed_build(&report.log) || MISSING_LIBRARY.iter().any(|it| report.log.contains(it));
 
@@ -324,7 +183,7 @@ pub(crate) fn lacks_result(output: &str) -> bool {
     [NOT_RUN, CRASHED, STOPPED, NOTHING_RAN].iter().any(|reason| output.contains(reason))
 }
 
-fn crash(report: &Report) -> Option<&'static str> {
+pub(crate) fn crash(report: &Report) -> Option<&'static str> {
     CRASHES.into_iter().find(|words| report.log.contains(words))
 }
 
