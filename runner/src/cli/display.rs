@@ -53,3 +53,26 @@ pub fn to_student(outcome: &Outcome, is_protected: bool) -> v1::Check {
 pub fn format_check(check: &v1::Check, is_staff: bool) -> String {
     format!("Autograder: {}\n{}", check::status_text(check), check::describe(check, is_staff))
 }
+
+#[cfg(test)]
+mod tests {
+    use lectern_runner::{Report, Status, Test, Visibility};
+
+    use super::*;
+
+    #[test]
+    fn hidden_overall_result_is_not_shown_to_student() {
+        let visible = Test::new("compiles", 4, Status::Passed, "");
+        for (tests, score, shown) in [(vec![], 44, 0), (vec![], 0, 0), (vec![visible], 44, 4)] {
+            let report = Report {
+                score,
+                output: "44 of 50".into(),
+                visibility: Visibility::Hidden,
+                ..Report::from_tests(tests)
+            };
+            let check = to_student(&Outcome::Checked(report), false);
+            let report = check.report.unwrap();
+            assert_eq!((report.score, &*report.output, check.hidden_tests), (shown, "", 1));
+        }
+    }
+}

@@ -4,7 +4,7 @@
 
 mod args;
 pub mod commands;
-pub mod display;
+mod display;
 mod images;
 mod local_tests;
 mod new_tests;

@@ -158,22 +158,6 @@ mod tests {
     }
 
     #[test]
-    fn hidden_overall_result_is_not_shown_to_student() {
-        let visible = Test::new("compiles", 4, Status::Passed, "");
-        for (tests, score, shown) in [(vec![], 44, 0), (vec![], 0, 0), (vec![visible], 44, 4)] {
-            let report = Report {
-                score,
-                output: "44 of 50".into(),
-                visibility: Visibility::Hidden,
-                ..Report::from_tests(tests)
-            };
-            let check = crate::cli::display::to_student(&lectern_runner::Outcome::Checked(report), false);
-            let report = check.report.unwrap();
-            assert_eq!((report.score, &*report.output, check.hidden_tests), (shown, "", 1));
-        }
-    }
-
-    #[test]
     fn failure_sends_truncated_reason_without_report() {
         let sent = request(&v1::CheckLease::default(), &Verdict::TestsFailed("x".repeat(1 << 20)));
         assert!(sent.report.is_none() && sent.failure.len() < MAX_REASON_BYTES + 100);
