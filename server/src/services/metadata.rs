@@ -12,9 +12,9 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Request, Status};
 
 use super::client_address::{ForwardingKey, SignedAddress};
-use super::delegation_tokens::DelegationToken;
 use super::errors::{self, reasons};
-use super::secrets;
+use super::sign_in::delegation_tokens::DelegationToken;
+use super::sign_in::secrets;
 use crate::listener::Origin;
 
 /// Carries the caller's token, as `Bearer TOKEN`.

@@ -9,6 +9,9 @@
 //!                                          Node
 //! ```
 //!
+//! The files in this folder are that path, which every call takes. The methods with more to do than to propose or query
+//! are in `course/`, `cluster/` and `sign_in/`.
+//!
 //! Invariants:
 //! * Every unary write goes through `write.rs`, so all writes handle idempotency keys, forwarding and refusals alike.
 //! * Secrets never leave this module. The Raft log only gets hashes, and `tracing` gets neither requests nor metadata.
@@ -17,62 +20,24 @@
 //! * Every queue is bounded. A call that doesn't fit is refused immediately with `BUSY`.
 //! * A call holds its slots in these limits until the client has read the response. See `limits/response_body.rs`.
 
-mod accesses;
-mod accounts;
-mod attendance;
-mod audit;
-mod auth;
-mod authenticator;
-mod bulk;
 mod check;
-mod checks;
-mod claims;
 mod client_address;
 mod cluster;
-mod courses;
-mod delegation_tokens;
-mod directory;
-mod directory_guesses;
+mod course;
 mod dispatch;
 pub(crate) mod errors;
-mod files;
 mod forward;
-mod grades;
-mod hash_pool;
-mod health;
-mod heartbeats;
 mod hold;
-mod joining;
-mod links;
-mod login_throttle;
-mod materials;
 mod measure;
-mod membership;
 pub(crate) mod metadata;
 mod methods;
-mod operator;
-mod pages;
-mod passwords;
 mod priority;
-mod quizzes;
-mod reachability;
 mod read;
-mod receipts;
 mod reflection;
 mod routes;
-mod search;
-pub mod secrets;
 mod serve;
-mod single_sign_on;
-mod ssh;
+mod sign_in;
 mod stream;
-mod submissions;
-mod teams;
-mod threads;
-mod time;
-mod token_last_used;
-mod tutors;
-mod watch;
 mod write;
 
 use std::net::IpAddr;
@@ -87,20 +52,23 @@ use tokio::sync::watch::Receiver;
 
 use crate::limits::{Admission, AutosaveRate, ConcurrencyLimit, ConnectionCapacity, KeyedQuota, SignInQueue};
 use crate::node::Node;
-use accesses::Accesses;
-use authenticator::{Authenticator, PasswordAuthenticator};
 use client_address::ForwardingKey;
-use delegation_tokens::DelegationTokens;
-use directory::ThrottledDirectory;
+use course::accesses::Accesses;
+use course::pages::Pages;
+use course::watch;
 pub(crate) use errors::reasons;
 use forward::Forwarder;
 use hold::HeldCalls;
-use login_throttle::LoginThrottle;
-use pages::Pages;
-use passwords::Passwords;
 pub use serve::{ServeError, ServeOptions, serve};
-use single_sign_on::SingleSignOn;
-use token_last_used::TokensLastUsed;
+use sign_in::authenticator::{Authenticator, PasswordAuthenticator};
+use sign_in::delegation_tokens::DelegationTokens;
+use sign_in::directory::ThrottledDirectory;
+use sign_in::login_throttle::LoginThrottle;
+use sign_in::passwords::Passwords;
+pub use sign_in::secrets;
+use sign_in::single_sign_on::SingleSignOn;
+use sign_in::token_last_used::TokensLastUsed;
+use sign_in::{delegation_tokens, passwords};
 
 /// The maximum number of chunks proposed concurrently (2 MiB), so that small commands don't queue behind files.
 const MAX_CONCURRENT_CHUNKS: usize = 8;

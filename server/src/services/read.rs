@@ -9,9 +9,9 @@ use lectern_lms::{Actor, Failure, Store, StoreError, View};
 use lectern_rpc::{Call, Method};
 use tonic::{Request, Response, Status};
 
-use super::delegation_tokens::DelegationToken;
 use super::dispatch::split;
 use super::metadata::{self, Caller};
+use super::sign_in::delegation_tokens::DelegationToken;
 use super::{Api, errors};
 use crate::node::{Node, NodeError};
 

@@ -10,8 +10,10 @@ use tokio::sync::watch;
 use tonic::transport::Server;
 use tower::util::MapRequestLayer;
 
+use super::cluster::{health, reachability};
+use super::course::search;
 use super::measure::MeasureLayer;
-use super::{Api, dispatch, health, reachability, reflection, search};
+use super::{Api, dispatch, reflection};
 use crate::limits::ConnectionCapacity;
 use crate::listener::{Listener, incoming};
 use crate::node::Node;

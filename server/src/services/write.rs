@@ -20,7 +20,8 @@ use tonic::{Request, Response, Status};
 use super::dispatch::split;
 use super::hold::{self, Delivery, Held};
 use super::metadata::{self, Caller};
-use super::{Api, errors, secrets};
+use super::sign_in::secrets;
+use super::{Api, errors};
 use crate::node::Contact;
 
 /// How long to wait for a proposal to be applied.
