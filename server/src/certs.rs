@@ -8,10 +8,7 @@ use lectern_tls::Name;
 
 use crate::init::Genesis;
 use crate::subcommand::CliError;
-
-pub(crate) const CA_DAYS: u32 = 3_650;
-pub(crate) const NODE_DAYS: u32 = 365;
-pub(crate) const OPERATOR_DAYS: u32 = 90;
+use crate::tls::{CA_DAYS, NODE_DAYS, OPERATOR_DAYS};
 
 pub(crate) const HELP: &str = "Create and renew the certificates of a cluster.
 

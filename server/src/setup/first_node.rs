@@ -12,9 +12,9 @@ use serde_json::json;
 
 use super::{Installed, Machine, Options, Stored, parse_host};
 use crate::backup::{self, EnvFile, Interval, Location, first};
-use crate::certs::CA_DAYS;
 use crate::init::{self, Genesis, GenesisMember};
 use crate::subcommand::{CliError, print_line};
+use crate::tls::CA_DAYS;
 
 /// The first administrator's username.
 const ADMIN: &str = "admin";

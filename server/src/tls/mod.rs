@@ -20,6 +20,10 @@ use crate::subcommand::CliError;
 
 pub(crate) use watch::watch_certificates;
 
+pub(crate) const CA_DAYS: u32 = 3_650;
+pub(crate) const NODE_DAYS: u32 = 365;
+pub(crate) const OPERATOR_DAYS: u32 = 90;
+
 /// A handle to a node's certificates. Clones share the same certificates.
 #[derive(Clone, Debug)]
 pub struct Tls(Arc<Inner>);

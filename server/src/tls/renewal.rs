@@ -14,8 +14,7 @@ use lectern_client::ClusterAddress;
 use lectern_setup::{files, local_operator};
 use lectern_tls::{Fingerprint, Name, Validity, lacks_host, read_certificates};
 
-use super::expiry;
-use crate::certs::{NODE_DAYS, OPERATOR_DAYS};
+use super::{NODE_DAYS, OPERATOR_DAYS, expiry};
 use crate::config::Config;
 use crate::node::Node;
 use crate::subcommand::CliError;
