@@ -13,7 +13,6 @@
 //! * `inspect` prints the data of a stopped node.
 
 pub mod backup;
-mod certs;
 pub mod cli;
 mod clock_source;
 pub mod cluster_identity;
@@ -35,7 +34,6 @@ pub mod peer;
 pub mod recover;
 pub mod services;
 mod setup;
-mod sign_in;
 pub mod store;
 pub mod subcommand;
 mod throttle;
