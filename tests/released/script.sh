@@ -259,6 +259,18 @@ if since 0.6.0; then
   step trace-without-tests ada test trace cs1/hw
 fi
 
+if since 0.7.0; then
+  step add-with-id emmy roster add cs1 hal --name 'Hal Hart' --sis-id s7 --section B
+  lines merged.csv team,login_id Green,gus ,hal
+  step team-fill-down emmy team import cs1 pairs merged.csv --fill-down
+  step curve-section emmy grade curve cs1/exam --add 1 --section A --reason 'a harder sitting'
+  step curve-like-class emmy grade curve cs1/exam --like-class --preview
+  step quiz-bar emmy quiz end cs1/quiz --student cleo --no-more-attempts --reason 'left the room'
+  step outage-stated emmy outage extend cs1 --from '2020-01-31 20:00' --until '2020-02-01 20:00' --dry-run
+  step generate-no-examples emmy question generate cs1 --no-model
+  step review-no-drafts emmy question review cs1
+fi
+
 step choose-after-posting ada submission choose cs1/hw 1
 step roster-remove emmy roster remove cs1 dan
 step course-complete emmy course complete cs1

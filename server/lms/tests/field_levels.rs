@@ -19,6 +19,7 @@ const CONTRACTS: &[(u32, &str)] = &[
     (levels::FLOOR, include_str!("../../../proto/releases/0.4.0.tsv")),
     (levels::V0_5, include_str!("../../../proto/releases/0.5.0.tsv")),
     (levels::V0_6, include_str!("../../../proto/releases/0.6.0.tsv")),
+    (levels::V0_7, include_str!("../../../proto/releases/0.7.0.tsv")),
 ];
 
 /// The contracts cover only the public API, so the internal commands have a list of their own.

@@ -48,7 +48,9 @@ const V0_4_0: Release = Release { version: "0.4.0", level: 11, stored_at_ms: 1_7
 const V0_5_0: Release = Release { version: "0.5.0", level: 12, stored_at_ms: 1_798_745_122_201 };
 /// Release 0.6.0, at commit f9ba3be9.
 const V0_6_0: Release = Release { version: "0.6.0", level: 13, stored_at_ms: 1_798_876_436_222 };
-const RELEASES: [Release; 6] = [V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0, V0_6_0];
+/// Release 0.7.0, at commit 4483a398.
+const V0_7_0: Release = Release { version: "0.7.0", level: 14, stored_at_ms: 1_799_077_582_165 };
+const RELEASES: [Release; 7] = [V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0, V0_6_0, V0_7_0];
 
 impl Release {
     fn file(self, name: &str) -> PathBuf {
@@ -332,6 +334,12 @@ fn data_from_0_5_0_gives_same_output() {
 #[ignore = "needs the bundled RocksDB"]
 fn data_from_0_6_0_gives_same_output() {
     check_term(V0_6_0);
+}
+
+#[test]
+#[ignore = "needs the bundled RocksDB"]
+fn data_from_0_7_0_gives_same_output() {
+    check_term(V0_7_0);
 }
 
 /// Sends an update that omits the `bonus` setting, with the headers of various old and new clients. The setting must be

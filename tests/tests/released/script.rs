@@ -14,8 +14,8 @@ use lectern_tests::{Cluster, RunResult};
 use serde_json::Value;
 
 use super::{
-    Release, V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0, V0_6_0, collect_differences, is_corrected, parse, read_tsv,
-    repository,
+    Release, V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0, V0_6_0, V0_7_0, collect_differences, is_corrected, parse,
+    read_tsv, repository,
 };
 
 /// The JSON fields that hold sentences for people. Their wording can change.
@@ -151,4 +151,10 @@ fn same_results_as_0_5_0() {
 #[ignore = "needs python3"]
 fn same_results_as_0_6_0() {
     check(V0_6_0);
+}
+
+#[test]
+#[ignore = "needs python3"]
+fn same_results_as_0_7_0() {
+    check(V0_7_0);
 }

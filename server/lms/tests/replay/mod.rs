@@ -187,3 +187,8 @@ fn same_bytes_as_0_5_0() {
 fn same_bytes_as_0_6_0() {
     check("0.6.0", 130, &GRADING_COMMANDS);
 }
+
+#[test]
+fn same_bytes_as_0_7_0() {
+    check("0.7.0", 130, &GRADING_COMMANDS);
+}
