@@ -4,6 +4,9 @@
 //! 2. Entries and hard state are written to disk.
 //! 3. Once the write is durable, the messages that depend on it are sent and raft-rs is notified.
 //! 4. Entries that are committed and locally durable are passed to the state machine.
+//!
+//! Each `mutated(…)` is the switch of a seeded bug, which a test turns on to prove that the suite catches it; in every
+//! released program it is a constant `false`, so the bug is compiled out.
 
 use raft::{
     Ready,
