@@ -174,11 +174,14 @@ prepare_build() {
   forget_other_checkout
 }
 
-# Builds the programs, and others that are named, unless the caller has built them.
-build() {
+# Builds the demo's programs, and others that are named.
+build() { build_only "${PROGRAMS[@]}" "$@"; }
+
+# Builds the named programs, unless the caller has built them.
+build_only() {
   local program programs=()
   [ -z "${LECTERN_SKIP_BUILD:-}" ] || return 0
-  for program in "${PROGRAMS[@]}" "$@"; do programs+=(--bin "$program"); done
+  for program; do programs+=(--bin "$program"); done
   prepare_build
   build_targets "${BUILD_COST:-$ALL_PROGRAMS_COST}" "${programs[@]}"
 }
