@@ -10,6 +10,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$ROOT/target}
 [[ $CARGO_TARGET_DIR = /* ]] || CARGO_TARGET_DIR=$PWD/$CARGO_TARGET_DIR
 # `dev` compiles quickly, for the demo and the tests. `dist` makes fast programs, for packages and benchmarks.
+# `tune` is optimised too, and rebuilds quickly.
 BUILD_PROFILE=${BUILD_PROFILE:-dev}
 # The features of the server that we ship. The demo does without them.
 SHIPPED_FEATURES=lectern-server/jemalloc

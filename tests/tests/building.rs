@@ -53,6 +53,35 @@ fn system_rocksdb_is_chosen_only_if_it_fits() {
     }
 }
 
+/// Gives `scripts/cxx` a RocksDB of one file, and a compiler that prints the objects that it makes.
+const FAKE_ROCKSDB: &str = r#"
+    work=$PWD
+    printf '#!/bin/sh\n[ "$1" = --version ] || { echo "$3"; echo code >"$3"; }\n' >compiler
+    chmod +x compiler
+    compile_rocksdb() (
+        local version=$1 profile=$2 hash=$3 flag=$4
+        local out=$work/target/$profile/build/librocksdb-sys-000000000000000$hash/out
+        mkdir -p "$out" "$work/$version/rocksdb"
+        cd "$work/$version"
+        touch rocksdb/db.cc
+        echo db.cc >rocksdb_lib_sources.txt
+        LECTERN_CXX=$work/compiler "$ROOT/scripts/cxx" "$flag" -o "$out/db.o" -c rocksdb/db.cc
+        test -s "$out/db.o"
+    )
+"#;
+
+#[test]
+fn profiles_share_only_equal_builds_of_rocksdb() {
+    for (second_build, compilations) in [("11.8 tune 2 -O2", 1), ("11.8 debug 2 -O1", 2), ("11.9 tune 2 -O2", 2)] {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let commands = format!("{FAKE_ROCKSDB}compile_rocksdb 11.8 dist 1 -O2; compile_rocksdb {second_build}");
+
+        let ran = bash(folder.path(), &commands);
+
+        assert_eq!(ran.stdout.lines().count(), compilations, "{ran:?}");
+    }
+}
+
 /// Replaces apt with a stub that prints what it would install.
 const FAKE_APT: &str = r#"
     apt-get() { [ "$1" = update ] || echo "apt-get $*" >&2; }

@@ -1,6 +1,6 @@
 //! Runs simulated clusters with injected faults. `LECTERN_SIM_SEEDS` sets the number of runs.
 //!
-//! A failure prints its seed. Replay it with `cargo run --release -p lectern-raft --example simulate -- --seed N`.
+//! A failure prints its seed. Replay it with `cargo run --profile tune -p lectern-raft --example simulate -- --seed N`.
 
 #[path = "../lab/mod.rs"]
 mod lab;
@@ -26,7 +26,7 @@ fn cluster_stays_safe_and_recovers_from_faults() {
     let cpu = summary.cpu_ms_per_seed().unwrap_or_default();
     eprintln!("{table}{count} seeds in {:.1?}, {cpu:.0} ms of processor time each", summary.took);
     let first = summary.violations.first().map(|violation| {
-        let replay = "cargo run --release -p lectern-raft --example simulate -- --seed";
+        let replay = "cargo run --profile tune -p lectern-raft --example simulate -- --seed";
         format!("{violation}\nreplay it with: {replay} {}", violation.seed)
     });
     assert!(first.is_none(), "{}", first.unwrap_or_default());
