@@ -10,7 +10,7 @@ use serde_json::Value;
 /// The groups in `crates/`, from the lowest layer to the highest.
 const GROUPS: [&str; 5] = ["system", "domain", "formats", "frontend", "bin"];
 
-fn root() -> &'static Path {
+pub(crate) fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace's folder")
 }
 
@@ -116,7 +116,7 @@ fn long_tests_exist_and_are_ignored() {
     }
 }
 
-fn add_sources(folder: &Path, sources: &mut Vec<PathBuf>) {
+pub(crate) fn add_sources(folder: &Path, sources: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(folder).expect("a folder of sources") {
         let path = entry.expect("an entry").path();
         if path.is_dir() {

@@ -28,6 +28,7 @@ mod grading_recipes;
 mod hand_ins;
 mod in_and_out;
 mod interrupted;
+mod layers;
 mod layout;
 mod mail;
 mod main_story;

@@ -2,5 +2,5 @@
 
 mod determinism;
 mod field_levels;
-mod layers;
 mod replay;
+mod source_rules;
