@@ -67,6 +67,7 @@ pub fn answer(node: u64, leader: u64, term: u64, commit: u64) -> PollResult {
         }],
         membership: None,
         predecessor_ids: Vec::new(),
+        file_obstacle: 0,
         time: None,
     };
     let answer = PollResult { address: address(node), round_trip_us: 300 + 100 * node, result: Ok(Box::new(view)) };

@@ -37,11 +37,11 @@ impl LinkWatch {
     pub(super) fn report(&self) -> wire::LinkReport {
         let report = self.report.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let LinkReport { receives_from, disk_hung, gave_way, stalled_ms } = report;
-        wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms }
+        wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, probes: Vec::new() }
     }
 }
 
 pub(super) fn from_wire(report: wire::LinkReport) -> LinkReport {
-    let wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms } = report;
+    let wire::LinkReport { receives_from, disk_hung, gave_way, stalled_ms, .. } = report;
     LinkReport { receives_from, disk_hung, gave_way, stalled_ms }
 }

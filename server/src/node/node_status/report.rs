@@ -1,6 +1,6 @@
 //! Builds the `status` response for this node and its peers, including notices for operators.
 
-use lectern_proto::v1::{ClusterTime, GetStatusResponse, HistoryKind, NodeRole, NodeStatus};
+use lectern_proto::v1::{ClusterTime, FileObstacle, GetStatusResponse, HistoryKind, NodeRole, NodeStatus};
 use lectern_raft::{ClockVerdict, Conflict, NodeId};
 
 use super::{
@@ -47,6 +47,7 @@ impl StatusBoard {
             state.peers.iter().map(|(id, peer)| peer_status(*id, peer, &state.replica)).collect();
         nodes.push(own.clone());
         nodes.sort_by_key(|node| node.node_id);
+        let obstacle = if state.replica.accepts_files { FileObstacle::Unspecified } else { FileObstacle::DisksFull };
         GetStatusResponse {
             // The service fills in the calling operator.
             operator: String::new(),
@@ -61,6 +62,7 @@ impl StatusBoard {
             membership: state.membership.clone(),
             predecessor_ids: state.predecessors.clone(),
             leadership_changes: self.stats.leadership_changes(),
+            file_obstacle: obstacle.into(),
         }
     }
 
