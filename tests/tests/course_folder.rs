@@ -213,6 +213,41 @@ fn hidden_material_stays_hidden_in_both_terms() {
 
 #[test]
 #[ignore = "slow"]
+fn variants_keep_their_originals() {
+    let example = Example::new();
+    wait::until("the feature level", TIMEOUT, || {
+        let level = example.class.cluster.status()["feature_level"].as_u64()?;
+        (level >= u64::from(lectern_lms::levels::QUESTION_VARIANTS)).then_some(())
+    });
+    let question = |key: &str, settings: &str| {
+        format!("[[item]]\nkey = '{key}'\nkind = 'short_text'\nprompt = '{key}?'\naccepted = ['a']\n{settings}\n")
+    };
+    let family = [
+        question("early", "variant_of = 'sum'\npractice = true"),
+        question("sum", "practice = true"),
+        question("unreleased", "variant_of = 'sum'"),
+    ];
+    example.write("questions/sums.toml", &family.concat());
+    example.course("apply", &["--yes"]).ok();
+    example.assert_in_step();
+
+    example.run("course copy demo next --shift 26w");
+    for course in ["demo", "next"] {
+        let listed = example.run(&format!("question list {course}"));
+        let items = listed["items"].as_array().expect("a list");
+        let find = |prompt: &str| items.iter().find(|it| it["content"]["prompt"] == prompt).expect("it exists");
+        for (prompt, is_released) in [("early?", true), ("unreleased?", false)] {
+            assert_eq!(find(prompt)["content"]["variant_of"], find("sum?")["number"]);
+            assert_eq!(find(prompt)["practice"], is_released);
+        }
+    }
+
+    example.edit("questions/sums.toml", "variant_of = 'sum'\npractice", "practice");
+    assert!(example.course("apply", &["--yes"]).stderr.contains("can't be changed"));
+}
+
+#[test]
+#[ignore = "slow"]
 fn windows_checkout_changes_nothing() {
     let example = Example::new();
     fs::remove_file(example.dir.join(".gitattributes")).expect("it exists");

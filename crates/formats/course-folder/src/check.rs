@@ -14,7 +14,7 @@ use crate::course::Course;
 use crate::folder::load_zone;
 use crate::keys::MAX_SLUG_CHARS;
 use crate::kinds::{Assignment, Checker, Item, StoredFile};
-use crate::parts::{Fault, Kind, Part, PartId, Parts};
+use crate::parts::{Fault, Kind, Part, PartId, Parts, VARIANT_OF};
 
 const MAX_FILE_NAME_BYTES: usize = 400;
 const MAX_MATERIALS: usize = 2_000;
@@ -221,6 +221,11 @@ impl Check<'_> {
             Ok(content) => content,
             Err(message) => return self.report("", message),
         };
+        let original = item.original().and_then(|index| self.course.items.get(index));
+        if original.is_some_and(|it| it.original().is_some()) {
+            self.report(VARIANT_OF, "that question is a variant itself; name its original");
+        }
+
         let has_right_option = content.options.iter().any(|option| option.right);
         let message = match content.kind() {
             _ if content.prompt.is_empty() => "the prompt is empty",

@@ -4,6 +4,7 @@
 use lectern_proto::v1;
 
 use crate::kinds::{Item, Moved, Override, Quiz, Rubric, StoredFile, TeamSet};
+use crate::parts::VARIANT_OF;
 
 impl StoredFile {
     /// Describes a file that has this content.
@@ -68,6 +69,11 @@ impl Item {
             }
             _ => Err(format!("question {} can't be written", item.number)),
         }
+    }
+
+    /// Returns the index of a variant's original among the course's questions.
+    pub fn original(&self) -> Option<usize> {
+        usize::try_from(self.item.get(VARIANT_OF)?.as_integer()?).ok()?.checked_sub(1)
     }
 
     /// Returns the question's content for an API request.

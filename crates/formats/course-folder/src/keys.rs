@@ -9,7 +9,7 @@ use unicode_normalization::char::is_combining_mark;
 use crate::base::Base;
 use crate::check::{MAX_TITLE_BYTES, is_unsafe_char};
 use crate::course::Course;
-use crate::parts::{Kind, PartId};
+use crate::parts::{Kind, PartId, VARIANT_OF};
 
 /// The maximum length of a slug or key.
 pub const MAX_SLUG_CHARS: usize = 40;
@@ -73,7 +73,9 @@ fn keyed(course: &mut Course, kind: Kind) -> Vec<Keyed<'_>> {
         Kind::Question => {
             for it in &mut course.items {
                 let label = it.item.get("prompt").and_then(toml::Value::as_str).unwrap_or_default().to_owned();
-                all.push(Keyed { key: &mut it.key, label, content: format!("{:?}", it.item) });
+                // An original may have another number in the folder than on the server.
+                let settings: Vec<_> = it.item.iter().filter(|(name, _)| name.as_str() != VARIANT_OF).collect();
+                all.push(Keyed { key: &mut it.key, label, content: format!("{settings:?}") });
             }
         }
         _ => {

@@ -48,7 +48,7 @@ pub use kinds::{
 pub use last_sync::LastSync;
 pub use manifest::{FORMAT, VERSION};
 pub use normalize::normalize;
-pub use parts::{Fault, Fields, Kind, NEW_ACCESS_CODE, Part, PartId, Parts};
+pub use parts::{Fault, Fields, Kind, NEW_ACCESS_CODE, Part, PartId, Parts, VARIANT_OF};
 pub use read::Archive;
 pub use renames::{Rename, renames};
 pub use shift::{Shift, first_date};

@@ -160,6 +160,9 @@ impl fmt::Display for PartId {
     }
 }
 
+/// The field in which a variant names its original.
+pub const VARIANT_OF: &str = "variant_of";
+
 /// One part of a course.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Part {
@@ -228,9 +231,16 @@ impl Part {
         serde_json::from_value(Value::Object(fields)).map_err(|error| Fault::new(&id, "", error.to_string()))
     }
 
-    /// Rewrites each question reference in a quiz with `convert`, for example from a number to a key. Fails if
-    /// `convert` returns `None`.
+    /// Rewrites each question reference in a quiz or a variant with `convert`, for example from a number to a key.
+    /// Fails if `convert` returns `None`.
     fn map_questions(&mut self, convert: impl Fn(&Value) -> Option<Value>) -> Result<(), Fault> {
+        if let Some(original) = self.fields.get_mut(VARIANT_OF) {
+            let Some(converted) = convert(original) else {
+                return Err(Fault::new(&self.id, VARIANT_OF, format!("the question bank has no question {original}")));
+            };
+            *original = converted;
+        }
+
         let entries = self.fields.get_mut("entry").and_then(Value::as_array_mut);
         for (index, entry) in entries.into_iter().flatten().enumerate() {
             for (name, value) in entry.as_object_mut().into_iter().flatten() {
@@ -302,7 +312,7 @@ impl Parts {
                 let module = index(part.get("module")).and_then(|index| course.modules.get(index));
                 let module = module.ok_or_else(|| Fault::new(&part.id, "module", "there is no such module"))?;
                 part.set("module", module.key.clone().into());
-            } else if part.id.kind == Kind::Quiz {
+            } else if matches!(part.id.kind, Kind::Quiz | Kind::Question) {
                 part.map_questions(|number| Some(course.items.get(index(number)?)?.key.clone().into()))?;
             }
             if matches!(part.id.kind, Kind::Quiz | Kind::Assignment) {
@@ -320,7 +330,7 @@ impl Parts {
         Ok(())
     }
 
-    /// Joins the parts into a course. Fails if a material's module or a quiz's question is missing.
+    /// Joins the parts into a course. Fails if a material's module, a quiz's question or a variant's original is missing.
     pub fn to_course(&self) -> Result<Course, Fault> {
         let numbers = |kind: Kind| -> BTreeMap<&str, usize> {
             self.of_kind(kind).enumerate().map(|(index, part)| (part.id.key.as_str(), index + 1)).collect()
@@ -328,6 +338,10 @@ impl Parts {
         let (modules, questions) = (numbers(Kind::Module), numbers(Kind::Question));
         let (mut course, mut allowances) = (Course::default(), Vec::<Units>::new());
         for mut part in self.0.iter().cloned() {
+            if matches!(part.id.kind, Kind::Quiz | Kind::Question) {
+                part.map_questions(|key| Some(Value::from(*questions.get(key.as_str()?)?)))?;
+            }
+
             match part.id.kind {
                 Kind::Course => course.about = part.into_struct()?,
                 Kind::Policy => course.policy = part.into_struct()?,
@@ -347,10 +361,7 @@ impl Parts {
                 Kind::Question => course.items.push(part.into_struct()?),
                 Kind::Assignment => course.assignments.push(part.into_struct()?),
                 Kind::Rubric => course.rubrics.push(part.into_struct()?),
-                Kind::Quiz => {
-                    part.map_questions(|key| Some(Value::from(*questions.get(key.as_str()?)?)))?;
-                    course.quizzes.push(part.into_struct()?);
-                }
+                Kind::Quiz => course.quizzes.push(part.into_struct()?),
                 Kind::Checker => course.checkers.push(part.into_struct()?),
                 Kind::Override => course.overrides.push(part.into_struct()?),
                 Kind::Comment => course.comments.push(Comment { text: part.text("text").into() }),

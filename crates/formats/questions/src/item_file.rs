@@ -20,7 +20,10 @@
 //! Numeric questions have `number = [{ value = "3.14", tolerance = "0.01" }]`. Short text questions have
 //! `accepted = ["Ada Lovelace"]`. With `wildcards = true`, `accepted = ["*Lovelace*"]` accepts any answer that contains
 //! the name. With `case_sensitive = true`, upper and lower case count. An essay has only a prompt, and is graded by
-//! hand. An option with `weight = "25"` earns 25% of the points.
+//! hand. An option with `weight = "25"` earns 25% of the points. A variant names its original's number, as in
+//! `variant_of = 12`, and is in no pool.
+
+use std::num::NonZeroU32;
 
 use lectern_grading::points;
 use lectern_proto::v1::{ItemContent, ItemOption, ItemPools, ItemSource, NumericAnswer};
@@ -74,6 +77,8 @@ struct Item {
     pools: Option<Pools>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     source: Option<Source>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    variant_of: Option<NonZeroU32>,
     #[serde(default, rename = "option", skip_serializing_if = "Vec::is_empty")]
     options: Vec<ChoiceOption>,
     #[serde(default, rename = "number", skip_serializing_if = "Vec::is_empty")]
@@ -149,6 +154,7 @@ fn to_content(item: Item) -> Result<ItemContent, String> {
     };
     let number = |it: Number| NumericAnswer { value: it.value, tolerance: it.tolerance };
     let pools = match item.pools {
+        None if item.variant_of.is_some() => ItemPools::None,
         None | Some(Pools::All) => ItemPools::Unspecified,
         Some(Pools::WithoutTopic) => ItemPools::WithoutTopic,
         Some(Pools::None) => ItemPools::None,
@@ -173,7 +179,7 @@ fn to_content(item: Item) -> Result<ItemContent, String> {
         source: item
             .source
             .map(|Source { material, page, section, key }| Box::new(ItemSource { material, page, section, key })),
-        variant_of: 0,
+        variant_of: item.variant_of.map_or(0, NonZeroU32::get),
     })
 }
 
@@ -201,10 +207,11 @@ pub fn write(items: &[ItemContent]) -> String {
         case_sensitive: it.case_sensitive,
         ignore_spaces: it.ignore_spaces,
         pools: match it.pools() {
-            ItemPools::Unspecified => None,
+            ItemPools::Unspecified => (it.variant_of != 0).then_some(Pools::All),
             ItemPools::WithoutTopic => Some(Pools::WithoutTopic),
-            ItemPools::None => Some(Pools::None),
+            ItemPools::None => (it.variant_of == 0).then_some(Pools::None),
         },
+        variant_of: NonZeroU32::new(it.variant_of),
         source: it.source.as_deref().cloned().map(|ItemSource { material, page, section, key }| Source {
             material,
             page,
@@ -275,6 +282,17 @@ feedback = "Its condition is no longer true."
         assert!(items[2].ignore_spaces && items[2].pools() == ItemPools::None && items[2].source.is_some());
         assert_eq!(items[3].kind(), ItemKind::Essay);
         assert_eq!(read(&write(&items)).unwrap(), items);
+    }
+
+    #[test]
+    fn variant_is_in_no_pool() {
+        let text = "[[item]]\nkind = 'numeric'\nprompt = '2 + 3'\nvariant_of = 12\n";
+        for (setting, pools) in [("", ItemPools::None), ("pools = 'all'", ItemPools::Unspecified)] {
+            let items = read(&format!("{text}{setting}")).unwrap();
+
+            assert_eq!((items[0].variant_of, items[0].pools()), (12, pools));
+            assert_eq!(read(&write(&items)).unwrap(), items);
+        }
     }
 
     #[test]

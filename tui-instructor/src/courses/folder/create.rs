@@ -114,6 +114,9 @@ fn requirement(course: &Course) -> Option<Requirement> {
     {
         requirements.push(Requirement::new(Release::V0_7, "a question's `ignore_spaces`, `pools` or `source`"));
     }
+    if course.items.iter().any(|item| item.original().is_some()) {
+        requirements.push(Requirement::new(Release::V0_8, "a question's `variant_of`"));
+    }
 
     requirements.into_iter().max()
 }

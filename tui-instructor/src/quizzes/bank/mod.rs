@@ -86,6 +86,9 @@ pub fn add(course: &str, items: Vec<v1::ItemContent>) -> Add {
 
 /// Fails if an older server would silently drop a setting of these questions.
 async fn check_server(items: &[v1::ItemContent], session: &Session) -> Result<()> {
+    if items.iter().any(|item| item.variant_of != 0) {
+        rule_change::require(&Requirement::new(Release::V0_8, "a question's `variant_of`"), session).await?;
+    }
     if items.iter().any(lectern_grading::quiz::has_practice_settings) {
         let requirement = Requirement::new(Release::V0_7, "a question's `ignore_spaces`, `pools` or `source`");
         rule_change::require(&requirement, session).await?;

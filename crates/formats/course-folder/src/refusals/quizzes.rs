@@ -1,17 +1,18 @@
 //! The server's rules for questions and quizzes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_grading::quiz::FULL_WEIGHT;
 use lectern_grading::scientific;
-use lectern_proto::v1::{ItemContent, ItemKind, ItemPool, QuizSettings};
+use lectern_proto::v1::{ItemContent, ItemKind, ItemPool, ItemPools, QuizSettings};
 
 use super::{DAY_SECONDS, MAX_SHORT_TEXT_BYTES, Rules};
-use crate::parts::{Kind, PartId};
+use crate::parts::{Kind, PartId, VARIANT_OF};
 
 const MAX_PROMPT_BYTES: usize = 16 * 1024;
 const MAX_OPTIONS: usize = 50;
 const MAX_ANSWERS: usize = 100;
+const MAX_VARIANTS: usize = 10;
 const MAX_QUESTIONS: usize = 200;
 const MAX_TIME_LIMIT_SECONDS: u32 = 7 * DAY_SECONDS;
 
@@ -26,11 +27,19 @@ impl Rules<'_> {
     pub(super) fn questions_and_quizzes(&mut self) {
         let course = self.course;
         let bank: Vec<ItemContent> = course.items.iter().map(|it| it.content().unwrap_or_default()).collect();
+        let mut variants: BTreeMap<u32, usize> = BTreeMap::new();
         for (item, question) in course.items.iter().zip(&bank) {
             self.part = PartId::new(Kind::Question, &item.key);
             self.question(question);
             self.settings_of_kind(question, item.practice);
             self.options(question);
+
+            if question.variant_of != 0 {
+                let count = variants.entry(question.variant_of).or_default();
+                *count += 1;
+                self.at_most(VARIANT_OF, *count, MAX_VARIANTS, "variants of one question");
+                self.require(question.pools() == ItemPools::None, "pools", "a variant can't be in a quiz's pool");
+            }
         }
 
         for quiz in &course.quizzes {

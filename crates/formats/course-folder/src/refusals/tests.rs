@@ -40,6 +40,11 @@ fn refusals_name_their_file_and_line() {
         (QUIZ, "[[entry]]\ndraw = 1\npoints = 1", "3: the entry draws 1, but has only 0"),
         (QUESTIONS, "accepted = ['yes']", "5: this kind of question can't have `accepted`"),
         (QUESTIONS, "case_sensitive = true", "5: this kind of question can't have `case_sensitive`"),
+        (
+            QUESTIONS,
+            "[[item]]\nkey = 'how'\nkind = 'essay'\nprompt = 'How?'\nvariant_of = 'why'\npools = 'all'",
+            "10: a variant can't be in a quiz's pool",
+        ),
     ] {
         let found = refusals(path, settings);
         assert!(found.len() == 1 && found[0].starts_with(&format!("{path}:{expected}")), "{settings}: {found:?}");

@@ -39,7 +39,7 @@ pub fn content(content: &v1::ItemContent) -> Value {
         "partial_credit": content.partial_credit, "right_feedback": content.right_feedback,
         "wrong_feedback": content.wrong_feedback, "wildcards": content.wildcards,
         "case_sensitive": content.case_sensitive, "ignore_spaces": content.ignore_spaces, "pools": pools,
-        "source": source,
+        "source": source, "variant_of": (content.variant_of > 0).then_some(content.variant_of),
     })
 }
 

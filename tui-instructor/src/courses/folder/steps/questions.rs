@@ -1,6 +1,6 @@
 //! Plans the requests that update a course's question bank.
 
-use lectern_course_folder::{Kind, PartId};
+use lectern_course_folder::{Item, Kind, PartId, VARIANT_OF};
 use lectern_proto::v1;
 
 use super::{Planned, Planner, Step, Write};
@@ -14,38 +14,63 @@ impl Planner<'_> {
     /// Plans the requests that create, update and unarchive questions. Returns the number that each of the target
     /// course's questions will have in the server's question bank.
     pub(super) fn questions(&mut self) -> Planned<Vec<u32>> {
-        let (target, live) = (self.target, self.live);
-        let existing = live.numbers.iter().filter(|(part, _)| part.kind == Kind::Question);
-        let mut last_number = existing.map(|(_, number)| *number).max().unwrap_or(0);
-        let mut numbers = Vec::new();
-        for item in &target.items {
+        let target = self.target;
+        let numbers = self.question_numbers();
+        let mut in_order: Vec<(&Item, u32)> = target.items.iter().zip(numbers.iter().copied()).collect();
+        in_order.sort_by_key(|(_, number)| *number);
+
+        for (item, number) in in_order {
             let part = PartId::new(Kind::Question, &item.key);
-            let Some(&number) = live.numbers.get(&part) else {
-                last_number += 1;
-                numbers.push(last_number);
-                self.create_question(&part, item.content()?, item.drafted, last_number);
-                continue;
-            };
-            numbers.push(number);
-            if !self.differs(&part) {
-                continue;
-            }
-            let Some(current) = live.course.items.iter().find(|it| it.key == item.key) else { continue };
-            if (current.archived || current.drafted) && !item.archived && !item.drafted {
-                self.archive(&part, number, false);
-            }
-            if current.item != item.item {
-                let version = u32::try_from(self.next_revision(&part)).unwrap_or(u32::MAX);
-                let request = v1::UpdateItemRequest {
-                    course: self.course.clone(),
-                    number,
-                    content: Some(item.content()?),
-                    version,
-                };
-                self.push(&part, Write::UpdateItem(request));
+            let variant_of = item.original().and_then(|index| numbers.get(index)).copied().unwrap_or(0);
+            if !self.live.numbers.contains_key(&part) {
+                self.create_question(&part, v1::ItemContent { variant_of, ..item.content()? }, item.drafted, number);
+            } else if self.differs(&part) {
+                self.update_question(&part, item, number, variant_of)?;
             }
         }
         Ok(numbers)
+    }
+
+    /// Predicts the numbers of the target's questions. New ones are numbered in their order, except that a variant
+    /// can't be created before its original.
+    fn question_numbers(&self) -> Vec<u32> {
+        let items = &self.target.items;
+        let known = &self.live.numbers;
+        let existing = known.iter().filter(|(part, _)| part.kind == Kind::Question);
+        let mut last_number = existing.map(|(_, number)| *number).max().unwrap_or(0);
+        let mut numbers: Vec<u32> =
+            items.iter().map(|it| known.get(&PartId::new(Kind::Question, &it.key)).copied().unwrap_or(0)).collect();
+
+        let (early_variants, others): (Vec<usize>, Vec<usize>) =
+            (0..items.len()).partition(|index| items[*index].original().is_some_and(|original| original > *index));
+        for index in others.into_iter().chain(early_variants) {
+            if numbers[index] == 0 {
+                last_number += 1;
+                numbers[index] = last_number;
+            }
+        }
+        numbers
+    }
+
+    fn update_question(&mut self, part: &PartId, item: &Item, number: u32, variant_of: u32) -> Planned {
+        let live = self.live;
+        let Some(current) = live.course.items.iter().find(|it| it.key == item.key) else { return Ok(()) };
+        if self.differs_in(part, VARIANT_OF) {
+            return Err(format!(
+                "`{VARIANT_OF}` of {part} can't be changed. Give it a new key, to add it as a new question"
+            ));
+        }
+        if (current.archived || current.drafted) && !item.archived && !item.drafted {
+            self.archive(part, number, false);
+        }
+
+        let content = Some(v1::ItemContent { variant_of, ..item.content()? });
+        if current.content().ok() != content {
+            let version = u32::try_from(self.next_revision(part)).unwrap_or(u32::MAX);
+            let request = v1::UpdateItemRequest { course: self.course.clone(), number, content, version };
+            self.push(part, Write::UpdateItem(request));
+        }
+        Ok(())
     }
 
     /// Plans the creation of a question. Appends it to the previous step if that is a `CreateItems` request that isn't
@@ -72,25 +97,59 @@ impl Planner<'_> {
     /// because an archived question can stay in a quiz but can't be added to one.
     pub(super) fn archive_and_release(&mut self, numbers: &[u32]) {
         let (target, live) = (self.target, self.live);
-        let (mut released, mut withdrawn) = (Vec::new(), Vec::new());
+        let mut originals = Releases::default();
+        let mut variants = Releases::default();
         for (item, &number) in target.items.iter().zip(numbers) {
             let part = PartId::new(Kind::Question, &item.key);
             if item.archived && self.differs_in(&part, "archived") {
                 self.archive(&part, number, true);
-            } else if item.practice && self.differs_in(&part, "practice") {
-                released.push(number);
-            } else if self.differs_in(&part, "practice") {
-                withdrawn.push(number);
+                continue;
+            }
+
+            let is_changed = self.differs_in(&part, "practice");
+            match item.original().and_then(|index| target.items.get(index)) {
+                None if is_changed => originals.add(item, number),
+                Some(original) if is_changed || self.would_follow(item, original) => variants.add(item, number),
+                _ => {}
             }
         }
         for part in self.removed(Kind::Question) {
             self.archive(&part, live.numbers.get(&part).copied().unwrap_or(0), true);
         }
-        for (items, withdraw) in [(released, false), (withdrawn, true)] {
+
+        self.release(originals);
+        self.release(variants);
+    }
+
+    /// Returns true if releasing or withdrawing the original also sets the variant, which must then be set again.
+    fn would_follow(&self, variant: &Item, original: &Item) -> bool {
+        let is_active = !variant.archived && !variant.drafted;
+        is_active && self.differs_in(&PartId::new(Kind::Question, &original.key), "practice")
+    }
+
+    fn release(&mut self, releases: Releases) {
+        for (items, withdraw) in [(releases.released, false), (releases.withdrawn, true)] {
             if !items.is_empty() {
                 let request = v1::ReleaseItemsRequest { course: self.course.clone(), items, withdraw, approve: false };
                 self.push(&PartId::single(Kind::Course), Write::ReleaseItems(request));
             }
+        }
+    }
+}
+
+/// The numbers of the questions whose `practice` is to be set.
+#[derive(Default)]
+struct Releases {
+    released: Vec<u32>,
+    withdrawn: Vec<u32>,
+}
+
+impl Releases {
+    fn add(&mut self, item: &Item, number: u32) {
+        if item.practice {
+            self.released.push(number);
+        } else {
+            self.withdrawn.push(number);
         }
     }
 }

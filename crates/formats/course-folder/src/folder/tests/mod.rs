@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use super::*;
-use crate::kinds::{Announcement, Assignment, Material, Module};
+use crate::kinds::{Announcement, Assignment, Item, Material, Module};
 use crate::normalize;
 use crate::parts::Parts;
 use crate::testing::{content, course, file};
@@ -68,6 +68,32 @@ fn every_setting_round_trips() {
     let folder = open(&written(&course()));
     assert_eq!(folder.course, course());
     assert!(folder.warnings.is_empty(), "{:?}", folder.warnings);
+}
+
+fn essay(key: &str, settings: &str) -> String {
+    format!("[[item]]\nkey = '{key}'\nkind = 'essay'\nprompt = '{key}?'\n{settings}\n")
+}
+
+#[test]
+fn variant_names_its_original_by_key() {
+    let variant = essay("again", "variant_of = 'why'");
+    let mut files = memory(&[("questions/a.toml", &variant), ("questions/b.toml", &essay("why", ""))]);
+    let course = open(&files).course;
+    assert_eq!(course.items[0].content().unwrap().variant_of, 2);
+    assert_eq!(open(&written(&course)).course.items, course.items);
+
+    pull(&mut files, |course| course.items.push(Item { key: "third".into(), ..course.items[0].clone() }));
+    assert!(text(&files, "questions/questions.toml").contains("variant_of = \"why\""));
+}
+
+#[test]
+fn variant_needs_an_original() {
+    for (original, expected) in
+        [("'how'", "no question \"how\""), ("1", "no question 1"), ("'why'", "a variant itself")]
+    {
+        let found = problems(&[("questions/a.toml", &essay("why", &format!("variant_of = {original}")))]);
+        assert!(found[0].starts_with("questions/a.toml:5") && found[0].contains(expected), "{found:?}");
+    }
 }
 
 #[test]
