@@ -1,7 +1,7 @@
 //! Scrolls text that has no keys of its own, such as a preview or a note in a short terminal.
 //!
 //! [`Canvas::lines`] marks whatever doesn't fit, and two global keys page through it. No screen has to ask for this. Any
-//! other input returns the text to its start.
+//! other input returns the text to its start. The border counts the pages, because two pages of a text can look the same.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -27,7 +27,8 @@ pub struct Overflow {
 /// The part of a text that is shown.
 struct Page<'t> {
     lines: Vec<Line<'t>>,
-    is_cut_above: bool,
+    /// The page's number, from 1.
+    number: usize,
     is_cut_below: bool,
 }
 
@@ -38,7 +39,7 @@ impl Overflow {
     }
 
     fn offset(&self, height: u16) -> usize {
-        self.pages * usize::from(height.saturating_sub(1).max(1))
+        self.pages * lines_per_page(height)
     }
 
     fn page<'t>(&self, lines: impl IntoIterator<Item = Line<'t>>, height: u16) -> Page<'t> {
@@ -54,7 +55,7 @@ impl Overflow {
         lines.truncate(rows);
 
         self.has_more.fetch_or(first < hidden, Ordering::Relaxed);
-        Page { lines, is_cut_above: first > 0, is_cut_below: first < hidden }
+        Page { lines, number: first.div_ceil(lines_per_page(height)) + 1, is_cut_below: first < hidden }
     }
 
     pub(crate) fn start_frame(&self) {
@@ -82,15 +83,24 @@ impl Overflow {
 impl Canvas<'_> {
     /// Draws one line in each row of `area`. If there are more, marks that, and lets [`READ_ON`] scroll to them.
     pub fn lines<'t>(&mut self, area: Rect, lines: impl IntoIterator<Item = Line<'t>>) {
+        let number = self.page_of_lines(area, lines);
+        if number > 1 {
+            self.border_note(area, &format!("page {number}"));
+        }
+    }
+
+    /// Draws the current page of `lines` with its markers, and returns its number.
+    pub(crate) fn page_of_lines<'t>(&mut self, area: Rect, lines: impl IntoIterator<Item = Line<'t>>) -> usize {
         if area.is_empty() {
-            return;
+            return 1;
         }
 
         let page = self.ctx.overflow.page(lines, area.height);
         for (row, line) in area.rows().zip(page.lines) {
             self.line(row, line);
         }
-        self.scroll_markers(area, page.is_cut_above, page.is_cut_below);
+        self.scroll_markers(area, page.number > 1, page.is_cut_below);
+        page.number
     }
 }
 
@@ -110,6 +120,11 @@ pub trait AtMost<'t>: IntoIterator<Item = Line<'t>> + Sized {
 
 impl<'t, I: IntoIterator<Item = Line<'t>>> AtMost<'t> for I {}
 
+/// A page repeats the last line of the one before it.
+fn lines_per_page(height: u16) -> usize {
+    usize::from(height.saturating_sub(1).max(1))
+}
+
 fn is_blank(line: &Line<'_>) -> bool {
     line.spans.iter().all(|span| span.content.trim().is_empty())
 }
@@ -119,6 +134,28 @@ mod tests {
     use super::*;
     use crate::testkit::render;
     use crate::theme::ThemeName;
+    use crate::widgets::preview::Preview;
+
+    #[test]
+    fn equal_pages_show_their_numbers() {
+        let mut ctx = RenderContext::new(ThemeName::Dark, false);
+        let lines = vec![Line::raw("same"); 9];
+        for expected in ["", "page 2", "page 3", "page 4", "page 4"] {
+            ctx.overflow.start_frame();
+            let in_pane = render(30, 5, &ctx, |area, canvas| {
+                let inner = canvas.pane(area, "", false);
+                canvas.lines(inner, lines.clone());
+            });
+            let in_preview = render(30, 5, &ctx, |area, canvas| {
+                Preview { title: String::new(), lines: lines.clone() }.view(area, canvas);
+            });
+
+            for shown in [in_pane, in_preview] {
+                assert!(shown.contains(expected) && shown.contains("page") != expected.is_empty(), "{shown}");
+            }
+            ctx.overflow.act(&READ_ON);
+        }
+    }
 
     #[test]
     fn marker_avoids_a_full_row() {

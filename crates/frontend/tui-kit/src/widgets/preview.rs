@@ -54,11 +54,14 @@ impl Preview {
     /// Draws as many lines as fit, starting with the first. If there are more lines, the border shows an arrow.
     pub fn view(self, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &text::clean(&self.title), false);
-        if self.lines.len() > inner.height.into() && !canvas.read_on_key.is_empty() {
-            canvas.border_note(inner, &format!("{} more", canvas.read_on_key));
-        }
+        let is_long = self.lines.len() > inner.height.into();
 
         let padded = Rect { x: inner.x.saturating_add(1), width: inner.width.saturating_sub(2), ..inner };
-        canvas.lines(padded, self.lines);
+        let page = canvas.page_of_lines(padded, self.lines);
+        if page > 1 {
+            canvas.border_note(inner, &format!("page {page}"));
+        } else if is_long && !canvas.read_on_key.is_empty() {
+            canvas.border_note(inner, &format!("{} more", canvas.read_on_key));
+        }
     }
 }
