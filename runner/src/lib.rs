@@ -30,7 +30,7 @@ mod preparation;
 pub mod sandbox;
 
 pub use authoring::findings::Findings;
-pub use authoring::generate::{Example, Expected, Invocation, Recipe, TESTS_FILE};
+pub use authoring::generate::{Example, Expected, Invocation, QUESTION_LANGUAGES, Recipe, TESTS_FILE};
 pub use authoring::unsolved::Unsolved;
 pub use contracts::bundle::{Bundle, INSTALL_REQUIREMENTS, unpack};
 pub use contracts::compiler_errors::compiler_errors;

@@ -7,7 +7,7 @@ use clap::{Args, Parser, Subcommand};
 use lectern_client::ClusterAddress;
 use lectern_features::checks::runner::{NewTestsArgs, ProjectArgs, RECORD_TESTS_VARIABLE, TRACE_VARIABLE};
 use lectern_manual::ManualCommand;
-use lectern_runner::{Limits, System};
+use lectern_runner::{Limits, QUESTION_LANGUAGES, System};
 use lectern_session::args::{GLOBAL_OPTIONS, duration};
 use lectern_setup::InstallArgs;
 
@@ -69,11 +69,14 @@ pub enum Command {
     /// Verify tests before publishing: the solution must get full points, two runs must agree, and the starter code
     /// must get a result.
     Verify(VerifyArgs),
-    /// Make questions from Python examples, for `lectern-instructor question generate`. Prints JSON.
+    /// Make questions from a material's examples, for `lectern-instructor question generate`. Prints JSON.
     #[command(hide = true)]
     Questions {
         /// A JSON file with a list of examples.
         file: PathBuf,
+        /// The examples' language.
+        #[arg(long, default_value = QUESTION_LANGUAGES[0], value_parser = QUESTION_LANGUAGES)]
+        language: String,
     },
     /// Check whether this machine can run students' code and list anything missing.
     Check,

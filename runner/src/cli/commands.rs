@@ -36,7 +36,7 @@ pub fn main() -> ExitCode {
         }
         Command::Try(args) => try_bundle(&cli, args, &state),
         Command::Verify(args) => verify_bundle(&cli, args, &state),
-        Command::Questions { file } => make_questions(&cli, file, &state),
+        Command::Questions { file, language } => make_questions(&cli, file, language, &state),
         Command::Check => Ok(check_machine(&cli, &state)),
         Command::Image(command) => images::run(command, &state, cli.json).map(|()| ExitCode::SUCCESS),
         Command::Join { token, install } => {
@@ -62,11 +62,11 @@ fn state_path(cli: &Cli) -> Result<PathBuf> {
     }
 }
 
-fn make_questions(cli: &Cli, file: &Path, state: &Path) -> Result<ExitCode> {
+fn make_questions(cli: &Cli, file: &Path, language: &str, state: &Path) -> Result<ExitCode> {
     let examples: Vec<String> = serde_json::from_str(&lectern_session::input::read_text(file)?)
         .map_err(|error| Error::local_file(format!("{} is not a list of examples: {error}", file.display())))?;
     let runner = Runner::new(Machine::find()?, state, cli.system())?;
-    output::unversioned_json(&runner.make_questions(&examples)?);
+    output::unversioned_json(&runner.make_questions(language, &examples)?);
     Ok(ExitCode::SUCCESS)
 }
 

@@ -22,6 +22,7 @@ use crate::sandbox::capture::truncate_middle;
 use crate::sandbox::limits::Limits;
 use crate::sandbox::process::{ProgramResult, shell};
 pub use example::{Example, Expected, Invocation};
+pub use questions::QUESTION_LANGUAGES;
 pub use recipe::Recipe;
 
 /// The name of the file with the tests.

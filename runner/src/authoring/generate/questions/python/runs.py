@@ -11,8 +11,13 @@ import sys
 from types import FrameType
 from typing import Any, NamedTuple
 
+from feedback import Event
+
+from .places import SEE, watched
+
 FILE = "<example>"
 MAX_EVENTS = 400
+MAX_VALUES = 5000
 MAX_VALUE_LENGTH = 60
 MAX_OUTPUT_LENGTH = 1000
 MAX_MEMORY = 256 << 20
@@ -20,8 +25,7 @@ MAX_MEMORY = 256 << 20
 
 class Run(NamedTuple):
     output: str
-    steps: list[tuple[int, str]]
-    """Line numbers, and what each line did."""
+    events: list[Event]
     lines: list[int]
     """The lines that ran, in order."""
     calls: int
@@ -36,66 +40,66 @@ def is_plain(value: object, depth: int = 3) -> bool:
     return type(value) in (int, float, str, bool, type(None))
 
 
+def show(value: object) -> str:
+    """Returns a value as code, a range as its members, and nothing for what is long or can't be shown."""
+    if isinstance(value, range):
+        members = [str(it) for it in value[:11]]
+        return ", ".join(members if len(members) <= 10 else [*members[:3], "…", str(value[-1])]) or "no numbers"
+    try:
+        text = repr(value) if is_plain(value) else ""
+    except ValueError:  # The number has too many digits.
+        return ""
+    return text if len(text) <= MAX_VALUE_LENGTH else ""
+
+
 def variables(frame: FrameType) -> dict[str, str]:
     found = {name: value for name, value in frame.f_locals.items() if not name.startswith(("__", "."))}
     for name, value in list(found.items()):
         if type(value).__module__ == "__main__" and type(value).__dictoffset__:
             found.update({f"{name}.{field}": part for field, part in vars(value).items() if "__" not in field})
-    texts = {name: repr(value) for name, value in found.items() if is_plain(value)}
-    return {name: text for name, text in texts.items() if len(text) <= MAX_VALUE_LENGTH}
+    return {name: show(value) for name, value in found.items() if is_plain(value)}
 
 
 class Recorder:
     def __init__(self) -> None:
-        self.output = io.StringIO()
-        self.reported = 0
-        self.steps: list[tuple[int, str]] = []
+        self.events: list[Event] = []
         self.lines: list[int] = []
         self.calls = 0
         self.depth = 0
-        # For each frame: its running line, and its variables before that line.
-        self.stack: list[tuple[int, dict[str, str]]] = []
+        # For each frame, its variables before its running line.
+        self.stack: list[dict[str, str]] = []
 
-    def trace(self, frame: FrameType, event: str, argument: Any) -> Any:
+    def see(self, index: int, value: object) -> object:
+        if len(self.events) > MAX_VALUES:
+            os._exit(1)
+        self.events.append(Event(index, show(value)))
+        return value
+
+    def trace(self, frame: FrameType, event: str, _argument: Any) -> Any:
         if frame.f_code.co_filename != FILE:
             return None
         if len(self.lines) > MAX_EVENTS:
             os._exit(1)
 
-        now = variables(frame)
         name = frame.f_code.co_name
         is_function = frame.f_code.co_flags & 1 and not name.startswith("<")
         if event == "call":
-            self.stack.append((0, now))
+            self.stack.append({})
             if is_function:
                 self.calls += 1
                 self.depth = max(self.depth, len(self.stack) - 1)
-            return self.trace
-
-        self.finish_line(now)
-        if event != "exception":
-            self.steps.append((self.stack[-1][0], f"goes to {frame.f_lineno}"))
-        self.stack[-1] = (frame.f_lineno, now)
-        if event == "line":
+        elif event == "line":
             self.lines.append(frame.f_lineno)
-        elif event == "exception" and argument[0] not in (StopIteration, GeneratorExit):
-            self.steps.append((frame.f_lineno, f"raises `{argument[0].__name__}`"))
-        elif event == "return":
+
+        now = variables(frame)
+        if is_function or name == "<module>":
+            changed = [it for it in now if self.stack[-1].get(it) != now[it]]
+            self.events += [Event(f"{name if is_function else ''}:{it}", now[it]) for it in changed]
+        self.stack[-1] = now
+
+        if event == "return":
             self.stack.pop()
-            if is_function and argument is not None and is_plain(argument) and len(repr(argument)) <= MAX_VALUE_LENGTH:
-                self.steps.append((frame.f_lineno, f"gives `{argument!r}`"))
         return self.trace
-
-    def finish_line(self, now: dict[str, str]) -> None:
-        line, before = self.stack[-1]
-        changed = [f"`{name} = {text}`" for name, text in now.items() if before.get(name) != text]
-        if changed:
-            self.steps.append((line, "makes " + ", ".join(changed[:3])))
-
-        printed = self.output.getvalue()[self.reported :]
-        self.reported += len(printed)
-        if printed.strip():
-            self.steps.append((line, f"prints `{' '.join(printed[:MAX_OUTPUT_LENGTH].split())}`"))
 
 
 def record(code: str, is_traced: bool) -> Run:
@@ -105,14 +109,13 @@ def record(code: str, is_traced: bool) -> Run:
     os.dup2(2, 1)
 
     recorder = Recorder()
-    sys.stdout = recorder.output
-    program = compile(code, FILE, "exec", dont_inherit=True)
+    output = sys.stdout = io.StringIO()
+    program = compile(watched(code)[0] if is_traced else code, FILE, "exec", dont_inherit=True)
     sys.settrace(recorder.trace if is_traced else None)
-    exec(program, {"__name__": "__main__"})
+    exec(program, {"__name__": "__main__", SEE: recorder.see})
     sys.settrace(None)
 
-    output = recorder.output.getvalue()[:MAX_OUTPUT_LENGTH]
-    return Run(output, recorder.steps, recorder.lines, recorder.calls, recorder.depth)
+    return Run(output.getvalue()[:MAX_OUTPUT_LENGTH], recorder.events, recorder.lines, recorder.calls, recorder.depth)
 
 
 def run(code: str, is_traced: bool) -> Run | None:
@@ -130,4 +133,7 @@ def run(code: str, is_traced: bool) -> Run | None:
     with open(reader) as pipe:
         text = pipe.read()
     _, status = os.waitpid(child, 0)
-    return Run(*json.loads(text)) if text and status == 0 else None
+    if not text or status != 0:
+        return None
+    ran = Run(*json.loads(text))
+    return ran._replace(events=[Event(*it) for it in ran.events])
