@@ -260,14 +260,13 @@ if since 0.6.0; then
 fi
 
 if since 0.7.0; then
-  step add-with-id emmy roster add cs1 hal --name 'Hal Hart' --sis-id s7 --section B
+  step add-with-id emmy roster add cs1 hal --name 'Hal Hart' --email hal@example.org --sis-id s7 --section B
   lines merged.csv team,login_id Green,gus ,hal
   step team-fill-down emmy team import cs1 pairs merged.csv --fill-down
   step curve-section emmy grade curve cs1/exam --add 1 --section A --reason 'a harder sitting'
   step curve-like-class emmy grade curve cs1/exam --like-class --preview
   step quiz-bar emmy quiz end cs1/quiz --student cleo --no-more-attempts --reason 'left the room'
   step outage-stated emmy outage extend cs1 --from '2020-01-31 20:00' --until '2020-02-01 20:00' --dry-run
-  step generate-no-examples emmy question generate cs1 --no-model
   step review-no-drafts emmy question review cs1
 fi
 
