@@ -115,6 +115,8 @@ fn java_examples_become_questions() {
         "static int twice(int n) {\n    return 2 * n;\n}",
         "public class Main {\n  public static void main(String[] args) {\n    System.out.println(twice(apples));\n  }\n}",
         "int total = 0;\nfor (int i = 1; i < 9; i += 3) {\n    total += i;\n}\nSystem.out.println(total);",
+        "jshell> int size = 7\nsize ==> 7\njshell> size +\n|  Error:\njshell> size % 4\n$2 ==> 3",
+        "try {\n    System.out.println(8 / 0);\n} catch (RuntimeException e) {\n    System.out.println(4 * 2);\n}",
         "while (true) { System.out.print(\"\"); }",
         "Scanner in = new Scanner(System.in);\nSystem.out.println(in.nextInt());",
         "System.out.println(new Object());",
@@ -137,7 +139,10 @@ fn java_examples_become_questions() {
         assert_eq!(code, made[2]["code"].as_str().unwrap().replace("17", &apples.to_string()));
     }
 
-    let reasons: Vec<&Value> = made[4..].iter().map(|it| &it["skipped"]).collect();
+    assert_eq!(made[4]["code"], "int size = 7;\nSystem.out.println(size % 4);");
+    assert_eq!(made[5]["steps"][0], "The code raises `ArithmeticException`, so it skips ahead to a handler");
+
+    let reasons: Vec<&Value> = made[6..].iter().map(|it| &it["skipped"]).collect();
     assert_eq!(reasons, ["fails", "outside", "varies", "varies", "not_java", "obvious", "fails"]);
 }
 

@@ -14,6 +14,8 @@ MAX_LINES = 7
 MAX_LINE_LENGTH = 110
 MAX_EXPRESSION_LENGTH = 70
 MAX_FILLED_LENGTH = 40
+# The subject of an event whose value names an exception.
+CAUGHT = "exception"
 
 
 class Kind(Enum):
@@ -33,7 +35,7 @@ class Watch(NamedTuple):
 
 class Event(NamedTuple):
     subject: int | str
-    """The index of a watch, or a variable as `FUNCTION:NAME`."""
+    """The index of a watch, a variable as `FUNCTION:NAME`, or `CAUGHT`."""
     value: str
     """The value as code, or empty if it can't be shown."""
 
@@ -107,7 +109,7 @@ class Explanation:
                 position += 1
             is_argument = text.endswith(("(", "[", ", ")) and self.program[position] in ")],"
             text += f"({value})" if value.startswith("-") and not is_argument else value
-        return one_line(text + self.program[position : outer.end])
+        return text + self.program[position : outer.end]
 
     def take_rule(self, expression: str) -> str:
         for rule in self.unused_rules:
@@ -117,8 +119,9 @@ class Explanation:
         return ""
 
     def describe_expression(self, watch: Watch, values: list[str]) -> str | None:
-        code = one_line(self.program[watch.start : watch.end])
-        if watch.kind == Kind.OPERAND or len(code) > MAX_EXPRESSION_LENGTH or "`" in code or values == [code]:
+        code = self.program[watch.start : watch.end]
+        fits = len(code) <= MAX_EXPRESSION_LENGTH and not re.search("[`\n]", code)
+        if watch.kind == Kind.OPERAND or not fits or values == [code]:
             return None
         if watch.kind == Kind.SEQUENCE:
             return f"{quote(code)} gives {values[0]}" if len(set(values)) == 1 else None
@@ -152,6 +155,8 @@ class Explanation:
         for subject, values in sorted(self.values.items(), key=lambda it: self.times[it[0]]):
             if isinstance(subject, int):
                 text = self.describe_expression(self.watches[subject], values)
+            elif subject == CAUGHT:
+                text = describe_exceptions(values)
             else:
                 text = self.describe_variable(subject, values)
             if text and not (lines and lines[-1].text == text):
@@ -163,8 +168,9 @@ class Explanation:
         return [f"{self.label(name)} is {quote(values[-1])}" for name, values in variables]
 
 
-def one_line(code: str) -> str:
-    return re.sub(r"\s*\n\s*", " ", code)
+def describe_exceptions(names: list[str]) -> str:
+    quoted = " and ".join(quote(name.strip('"')) for name in dict.fromkeys(names))
+    return f"The code raises {quoted}, so it skips ahead to a handler"
 
 
 def explain(program: str, watches: list[Watch], events: list[Event], rules: list[Rule]) -> list[str]:

@@ -48,7 +48,7 @@ class Language(Protocol):
         """Runs a program, and makes its question. Raises `Skip` if it is unsuitable, or its `answer_of` is taken."""
 
     def inputs(self, program: str) -> list[Input]:
-        """Returns the literals that a program is given. They are never in a condition, a formula or a definition."""
+        """Returns the literals that a program is given. They are never in a condition or a formula."""
 
 
 def squeeze(text: str) -> str:

@@ -11,6 +11,8 @@ from language import Input, Language, Question, Skip, answer_of
 MAX_VARIANTS = 3
 MAX_ATTEMPTS = 12
 MAX_CHANGES = 2
+# More words than this are a table, such as that of the weekdays, which another word would spoil.
+MAX_WORDS = 2
 
 NUMBER = re.compile(r"(-?)(0|[1-9]\d{0,5})(\.\d{1,2})?")
 WORD = re.compile(r"""(['"])([A-Z]?[a-z]{2,})\1""")
@@ -142,6 +144,9 @@ def variants(language: Language, program: str, original: Question) -> list[Quest
     inputs = language.inputs(program)
     literals = [literal_at(place, program) for place in inputs]
     options = {it: replacements(it, literals.count(it), program) for it in literals}
+    words = [it for it in options if WORD.fullmatch(it.text)]
+    if len(words) > MAX_WORDS:
+        options.update({it: [] for it in words})
     options = {literal: texts for literal, texts in options.items() if texts}
 
     chance = random.Random(original.code)

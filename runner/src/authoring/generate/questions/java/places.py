@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from feedback import Kind, Watch
+from feedback import CAUGHT, Kind, Watch
 from language import Input
 from variants import is_constant_name
 
@@ -47,6 +47,9 @@ def kind_of(node: Node, variables: set[str]) -> Kind | None:
     if any(it.kind in ("LAMBDA_EXPRESSION", "MEMBER_REFERENCE") for it in node.ancestors()):
         return None
     if is_label(node) and (parent.kind == "PLUS" or (parent.called_name() in PRINTS and not joins_values(node))):
+        return None
+
+    if node.called_name() in ("of", "asList"):
         return None
 
     is_condition = parent.kind == "PARENTHESIZED" and parent.parent.kind in ("IF", "SWITCH", "WHILE_LOOP")
@@ -110,6 +113,9 @@ def watched(program: str, tree: Node) -> tuple[str, list[Watch]]:
             before[node.start] = before.get(node.start, "") + f'LecternTrace.see("{len(watches)}", '
             after[node.end] = ")" + after.get(node.end, "")
             watches.append(Watch(node.start, node.end, kind))
+        elif node.kind == "BLOCK" and node.parent.kind == "CATCH":
+            exception = f"{node.parent.children[0].name}.getClass().getSimpleName()"
+            after[node.start + 1] = f'LecternTrace.see("{CAUGHT}", {exception});'
         elif node.kind == "BLOCK" and node.text.startswith("{"):
             after[node.start + 1] = record(set_at_start(node), node)
         elif is_bare_body(node):
@@ -131,8 +137,13 @@ class Inputs:
         nodes = list(tree.walk())
         self.own_methods = {it.name for it in nodes if it.kind in ("METHOD", "CLASS", "RECORD")}
         self.changed = {it.children[0].name for it in nodes if changes_variable(it)}
-        mains = [it for it in nodes if it.kind == "METHOD" and it.name == "main"]
-        self.statements = [statement for it in mains for statement in it.children[-1].children]
+
+        methods = [it for it in nodes if it.kind == "METHOD"]
+        self.statements = [statement for it in methods if it.name == "main" for statement in it.children[-1].children]
+        # If `main` only calls a method without arguments, that method is the example.
+        if len(self.statements) == 1:
+            called = [it for it in methods if self.statements[0].text == f"{it.name}();"]
+            self.statements += [statement for it in called[:1] for statement in it.children[-1].children]
 
     def all(self) -> list[Input]:
         return [place for statement in self.statements for place in self.in_statement(statement)]
@@ -154,8 +165,9 @@ class Inputs:
                 yield Input(start.start, start.end, is_index=True)
 
     def in_assignment(self, name: str, value: Node) -> Iterator[Input]:
-        """Leaves out a named constant, and the 1 that starts a product or a count."""
-        if not is_constant_name(name) and not (value.text == "1" and name in self.changed):
+        """Leaves out a named constant, and the 1 or the first member that a loop starts from."""
+        is_start = name in self.changed and (value.text == "1" or value.text.endswith(("[0]", ".get(0)")))
+        if not is_constant_name(name) and not is_start:
             yield from self.in_data(value)
 
     def in_data(self, node: Node) -> Iterator[Input]:

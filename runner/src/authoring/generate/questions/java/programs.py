@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from enum import Enum
 
 MAX_HISTORY = 200
+MAX_DEPTH = 10
 # Ends the lines that a program needs, but that students aren't shown.
 HIDDEN = " //-"
 PACKAGES = ("java.util", "java.util.function", "java.util.stream", "java.math")
@@ -25,6 +26,8 @@ MODIFIERS = r"(?:@\w+\s+|(?:public|private|protected|static|final|abstract|seale
 CLASS = re.compile(rf"{MODIFIERS}(?:class|interface|enum|record)\s+(\w+)")
 METHOD = re.compile(rf"{MODIFIERS}(?:<[\w\s,]+>\s*)?{TYPE}\s+(\w+)\s*\([^()]*\)[\w\s,]*\{{")
 VARIABLE = re.compile(rf"{TYPE}\s+(\w+)\s*(?=[=;,:)\[])")
+# Calls that are made for their effect, although they have a value.
+PROCEDURE = re.compile(r"\w+\.(add\w*|put|push|offer|set|append)\(")
 CONTINUES = re.compile(r"\s*(?:else\b|catch\b|finally\b|[;,.)])")
 
 
@@ -125,8 +128,40 @@ def only_holds_main(piece: Piece) -> bool:
     return is_static and not is_named and any(it.name == "main" for it in members)
 
 
+def indented(code: str) -> str:
+    """Indents lines by their braces."""
+    lines = []
+    depth = 0
+    for line in map(str.strip, code.split("\n")):
+        lines.append("    " * min(depth - line.startswith("}"), MAX_DEPTH) + line)
+        depth += without_texts(line).count("{") - without_texts(line).count("}")
+    return "\n".join(lines)
+
+
+def from_entry(entry: str) -> str:
+    """Returns what was typed at one prompt of JShell as Java. An expression's value is printed, as JShell shows it."""
+    first, *rest = [line.strip() for line in entry.split("\n")]
+    lines = [first]
+    while rest and (continued := re.match(r"\.{2,3}>+ ?", rest[0])):
+        lines.append(rest.pop(0)[continued.end() :])
+
+    code = indented(without_comments("\n".join(lines))).strip().rstrip(";")
+    response = "\n".join(rest)
+    if not code or code.startswith("/") or re.search(r"^\|.*(Error|Exception)", response, re.MULTILINE):
+        return ""
+    if (re.match(r"\$\d+ ==>", response) and not PROCEDURE.match(code)) or code.isidentifier():
+        return f"System.out.println({code});"
+    if METHOD.match(code) and not re.match(r"[\w\s]*\bstatic\b", code):
+        return f"static {code}"
+    is_block = code.endswith("}") and not re.match(r"[^({]*=", code)
+    return code if is_block else f"{code};"
+
+
 def parse(example: str) -> list[Piece]:
-    return unwrap(split(without_comments(example.replace("\r", "").expandtabs(4))))
+    """Reads source code or a session of JShell."""
+    example = example.replace("\r", "").expandtabs(4)
+    entries = re.split(r"^ *jshell>", example, flags=re.MULTILINE)[1:]
+    return unwrap(split("\n".join(map(from_entry, entries)) if entries else without_comments(example)))
 
 
 def with_context(pieces: list[Piece], history: list[Piece]) -> list[Piece]:

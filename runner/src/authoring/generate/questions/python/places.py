@@ -50,6 +50,9 @@ def kind_of(node: ast.expr, parent: ast.AST) -> Kind | None:
         return None
     if node is getattr(parent, "format_spec", None) or called_name(node) in PROCEDURES:
         return None
+    # A printed f-string's value would only repeat the answer.
+    if isinstance(node, ast.JoinedStr) and called_name(parent) == "print":
+        return None
 
     if called_name(node) == "range":
         return Kind.SEQUENCE
@@ -126,9 +129,10 @@ class Inputs:
             yield from self.in_data(node.iter)
 
     def is_fixed(self, node: ast.Assign) -> bool:
-        """Returns true for a named constant, and for the 1 that starts a product or a count."""
+        """Returns true for a named constant, and for the 1 or the first member that a loop starts from."""
         targets = [it.id for target in node.targets for it in ast.walk(target) if isinstance(it, ast.Name)]
-        is_start = any(getattr(it, "value", None) == 1 for it in [node.value, *getattr(node.value, "elts", [])])
+        values = [self.code[slice(*span(it, self.code))] for it in getattr(node.value, "elts", [node.value])]
+        is_start = any(value == "1" or value.endswith("[0]") for value in values)
         return any(is_constant_name(name) or (is_start and self.stores.count(name) > 1) for name in targets)
 
     def in_data(self, node: ast.expr) -> Iterator[Input]:

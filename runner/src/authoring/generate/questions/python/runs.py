@@ -11,7 +11,7 @@ import sys
 from types import FrameType
 from typing import Any, NamedTuple
 
-from feedback import Event
+from feedback import CAUGHT, Event
 
 from .places import SEE, watched
 
@@ -75,7 +75,7 @@ class Recorder:
         self.events.append(Event(index, show(value)))
         return value
 
-    def trace(self, frame: FrameType, event: str, _argument: Any) -> Any:
+    def trace(self, frame: FrameType, event: str, argument: Any) -> Any:
         if frame.f_code.co_filename != FILE:
             return None
         if len(self.lines) > MAX_EVENTS:
@@ -90,6 +90,8 @@ class Recorder:
                 self.depth = max(self.depth, len(self.stack) - 1)
         elif event == "line":
             self.lines.append(frame.f_lineno)
+        elif event == "exception" and argument[0] not in (StopIteration, GeneratorExit):
+            self.events.append(Event(CAUGHT, argument[0].__name__))
 
         now = variables(frame)
         if is_function or name == "<module>":
