@@ -194,7 +194,11 @@ fn tutor_can_answer_over_tls() {
 #[ignore = "needs bubblewrap"]
 fn notes_become_practice_without_a_model() {
     let class = Class::with_nodes(1);
-    let notes = class.file("lists.md", "# Lists\n\n## Slices\n\n```python\nprint([1, 2, 3][1:])  # [2, 3]\n```\n");
+    // The example has no inputs, so it gets no variants.
+    let notes = class.file(
+        "lists.md",
+        "# Lists\n\n## Slices\n\n```python\nDIGITS = [1, 2, 3]\nprint(DIGITS[len(DIGITS) - 2:])  # [2, 3]\n```\n",
+    );
     let hidden = class.file("later.md", "```python\nprint(6 * 7)\n```\n");
     class.instructor.run(&["material", "upload", "cs101", &notes]).ok();
     class.instructor.run(&["material", "upload", "cs101", &hidden, "--release", "2099-01-01"]).ok();
@@ -213,4 +217,29 @@ fn notes_become_practice_without_a_model() {
     };
     assert_eq!(reply("[2,3]")["result"]["right"], true);
     assert_eq!(reply("[1]")["passage"]["text"], "Slices");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn variants_are_reviewed_with_their_originals() {
+    let class = Class::with_nodes(1);
+    let ines = &class.instructor;
+    for (name, example) in [("sums.md", "x = 4\nprint(x + x)"), ("products.md", "y = 5\nprint(y * y)")] {
+        let notes = class.file(name, format!("```python\n{example}\n```\n"));
+        ines.run(&["material", "upload", "cs101", &notes]).ok();
+    }
+
+    let generated = ines.run_line("question generate cs101").json();
+    assert_eq!(generated["drafted"], json!([1, 2]));
+    assert_eq!((&generated["variants"], &generated["waiting"]), (&json!([3, 4, 5, 6, 7, 8]), &json!(2)));
+
+    let decided = ines.run_line("question review cs101 --approve --decline 2,4").json();
+    assert_eq!((&decided["approved"], &decided["declined"]), (&json!([1, 3, 5]), &json!([2, 4, 6, 7, 8])));
+    let released = ines.run_line("question list cs101 --practice").json();
+    let originals: Vec<_> =
+        released["items"].as_array().expect("a list").iter().map(|it| &it["content"]["variant_of"]).collect();
+    assert_eq!(json!(originals), json!([null, 1, 1]));
+
+    let again = ines.run_line("question generate cs101").json();
+    assert_eq!((&again["drafted"], &again["variants"]), (&json!([]), &json!([])));
 }

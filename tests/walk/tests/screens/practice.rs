@@ -37,6 +37,67 @@ fn drafts_are_generated_reviewed_and_released_once() {
     assert!(generated(&server, true).is_empty());
 }
 
+/// The draft's feedback repeats one line, so several of its pages have the same text.
+#[test]
+fn every_page_of_a_draft_looks_different() {
+    let server = class();
+    let mut ines = staff(&server, "ines", "enter b v a");
+    ines.resize(125, 13);
+    ines.wait(Duration::from_secs(10));
+
+    while !ines.screen().contains("See ") {
+        let before = ines.screen().to_owned();
+        ines.press("shift-down");
+        assert_ne!(ines.screen(), before);
+    }
+}
+
+/// Adds a draft for each of `originals`, where 0 stands for a question that is no variant. Returns the first number.
+fn add_drafts(server: &Server, originals: &[u32]) -> u32 {
+    let draft = |(index, variant_of): (usize, &u32)| v1::ItemContent {
+        kind: v1::ItemKind::ShortText.into(),
+        prompt: format!("What does this print?\n\n```python\nprint({index} + 0)\n```"),
+        accepted: vec![index.to_string()],
+        difficulty: 1,
+        pools: v1::ItemPools::None.into(),
+        source: Some(Box::new(v1::ItemSource {
+            material: "notes".into(),
+            page: 1,
+            key: "a".into(),
+            ..Default::default()
+        })),
+        variant_of: *variant_of,
+        ..Default::default()
+    };
+    let items = originals.iter().enumerate().map(draft).collect();
+    server.call("ines", &v1::CreateItemsRequest { course: "cs1".into(), items, drafted: true }).unwrap().first_number
+}
+
+#[test]
+fn variants_are_decided_with_their_originals() {
+    let server = class();
+    let first = add_drafts(&server, &[0, 0]);
+    add_drafts(&server, &[first, first, first + 1]);
+    let mut ines = staff(&server, "ines", "enter b v");
+    ines.assert_shows(&format!("Variant {} with print(1 + 0) gives 1", first + 3));
+
+    ines.press("v x y esc");
+    ines.assert_shows(&format!("Draft {first} and 1 variant"));
+    ines.press("down x y p");
+    ines.assert_shows("Approve and release 1 draft and 1 variant?");
+    ines.press("y");
+    let released: Vec<u32> = generated(&server, false).iter().filter(|it| it.practice).map(|it| it.number).collect();
+    assert_eq!(released, [first, first + 3]);
+
+    // Declining a released question's new variants leaves it alone.
+    add_drafts(&server, &[first, first]);
+    let mut ines = staff(&server, "ines", "enter b v");
+    ines.assert_shows(&format!("2 variants of question {first}"));
+    ines.press("x y");
+    assert!(generated(&server, true).is_empty());
+    assert_eq!(generated(&server, false).len(), 2);
+}
+
 #[test]
 fn chat_suggests_a_quiz_only_with_questions() {
     let server = class();

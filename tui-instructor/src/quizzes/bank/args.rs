@@ -109,7 +109,7 @@ pub struct GenerateArgs {
 pub struct ReviewArgs {
     /// The course, such as `cs101`.
     pub course: CourseArg,
-    /// Decline these drafts, such as `3,7`. They aren't generated again.
+    /// Decline these drafts, such as `3,7`, and their variants. They aren't generated again.
     #[arg(long, value_name = "NUMBERS", value_delimiter = ',')]
     pub decline: Vec<u32>,
     /// Approve all other practice drafts, and release them to students.
@@ -224,9 +224,9 @@ pub enum ItemCommand {
     },
     /// Generate practice questions from the course's materials.
     ///
-    /// Python examples become "What does this print?" questions. They run on this machine, in the sandbox of
-    /// `lectern-runner`. If the tutor has a model, it also drafts questions on the prose. Running the command again adds
-    /// only what is new. Students see nothing until you approve it with `question review`.
+    /// Python and Java examples become "What does this print?" questions, with up to three variants each. They run on
+    /// this machine, in the sandbox of `lectern-runner`. If the tutor has a model, it also drafts questions on the prose.
+    /// Running the command again adds only what is new. Students see nothing until you approve it with `question review`.
     Generate(GenerateArgs),
     /// Show the practice drafts with their answers, or approve and release them.
     Review(ReviewArgs),

@@ -77,7 +77,7 @@ async fn list(course: &CourseArg, filter: &FilterArgs, session: &Session) -> Res
             vec![
                 item.number.to_string(),
                 kind_label(&content),
-                first_line(&content.prompt),
+                super::summary(&content),
                 content.topics.join(", "),
                 content.difficulty.to_string(),
                 text::points(content.points),
@@ -245,7 +245,9 @@ async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result
     let ReleaseArgs { course, mut items, topic } = args;
     if let Some(topic) = topic {
         let filter = v1::ListItemsRequest { course: course.to_string(), topic: topic.clone(), ..Default::default() };
-        items.extend(Questions(filter).run(session).await?.iter().map(|item| item.number));
+        let found = Questions(filter).run(session).await?;
+        // Variants follow their originals.
+        items.extend(found.iter().filter(|item| super::original_of(item).is_none()).map(|item| item.number));
         if items.is_empty() {
             let message = format!("{course} has no question on `{topic}`");
             return Err(Error::refused(Code::NotFound, Reason::NotFound, message));

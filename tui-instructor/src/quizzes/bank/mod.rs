@@ -25,6 +25,7 @@ use crate::courses::course::is_only_assistant;
 use crate::grading::score_notes;
 use crate::rule_change;
 use crate::rule_change::{Answer, ConsentArgs, Question};
+use crate::ui::labels::first_line;
 
 /// The numbers of the questions that are selected for a new quiz, in order of selection.
 pub type SelectedQuestions = Rc<RefCell<Vec<u32>>>;
@@ -233,6 +234,17 @@ fn regrades(update: &v1::UpdateItemRequest, response: &v1::UpdateItemResponse) -
         ..Default::default()
     };
     response.old_key_quizzes.iter().map(regrade).collect()
+}
+
+/// Returns the number of a variant's original.
+fn original_of(item: &v1::Item) -> Option<u32> {
+    Some(item.content.as_ref()?.variant_of).filter(|number| *number != 0)
+}
+
+/// Returns the start of a question's text for a list. A variant names its original first.
+fn summary(content: &v1::ItemContent) -> String {
+    let start = first_line(&content.prompt);
+    if content.variant_of == 0 { start } else { format!("Variant of {}: {start}", content.variant_of) }
 }
 
 /// Names a question's kind, such as `short text`.

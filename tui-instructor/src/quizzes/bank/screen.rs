@@ -167,7 +167,7 @@ impl Screen<Instructor> for BankScreen {
                 Some("No question is selected.".into())
             }
             APPROVE if self.shelf != Shelf::Drafts => Some("Only drafts can be approved. Press D to show them.".into()),
-            APPROVE if self.list.selected().is_some_and(super::generate::is_for_practice) => {
+            APPROVE if self.list.selected().is_some_and(super::generate::review::is_for_practice) => {
                 Some("This draft is for practice. Press v to review and release it.".into())
             }
             RELEASE if self.shelf != Shelf::Active => Some("Archived questions and drafts cannot be practised.".into()),
@@ -287,7 +287,7 @@ pub fn columns(marked: SelectedQuestions) -> Vec<Column<v1::Item>> {
         .sorted_by(|a, b| a.number.cmp(&b.number)),
         Column::new("kind", Width::Fixed(10), move |it: &v1::Item, _| Line::raw(kind_label(&content(it))))
             .drop_order(2),
-        Column::new("asks", Width::Fill(2), move |it: &v1::Item, _| Line::raw(first_line(&content(it).prompt)))
+        Column::new("asks", Width::Fill(2), move |it: &v1::Item, _| Line::raw(super::summary(&content(it))))
             .min_width(27),
         Column::new("topics", Width::Fill(1), move |it: &v1::Item, ctx| {
             Line::styled(text::clean(&content(it).topics.join(", ")), ctx.theme.dim)

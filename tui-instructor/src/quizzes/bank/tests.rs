@@ -1,6 +1,7 @@
 use lectern_proto::v1;
 use lectern_tui_kit::operation::Operation;
 
+use super::generate::review::{PracticeDrafts, families};
 use super::import::PreviewImport;
 use super::{Add, Questions, Update, Updated, describe_release};
 use crate::tests::fake::{Call, Fake, quizzes};
@@ -8,7 +9,7 @@ use crate::tests::{keys, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Questions| fake.if_busy(quizzes::items));
-    call.query(|_: &super::generate::PracticeDrafts| fake.if_busy(quizzes::items));
+    call.query(|_: &PracticeDrafts| families(fake.if_busy(quizzes::items), Vec::new()));
     call.query(|import: &PreviewImport| quizzes::preview(&import.course, &import.topics));
     call.change(|Add(request): &Add| v1::CreateItemsResponse {
         first_number: 4,

@@ -8,7 +8,8 @@ use lectern_session::{Change as _, Error, Query as _, Result, Session};
 use lectern_text as text;
 use serde_json::json;
 
-use super::{Plan, PracticeDrafts, with_answer};
+use super::Plan;
+use super::review::{Decline, Family, PracticeDrafts, approve, count_drafts, numbers};
 use crate::quizzes::bank;
 use crate::quizzes::bank::args::{GenerateArgs, ReviewArgs};
 
@@ -35,7 +36,8 @@ pub async fn generate(args: GenerateArgs, session: &Session) -> Result<()> {
     }
 
     let value = json!({
-        "drafted": progress.drafted, "skipped": progress.skipped, "notes": progress.notes, "waiting": waiting,
+        "drafted": progress.drafted, "variants": progress.variants, "skipped": progress.skipped, "notes": progress.notes,
+        "waiting": waiting,
     });
     session.show(value, || {
         let mut lines = vec![progress.status()];
@@ -50,25 +52,25 @@ pub async fn generate(args: GenerateArgs, session: &Session) -> Result<()> {
 
 pub async fn review(args: ReviewArgs, session: &Session) -> Result<()> {
     let course = args.course.to_string();
-    let drafts = PracticeDrafts(course.clone()).run(session).await?;
+    let families = PracticeDrafts(course.clone()).run(session).await?;
     if !args.approve && args.decline.is_empty() {
-        let value = json::list("items", drafts.iter().map(quiz_json::item).collect());
-        return session.show(value, || describe(&course, &drafts));
+        let mut drafts: Vec<&v1::Item> = families.iter().flat_map(Family::drafts).collect();
+        drafts.sort_by_key(|draft| draft.number);
+        let value = json::list("items", drafts.into_iter().map(quiz_json::item).collect());
+        return session.show(value, || describe(&course, &families));
     }
 
-    let (declined, mut approved): (Vec<u32>, Vec<u32>) =
-        drafts.iter().map(|item| item.number).partition(|number| args.decline.contains(number));
-    if let Some(number) = args.decline.iter().find(|number| !declined.contains(number)) {
+    let (declined, mut approved) = split(&families, &args.decline);
+    let decline = Decline { course: course.clone(), numbers: numbers(&declined) };
+    if let Some(number) = args.decline.iter().find(|number| !decline.numbers.contains(number)) {
         let message = format!("{course} has no practice draft {number}. Nothing was changed");
         return Err(Error::refused(Code::NotFound, Reason::NotFound, message));
     }
 
     let mut lines = Vec::new();
-    for number in &declined {
-        bank::archive(&course, *number, true).apply(session).await?;
-    }
     if !declined.is_empty() {
-        lines.push(format!("Declined {}.", text::count(declined.len(), "draft", "drafts")));
+        decline.apply(session).await?;
+        lines.push(format!("Declined {}.", count_drafts(&declined)));
     }
 
     if !args.approve {
@@ -76,28 +78,40 @@ pub async fn review(args: ReviewArgs, session: &Session) -> Result<()> {
     } else if approved.is_empty() {
         lines.push("No practice drafts are left to approve.".into());
     } else {
-        let released = super::approve(&course, approved.clone()).apply(session).await?;
-        lines.push(format!("Approved {}.", text::count(approved.len(), "draft", "drafts")));
+        let released = approve(&course, &approved).apply(session).await?;
+        lines.push(format!("Approved {}.", count_drafts(&approved)));
         lines.push(bank::describe_release(&course, &released));
     }
-    session.show(json!({ "approved": approved, "declined": declined }), || lines.join(" "))
+    session.show(json!({ "approved": numbers(&approved), "declined": numbers(&declined) }), || lines.join(" "))
 }
 
-fn describe(course: &str, drafts: &[v1::Item]) -> String {
-    if drafts.is_empty() {
+/// Returns the drafts to decline, and the others. A declined draft takes its variants with it.
+fn split<'a>(families: &'a [Family], named: &[u32]) -> (Vec<&'a v1::Item>, Vec<&'a v1::Item>) {
+    let mut declined = Vec::new();
+    let mut others = Vec::new();
+    for family in families {
+        let is_declined = !family.is_approved && named.contains(&family.question.number);
+        for draft in family.drafts() {
+            if is_declined || named.contains(&draft.number) {
+                declined.push(draft);
+            } else {
+                others.push(draft);
+            }
+        }
+    }
+    (declined, others)
+}
+
+fn describe(course: &str, families: &[Family]) -> String {
+    if families.is_empty() {
         return format!("No practice drafts. To make some: question generate {course}");
     }
 
     let mut parts = Vec::new();
-    for draft in drafts {
-        let Some(content) = &draft.content else { continue };
-        parts.push(format!(
-            "## Draft {}: {}, difficulty {}",
-            draft.number,
-            content.topics.join(", "),
-            content.difficulty
-        ));
-        parts.push(with_answer(content));
+    for family in families {
+        let Some(content) = &family.question.content else { continue };
+        parts.push(format!("## {}: {}, difficulty {}", family.title(), content.topics.join(", "), content.difficulty));
+        parts.push(family.markdown());
     }
     parts.push(format!("To release them: question review {course} --approve [--decline NUMBERS]"));
     text::clean_body(&parts.join("\n\n"))

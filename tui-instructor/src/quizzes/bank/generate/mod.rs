@@ -6,19 +6,23 @@
 pub mod command;
 mod examples;
 pub mod keys;
+mod languages;
 mod plan;
 mod progress;
 mod prose;
+pub mod review;
 pub mod screen;
 #[cfg(test)]
 mod tests;
+mod variants;
 
 use std::collections::BTreeSet;
 
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1;
 use lectern_session::{Change, Query, Result, Session};
 
 use super::{Questions, Shelf};
+use languages::Language;
 use plan::Plan;
 
 /// Two questions at each of three difficulties are enough for a level, which takes five answers.
@@ -44,7 +48,7 @@ impl Origin {
         v1::ItemContent {
             topics: vec![super::topic_of(&self.title)],
             points: lectern_proto::POINT,
-            feedback: format!("{}\n\nSee {place}.", content.feedback),
+            feedback: format!("{}\n\nSee {place}.", content.feedback).trim_start().to_owned(),
             pools: v1::ItemPools::None.into(),
             source: Some(Box::new(v1::ItemSource { key, ..self.source.clone() })),
             ..content
@@ -57,12 +61,29 @@ fn key_of(text: &str) -> String {
     blake3::hash(text.as_bytes()).to_hex().chars().take(16).collect()
 }
 
+/// Returns the key that a generated question stores.
+fn key(content: &v1::ItemContent) -> Option<&str> {
+    content.source.as_ref().map(|source| source.key.as_str())
+}
+
+/// A question and its variants, before they are saved.
+#[derive(Clone, Debug, PartialEq)]
+struct Generated {
+    question: v1::ItemContent,
+    variants: Vec<v1::ItemContent>,
+}
+
+/// What became of an example or a passage.
+type Attempt = std::result::Result<Generated, Skip>;
+
 /// What a step makes questions from.
 #[derive(Clone, Debug, PartialEq)]
 enum Input {
-    /// All examples of one material, in order.
-    Examples(Vec<examples::Example>),
+    /// All examples of one material in one language, in order.
+    Examples(&'static Language, Vec<examples::Example>),
     Prose(prose::Passage),
+    /// The questions of all examples that have variants.
+    Variants(Vec<Generated>),
 }
 
 /// Makes some drafts, and saves those that the course doesn't have yet.
@@ -79,8 +100,12 @@ struct Step {
 /// The result of a [`Step`].
 #[derive(Debug, Default)]
 struct Outcome {
-    /// The numbers of the saved drafts.
+    /// The numbers of the saved drafts, without variants.
     drafted: Vec<u32>,
+    /// The numbers of the saved variants.
+    variants: Vec<u32>,
+    /// The questions whose variants a later step saves.
+    with_variants: Vec<Generated>,
     /// The step's known keys, and those of its drafts.
     known: BTreeSet<String>,
     /// The reason for each example or passage that gave no draft.
@@ -100,6 +125,9 @@ enum Skip {
     Long,
     Repeats,
     NotPython,
+    NotJava,
+    NoCompiler,
+    NoRunner,
     #[serde(other)]
     Unusable,
 }
@@ -116,6 +144,9 @@ impl Skip {
             Self::Long => "too much to read or type",
             Self::Repeats => "repeats another example",
             Self::NotPython => "isn't valid Python",
+            Self::NotJava => "doesn't compile on its own",
+            Self::NoCompiler => "needs a compiler",
+            Self::NoRunner => "needs lectern-runner 0.8 or newer, on Linux",
             Self::Unusable => "the model's question was unusable",
         }
     }
@@ -125,70 +156,60 @@ impl Change for Step {
     type Output = Outcome;
 
     async fn apply(self, session: &Session) -> Result<Outcome> {
-        let made = match &self.input {
-            Input::Examples(examples) => examples::questions(examples).await?,
-            Input::Prose(passage) => vec![Box::pin(passage.question(&self.course, session)).await?],
+        let mut outcome = Outcome { known: self.known, ..Outcome::default() };
+        let attempts = match &self.input {
+            Input::Examples(language, examples) => examples::questions(language, examples).await?,
+            Input::Prose(passage) => {
+                let question = Box::pin(passage.question(&self.course, session)).await?;
+                vec![question.map(|question| Generated { question, variants: Vec::new() })]
+            }
+            Input::Variants(generated) => {
+                outcome.variants = Box::pin(variants::save(&self.course, generated, session)).await?;
+                return Ok(outcome);
+            }
         };
 
-        let mut known = self.known;
-        let mut outcome = Outcome::default();
         let mut items = Vec::new();
-        for question in made {
-            match question {
-                Ok(item) if item.source.as_ref().is_some_and(|it| known.insert(it.key.clone())) => items.push(item),
-                Ok(_) => outcome.skipped.push(Skip::Known),
-                Err(reason) => outcome.skipped.push(reason),
+        for attempt in attempts {
+            let generated = match attempt {
+                Ok(generated) => generated,
+                Err(reason) => {
+                    outcome.skipped.push(reason);
+                    continue;
+                }
+            };
+
+            if key(&generated.question).is_some_and(|key| outcome.known.insert(key.to_owned())) {
+                items.push(generated.question.clone());
+            } else {
+                outcome.skipped.push(Skip::Known);
+            }
+            // A question that the course already has may still lack its variants.
+            if !generated.variants.is_empty() {
+                outcome.with_variants.push(generated);
             }
         }
 
-        if !items.is_empty() {
-            let added = session.call(v1::CreateItemsRequest { course: self.course, items, drafted: true }).await?;
-            outcome.drafted.extend(added.first_number..added.first_number + added.count);
-        }
-        Ok(Outcome { known, ..outcome })
+        outcome.drafted = save_drafts(&self.course, items, session).await?;
+        Ok(outcome)
     }
 }
 
-/// The practice drafts of the course with this slug. Drafts for quizzes are left out, so that a review never releases
-/// their answers.
-#[derive(Clone, Debug, PartialEq)]
-pub struct PracticeDrafts(String);
-
-impl Query for PracticeDrafts {
-    type Output = Vec<v1::Item>;
-    const EVENTS: &[EventKind] = &[EventKind::Quiz];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.0)
+/// Saves drafts, and returns their numbers.
+async fn save_drafts(course: &str, items: Vec<v1::ItemContent>, session: &Session) -> Result<Vec<u32>> {
+    if items.is_empty() {
+        return Ok(Vec::new());
     }
+    let added = session.call(v1::CreateItemsRequest { course: course.into(), items, drafted: true }).await?;
+    Ok((added.first_number..added.first_number + added.count).collect())
+}
 
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let mut drafts = Questions::on(Shelf::Drafts, &self.0).run(session).await?;
-        drafts.retain(is_for_practice);
-        Ok(drafts)
+/// Returns all of a course's questions, including those that were declined.
+async fn read_bank(course: &str, session: &Session) -> Result<Vec<v1::Item>> {
+    let mut items = Vec::new();
+    // Drafts come first, because a review may move them to the other shelves meanwhile.
+    for shelf in [Shelf::Drafts, Shelf::Active, Shelf::Archive] {
+        items.extend(Questions::on(shelf, course).run(session).await?);
     }
-}
-
-pub(super) fn is_for_practice(draft: &v1::Item) -> bool {
-    draft.content.as_ref().is_some_and(|it| it.pools() == v1::ItemPools::None)
-}
-
-/// Of the generated questions, only a model's have options.
-fn is_by_model(content: &v1::ItemContent) -> bool {
-    content.source.is_some() && !content.options.is_empty()
-}
-
-/// Builds the request that approves practice drafts and releases them.
-fn approve(course: &str, items: Vec<u32>) -> v1::ReleaseItemsRequest {
-    v1::ReleaseItemsRequest { course: course.into(), items, withdraw: false, approve: true }
-}
-
-/// Returns a draft with its answer and feedback, as Markdown.
-fn with_answer(content: &v1::ItemContent) -> String {
-    let options =
-        content.options.iter().map(|it| format!("- {}: {}", if it.right { "Right" } else { "Wrong" }, it.text));
-    let typed = content.accepted.iter().chain(content.numbers.iter().map(|it| &it.value));
-    let answers: Vec<String> = options.chain(typed.map(|text| format!("Answer: `{text}`"))).collect();
-    let warning = if is_by_model(content) { "*A model wrote this. Check its answer.*\n\n" } else { "" };
-    format!("{warning}{}\n\n{}\n\n{}", content.prompt, answers.join("\n"), content.feedback)
+    Ok(items)
 }

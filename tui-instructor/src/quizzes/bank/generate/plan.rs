@@ -10,10 +10,10 @@ use lectern_proto::Release;
 use lectern_proto::v1::{self, EventKind, MaterialKind};
 use lectern_session::{Error, Query, Result, Session};
 
-use super::examples::{Example, is_python};
+use super::examples::Example;
+use super::languages::{LANGUAGES, Language};
 use super::progress::Progress;
-use super::{Input, Origin, Step, prose};
-use crate::quizzes::bank::{Questions, Shelf};
+use super::{Input, Origin, Step, prose, read_bank};
 use crate::rule_change;
 
 const PAGES_PER_CALL: u32 = 100;
@@ -35,7 +35,8 @@ impl Query for Plan {
 
     async fn run(&self, session: &Session) -> Result<Progress> {
         rule_change::require(&Requirement::new(Release::V0_7, "generating practice questions"), session).await?;
-        let known = known_keys(&self.course, session).await?;
+        let bank = read_bank(&self.course, session).await?;
+        let known: BTreeSet<String> = bank.into_iter().filter_map(|item| Some(item.content?.source?.key)).collect();
 
         let mut steps = Vec::new();
         let mut notes = Vec::new();
@@ -54,16 +55,19 @@ impl Query for Plan {
                 known: BTreeSet::new(),
             };
 
-            let examples = examples(&sections);
-            if !examples.is_empty() {
-                steps.push(step(Input::Examples(examples)));
+            for language in LANGUAGES {
+                let examples = examples(&sections, language);
+                if !examples.is_empty() {
+                    steps.push(step(Input::Examples(language, examples)));
+                }
             }
             let passages = prose::choose(&sections, self.per_difficulty.into(), &known);
             steps.extend(passages.into_iter().map(Input::Prose).map(step));
         }
 
-        if !steps.iter().any(|step| matches!(step.input, Input::Examples(_))) {
-            notes.push("Found no Python examples. Code in PDFs isn't read.".into());
+        if !steps.iter().any(|step| matches!(step.input, Input::Examples(..))) {
+            let languages = LANGUAGES.map(|language| language.title).join(" or ");
+            notes.push(format!("Found no {languages} examples. Code in PDFs isn't read."));
         }
 
         // The examples take seconds, and a model may take an hour.
@@ -97,17 +101,6 @@ impl Plan {
         }
         Ok(released)
     }
-}
-
-/// Returns the keys of all generated questions, including those that were declined or edited.
-async fn known_keys(course: &str, session: &Session) -> Result<BTreeSet<String>> {
-    let mut keys = BTreeSet::new();
-    // Drafts come first, because a review may move them to the other shelves meanwhile.
-    for shelf in [Shelf::Drafts, Shelf::Active, Shelf::Archive] {
-        let items = Questions::on(shelf, course).run(session).await?;
-        keys.extend(items.into_iter().filter_map(|item| Some(item.content?.source?.key)));
-    }
-    Ok(keys)
 }
 
 async fn read_pages(course: &str, material: &v1::Material, session: &Session) -> Result<Vec<v1::Page>> {
@@ -161,10 +154,10 @@ pub(super) fn split(material: &v1::Material, pages: &[v1::Page]) -> Vec<(Origin,
     sections(&text).into_iter().map(|section| locate(page_at(section.offset), section)).collect()
 }
 
-pub(super) fn examples(sections: &[(Origin, Section)]) -> Vec<Example> {
+pub(super) fn examples(sections: &[(Origin, Section)], language: &Language) -> Vec<Example> {
     let mut examples = Vec::new();
     for (origin, section) in sections {
-        let blocks = section.code.iter().filter(|block| is_python(block));
+        let blocks = section.code.iter().filter(|block| language.is_used_in(block));
         examples.extend(blocks.map(|block| Example { origin: origin.clone(), code: block.text.clone() }));
     }
     examples

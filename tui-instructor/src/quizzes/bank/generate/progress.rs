@@ -6,7 +6,8 @@ use std::mem::discriminant;
 use lectern_client::Reason;
 use lectern_text::{clean, count};
 
-use super::{Input, Outcome, Skip, Step};
+use super::review::count_both;
+use super::{Generated, Input, Outcome, Skip, Step};
 
 /// After this many failures in a row, the cause is the machine and not a material.
 const MAX_FAILURES_IN_A_ROW: usize = 2;
@@ -19,7 +20,10 @@ pub(super) struct Progress {
     prose_steps: usize,
     has_model: bool,
     failures_in_a_row: usize,
+    /// The questions whose variants are still to be saved.
+    with_variants: Vec<Generated>,
     pub drafted: Vec<u32>,
+    pub variants: Vec<u32>,
     pub skipped: BTreeMap<Skip, usize>,
     pub notes: Vec<String>,
     /// Why the run is incomplete, if it is.
@@ -40,12 +44,36 @@ impl Progress {
 
     /// Records the result of the current step.
     pub fn finish(&mut self, outcome: Outcome) {
-        self.has_model |= self.steps.pop_front().is_some_and(|step| matches!(step.input, Input::Prose(_)));
+        let step = self.steps.pop_front();
+        self.has_model |= step.as_ref().is_some_and(|step| matches!(step.input, Input::Prose(_)));
+        if let Some(Step { input: Input::Examples(language, _), .. }) = &step
+            && outcome.skipped.contains(&Skip::NoCompiler)
+            && !self.skipped.contains_key(&Skip::NoCompiler)
+        {
+            self.notes
+                .push(format!("{} examples need {}. Install it, and generate again.", language.title, language.tools));
+        }
+
         self.failures_in_a_row = 0;
         self.known = outcome.known;
         self.drafted.extend(outcome.drafted);
+        self.variants.extend(outcome.variants);
+        self.with_variants.extend(outcome.with_variants);
         for reason in outcome.skipped {
             *self.skipped.entry(reason).or_default() += 1;
+        }
+
+        if let Some(step) = step {
+            self.queue_variants(step.course);
+        }
+    }
+
+    /// Makes the variants the next step once all examples have run, so that they are numbered after their questions.
+    fn queue_variants(&mut self, course: String) {
+        let has_examples = self.steps.iter().any(|step| matches!(step.input, Input::Examples(..)));
+        if !has_examples && !self.with_variants.is_empty() {
+            let input = Input::Variants(std::mem::take(&mut self.with_variants));
+            self.steps.push_front(Step { course, title: "Variants".into(), input, known: BTreeSet::new() });
         }
     }
 
@@ -66,6 +94,7 @@ impl Progress {
             self.steps.retain(|other| discriminant(&other.input) != discriminant(&step.input));
             self.failures_in_a_row = 0;
         }
+        self.queue_variants(step.course);
     }
 
     /// Says how many drafts a finished run saved, and why it saved no more.
@@ -83,15 +112,16 @@ impl Progress {
     /// Says what is being done, or at the end how many drafts were saved.
     pub fn status(&self) -> String {
         let Some(step) = self.steps.front() else {
-            return match self.drafted.len() {
-                0 => "No new drafts.".into(),
-                drafts => format!("Drafted {}.", count(drafts, "question", "questions")),
+            return match (self.drafted.len(), self.variants.len()) {
+                (0, 0) => "No new drafts.".into(),
+                (questions, variants) => format!("Drafted {}.", count_both(questions, "question", variants)),
             };
         };
 
         // The two kinds are counted apart, because there may be no model.
         let (total, work) = match &step.input {
-            Input::Examples(examples) => {
+            Input::Variants(_) => return "Looking for questions that lack their variants".into(),
+            Input::Examples(_, examples) => {
                 (self.example_steps, format!("running {}", count(examples.len(), "example", "examples")))
             }
             Input::Prose(passage) => {

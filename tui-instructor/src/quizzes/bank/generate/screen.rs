@@ -13,9 +13,10 @@ use lectern_tui_kit::widgets::{Part, markdown};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::Line;
 
-use super::keys::{APPROVE_ALL, DECLINE, GENERATE, PRACTICE_DRAFTS_SCOPE};
+use super::keys::{APPROVE_ALL, DECLINE, GENERATE, PRACTICE_DRAFTS_SCOPE, VARIANTS};
 use super::progress::Progress;
-use super::{Outcome, PER_DIFFICULTY, Plan, PracticeDrafts, with_answer};
+use super::review::{self, Decline, Family, PracticeDrafts};
+use super::{Outcome, PER_DIFFICULTY, Plan};
 use crate::app::{Cx, Instructor, Job, Model};
 use crate::quizzes::bank::{self, Shelf, form};
 use crate::ui::keys::EDIT;
@@ -25,7 +26,9 @@ const EMPTY: &str = "No practice drafts. Press a to generate some from the mater
 /// The review of a course's practice drafts. Closing it stops generating after the current step.
 pub struct PracticeDraftsScreen {
     course: String,
-    list: LiveTable<PracticeDrafts, v1::Item>,
+    list: LiveTable<PracticeDrafts, Family>,
+    /// The number of the question whose variants are listed, instead of all drafts.
+    original: Option<u32>,
     generates_on_opening: bool,
     planning: Ticket<Progress>,
     progress: Option<Progress>,
@@ -36,10 +39,11 @@ pub struct PracticeDraftsScreen {
 impl PracticeDraftsScreen {
     /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        let table = Table::new(columns(), |it: &v1::Item| it.number.to_string(), EMPTY);
+        let table = Table::new(columns(), |it: &Family| it.question.number.to_string(), EMPTY);
         Self {
             course: course.to_owned(),
             list: LiveTable::new(PracticeDrafts(course.to_owned()), table, "the drafts"),
+            original: None,
             generates_on_opening: false,
             planning: Ticket::default(),
             progress: None,
@@ -53,6 +57,17 @@ impl PracticeDraftsScreen {
         Self { generates_on_opening: true, ..Self::new(course) }
     }
 
+    /// Creates a screen that lists one question's variants.
+    fn variants_of(course: &str, number: u32) -> Self {
+        let mut screen = Self { original: Some(number), ..Self::new(course) };
+        screen.list.table_mut().set_empty_message("No variants are left.");
+        screen.list.rearrange(move |families: &Vec<Family>| {
+            let family = families.iter().filter(|family| family.question.number == number);
+            family.flat_map(|family| &family.variants).cloned().map(Family::of).collect()
+        });
+        screen
+    }
+
     fn generate(&mut self, cx: &mut Cx<'_>) {
         self.progress = None;
         self.planning =
@@ -60,14 +75,14 @@ impl PracticeDraftsScreen {
     }
 
     fn confirm_approve(&mut self, cx: &mut Cx<'_>) {
-        let numbers: Vec<u32> = self.list.table().shown().map(|item| item.number).collect();
-        let contents = self.list.table().shown().filter_map(|item| item.content.as_ref());
-        let warning = match contents.filter(|content| super::is_by_model(content)).count() {
+        let drafts: Vec<&v1::Item> = self.list.table().shown().flat_map(Family::drafts).collect();
+        let contents = drafts.iter().filter_map(|item| item.content.as_ref());
+        let warning = match contents.filter(|content| review::is_by_model(content)).count() {
             0 => String::new(),
             count => format!("A model wrote {count} of them, and its answers may be wrong. "),
         };
         let question = Confirm {
-            question: format!("Approve and release {}?", lectern_text::count(numbers.len(), "draft", "drafts")),
+            question: format!("Approve and release {}?", review::count_drafts(&drafts)),
             consequence: format!(
                 "{warning}Students of {} can practise them at once. Quizzes' pools stay as they are.",
                 self.course
@@ -76,20 +91,25 @@ impl PracticeDraftsScreen {
         };
 
         let course = self.course.clone();
-        let job = Job::change(super::approve(&self.course, numbers), move |released, cx| {
+        let job = Job::change(review::approve(&self.course, &drafts), move |released, cx| {
             cx.toast(Tone::Good, bank::describe_release(&course, &released));
         });
         self.change = cx.start(job.confirm(question));
     }
 
-    fn confirm_decline(&mut self, number: u32, cx: &mut Cx<'_>) {
-        let question = Confirm {
-            question: format!("Decline draft {number}?"),
-            consequence: "It goes to the archived questions, and isn't generated again.".into(),
-            yes: "decline".into(),
+    fn confirm_decline(&mut self, family: &Family, cx: &mut Cx<'_>) {
+        let numbers: Vec<u32> = family.drafts().map(|draft| draft.number).collect();
+        let consequence = if numbers.len() == 1 {
+            "It goes to the archived questions, and isn't generated again."
+        } else {
+            "They go to the archived questions, and aren't generated again."
         };
-        let job = Job::save(bank::archive(&self.course, number, true));
-        self.change = cx.start(job.confirm(question).saying(format!("Declined draft {number}.")));
+        let name = family.name();
+        let question =
+            Confirm { question: format!("Decline {name}?"), consequence: consequence.into(), yes: "decline".into() };
+
+        let job = Job::save(Decline { course: self.course.clone(), numbers });
+        self.change = cx.start(job.confirm(question).saying(format!("Declined {name}.")));
     }
 
     fn status_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
@@ -114,12 +134,14 @@ impl Screen<Instructor> for PracticeDraftsScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        "practice drafts".into()
+        self.original.map_or_else(|| "practice drafts".into(), |number| format!("variants of {number}"))
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         let reason = match *action {
-            OPEN | EDIT | DECLINE | APPROVE_ALL if self.list.selected().is_none() => "No draft is listed.",
+            APPROVE_ALL | GENERATE | VARIANTS if self.original.is_some() => "Go back to all drafts for that.",
+            OPEN | EDIT | DECLINE | APPROVE_ALL | VARIANTS if self.list.selected().is_none() => "No draft is listed.",
+            VARIANTS if self.list.selected().is_some_and(|it| it.variants.is_empty()) => "This draft has no variants.",
             DECLINE | APPROVE_ALL if self.change.is_running() => "The last change is still being saved.",
             GENERATE if self.planning.is_running() || self.step.is_running() => "Drafts are being generated.",
             _ => return None,
@@ -171,8 +193,12 @@ impl Screen<Instructor> for PracticeDraftsScreen {
         match (*action, self.list.selected().cloned()) {
             (GENERATE, _) => self.generate(cx),
             (APPROVE_ALL, Some(_)) => self.confirm_approve(cx),
-            (DECLINE, Some(item)) => self.confirm_decline(item.number, cx),
-            (EDIT | OPEN, Some(item)) => cx.push(form::edit(&self.course, item, Shelf::Drafts)),
+            (DECLINE, Some(family)) => self.confirm_decline(&family, cx),
+            (VARIANTS, Some(family)) => cx.push(Self::variants_of(&self.course, family.question.number)),
+            (EDIT | OPEN, Some(family)) => {
+                let place = if family.is_approved { Shelf::Active } else { Shelf::Drafts };
+                cx.push(form::edit(&self.course, family.question, place));
+            }
             _ => return self.list.act(action),
         }
         true
@@ -191,27 +217,32 @@ impl Screen<Instructor> for PracticeDraftsScreen {
         let mut area = canvas.header(area, self.status_lines(area.width, ctx));
 
         // Unlike other previews, the draft is shown at every size, because reading it is the screen's purpose.
-        if let Some(v1::Item { number, content: Some(content), .. }) = self.list.selected() {
-            let [list, pane] = Layout::horizontal([Constraint::Percentage(36), Constraint::Fill(1)]).areas(area);
-            let lines = markdown::lines(&with_answer(content), content_width(pane), ctx);
-            Preview { title: format!("Draft {number}"), lines }.view(pane, canvas);
+        if let Some(family) = self.list.selected() {
+            let [list, pane] = Layout::horizontal([Constraint::Percentage(40), Constraint::Fill(1)]).areas(area);
+            let lines = markdown::lines(&family.markdown(), content_width(pane), ctx);
+            Preview { title: family.title(), lines }.view(pane, canvas);
             area = list;
         }
 
-        let inner = canvas.pane(area, "Practice drafts", true);
+        let inner = canvas.pane(area, if self.original.is_some() { "Variants" } else { "Practice drafts" }, true);
         self.list.view(inner, canvas);
     }
 }
 
-fn columns() -> Vec<Column<v1::Item>> {
-    let difficulty = |item: &v1::Item| item.content.as_ref().map_or(0, |it| it.difficulty);
+fn columns() -> Vec<Column<Family>> {
+    let difficulty = |family: &Family| family.question.content.as_ref().map_or(0, |it| it.difficulty);
     vec![
-        Column::new("no.", Width::Fixed(4), |it: &v1::Item, _| Line::raw(it.number.to_string()))
+        Column::new("no.", Width::Fixed(4), |it: &Family, _| Line::raw(it.question.number.to_string()))
             .right()
-            .sorted_by(|a, b| a.number.cmp(&b.number)),
-        Column::new("topic", Width::Fill(1), |it: &v1::Item, _| {
-            Line::raw(it.content.as_ref().map(|content| text::clean(&content.topics.join(", "))).unwrap_or_default())
+            .sorted_by(|a, b| a.question.number.cmp(&b.question.number)),
+        Column::new("", Width::Fixed(2), |it: &Family, ctx| {
+            let variants = if it.variants.is_empty() { String::new() } else { format!("+{}", it.variants.len()) };
+            Line::styled(variants, ctx.theme.dim)
         }),
-        Column::new("level", Width::Fixed(5), move |it: &v1::Item, _| Line::raw(difficulty(it).to_string())).right(),
+        Column::new("topic", Width::Fill(1), |it: &Family, _| {
+            let topics = it.question.content.as_ref().map(|content| content.topics.join(", "));
+            Line::raw(text::clean(&topics.unwrap_or_default()))
+        }),
+        Column::new("level", Width::Fixed(5), move |it: &Family, _| Line::raw(difficulty(it).to_string())).right(),
     ]
 }

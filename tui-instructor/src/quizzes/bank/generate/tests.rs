@@ -4,8 +4,10 @@ use lectern_markdown::Section;
 use lectern_proto::v1;
 use proptest::prelude::*;
 
+use super::languages::{JAVA, PYTHON};
 use super::progress::Progress;
-use super::{Input, Origin, Outcome, Skip, Step, plan, prose};
+use super::review::{Family, families};
+use super::{Generated, Input, Origin, Outcome, Skip, Step, plan, prose, variants};
 
 fn split(text: &str) -> Vec<(Origin, Section)> {
     let material = v1::Material { kind: v1::MaterialKind::Markdown.into(), ..Default::default() };
@@ -20,8 +22,90 @@ fn notes(sections: usize) -> Vec<(Origin, Section)> {
 #[test]
 fn examples_are_python_that_students_can_read() {
     let text = "<!--\n\n```python\nsecret\n```\n-->\n\n```c\nprint(1);\n```\n```\nls\n```\n```\n>>> 1\n```\n```{python}\nx\n```";
-    let codes: Vec<String> = plan::examples(&split(text)).into_iter().map(|it| it.code).collect();
+    let codes: Vec<String> = plan::examples(&split(text), PYTHON).into_iter().map(|it| it.code).collect();
     assert_eq!(codes, [">>> 1\n", "x\n"]);
+}
+
+#[test]
+fn java_is_not_javascript() {
+    let text = "```javascript\na\n```\n```Java\nb\n```\n```\nSystem.out.println(1);\n```\n```\njava Main\n```";
+    let codes: Vec<String> = plan::examples(&split(text), JAVA).into_iter().map(|it| it.code).collect();
+    assert_eq!(codes, ["b\n", "System.out.println(1);\n"]);
+}
+
+fn question(number: u32) -> v1::ItemContent {
+    let prompt = format!("What does this print?\n\n```python\nx = {number}\nprint(x * 2)\n```");
+    let content = v1::ItemContent { prompt, accepted: vec![(number * 2).to_string()], ..Default::default() };
+    Origin::default().complete(number.to_string(), content)
+}
+
+fn generated() -> Generated {
+    Generated { question: question(1), variants: vec![question(2), question(3)] }
+}
+
+fn stored(number: u32, variant_of: u32) -> v1::Item {
+    let content = Some(v1::ItemContent { variant_of, ..question(number) });
+    v1::Item { number, version: 1, content, ..Default::default() }
+}
+
+#[test]
+fn only_untouched_questions_get_variants() {
+    let original = stored(1, 0);
+    let reworded = v1::ItemContent { prompt: "And this?".into(), ..question(1) };
+    for (bank, expected) in [
+        (vec![original.clone()], 2),
+        (vec![v1::Item { drafted: true, archived: true, ..original.clone() }], 2),
+        (vec![v1::Item { archived: true, ..original.clone() }], 0),
+        (vec![v1::Item { version: 2, ..original.clone() }], 0),
+        (vec![v1::Item { content: Some(reworded), ..original.clone() }], 0),
+        (vec![original.clone(), v1::Item { archived: true, ..stored(2, 1) }], 0),
+        (vec![original.clone(), stored(2, 0)], 1),
+        (vec![stored(1, 9)], 0),
+    ] {
+        // Two materials may have the same example.
+        let added = variants::missing(&[generated(), generated()], &bank).concat();
+        assert_eq!(added.len(), expected, "{bank:?}");
+        assert!(added.iter().all(|it| it.variant_of == 1 && it.pools() == v1::ItemPools::None));
+    }
+}
+
+fn example_steps(count: usize) -> Progress {
+    let input = Input::Examples(JAVA, Vec::new());
+    let step = Step { course: "cs1".into(), title: "Loops".into(), input, known: BTreeSet::new() };
+    Progress::new(vec![step; count], BTreeSet::new(), Vec::new())
+}
+
+#[test]
+fn variants_are_saved_after_all_examples() {
+    let mut progress = example_steps(2);
+    progress.finish(Outcome { drafted: vec![1], with_variants: vec![generated()], ..Outcome::default() });
+    assert!(matches!(progress.step().unwrap().input, Input::Examples(..)));
+
+    progress.fail("INTERNAL", "it broke");
+    assert_eq!(progress.step().unwrap().input, Input::Variants(vec![generated()]));
+
+    progress.finish(Outcome { variants: vec![2, 3], ..Outcome::default() });
+    assert_eq!(progress.status(), "Drafted 1 question and 2 variants.");
+}
+
+#[test]
+fn missing_compiler_gets_one_note() {
+    let mut progress = example_steps(2);
+    for _ in 0..2 {
+        progress.finish(Outcome { skipped: vec![Skip::NoCompiler], ..Outcome::default() });
+    }
+    assert_eq!(progress.notes, ["Java examples need a JDK. Install it, and generate again."]);
+    assert_eq!(progress.problem, None);
+}
+
+#[test]
+fn review_has_one_entry_for_each_family() {
+    let drafts = vec![stored(4, 0), stored(5, 4), stored(6, 1), stored(7, 1), stored(8, 3)];
+    let found = families(drafts, vec![stored(1, 0), stored(2, 0)]);
+
+    let titles: Vec<String> = found.iter().map(Family::title).collect();
+    assert_eq!(titles, ["2 variants of question 1", "Draft 4 and 1 variant", "Draft 8"]);
+    assert!(found[1].markdown().contains("Answer: `8`\n\n**Variant 5** with `x = 5` gives `10`"));
 }
 
 #[test]
