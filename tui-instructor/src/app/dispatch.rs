@@ -45,7 +45,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Term(command) => terms::command::run(command, &session).await,
         Command::Module(command) => materials::command::module(command, &session).await,
         Command::Material(command) => materials::command::run(command, &session).await,
-        Command::Assignment(command) => assignment::command::run(command, &session).await,
+        Command::Assignment(command) => Box::pin(assignment::command::run(command, &session)).await,
         Command::Checker(command) => autograding::command::run(command, &session).await,
         Command::Item(command) => bank::command::run(command, &session).await,
         Command::Mastery(command) => mastery::command::run(command, &session).await,
