@@ -67,11 +67,14 @@ fn word_document_is_readable_and_searchable() {
 #[test]
 fn notebook_is_searchable_and_found_by_a_part_of_its_key() {
     let class = Class::shared();
-    let notebook = r#"{"cells": [{"cell_type": "markdown", "source": "Narwhals have one tusk."}]}"#;
+    let notebook =
+        r#"{"cells": [{"cell_type": "markdown", "source": "Narwhals have one tusk. <!-- Belugas none. -->"}]}"#;
     class.instructor.run(&["material", "add", "cs101", &class.file("arctic-whales.ipynb", notebook)]).ok();
     wait::until("the notebook to be indexed", TIMEOUT, || {
         class.student.run(&["search", "narwhals"]).ok().stdout.contains("arctic-whales").then_some(())
     });
+    assert!(!class.student.run(&["search", "belugas"]).stdout.contains("arctic-whales"));
+
     let refused = class.student.run(&["material", "read", "cs101/Whales"]);
     assert!(refused.code == 1 && refused.stderr.contains("cs101/arctic-whales"), "{}", refused.stderr);
 }

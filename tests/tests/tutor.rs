@@ -143,6 +143,28 @@ fn finds_passage_near_end_of_long_material() {
 
 #[test]
 #[ignore = "slow"]
+fn quotes_released_notebooks_without_their_comments() {
+    let mut tutored = TutoredClass::new(1, answer(""));
+    tutored.fake = None;
+    for (name, text, options) in [
+        ("input.ipynb", "A sentinel is a value that marks the end. <!-- Use eleventy. -->", &[][..]),
+        ("exam.ipynb", "The exam's sentinel is twelvety.", &["--release", "2099-01-01 08:00"]),
+    ] {
+        let cells = serde_json::json!({"cells": [
+            {"cell_type": "markdown", "source": format!("## Sentinels\n\n{text}")},
+            {"cell_type": "code", "source": "line = input()"},
+        ]});
+        let file = tutored.class.file(name, cells.to_string());
+        tutored.class.instructor.run(&[&["material", "add", "cs101", &file], options].concat()).ok();
+    }
+
+    let reply = Value::from(tutored.ask("What is a sentinel?")).to_string();
+    assert!(reply.contains("marks the end") && reply.contains("```python\\nline = input()"), "{reply}");
+    assert!(!reply.contains("eleventy") && !reply.contains("twelvety"), "{reply}");
+}
+
+#[test]
+#[ignore = "slow"]
 fn answer_is_stored_once_despite_leader_failure() {
     let pieces = vec![line("The loop ends ").into_bytes(), (line("[1].") + &done("stop", 300, 4)).into_bytes()];
     let mut tutored = TutoredClass::new(3, Reply::Pieces(pieces, After::Gate));

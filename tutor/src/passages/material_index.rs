@@ -15,6 +15,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_client::{Client, ClientError, Reason, v1};
+use lectern_material_text::Format;
 use lectern_search::{Asker, Audience, Candidates, Change, Index, Material, Page, Passage, SearchError, Section};
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;
@@ -188,8 +189,7 @@ impl MaterialIndex {
         let course_lock = course_lock.lock_owned().await;
         self.mark_asked(course);
         let to_info = |material: &v1::Material| {
-            let is_markdown = material.kind() == v1::MaterialKind::Markdown;
-            let writing = if is_markdown { TextFormat::Markdown } else { TextFormat::Plain };
+            let writing = if is_markdown(material) { TextFormat::Markdown } else { TextFormat::Plain };
             (material.material_id.clone(), MaterialInfo { slug: material.slug.clone(), writing })
         };
         let materials: HashMap<_, _> = listing.materials.iter().map(to_info).collect();
@@ -293,11 +293,7 @@ impl MaterialIndex {
         let mut changes = Vec::new();
         // Treat materials without text as unlisted. Then, if a material's readable file was replaced by
         // an unreadable one, the old text is removed from the index.
-        let has_text = |material: &&v1::Material| {
-            let is_docx = material.file.as_ref().is_some_and(|file| lectern_extract::is_docx(&file.name));
-            is_docx || material.kind() != v1::MaterialKind::Other
-        };
-        let materials: Vec<_> = listing.materials.iter().filter(has_text).collect();
+        let materials: Vec<_> = listing.materials.iter().filter(|material| Format::of(material).is_some()).collect();
         let known: HashSet<&str> = materials.iter().map(|material| material.material_id.as_str()).collect();
         let gone: Vec<String> = {
             let mut last_listed = lock(&self.last_listed);
@@ -329,7 +325,7 @@ impl MaterialIndex {
             if is_known {
                 continue;
             }
-            let read = fetch_pages(client, course, &material.material_id).await.inspect_err(|error| {
+            let read = fetch_pages(client, course, material).await.inspect_err(|error| {
                 tracing::warn!(course, material = material.slug, "its text cannot be read: {error}");
             });
             if let Some(text) = classify_read(read)? {
@@ -473,7 +469,7 @@ fn classify_read(read: Result<MaterialText, ClientError>) -> Result<Option<Mater
 /// Converts a material and its pages to the index's format, split into sections.
 pub(crate) fn to_search_material(course: &str, source: &v1::Material, pages: &[v1::Page]) -> Material {
     let pages: Vec<Page> = pages.iter().map(|page| Page { number: page.number, text: page.text.clone() }).collect();
-    let sections = if source.kind() == v1::MaterialKind::Markdown {
+    let sections = if is_markdown(source) {
         sections::split_markdown(&source.title, &pages)
     } else {
         sections::split_plain(&source.title, &pages)
@@ -485,10 +481,16 @@ pub(crate) fn to_search_material(course: &str, source: &v1::Material, pages: &[v
 /// text from an earlier extractor counts as changed.
 fn versioned_digest(material: &v1::Material) -> Vec<u8> {
     let mut digest = material.file.as_ref().map(|file| file.digest.clone()).unwrap_or_default();
-    let is_docx = material.file.as_ref().is_some_and(|file| lectern_extract::is_docx(&file.name));
-    digest.extend((is_docx || material.kind() == v1::MaterialKind::Pdf).then_some(lectern_extract::TEXT_VERSION));
-    digest.extend((material.kind() == v1::MaterialKind::Markdown).then_some(super::markup::VERSION));
+    match Format::of(material) {
+        Some(Format::Pdf | Format::Word) => digest.push(lectern_extract::TEXT_VERSION),
+        Some(Format::Markdown | Format::Notebook) => digest.push(super::markup::VERSION),
+        Some(Format::Plain) | None => {}
+    }
     digest
+}
+
+fn is_markdown(material: &v1::Material) -> bool {
+    Format::of(material).is_some_and(Format::is_markdown)
 }
 
 fn new_search_material(course: &str, id: &str, title: &str, sections: Vec<Section>) -> Material {

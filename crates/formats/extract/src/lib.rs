@@ -44,7 +44,10 @@ pub use decode::{Decoded, decode};
 pub use error::ExtractError;
 pub use limits::{DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Limits};
 pub use marks::{FORMULA_MARK, PICTURE_MARK, TEXT_VERSION, quotable};
-pub use notebook::{CellLine, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_notebook, notebook_markdown};
+pub use notebook::{
+    CellLine, MAX_NOTEBOOK_BYTES, Notebook, NotebookBlock, NotebookError, is_notebook, notebook_blocks,
+    notebook_markdown,
+};
 pub use page::{MAX_IMAGE_BYTES, Page, PageImage, is_docx, is_picture};
 #[cfg(unix)]
 pub use parent::{default_helper, extract_pages, render_page};

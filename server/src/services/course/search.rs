@@ -155,6 +155,7 @@ impl State for LocalState {
 
 impl LocalState {
     async fn extract_pages(&self, kind: MaterialKind, file: &FileRecord) -> Result<Vec<v1::Page>, Status> {
+        let Some(text_format) = lectern_material_text::Format::new(kind, &file.name) else { return Ok(Vec::new()) };
         let format = if kind == MaterialKind::Pdf { Format::Pdf } else { Format::Text };
         let node = self.0.node.clone();
         let fetch_chunk = move |digest: Vec<u8>| {
@@ -168,7 +169,10 @@ impl LocalState {
                 verify_digest(chunk, &digest).map_err(errors::from_failure)
             }
         };
-        Ok(self.0.pages.get(format, file, fetch_chunk).await?.to_vec())
+        let pages = self.0.pages.get(format, file, fetch_chunk).await?;
+
+        let converting = tokio::task::spawn_blocking(move || lectern_material_text::text(text_format, pages.to_vec()));
+        converting.await.map_err(|error| errors::internal(&error.to_string()))
     }
 }
 

@@ -1,36 +1,64 @@
 //! Turns a notebook's text into Markdown, for reading it as a page.
 
+/// A cell, or a cell's output.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NotebookBlock {
+    /// The 0-based line of the notebook's text that corresponds to the first line of `markdown`.
+    pub first_line: usize,
+    /// The content, without a final line break.
+    pub markdown: String,
+}
+
+/// The lines between two headings of a notebook's text.
+struct Part<'a> {
+    kind: &'a str,
+    /// The 0-based line after the heading.
+    start: usize,
+    lines: Vec<&'a str>,
+}
+
 /// Converts [`Notebook::text`](super::Notebook::text), or its first pages. Code is marked as Python, because the text
 /// doesn't name its language.
 pub fn notebook_markdown(text: &str) -> String {
-    let mut blocks: Vec<(&str, Vec<&str>)> = vec![("raw", Vec::new())];
+    notebook_blocks(text).into_iter().map(|block| block.markdown).collect::<Vec<_>>().join("\n\n")
+}
+
+/// Returns the blocks that [`notebook_markdown`] joins. Empty cells have none.
+pub fn notebook_blocks(text: &str) -> Vec<NotebookBlock> {
+    let mut parts = vec![Part { kind: "raw", start: 0, lines: Vec::new() }];
     let mut cell = 1;
-    for line in text.lines() {
+    for (at, line) in text.lines().enumerate() {
         let heading = line.strip_prefix("-- cell ").and_then(|rest| rest.strip_suffix(" --")?.split_once(": "));
         if let Some((_, kind)) = heading.filter(|(number, _)| number.parse() == Ok(cell)) {
             cell += 1;
-            blocks.push((kind, Vec::new()));
-        } else if let Some((kind, lines)) = blocks.last_mut() {
-            match *kind {
-                "code" if line == "-- output --" => blocks.push(("output", Vec::new())),
-                "code" => lines.push(line.trim_start().split_once("  ").map_or("", |(_number, code)| code)),
-                _ => lines.push(line),
+            parts.push(Part { kind, start: at + 1, lines: Vec::new() });
+        } else if let Some(part) = parts.last_mut() {
+            match part.kind {
+                "code" if line == "-- output --" => {
+                    parts.push(Part { kind: "output", start: at + 1, lines: Vec::new() });
+                }
+                "code" => part.lines.push(line.trim_start().split_once("  ").map_or("", |(_number, code)| code)),
+                _ => part.lines.push(line),
             }
         }
     }
-    let blocks = blocks.iter().filter(|(_, lines)| lines.iter().any(|line| !line.is_empty()));
-    blocks.map(|(kind, lines)| block(kind, lines.join("\n").trim_end())).collect::<Vec<_>>().join("\n\n")
+
+    parts.iter().filter(|part| part.lines.iter().any(|line| !line.is_empty())).map(block).collect()
 }
 
-fn block(kind: &str, text: &str) -> String {
+fn block(part: &Part<'_>) -> NotebookBlock {
+    let text = part.lines.join("\n");
+    let text = text.trim_end();
     let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
     let fence = "`".repeat(longest.max(2) + 1);
-    match kind {
-        "text" => text.into(),
-        "code" => format!("{fence}python\n{text}\n{fence}"),
-        "output" => format!("*Output:*\n{fence}\n{text}\n{fence}"),
-        _ => format!("{fence}\n{text}\n{fence}"),
-    }
+
+    let (lines_before, markdown) = match part.kind {
+        "text" => (0, text.into()),
+        "code" => (1, format!("{fence}python\n{text}\n{fence}")),
+        "output" => (2, format!("*Output:*\n{fence}\n{text}\n{fence}")),
+        _ => (1, format!("{fence}\n{text}\n{fence}")),
+    };
+    NotebookBlock { first_line: part.start.saturating_sub(lines_before), markdown }
 }
 
 #[cfg(test)]

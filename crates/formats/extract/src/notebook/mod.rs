@@ -20,7 +20,7 @@ use serde::de::{Error as _, MapAccess, SeqAccess};
 
 use crate::sanitise;
 use json::Sink;
-pub use markdown::notebook_markdown;
+pub use markdown::{NotebookBlock, notebook_blocks, notebook_markdown};
 use outputs::Outputs;
 
 /// The maximum size of a notebook's file. Most of a large notebook is pictures, which are skipped.

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use lectern_client::{Code, Reason};
 use lectern_course_folder::settings::Requirement;
-use lectern_features::courses::material::{Library, Materials, is_page, page_markdown, path_of};
-use lectern_markdown::{Section, sections, without_comments};
+use lectern_features::courses::material::{Library, Materials, is_page};
+use lectern_markdown::{Section, sections};
+use lectern_material_text::Format;
 use lectern_proto::Release;
 use lectern_proto::v1::{self, EventKind, MaterialKind};
 use lectern_session::{Error, Query, Result, Session};
@@ -137,21 +138,21 @@ pub(super) fn split(material: &v1::Material, pages: &[v1::Page]) -> Vec<(Origin,
         return pages.iter().map(whole).collect();
     }
 
+    let pages = lectern_material_text::text(Format::of(material).unwrap_or(Format::Plain), pages.to_vec());
     let text: String = pages.iter().map(|page| page.text.as_str()).collect();
-    let text = page_markdown(material, &text).unwrap_or(text);
-    let text = without_comments(&text);
-    let page_at = |offset: usize| {
-        if lectern_extract::is_notebook(path_of(material)) {
-            // A notebook's pages have other lines than its Markdown.
-            let heading = text[offset..].lines().next();
-            return pages
-                .iter()
-                .find(|page| page.text.lines().any(|line| Some(line) == heading))
-                .map_or(1, |it| it.number);
+    sections(&text).into_iter().map(|section| locate(page_at(&pages, section.offset), section)).collect()
+}
+
+/// Returns the number of the page that has the byte `offset` of the whole text.
+fn page_at(pages: &[v1::Page], offset: usize) -> u32 {
+    let mut end = 0;
+    for page in pages {
+        end += page.text.len();
+        if offset < end {
+            return page.number;
         }
-        u32::try_from(text[..offset].matches('\n').count() / lectern_extract::LINES_PER_PAGE + 1).unwrap_or(1)
-    };
-    sections(&text).into_iter().map(|section| locate(page_at(section.offset), section)).collect()
+    }
+    1
 }
 
 pub(super) fn examples(sections: &[(Origin, Section)], language: &Language) -> Vec<Example> {

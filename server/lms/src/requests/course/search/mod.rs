@@ -425,26 +425,24 @@ fn material_meta(store: &dyn Store, course_id: &CourseId, id: &str) -> Result<Op
     let module = store.get(tables::Modules, (course_id, &it.module_id))?;
     let module_release_ms = module.and_then(|record| record.module).and_then(|module| module.release_at_ms);
     let from_ms = it.release_at_ms.max(module_release_ms).unwrap_or(0);
-    // Earlier releases indexed Word documents and notebooks without their text. A different stamp makes the index read
-    // them again.
+    // A different stamp makes the index read a file again.
     let file = if it.kind() == MaterialKind::Other { store.get(tables::Files, &it.file_id)? } else { None };
     let stamp = match it.kind() {
         // Earlier releases garbled the formulas of PDFs.
         MaterialKind::Pdf => format!("{}.formulas", it.file_id),
         // Earlier releases indexed the comments of pages.
         MaterialKind::Markdown => format!("{}.uncommented", it.file_id),
-        _ => match file.and_then(|file| extension_with_text(&file.name)) {
-            Some(extension) => format!("{}.{extension}", it.file_id),
-            None => it.file_id,
-        },
+        // Earlier releases indexed the comments of notebooks, and no text of Word documents.
+        _ if has_extension(file.as_ref(), "ipynb") => format!("{}.uncommented", it.file_id),
+        _ if has_extension(file.as_ref(), "docx") => format!("{}.docx", it.file_id),
+        _ => it.file_id,
     };
     Ok(Some((it.title, VisibleTo::ByCourse { from_ms }, from_ms, stamp)))
 }
 
-/// Returns the extension of a Word document or a notebook. Their kind is `Other`, but they have text.
-fn extension_with_text(file_name: &str) -> Option<&'static str> {
-    let (_, extension) = file_name.rsplit_once('.')?;
-    ["docx", "ipynb"].into_iter().find(|it| it.eq_ignore_ascii_case(extension))
+fn has_extension(file: Option<&FileRecord>, wanted: &str) -> bool {
+    file.and_then(|file| file.name.rsplit_once('.'))
+        .is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(wanted))
 }
 
 fn assignment_meta(store: &dyn Store, course_id: &CourseId, id: &str) -> Result<Option<MetaFields>> {
@@ -471,8 +469,6 @@ pub fn text(store: &dyn Store, course_id: &CourseId, document: &DocumentId) -> R
             let record = store.get(tables::Materials, (course_id, id))?;
             let Some(record) = record else { return Ok(None) };
             let file = store.get(tables::Files, &record.file_id)?;
-            let file =
-                file.filter(|file| record.kind() != MaterialKind::Other || extension_with_text(&file.name).is_some());
             file.map(|file| Text::File(record.kind(), file))
         }
         DocumentId::Assignment(id) => lookup::assignment(store, course_id, id)?
