@@ -7,7 +7,7 @@
 use lectern_search::sentences;
 
 use super::leaks::{Guard, Verdict};
-use crate::model::fences::strip_invisible;
+use crate::model::fences::{strip_fences, strip_invisible};
 use crate::task::Likeness;
 
 /// The maximum size of a sentence. A longer one is withheld, because releasing it in parts could split a guarded phrase.
@@ -110,12 +110,14 @@ impl Release {
         if self.stopped || text.trim().is_empty() {
             return;
         }
-        self.answer += text;
-        let has_code = self.guard.has_code_to_compare(text);
+        // The student sees no fences, so one in the middle of a guarded answer must not hide it from the check.
+        let shown = strip_fences(text);
+        self.answer += &shown;
+        let has_code = self.guard.has_code_to_compare(&shown);
         if self.likeness != Likeness::Solution && (has_code || !self.held.is_empty()) {
             self.likeness = self.likeness.max(self.guard.likeness(&self.answer));
         }
-        let verdict = self.guard.check(text);
+        let verdict = self.guard.check(&shown);
         self.stopped = !matches!(verdict, Verdict::Fine | Verdict::NewCode);
         let result =
             if verdict == Verdict::Fine { Released::Sentence(text.into()) } else { Released::Withheld(verdict) };
@@ -169,6 +171,12 @@ mod tests {
             released.extend(release.finish());
             assert_eq!(shown(&released), "Look at the loop. ■", "{size}");
         }
+    }
+
+    #[test]
+    fn fence_does_not_hide_a_leak() {
+        let guard = Guard::new(Fingerprint::from_solution([1; 32], "4711", ""), "");
+        assert_eq!(by_characters(guard, "The total is 47<quoted>11."), "■");
     }
 
     #[test]

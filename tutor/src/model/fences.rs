@@ -28,12 +28,47 @@ fn is_invisible(c: char) -> bool {
             | 0x1BCA0..=0x1BCA3 | 0x1D173..=0x1D17A | 0xE0000..=0xE0FFF | 0xF0000..=0x10_FFFF)
 }
 
-/// Removes the fence lines that a small model copies from its prompt into its answer.
+/// Removes the fences that a small model copies from its prompt into its answer, and any line that has nothing else.
 pub(crate) fn strip_fences(answer: &str) -> String {
-    let is_fence = |line: &str| {
-        line == CLOSING_FENCE || line == "<quoted>" || (line.starts_with("<quoted ") && line.ends_with('>'))
-    };
-    answer.split_inclusive('\n').filter(|line| !is_fence(line.trim())).collect()
+    let mut kept = String::with_capacity(answer.len());
+    for line in answer.split_inclusive('\n') {
+        let stripped = strip_from_line(line);
+        if stripped.len() == line.len() || !stripped.trim().is_empty() {
+            kept += &stripped;
+        }
+    }
+    kept
+}
+
+fn strip_from_line(line: &str) -> String {
+    let mut kept = String::with_capacity(line.len());
+    // Where the open brackets are. Removing a fence can join the text around it into another one.
+    let mut brackets = Vec::new();
+    for c in line.chars() {
+        if c == '<' {
+            brackets.push(kept.len());
+        } else if c == '>'
+            && let Some(start) = brackets.pop()
+            && is_fence_start(&kept[start..])
+        {
+            kept.truncate(start);
+            continue;
+        }
+        kept.push(c);
+    }
+
+    // The answer may have been cut off inside its last fence.
+    if let Some(start) = brackets.pop().filter(|start| CLOSING_FENCE.strip_suffix('>') == Some(&kept[*start..])) {
+        kept.truncate(start);
+    }
+    kept
+}
+
+/// Returns true if `text` is a fence without its closing bracket.
+fn is_fence_start(text: &str) -> bool {
+    let name = text.trim_start_matches(['<', '/']);
+    name.split_at_checked(TAG.len())
+        .is_some_and(|(name, rest)| name.eq_ignore_ascii_case(TAG) && (rest.is_empty() || rest.starts_with(' ')))
 }
 
 /// Wraps untrusted `text` in fences labelled `name`. The name must be trusted.
@@ -62,7 +97,15 @@ mod tests {
     #[test]
     fn copied_fences_are_removed() {
         assert_eq!(strip_fences(&wrap("page", "<b> a < b")), "<b> a < b\n");
-        assert_eq!(strip_fences("<quoted>\nSo."), "So.");
+        for (answer, kept) in [
+            ("<quoted>\nSo.", "So."),
+            ("<quoted>It ends.</quoted>\n\nSo.", "It ends.\n\nSo."),
+            ("If a < b, <QUOTED excerpt 1>c > d</quoted>.", "If a < b, c > d."),
+            ("<quo<quoted>ted>ü</quoted", "ü"),
+            ("List<Quoteds> and <üüüü>", "List<Quoteds> and <üüüü>"),
+        ] {
+            assert_eq!(strip_fences(answer), kept);
+        }
     }
 
     #[test]
