@@ -52,6 +52,8 @@ pub(crate) struct Rule {
     pub search_terms: &'static str,
 }
 
+static TABLES: [&[Rule]; 5] = [python::RULES, c::COMPILER, c::RUNTIME, java::COMPILER, java::RUNTIME];
+
 const fn rule(
     signs: &'static [&'static str],
     explanation: &'static str,
@@ -65,6 +67,12 @@ fn find_rule(rules: &'static [Rule], message: &str) -> Option<&'static Rule> {
     // gcc's quotation marks depend on the locale.
     let message = message.replace(['‘', '’', '`'], "'");
     rules.iter().find(|rule| rule.signs.iter().all(|sign| message.contains(sign)))
+}
+
+/// Finds the rule for a message that has no file name to tell its language. The rule that matches the most text wins.
+fn find_rule_of_any_language(message: &str) -> Option<&'static Rule> {
+    let matches = TABLES.into_iter().filter_map(|rules| find_rule(rules, message));
+    matches.max_by_key(|rule| rule.signs.iter().map(|sign| sign.len()).sum::<usize>())
 }
 
 /// An error message, and the rule that explains it.
@@ -151,7 +159,7 @@ fn find_mention(text: &str) -> Option<FoundError<'_>> {
         found
     } else if let Some(at) = text.find("error: ") {
         let message = text[at..].lines().next()?;
-        (message, find_rule(c::COMPILER, message)?)
+        (message, find_rule_of_any_language(message)?)
     } else {
         let lower = text.to_lowercase();
         let is_crash = lower.contains("segfault") || lower.contains("segmentation fault");
@@ -210,6 +218,19 @@ mod tests {
     }
 
     #[test]
+    fn compiler_error_needs_no_file_name() {
+        for (file, message) in [
+            ("Main.java", "error: cannot find symbol"),
+            ("Main.java", "error: incompatible types: possible lossy conversion from double to int"),
+            ("Main.java", "error: variable sum might not have been initialized"),
+            ("main.c", "error: 'sum' undeclared"),
+        ] {
+            let located = explain_error(&format!("{file}:3: {message}")).unwrap();
+            assert_eq!(explain_error(&format!("I get {message}")).unwrap().explanation, located.explanation);
+        }
+    }
+
+    #[test]
     fn error_location_skips_library_frames() {
         let traceback = "Traceback (most recent call last):\n  File \"a.py\", line 3, in <module>\n  \
                          File \"/usr/lib/python3.11/random.py\", line 9, in choice\nIndexError: empty";
@@ -219,7 +240,7 @@ mod tests {
     /// The first matching rule wins, so a general rule must not come before a more specific one.
     #[test]
     fn every_rule_is_reachable() {
-        for rules in [python::RULES, c::COMPILER, c::RUNTIME, java::COMPILER, java::RUNTIME] {
+        for rules in TABLES {
             for rule in rules {
                 assert_eq!(find_rule(rules, &rule.signs.join(" … ")).unwrap().signs, rule.signs);
             }
