@@ -219,6 +219,17 @@ mod tests {
     }
 
     #[test]
+    fn synonym_alone_is_not_sure() {
+        let is_sure = |text: &str| {
+            let mut subject = Subject::of("inaccurate");
+            subject.words[0].term.others = ["approximation", "round off"].map(crate::terms::Stems::of).into();
+            Candidates::new("inaccurate", vec![passage(0, 9.0, text)], subject).is_sure_by_keywords()
+        };
+        assert!(!is_sure("A polygon approximates a circle."));
+        assert!(is_sure("Floats are inaccurate.") && is_sure("Floats round off."));
+    }
+
+    #[test]
     fn shared_word_needs_a_clear_lead() {
         let is_sure = |rival: &str, score| {
             let passages = vec![passage(0, 9.0, "We have seminars."), passage(1, score, rival)];

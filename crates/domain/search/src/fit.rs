@@ -48,6 +48,8 @@ pub(crate) struct Fit {
     /// The mean coverage of the subject by the best sentence, the best window and the whole passage.
     coverage: f32,
     role: Role,
+    /// True if the passage has a main term in the student's wording or as a related phrase, and not only as a synonym.
+    has_wording: bool,
 }
 
 /// What a passage does with the question's subject.
@@ -119,11 +121,19 @@ impl Fit {
         } else {
             Role::Discusses
         };
-        Fit { score, coverage, role }
+        let has_wording = main
+            .iter()
+            .any(|word| units.iter().map(|unit| &unit.stems).chain([&heading]).any(|it| word.is_worded_in(it)));
+        Fit { score, coverage, role, has_wording }
     }
 
     /// Returns true if the passage very likely answers the question. `lead` is its score minus the next section's.
     pub fn is_answer(self, lead: f32) -> bool {
+        // "Approximation" may stand for "0.1 + 0.2", but a section on approximating a circle doesn't explain that sum.
+        if !self.has_wording {
+            return false;
+        }
+
         match self.role {
             Role::Unrelated => false,
             Role::Discusses => self.coverage >= MIN_COVERAGE && lead >= LEAD,

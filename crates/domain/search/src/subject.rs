@@ -32,8 +32,17 @@ impl SubjectWord {
 
     /// Returns 1 if `text` has the term, a little less if it has a synonym, and otherwise 0.
     pub fn credit(&self, text: &Stems) -> f32 {
-        let credit = |it: &Stems| if *it == self.term.own || it.is_phrase() { 1.0 } else { SYNONYM_CREDIT };
+        let credit = |it: &Stems| if self.is_synonym(it) { SYNONYM_CREDIT } else { 1.0 };
         self.term.wordings().filter(|it| text.contains(it)).map(credit).fold(0.0, f32::max)
+    }
+
+    /// Returns true if `text` has the term itself or a related phrase.
+    pub fn is_worded_in(&self, text: &Stems) -> bool {
+        self.term.wordings().any(|it| !self.is_synonym(it) && text.contains(it))
+    }
+
+    fn is_synonym(&self, wording: &Stems) -> bool {
+        *wording != self.term.own && !wording.is_phrase()
     }
 }
 
