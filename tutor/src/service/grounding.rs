@@ -175,12 +175,23 @@ fn suggestions(course: &Searchable<'_>) -> Vec<String> {
 
 /// Returns a material's headings if `passage` is its introduction, and otherwise none.
 fn contents_after(course: &Searchable<'_>, passage: &Passage) -> Vec<String> {
-    if passage.section > 0 || !is_material(&passage.material) || !passage.material_title.contains(&passage.title) {
+    if passage.section > 1 || !is_material(&passage.material) {
         return Vec::new();
     }
 
-    let sections = course.passages(|it| it.material == passage.material && it.title != passage.title && it.explains());
-    let mut headings: Vec<String> = sections.into_iter().map(|it| it.title).collect();
+    let all = course.passages(|it| it.material == passage.material);
+    let is_introduction = if has_preamble(&all) {
+        passage.section == 1
+    } else {
+        passage.section == 0 && passage.material_title.contains(&passage.title)
+    };
+    if !is_introduction {
+        return Vec::new();
+    }
+
+    let sections =
+        all.into_iter().filter(|it| it.section > passage.section && it.title != passage.title && it.explains());
+    let mut headings: Vec<String> = sections.map(|it| it.title).collect();
     headings.dedup();
     headings.truncate(MAX_CONTENTS);
     headings
@@ -188,9 +199,12 @@ fn contents_after(course: &Searchable<'_>, passage: &Passage) -> Vec<String> {
 
 /// Returns the passages of a page that share most with the question.
 fn on_page(course: &Searchable<'_>, open: &v1::OpenPage, question: &str) -> Vec<Passage> {
-    let mut passages = course.passages(|it| {
-        it.material == open.material_id && it.parts.iter().any(|part| open.page == 0 || part.page == open.page)
-    });
+    let mut passages = course.passages(|it| it.material == open.material_id);
+    if intent::lacks_subject(question) {
+        passages = from_title(passages);
+    }
+    passages.retain(|it| it.parts.iter().any(|part| open.page == 0 || part.page == open.page));
+
     let subject = Subject::of(question);
     passages.sort_by(|a, b| subject.coverage(&b.text()).total_cmp(&subject.coverage(&a.text())));
     passages.retain(|it| intent::lacks_subject(question) || subject.coverage(&it.text()) >= MIN_PAGE_COVERAGE);
@@ -202,7 +216,7 @@ fn on_page(course: &Searchable<'_>, open: &v1::OpenPage, question: &str) -> Vec<
 fn overview(course: &Searchable<'_>, asked: &QuestionContext) -> Vec<Passage> {
     let mut passages = course.passages(|it| is_syllabus(&it.material));
     if let Some(first) = asked.materials.first().filter(|_| passages.is_empty()) {
-        passages = course.passages(|it| it.material == first.material_id);
+        passages = from_title(course.passages(|it| it.material == first.material_id));
     }
     passages.sort_by_key(|it| !OVERVIEW_HEADINGS.iter().any(|word| it.title.to_lowercase().contains(word)));
     passages.truncate(MAX_PASSAGES);
@@ -211,10 +225,32 @@ fn overview(course: &Searchable<'_>, asked: &QuestionContext) -> Vec<Passage> {
 
 /// Returns a material's own summary, if it has one, and then its start.
 fn summary(course: &Searchable<'_>, material: &v1::Material) -> Vec<Passage> {
-    let mut passages = course.passages(|it| it.material == material.material_id);
+    let mut passages = from_title(course.passages(|it| it.material == material.material_id));
     passages.sort_by_key(|it| !it.title.to_lowercase().contains("summary"));
     passages.truncate(MAX_PASSAGES);
     passages
+}
+
+/// Leaves out what stands above a material's title, such as an advertisement or a notebook's setup.
+fn from_title(mut passages: Vec<Passage>) -> Vec<Passage> {
+    if has_preamble(&passages) {
+        passages.retain(|it| it.section > 0);
+    }
+    passages
+}
+
+/// Returns true if a material has text above its title. The title is its first heading, if that names the material or
+/// is the only one of the top level.
+fn has_preamble(passages: &[Passage]) -> bool {
+    let sections: Vec<&Passage> = passages.chunk_by(|a, b| a.section == b.section).map(|section| &section[0]).collect();
+    let [above, title, rest @ ..] = sections.as_slice() else { return false };
+
+    let is_only_title = starts_top_level(title) && !rest.iter().any(|it| starts_top_level(it));
+    above.section == 0 && (is_only_title || title.title == title.material_title)
+}
+
+fn starts_top_level(passage: &Passage) -> bool {
+    passage.text().starts_with("# ")
 }
 
 /// Returns the search query for an error, using terms that describe its cause. If the student gave only the error's
@@ -242,6 +278,19 @@ fn assignments_to_search(asked: &QuestionContext) -> Assignments {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fixture::passage;
+
+    #[test]
+    fn summary_starts_at_the_title() {
+        for (texts, first) in [
+            (["Buy the book.", "# Loops\n\nThey repeat.", "## While\n\nIt tests."], 1),
+            (["Loops repeat.", "## For\n\nIt counts.", "## While\n\nIt tests."], 0),
+            (["Loops repeat.", "# For\n\nIt counts.", "# While\n\nIt tests."], 0),
+        ] {
+            let passages = (0..).zip(texts).map(|(section, text)| Passage { section, ..passage(1, text) }).collect();
+            assert_eq!(from_title(passages)[0].section, first, "{texts:?}");
+        }
+    }
 
     #[test]
     fn pasted_error_is_searched_by_cause() {
