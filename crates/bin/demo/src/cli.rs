@@ -173,10 +173,12 @@ fn run_demo(installation: &Installation, args: &DemoArgs) -> Result {
     let demo = Demo::start(&cluster, args.tls, args.finish_build)?;
     drop(lock);
     demo.describe()?;
-    if args.tutor
-        && let Err(error) = demo.set_up_model()
-    {
-        output::say(format!("note: the tutor's setup did not finish: {error}"));
+    if args.tutor {
+        match demo.set_up_model() {
+            // The setup has already said what is missing, and the demo works without a model.
+            Ok(()) | Err(Error::Reported(_)) => {}
+            Err(error) => output::say(format!("note: the tutor's setup did not finish: {error}")),
+        }
     }
     if args.json {
         print(demo.to_json()?);

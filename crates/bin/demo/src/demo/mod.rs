@@ -142,7 +142,7 @@ Try this in bash or zsh. The first line signs the apps in, for that shell only:
 
 In the demo's apps, K kills the leader, and < and > switch between student, instructor and monitor.
 To open them: {open}
-To give the tutor a language model: {tutor}
+To set up or test the tutor's language model: {tutor}
 To stop the demo: {stop}",
             source = self.source_line(),
             tutor = hint("--tutor"),
