@@ -188,7 +188,18 @@ impl Client {
     ///
     /// To cancel, drop the future or return false from `on_text`. In both cases the connection closes, which makes
     /// Ollama stop generating.
-    pub async fn chat(&self, body: &Value, limits: Limits, mut on_text: impl FnMut(&str) -> bool) -> End {
+    pub async fn chat(&self, body: &Value, limits: Limits, on_text: impl FnMut(&str) -> bool) -> End {
+        self.chat_noting_thoughts(body, limits, on_text, &mut false).await
+    }
+
+    /// Works like [`Client::chat`]. Also sets `has_thoughts` if the model thinks.
+    pub(super) async fn chat_noting_thoughts(
+        &self,
+        body: &Value,
+        limits: Limits,
+        mut on_text: impl FnMut(&str) -> bool,
+        has_thoughts: &mut bool,
+    ) -> End {
         let start = Instant::now();
         let mut is_first_text = true;
         let mut on_text = |text: &str| {
@@ -230,6 +241,7 @@ impl Client {
                 }
                 Ok(Ok(Some(piece))) => reader.feed(&piece),
             };
+            *has_thoughts |= reader.has_thoughts();
             if !text.is_empty() && !on_text(&text) {
                 return End::Cancelled;
             }

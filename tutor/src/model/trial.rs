@@ -9,7 +9,7 @@ use super::request::{self, Model, Thinking};
 use super::stream::End;
 
 const QUESTION: &str = "What is 2 + 3? Reply with the number alone.";
-/// This is enough for an answer, but not for thoughts.
+/// This is enough for an answer, and keeps a thinking model from taking long.
 const SHORT_TOKENS: usize = 24;
 const END_OF_THOUGHTS: &str = "</think>";
 /// The forms to try if an OpenAI-compatible server refuses the usual one. That one comes first, because Ollama ignores
@@ -19,6 +19,13 @@ const OTHER_FORMS: [Form; 3] = [
     Form { omits_temperature: true, ..Form::USUAL },
     Form { max_completion_tokens: true, omits_temperature: true, ..Form::USUAL },
 ];
+
+/// What a model made of the question.
+struct Response {
+    text: String,
+    has_thoughts: bool,
+    end: End,
+}
 
 /// Returns the model's profile, without its speed. The error says how the last request ended.
 pub(crate) async fn run(client: &Client, model: &Model, limits: Limits) -> Result<Profile, End> {
@@ -44,9 +51,10 @@ async fn try_form(client: &Client, mut model: Model, limits: Limits) -> Result<M
     for &(thinking, reasoning_effort) in candidates {
         let form = Form { reasoning_effort, ..model.form };
         let brief = Model { thinking, form, answer: SHORT_TOKENS, ..model.clone() };
-        let (text, end) = ask(client, &brief, limits).await;
+        let Response { text, has_thoughts, end } = ask(client, &brief, limits).await;
         match end {
-            End::Stop(_) if !text.trim().is_empty() && !text.contains(END_OF_THOUGHTS) => return Ok(brief),
+            // A model that thinks briefly about this question thinks at length about a real one.
+            End::Stop(_) if !text.trim().is_empty() && !has_thoughts => return Ok(brief),
             End::Idle | End::Truncated => return Err(end),
             _ => {}
         }
@@ -56,9 +64,11 @@ async fn try_form(client: &Client, mut model: Model, limits: Limits) -> Result<M
     if can_think {
         model.thinking = Thinking::On;
     }
-    let (text, end) = ask(client, &model, limits).await;
+    let Response { text, has_thoughts, end } = ask(client, &model, limits).await;
     model.form.thoughts = match end {
         _ if text.contains(END_OF_THOUGHTS) => ThoughtPlace::Inline,
+        // Ollama refuses to turn thinking on for such a model. Inline thoughts get their tokens without that.
+        _ if has_thoughts && !can_think => ThoughtPlace::Inline,
         End::Length(_) | End::Repeats if !text.is_empty() => ThoughtPlace::Unknown,
         End::Stop(_) | End::Length(_) | End::Repeats => ThoughtPlace::Apart,
         end => return Err(end),
@@ -66,15 +76,19 @@ async fn try_form(client: &Client, mut model: Model, limits: Limits) -> Result<M
     Ok(model)
 }
 
-async fn ask(client: &Client, model: &Model, limits: Limits) -> (String, End) {
+async fn ask(client: &Client, model: &Model, limits: Limits) -> Response {
     let body = request::body(model, vec![ChatMessage::user(QUESTION.into())]);
-    let mut answer = String::new();
-    let collect = |text: &str| {
-        answer += text;
+    let mut text = String::new();
+    let mut has_thoughts = false;
+    let collect = |piece: &str| {
+        text += piece;
         true
     };
-    let end = client.chat(&body, limits, collect).await;
-    (answer, end)
+    let end = client.chat_noting_thoughts(&body, limits, collect, &mut has_thoughts).await;
+
+    // If the chat template has the opening tag, the answer only shows where the thoughts end.
+    has_thoughts |= text.contains(END_OF_THOUGHTS);
+    Response { text, has_thoughts, end }
 }
 
 #[cfg(test)]
@@ -89,9 +103,15 @@ mod tests {
     #[tokio::test]
     async fn thinking_is_off_only_if_the_model_obeys() {
         let cut_off = Reply::Pieces(vec![(line("Okay, the user") + &done("length", 9, 24)).into_bytes()], After::End);
+        let thought = json!({"message": {"content": "", "thinking": "Hm."}});
+        let apart =
+            Reply::Pieces(vec![format!("{thought}\n{}{}", line("5"), done("stop", 9, 3)).into_bytes()], After::End);
         for (reply, thinking, thoughts) in [
             (answer("5"), Thinking::Off, ThoughtPlace::Apart),
             (answer("Hm.</think> 5"), Thinking::On, ThoughtPlace::Inline),
+            (answer("<think>Hm.</think> 5"), Thinking::On, ThoughtPlace::Apart),
+            (answer("<think> </think> 5"), Thinking::Off, ThoughtPlace::Apart),
+            (apart, Thinking::On, ThoughtPlace::Apart),
             (cut_off, Thinking::On, ThoughtPlace::Unknown),
         ] {
             let fake = FakeOllama::start(reply).await.unwrap();
@@ -100,6 +120,17 @@ mod tests {
             assert_eq!((profile.thinking, profile.form.unwrap().thoughts), (Some(thinking), thoughts));
             assert_eq!(fake.requests()[0]["think"], false);
         }
+    }
+
+    #[tokio::test]
+    async fn imported_model_gets_tokens_for_its_thoughts() {
+        let fake = FakeOllama::start(answer("<think>Hm.</think> 5")).await.unwrap();
+        let client = Client::new(&fake.url(), Limits::WARM.connect).unwrap();
+        let profile = run(&client, &MODEL, Limits::WARM).await.unwrap();
+
+        let model = Model { thinking: profile.thinking.unwrap(), form: profile.form.unwrap(), ..MODEL };
+        let body = request::body(&model, Vec::new());
+        assert!(body["think"].is_null() && body["options"]["num_predict"].as_u64() > Some(2_000), "{body}");
     }
 
     fn events(text: &str) -> Reply {
@@ -116,7 +147,7 @@ mod tests {
 
         let profile = run(&client, &MODEL, Limits::WARM).await?;
         let model = Model { thinking: profile.thinking.unwrap(), form: profile.form.unwrap(), ..MODEL };
-        Ok(ask(&client, &model, Limits::WARM).await.0)
+        Ok(ask(&client, &model, Limits::WARM).await.text)
     }
 
     #[tokio::test]
@@ -129,6 +160,22 @@ mod tests {
         assert_eq!(answer_after_trial(strict).await.unwrap(), "5");
         assert_eq!(answer_after_trial(needs_effort).await.unwrap(), "5");
         assert_eq!(answer_after_trial(|_| events("Hm.</think> 5")).await.unwrap(), "5");
+    }
+
+    #[tokio::test]
+    async fn brief_thoughts_count_as_thinking() {
+        let thought = |field: &str| json!({"choices": [{"delta": {field: "Hm."}}]});
+        let counted = json!({"usage": {"completion_tokens_details": {"reasoning_tokens": 8}}});
+        for chunk in [thought("reasoning_content"), thought("reasoning"), counted] {
+            let last = json!({"choices": [{"delta": {"content": "5"}, "finish_reason": "stop"}]});
+            let stream = format!("data: {chunk}\n\ndata: {last}\n\n").into_bytes();
+            let fake = FakeOllama::start(Reply::Pieces(vec![stream], After::End)).await.unwrap();
+            let server = Server { address: &fake.url(), api: Api::OpenAi, ..Server::default() };
+            let client = Client::for_server(server, Limits::WARM.connect).unwrap();
+
+            let profile = run(&client, &MODEL, Limits::WARM).await.unwrap();
+            assert_eq!(profile.thinking, Some(Thinking::On), "{chunk}");
+        }
     }
 
     #[tokio::test]

@@ -15,7 +15,7 @@ pub(super) struct Events {
 }
 
 impl Events {
-    /// Parses a line. Comments, such as a gateway's keep-alive, and a model's thoughts become empty text.
+    /// Parses a line. Comments, such as a gateway's keep-alive, become empty text.
     pub fn parse(&mut self, bytes: &[u8]) -> Line {
         let line = bytes.trim_ascii();
         let Some(data) = line.strip_prefix(b"data:").map(<[u8]>::trim_ascii) else {
@@ -42,13 +42,22 @@ impl Events {
         if let (Some(prompt), Some(answer)) = (usage["prompt_tokens"].as_u64(), usage["completion_tokens"].as_u64()) {
             self.counts = Counts { prompt, answer };
         }
-        Line::Text(choice["delta"]["content"].as_str().unwrap_or_default().into())
+        let text = choice["delta"]["content"].as_str().unwrap_or_default().into();
+        if has_thought(&chunk) { Line::Thought(text) } else { Line::Text(text) }
     }
 
     /// Returns the answer's last line, if the server has said why the model stopped.
     pub fn done(&self) -> Option<Line> {
         Some(Line::Done(String::new(), self.reason.clone()?, self.counts))
     }
+}
+
+/// llama.cpp sends thoughts as `reasoning_content`, and Ollama as `reasoning`. Other servers only count them.
+fn has_thought(chunk: &Value) -> bool {
+    let delta = &chunk["choices"][0]["delta"];
+    let mut thoughts = ["reasoning_content", "reasoning"].into_iter().filter_map(|field| delta[field].as_str());
+    let counted = chunk["usage"]["completion_tokens_details"]["reasoning_tokens"].as_u64().unwrap_or(0);
+    thoughts.any(|it| !it.trim().is_empty()) || counted > 0
 }
 
 fn not_an_event(line: &[u8]) -> String {

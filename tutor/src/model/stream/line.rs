@@ -18,6 +18,8 @@ pub struct Counts {
 pub(super) enum Line {
     /// A piece of the answer; it may be empty.
     Text(String),
+    /// A piece of the model's thoughts, which is dropped, with any text of the answer that came with it.
+    Thought(String),
     /// The last line, with the remaining text, the stop reason and the token counts.
     Done(String, String, Counts),
     /// Ollama reported an error, or the line was invalid.
@@ -39,6 +41,7 @@ struct Raw {
 struct Message {
     #[serde(default)]
     content: String,
+    thinking: Option<String>,
 }
 
 /// Returns the message of an error response. Ollama sends it as a string, and most other servers in an
@@ -58,11 +61,17 @@ impl Line {
         if let Some(error) = raw.error {
             return Line::Error(error);
         }
+        let thought = raw.message.as_ref().and_then(|message| message.thinking.as_deref());
+        let has_thought = thought.is_some_and(|it| !it.trim().is_empty());
         let text = raw.message.map(|message| message.content);
         if raw.done {
             let counts = Counts { prompt: raw.prompt_eval_count.unwrap_or(0), answer: raw.eval_count.unwrap_or(0) };
             return Line::Done(text.unwrap_or_default(), raw.done_reason.unwrap_or_else(|| "stop".into()), counts);
         }
-        text.map_or_else(|| Line::Error("a line of its answer says nothing".into()), Line::Text)
+        match text {
+            Some(text) if has_thought => Line::Thought(text),
+            Some(text) => Line::Text(text),
+            None => Line::Error("a line of its answer says nothing".into()),
+        }
     }
 }

@@ -76,6 +76,7 @@ pub struct Reader {
     last_token: String,
     repeat_count: u32,
     thoughts: Thoughts,
+    has_thought_field: bool,
     /// The parser for an OpenAI-compatible stream. `None` for Ollama's.
     events: Option<Events>,
 }
@@ -130,6 +131,10 @@ impl Reader {
                 }
                 self.thoughts.strip(text)
             }
+            Line::Thought(text) => {
+                self.has_thought_field = true;
+                self.apply(Line::Text(text))
+            }
             Line::Error(message) => {
                 self.end = Some(End::from_error(message));
                 String::new()
@@ -144,6 +149,11 @@ impl Reader {
                 if reason == "stop" { answer + &self.thoughts.finish() } else { answer }
             }
         }
+    }
+
+    /// Returns true if the model has thought so far, in a field of its own or between tags.
+    pub(crate) fn has_thoughts(&self) -> bool {
+        self.has_thought_field || self.thoughts.has_any()
     }
 
     /// Returns how the answer ended, or `None` if it hasn't ended yet.

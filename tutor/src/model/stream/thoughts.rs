@@ -22,6 +22,14 @@ impl Thoughts {
         Thoughts { may_be_open: true, ..Thoughts::default() }
     }
 
+    /// Returns true if the answer so far starts with a tag for thoughts. A model that doesn't think may leave it empty.
+    pub fn has_any(&self) -> bool {
+        let Some(rest) = self.held.trim_start().strip_prefix(OPEN) else { return false };
+        let thoughts = rest.split_once(CLOSE).map_or(rest, |(thoughts, _)| thoughts);
+        // The closing tag may have arrived only in part.
+        !CLOSE.starts_with(thoughts.trim())
+    }
+
     /// Returns the text that was held back, if a complete answer turns out to have no thoughts.
     pub fn finish(&mut self) -> String {
         let held = std::mem::take(&mut self.held);
