@@ -152,6 +152,20 @@ async fn model_is_paused_after_three_failures() {
     assert_eq!(fake.requests().len(), 3);
 }
 
+#[tokio::test]
+async fn busy_server_does_not_pause_model() {
+    let fake = FakeOllama::start(answer("It ends [1].")).await.expect("a port");
+    let tutor = tutor(&fake.url(), "fake", LIMITS);
+    for _ in 0..3 {
+        fake.refuse_next(1, 429, 3_600);
+        let (outcome, _) = collect(&tutor, "ada", QUESTION).await;
+        assert!(matches!(outcome, Outcome::FellBack(_)), "{outcome:?}");
+    }
+
+    let (outcome, _) = collect(&tutor, "ada", QUESTION).await;
+    assert!(matches!(outcome, Outcome::Answered(_)), "{outcome:?}");
+}
+
 /// Repetition doesn't count as a failure, so the fourth question still reaches the model.
 #[tokio::test]
 async fn repetition_ends_answer_without_pausing_model() {

@@ -22,6 +22,18 @@ async fn http_error_keeps_ollama_message() {
 }
 
 #[tokio::test]
+async fn busy_server_is_asked_again_unless_that_takes_too_long() {
+    let fake = FakeOllama::start(answer("Yes.")).await.expect("a port");
+    for status in [429, 503] {
+        fake.refuse_next(3, status, 0);
+        assert_eq!(ask(&fake, LIMITS).await.0, "Yes.");
+
+        fake.refuse_next(1, status, 3_600);
+        assert!(matches!(ask(&fake, LIMITS).await.1, End::Busy(_)));
+    }
+}
+
+#[tokio::test]
 async fn unreachable_ollama_is_an_error() {
     let fake = FakeOllama::start(answer("")).await.expect("a port");
     let url = fake.url();

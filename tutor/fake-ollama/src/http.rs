@@ -43,6 +43,12 @@ pub(crate) async fn serve(mut stream: TcpStream, shared: Arc<Shared>) -> io::Res
     stream.set_nodelay(true)?;
     loop {
         let (path, request) = read_request(&mut stream).await?;
+        let refusal = lock(&shared.refusals).pop();
+        if let Some((status, seconds)) = refusal {
+            let head = format!("HTTP/1.1 {status} Refused\r\nRetry-After: {seconds}\r\nContent-Length: 0\r\n\r\n");
+            stream.write_all(head.as_bytes()).await?;
+            continue;
+        }
         if !["/api/chat", "/api/pull", "/v1/chat/completions"].contains(&path.as_str()) {
             // If there is no response, the next read blocks until the client disconnects.
             if let Some(response) = non_chat_response(&path, &request, &shared) {

@@ -80,6 +80,8 @@ struct Shared {
     /// Replaces `reply` for one request.
     next_reply: Mutex<Option<Reply>>,
     responder: Mutex<Option<Responder>>,
+    /// The status and the `Retry-After` seconds for each of the next requests to any path.
+    refusals: Mutex<Vec<(u16, u64)>>,
     /// The response to `/api/show`.
     model_info: Mutex<Value>,
     /// The rows of `/api/tags`.
@@ -102,6 +104,7 @@ impl FakeOllama {
             reply: Mutex::new(reply),
             next_reply: Mutex::default(),
             responder: Mutex::default(),
+            refusals: Mutex::default(),
             model_info: Mutex::new(json!({})),
             installed: Mutex::default(),
             requests: Mutex::default(),
@@ -135,6 +138,11 @@ impl FakeOllama {
     /// Sets the reply for the next request only.
     pub fn reply_once(&self, reply: Reply) {
         *lock(&self.shared.next_reply) = Some(reply);
+    }
+
+    /// Refuses the next `count` requests to any path, as a gateway does. They aren't counted.
+    pub fn refuse_next(&self, count: usize, status: u16, retry_after_seconds: u64) {
+        *lock(&self.shared.refusals) = vec![(status, retry_after_seconds); count];
     }
 
     /// Computes each reply from its request.

@@ -15,7 +15,7 @@ use crate::model::breaker::Breaker;
 use crate::model::budget::{Estimate, PromptTruncated};
 use crate::model::catalogue::Catalogue;
 use crate::model::choice::{Choice, Chosen, NoModel};
-use crate::model::client::{Client, Limits};
+use crate::model::client::{CallError, Client, Limits};
 use crate::model::pace::{Pace, Timing};
 use crate::model::queue::{Queue, Refused, Ticket};
 use crate::model::request::{self, Model, Request, Thinking};
@@ -419,11 +419,14 @@ struct ModelAttempt<'a> {
 impl ModelAttempt<'_> {
     /// Ends an attempt in which the model wasn't asked. It only counts as a failure if Ollama failed.
     fn skip(&mut self, why: Option<NoModel>) {
-        if let Some(NoModel::Ollama(error)) = why {
-            return self.report(&End::UpstreamError(error.to_string()), false);
+        match why {
+            Some(NoModel::Ollama(CallError::Busy(message))) => self.report(&End::Busy(message), false),
+            Some(NoModel::Ollama(error)) => self.report(&End::UpstreamError(error.to_string()), false),
+            _ => {
+                self.reported = true;
+                lock(self.breaker).inconclusive();
+            }
         }
-        self.reported = true;
-        lock(self.breaker).inconclusive();
     }
 
     fn report(&mut self, end: &End, withheld: bool) {
@@ -434,7 +437,7 @@ impl ModelAttempt<'_> {
             // Count this as a success. The model did answer, and we only cancelled the request because of the leak
             // check.
             End::Cancelled if withheld => breaker.succeeded(),
-            End::Cancelled | End::Refused(_) => breaker.inconclusive(),
+            End::Cancelled | End::Refused(_) | End::Busy(_) => breaker.inconclusive(),
             End::UpstreamError(_) | End::Truncated | End::Idle => breaker.failed(Instant::now()),
         }
         metrics::gauge!("lectern_tutor_breaker_open").set(f64::from(u8::from(breaker.is_open())));

@@ -265,7 +265,7 @@ async fn check_model(config: &Config, ollama: &Ollama, report: &mut impl FnMut(F
             report(passed("model", format!("{} is installed", chosen.model.name)));
             return Some(chosen);
         }
-        Ok(_) | Err(NoModel::Ollama(CallError::Refused(_))) => {
+        Ok(_) | Err(NoModel::Ollama(CallError::Refused { .. })) => {
             failed("model", format!("{name} is not installed; get it: lectern-tutor setup"))
         }
         Err(why @ NoModel::Cloud(_)) => failed("cloud", why.to_string()),
@@ -307,7 +307,7 @@ fn describe_server_error(settings: &OllamaConfig, error: &CallError) -> String {
             "; start Ollama (ollama serve), or correct ollama.url"
         }
         _ if error.is_unreachable() => "; start the server, or correct ollama.url",
-        CallError::Refused(_) => "; check ollama.url, ollama.api and ollama.token_file",
+        CallError::Refused { .. } => "; check ollama.url, ollama.api and ollama.token_file",
         _ => "",
     };
     format!("{}: {error}{advice}", settings.address())
@@ -352,6 +352,7 @@ async fn check_speed(timeouts: Limits, ollama: &Ollama, model: &Model) -> Result
     };
     ollama.load(&request::load(model)).await.map_err(|error| match error {
         CallError::Timeout(_) => End::Idle,
+        CallError::Busy(message) => End::Busy(message),
         error => End::UpstreamError(format!("the model is not loaded: {error}")),
     })?;
 

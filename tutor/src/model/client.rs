@@ -15,7 +15,7 @@ use tokio_rustls::rustls::RootCertStore;
 
 use super::form::Form;
 use super::stream::{Counts, End, Reader, error_message};
-use super::{host, openai};
+use super::{host, openai, retry};
 
 /// How long to wait for the end of the HTTP body after the answer's final line.
 const DRAIN_TIMEOUT: Duration = Duration::from_millis(100);
@@ -100,9 +100,17 @@ pub enum CallError {
     /// The response took too long.
     #[error("it sent nothing for too long")]
     Timeout(#[from] tokio::time::error::Elapsed),
-    /// Ollama answered with this error message.
-    #[error("{0}")]
-    Refused(String),
+    /// The server answered with an error.
+    #[error("{message}")]
+    Refused {
+        /// The response's HTTP status.
+        status: StatusCode,
+        /// The server's message.
+        message: String,
+    },
+    /// The server stayed busy for longer than the tutor waits, and answered with this message.
+    #[error("it is busy: {0}")]
+    Busy(String),
     /// The response has an unexpected form.
     #[error("its answer has the wrong form, so check ollama.url and ollama.api: {0}")]
     Malformed(#[from] serde_json::Error),
@@ -163,7 +171,7 @@ impl Client {
         self.ollama.url()
     }
 
-    /// Returns the `ollama_rs` client, for model and embedding requests. It shares this client's connection pool.
+    /// Returns the `ollama_rs` client, for requests about models. It shares this client's connection pool.
     pub fn ollama(&self) -> &Ollama {
         &self.ollama
     }
@@ -219,7 +227,7 @@ impl Client {
                 self.http.post(format!("{}chat/completions", self.url())).json(&openai::chat_body(&body, form))
             }
         };
-        let mut response = match timeout_at(first_deadline, request.send()).await {
+        let mut response = match timeout_at(first_deadline, retry::send(request, first_deadline)).await {
             Err(_) => return End::Idle,
             Ok(Err(error)) => return End::UpstreamError(describe_request_error(&error)),
             Ok(Ok(response)) => response,
@@ -278,15 +286,20 @@ fn with_authorities(builder: ClientBuilder, ca: Option<&Path>) -> Result<ClientB
 
 /// Sends a request, and returns the JSON response.
 async fn call(request: reqwest::RequestBuilder, time_limit: Duration) -> Result<Value, CallError> {
+    let deadline = Instant::now() + time_limit;
     let exchange = async {
-        let response = request.send().await?;
-        let (status, body) = (response.status(), response.json::<Value>().await.unwrap_or_default());
+        let response = retry::send(request, deadline).await?;
+        let status = response.status();
+        let is_busy = retry::is_busy(&response);
+        let body = response.json::<Value>().await.unwrap_or_default();
         if status.is_success() {
             return Ok(body);
         }
-        Err(CallError::Refused(error_message(&body).unwrap_or_else(|| format!("it answered {status}"))))
+
+        let message = error_message(&body).unwrap_or_else(|| format!("it answered {status}"));
+        Err(if is_busy { CallError::Busy(message) } else { CallError::Refused { status, message } })
     };
-    timeout(time_limit, exchange).await?
+    timeout_at(deadline, exchange).await?
 }
 
 impl CallError {
@@ -332,10 +345,12 @@ fn root_cause(error: &dyn Error) -> String {
 /// Converts an HTTP error response into an `End`.
 async fn end_from_error_response(response: reqwest::Response, deadline: Instant) -> End {
     let status = response.status();
+    let is_busy = retry::is_busy(&response);
     let body = timeout_at(deadline, response.json::<Value>()).await;
     let message = body.ok().and_then(Result::ok).and_then(|body| error_message(&body));
     let message = message.unwrap_or_else(|| format!("it answered {status}"));
     match status {
+        _ if is_busy => End::Busy(message),
         StatusCode::BAD_REQUEST => End::Refused(message),
         StatusCode::REQUEST_TIMEOUT | StatusCode::GATEWAY_TIMEOUT => End::Idle,
         _ => End::from_error(message),

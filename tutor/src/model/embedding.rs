@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use lectern_search::without_accents;
-use ollama_rs::error::OllamaError;
+use ollama_rs::generation::embeddings::GenerateEmbeddingsResponse;
 use ollama_rs::generation::embeddings::request::GenerateEmbeddingsRequest;
 use ollama_rs::models::ModelOptions;
+use reqwest::StatusCode;
 use serde::Deserialize;
 use serde_json::json;
-use tokio::time::timeout;
 
 use super::budget::truncate;
 use super::catalogue::Catalogue;
@@ -34,9 +34,6 @@ pub enum EmbeddingError {
     /// Ollama doesn't answer.
     #[error(transparent)]
     Call(#[from] CallError),
-    /// Ollama couldn't compute the embeddings.
-    #[error(transparent)]
-    Ollama(#[from] OllamaError),
     /// The model runs at this host.
     #[error("it runs at {0}, and only a local model may read every question and passage")]
     Cloud(String),
@@ -84,7 +81,7 @@ impl Embedder {
             Api::Ollama => self.ask_ollama(input).await?,
             Api::OpenAi => match self.ask_compatible(&input, usize::MAX).await {
                 // Unlike Ollama, these servers refuse a text with too many tokens.
-                Err(CallError::Refused(_)) => self.ask_compatible(&input, SAFE_TEXT_BYTES).await?,
+                Err(error) if is_too_long(&error) => self.ask_compatible(&input, SAFE_TEXT_BYTES).await?,
                 result => result?,
             },
         };
@@ -94,13 +91,13 @@ impl Embedder {
         vectors.ok_or(EmbeddingError::NoVector)
     }
 
-    async fn ask_ollama(&self, input: Vec<String>) -> Result<Vec<Vector>, EmbeddingError> {
+    async fn ask_ollama(&self, input: Vec<String>) -> Result<Vec<Vector>, CallError> {
         // One thread is enough for a question, and leaves the other cores to the language model.
         let options = ModelOptions::default().num_thread(1);
         let request =
             GenerateEmbeddingsRequest::new(self.name.clone(), input.into()).options(options).keep_alive(KEEP_ALIVE);
-        let response = timeout(TIMEOUT, self.client.ollama().generate_embeddings(request)).await;
-        Ok(response.map_err(CallError::from)??.embeddings)
+        let response = self.client.post("api/embed", &serde_json::to_value(request)?, TIMEOUT).await?;
+        Ok(serde_json::from_value::<GenerateEmbeddingsResponse>(response)?.embeddings)
     }
 
     async fn ask_compatible(&self, texts: &[String], max_bytes: usize) -> Result<Vec<Vector>, CallError> {
@@ -119,6 +116,18 @@ impl Embedder {
         let mut response: Response = serde_json::from_value(self.client.post("embeddings", &body, TIMEOUT).await?)?;
         response.data.sort_by_key(|item| item.index);
         Ok(response.data.into_iter().map(|item| item.embedding).collect())
+    }
+}
+
+/// Returns true if a server may have refused a text for its length. Any other failure must not shorten the text, because
+/// its vector is kept.
+fn is_too_long(error: &CallError) -> bool {
+    let CallError::Refused { status, message } = error else { return false };
+    match *status {
+        StatusCode::BAD_REQUEST | StatusCode::PAYLOAD_TOO_LARGE | StatusCode::UNPROCESSABLE_ENTITY => true,
+        // llama.cpp reports "input is too large to process" as its own error.
+        StatusCode::INTERNAL_SERVER_ERROR => message.contains("too large"),
+        _ => false,
     }
 }
 
@@ -189,5 +198,25 @@ mod tests {
 
         let embedder = Embedder::find(&client, "mini").await.unwrap().unwrap();
         assert_eq!(embedder.embed(&["a".into(), "b".into()]).await.unwrap(), [vec![1.0, 0.0], vec![0.0, 1.0]]);
+    }
+
+    #[tokio::test]
+    async fn only_a_refusal_of_the_text_shortens_it() {
+        let fake = FakeOllama::start(answer("")).await.unwrap();
+        fake.install_embedder("mini", |text| Some(if text.len() > SAFE_TEXT_BYTES { vec![1.0] } else { vec![-1.0] }));
+        let (whole, shortened) = (Some(vec![vec![1.0]]), Some(vec![vec![-1.0]]));
+
+        for (api, status, times, expected) in [
+            (Api::Ollama, 503, 2, &whole),
+            (Api::OpenAi, 429, 2, &whole),
+            (Api::OpenAi, 429, 5, &None),
+            (Api::OpenAi, 502, 1, &None),
+            (Api::OpenAi, 400, 1, &shortened),
+        ] {
+            let client = Client::for_server(Server { address: &fake.url(), api, ..Server::default() }, TIMEOUT);
+            let embedder = Embedder { client: client.unwrap(), name: "mini".into(), digest: String::new() };
+            fake.refuse_next(times, status, 0);
+            assert_eq!(&embedder.embed(&["word ".repeat(100)]).await.ok(), expected, "{status}, {times} times");
+        }
     }
 }

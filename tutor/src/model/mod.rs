@@ -20,5 +20,6 @@ pub mod profile;
 pub mod prompt;
 pub mod queue;
 pub mod request;
+mod retry;
 pub mod stream;
 pub(crate) mod trial;

@@ -55,7 +55,7 @@ async fn try_form(client: &Client, mut model: Model, limits: Limits) -> Result<M
         match end {
             // A model that thinks briefly about this question thinks at length about a real one.
             End::Stop(_) if !text.trim().is_empty() && !has_thoughts => return Ok(brief),
-            End::Idle | End::Truncated => return Err(end),
+            End::Busy(_) | End::Idle | End::Truncated => return Err(end),
             _ => {}
         }
     }

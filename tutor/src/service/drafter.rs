@@ -138,6 +138,13 @@ async fn draft_question(
             tracing::info!("left out a drafted question: {}", describe_end(&end));
             return Ok(None);
         }
+        Err(End::Busy(_)) => {
+            return Err(status(
+                Code::Unavailable,
+                "NO_MODEL",
+                "the language model is busy; try again in a few minutes",
+            ));
+        }
         Err(end) => {
             tracing::warn!("no question was drafted: {end:?}");
             return Err(status(

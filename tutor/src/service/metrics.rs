@@ -39,8 +39,8 @@ pub const METRICS: &[Metric] = &[
 /// The reasons for the tutor's own refusals. Any other refusal reason comes from the cluster.
 const REFUSALS: [&str; 5] = ["BUSY", "ASKED_A_LOT", "ALREADY_ASKING", "TUTOR_OFF", "INTERNAL"];
 /// The label values for how a model request ended.
-const MODEL_ENDS: [&str; 8] =
-    ["stop", "length", "cancelled", "refused", "repeats", "upstream_error", "truncated", "idle"];
+const MODEL_ENDS: [&str; 9] =
+    ["stop", "length", "cancelled", "refused", "busy", "repeats", "upstream_error", "truncated", "idle"];
 
 /// Serves the metrics at `/metrics`. If `certificate` is given, uses TLS and requires a client certificate issued by
 /// the cluster.

@@ -311,6 +311,7 @@ pub(crate) fn describe_end(end: &crate::model::stream::End) -> String {
         End::Length(Counts { answer: 0, .. }) => "cut off at its time limit".into(),
         End::Length(counts) => format!("cut off at {} tokens", counts.answer),
         End::Refused(why) => format!("the request was not taken: {why}"),
+        End::Busy(message) => format!("the model's server is busy: {message}"),
         End::Repeats => "the model repeated itself and was stopped".into(),
         End::UpstreamError(error) => format!("the model's server: {error}"),
         End::Truncated => "the answer broke off".into(),

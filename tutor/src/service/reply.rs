@@ -219,6 +219,7 @@ impl Replier<'_> {
 fn describe_failure(end: &End) -> &'static str {
     match end {
         End::Refused(_) => "The language model did not take your question: it may be too long.",
+        End::Busy(_) => "The language model is busy. Try again in a few minutes.",
         End::Length(_) => "The language model thought for too long. Try a narrower question.",
         End::UpstreamError(error) if error.contains("memory") => {
             "The server has too little memory for its language model. Tell your instructor."

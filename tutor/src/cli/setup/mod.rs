@@ -172,7 +172,9 @@ async fn missing_models<'a>(settings: &'a OllamaConfig, catalogue: &Catalogue) -
         Ok(chosen) if !chosen.entry.digest.is_empty() => {
             report(&passed("model", format!("{} is installed", chosen.model.name)));
         }
-        Ok(_) | Err(NoModel::NoneInstalled | NoModel::Ollama(CallError::Refused(_))) => missing.push(&*settings.model),
+        Ok(_) | Err(NoModel::NoneInstalled | NoModel::Ollama(CallError::Refused { .. })) => {
+            missing.push(&*settings.model);
+        }
         Err(error) => return Err(error),
     }
 

@@ -24,6 +24,8 @@ pub enum End {
     /// The request was rejected or never sent, for example because the prompt doesn't fit in the model's context. This
     /// doesn't count as a model failure.
     Refused(String),
+    /// The server stayed busy for longer than the tutor waits. This doesn't count as a model failure.
+    Busy(String),
     /// Ollama stopped the model for repeating itself. This doesn't count as a model failure.
     Repeats,
     /// Ollama reported an error or sent an invalid response.
@@ -48,6 +50,7 @@ impl End {
             End::Stop(_) => "stop",
             End::Length(_) => "length",
             End::Refused(_) => "refused",
+            End::Busy(_) => "busy",
             End::Repeats => "repeats",
             End::UpstreamError(_) => "upstream_error",
             End::Truncated => "truncated",
